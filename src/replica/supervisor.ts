@@ -2,15 +2,13 @@
  * The supervisor of a replica: runs its node, keeps the links to the others, and decides for how long the service may act as leader.
  * It has a thread of its own, so that a busy service costs nobody a heartbeat.
  */
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
 import type { Delivery, NodeEvents } from '../actor/protocol.js';
 import { answerCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, noteReplica, storePathOf } from '../cluster/data-dir.js';
 import { alarmsOn } from '../cluster/delay-line.js';
-import { drain } from '../cluster/drain.js';
 import type { SupervisorEvent, SupervisorObservation } from '../cluster/events.js';
-import { leaderEvents } from '../cluster/leader-view.js';
 import { resolveLinkPolicy, type LinkPolicy } from '../cluster/link.js';
 import { NodeThread, type NodeLife, type NodeSettings } from '../cluster/node-thread.js';
 import { NodeSupervisor } from '../cluster/node-supervisor.js';
@@ -18,24 +16,18 @@ import { Router } from '../cluster/router.js';
 import { deriveSeed } from '../cluster/seeds.js';
 import { ElectorateError, messageOf } from '../errors.js';
 import type { FlatMessage } from '../flat.js';
-import { ask } from '../network/ask.js';
-import type { Visit } from '../network/door.js';
-import type { Frame, PortName } from '../network/frames.js';
 import { Network, type Station } from '../network/network.js';
 import { coreOptions } from '../options.js';
-import { asLogIndex, asNodeId, asTerm, type NodeId, type Term } from '../raft/brands.js';
+import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { Authority } from '../mandate/authority.js';
-import { checkAnswer, checkQuestion } from './foreign-data.js';
-import { found, readIntroduction, type Introduction } from './founding.js';
+import { awaitFounding, introductionOf } from './asking.js';
+import type { Introduction } from './founding.js';
 import type { Monitor } from './monitor.js';
+import { Ports } from './ports.js';
 import type { FromReplica, Identified, ProcessStatus, ReplicaInit } from './protocol.js';
-import { Switchboard, type Client } from './switchboard.js';
 import { Tenure } from '../mandate/tenure.js';
-
-/** How often the others are asked until the group is formed, in ms. */
-const askAgainMs = 100;
 
 /** Called once, by the entry point of the thread. It ends when its ports are closed from the other side. */
 export function runReplicaSupervisor(init: ReplicaInit): void {
@@ -49,20 +41,13 @@ export class ReplicaSupervisor {
   readonly #network: Network;
   readonly #node: NodeSupervisor;
   readonly #authority: Authority;
-  /** The ports of the node's life; null: it has none. */
-  #switchboard: Switchboard | null = null;
-  readonly #visitors = new Map<Visit, Client>();
-  /** The events that made this node the leader, for processes that connect later. */
-  #leading: NodeEvents = [];
-  /** The main thread's end of the ports of each other node. */
-  readonly #bridges = new Map<NodeId, Readonly<Record<PortName, MessagePort>>>();
+  readonly #ports: Ports;
+  readonly #stopping = new AbortController();
   #founding: Configuration | null;
   #waitsFor: string | null = null;
   #lives: number;
   #lastEventId = 0;
-  #stopping = false;
   #monitor: Monitor | null = null;
-  #asking: NodeJS.Timeout | undefined;
   /** Resolves when the others know that the node has ended. */
   #goodbye: Promise<void> = Promise.resolve();
 
@@ -91,6 +76,11 @@ export class ReplicaSupervisor {
       end: (term, reason) => this.#post({ type: 'actedOut', term, reason }),
       send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
     });
+    this.#ports = new Ports({
+      ask: (other, frame) => this.#network.ask(other, frame),
+      post: (message, ports) => this.#post(message, ports),
+      observe: (batch) => this.#observe(batch),
+    });
     const address = members[id] ?? '';
     const { credentials } = options;
     this.#network = new Network(
@@ -103,17 +93,14 @@ export class ReplicaSupervisor {
           this.#router.disconnect(from, incarnation);
           this.#node.peerExited(from, incarnation, term);
         },
-        onCall: (visit, frame) => this.#call(visit, frame),
-        onAnswer: (from, { port, data }) => {
-          checkAnswer(from, port, data);
-          this.#bridges.get(from)?.[port].postMessage(data);
-        },
+        onCall: (visit, frame) => this.#ports.call(visit, frame),
+        onAnswer: (from, frame) => this.#ports.answer(from, frame),
         onConnected: (from, incarnation) => {
           this.#emit({ type: 'connected' }, { node: from, incarnation });
-          this.#bridge(from, incarnation);
+          this.#ports.bridge(from, incarnation);
         },
         onLost: (from, reason) => {
-          this.#unbridge(from);
+          this.#ports.unbridge(from);
           this.#emit({ type: 'disconnected', reason }, { node: from });
         },
         onRefused: ({ reason, detail }, by, times) => {
@@ -147,7 +134,7 @@ export class ReplicaSupervisor {
       learnMembers: (known) => this.#learnMembers(known),
       isStoreLost: () => !hasStore(storePathOf(dataDir, id)),
       emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
-      handOut: (thread) => this.#handOut(thread),
+      handOut: (thread) => this.#ports.handOut(thread),
       noticeExit: (incarnation, term) => {
         this.#goodbye = this.#sayGoodbye(incarnation, term);
       },
@@ -170,7 +157,7 @@ export class ReplicaSupervisor {
     const tenure = new Tenure(this.#init.tenure);
     this.#monitor = new Monitor({
       status: () => this.status(),
-      nodeStatus: async () => await (this.#switchboard?.status() ?? null),
+      nodeStatus: () => this.#ports.nodeStatus(),
       isHostSilent: () => sharedNowMs() - tenure.hostHeardMs > hostPatienceMs,
     });
     await this.#monitor.open(monitorAt);
@@ -193,9 +180,8 @@ export class ReplicaSupervisor {
 
   /** @throws ElectorateError `nodeDown` when the process can't be reached, or is another one */
   async identify(id: NodeId, address: string): Promise<Identified> {
-    const { group, credentials } = this.#init.options;
     try {
-      const { store } = readIntroduction(await ask({ id, group, address }, credentials), id, group);
+      const { store } = await introductionOf(id, address, this.#init.options);
       return { id, store };
     } catch (error) {
       const why = `Replica ${id} does not answer at ${address}: ${messageOf(error)}. Start it first`;
@@ -210,13 +196,12 @@ export class ReplicaSupervisor {
 
   /** Safe to call twice. Afterwards only the ports to the main thread keep this thread alive. */
   async stop(): Promise<void> {
-    this.#stopping = true;
-    clearTimeout(this.#asking);
+    this.#stopping.abort(new ElectorateError('clusterStopped', 'The replica was stopped'));
     if (this.#node.status.lifecycle === 'up') await this.#node.shutDown();
     await this.#node.stop();
     await this.#goodbye;
     this.#router.close();
-    for (const id of this.#bridges.keys()) this.#unbridge(id);
+    this.#ports.close();
     await this.#network.close();
     await this.#monitor?.close();
     this.#authority.close();
@@ -237,31 +222,12 @@ export class ReplicaSupervisor {
   }
 
   async #form(): Promise<void> {
-    const { id, group, members, credentials, dataDir } = this.#init.options;
-    const answers = await Promise.all(
-      Object.entries(members)
-        .filter(([other]) => other !== id)
-        .map(async ([other, address]): Promise<[NodeId, Introduction | string]> => {
-          const peer = asNodeId(other);
-          try {
-            return [
-              peer,
-              readIntroduction(await ask({ id: other, group, address }, credentials), peer, group),
-            ];
-          } catch (error) {
-            return [peer, messageOf(error)];
-          }
-        }),
-    );
-    if (this.#stopping) return;
-    const founding = found(this.#introduction, members, new Map(answers));
-    if ('waitsFor' in founding) {
-      this.#waitsFor = founding.waitsFor;
-      this.#asking = setTimeout(() => this.#askMembers(), askAgainMs);
-      return;
-    }
-    noteReplica(dataDir, { founding: founding.configuration });
-    this.#founding = founding.configuration;
+    const { options } = this.#init;
+    const founding = await awaitFounding(this.#introduction, options, this.#stopping.signal, (why) => {
+      this.#waitsFor = why;
+    });
+    noteReplica(options.dataDir, { founding });
+    this.#founding = founding;
     await this.#begin();
   }
 
@@ -269,7 +235,7 @@ export class ReplicaSupervisor {
     this.#learnMembers(inForce(this.#founding));
     const begin = await this.#node.launch();
     markFounded(this.#init.options.dataDir);
-    if (this.#stopping) throw new ElectorateError('clusterStopped', 'The replica was stopped');
+    this.#stopping.signal.throwIfAborted();
     this.#waitsFor = null;
     begin();
   }
@@ -330,97 +296,12 @@ export class ReplicaSupervisor {
     this.#network.sayGoodbye(incarnation, term);
   }
 
-  /** A new life of the node: its ports are for the service here and for those of the other replicas. */
-  #handOut(thread: NodeLife): void {
-    const { id, incarnation, controlPort, requestPort, eventPort } = thread;
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
-    const tell = (batch: NodeEvents): void => {
-      events.port2.postMessage(batch);
-      this.#observe(batch);
-    };
-    eventPort.on('message', tell);
-    // News go before answers: a client that is answered may ask again at once, and has to know who leads by then.
-    requestPort.on('message', () => drain(eventPort, tell));
-    const switchboard = new Switchboard({ controlPort, requestPort });
-    this.#switchboard = switchboard;
-    this.#leading = [];
-    const ports = { control: control.port2, requests: requests.port2 };
-    const service: Client = { answer: (port, data) => ports[port].postMessage(data) };
-    for (const port of ['control', 'requests'] as const)
-      ports[port].on('message', (data: unknown) => switchboard.ask(service, port, data));
-    controlPort.once('close', () => {
-      if (this.#switchboard === switchboard) this.#switchboard = null;
-      for (const port of Object.values(ports)) port.close();
-    });
-    eventPort.once('close', () => events.port2.close());
-    this.#postLife(id, incarnation, [control.port1, requests.port1, events.port1]);
-  }
-
   #observe(batch: NodeEvents): void {
     this.#monitor?.observe(batch);
-    const news = batch.filter(({ type }) => leaderEvents.has(type));
-    for (const event of news) {
-      if (event.type === 'elected') {
-        this.#leading = [event];
-        this.#authority.elected(event.term);
-      } else if (event.type === 'ready') this.#leading = [...this.#leading, event];
-      else if (event.type === 'steppedDown' && event.from === 'leader') {
-        this.#leading = [];
-        this.#authority.steppedDown();
-      }
+    for (const event of batch) {
+      if (event.type === 'elected') this.#authority.elected(event.term);
+      else if (event.type === 'steppedDown' && event.from === 'leader') this.#authority.steppedDown();
     }
-    if (news.length > 0) for (const visit of this.#visitors.keys()) visit.answer(eventFrame(news));
-  }
-
-  /** Another process may use the node, and wants to hear who leads. It may ask for that again. */
-  #welcome(visit: Visit): void {
-    if (this.#leading.length > 0) visit.answer(eventFrame(this.#leading));
-    if (this.#visitors.has(visit)) return;
-    const client: Client = { answer: (port, data) => visit.answer({ type: 'port', port, data }) };
-    this.#visitors.set(visit, client);
-    visit.onEnd(() => {
-      this.#visitors.delete(visit);
-      this.#switchboard?.forget(client);
-    });
-  }
-
-  #call(visit: Visit, { port, data }: Extract<Frame, { type: 'port' }>): void {
-    if (port === 'events') return this.#welcome(visit);
-    checkQuestion(port, data);
-    const client = this.#visitors.get(visit);
-    if (client === undefined) throw new Error('it has yet to ask for events');
-    this.#switchboard?.ask(client, port, data);
-  }
-
-  /** Hands out ports to the node of another process, as if it were here. */
-  #bridge(id: NodeId, incarnation: number): void {
-    this.#unbridge(id);
-    const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
-    const ports = { control: control.port2, requests: requests.port2, events: events.port2 };
-    for (const port of ['control', 'requests'] as const) {
-      ports[port].on('message', (data: unknown) => {
-        if (!this.#network.ask(id, { type: 'port', port, data })) this.#unbridge(id);
-      });
-    }
-    this.#bridges.set(id, ports);
-    this.#network.ask(id, { type: 'port', port: 'events', data: null });
-    this.#postLife(id, incarnation, [control.port1, requests.port1, events.port1]);
-  }
-
-  /** Closes the ports of that node. Calls that wait for an answer learn that there will be none. */
-  #unbridge(id: NodeId): void {
-    const ports = this.#bridges.get(id);
-    this.#bridges.delete(id);
-    for (const port of Object.values(ports ?? {})) port.close();
-  }
-
-  #postLife(
-    node: NodeId,
-    incarnation: number,
-    ports: readonly [control: MessagePort, requests: MessagePort, events: MessagePort],
-  ): void {
-    const [controlPort, requestPort, eventPort] = ports;
-    this.#post({ type: 'life', node, incarnation, controlPort, requestPort, eventPort }, [...ports]);
   }
 
   #emit(
@@ -437,10 +318,6 @@ export class ReplicaSupervisor {
   #post(message: FromReplica, ports: MessagePort[] = []): void {
     this.#init.eventPort.postMessage(message, ports);
   }
-}
-
-function eventFrame(data: NodeEvents): Frame {
-  return { type: 'port', port: 'events', data };
 }
 
 /** The configuration that a node boots with stands before all entries. */
