@@ -30,6 +30,9 @@ export const stopGraceMs = 2_000;
 /** How long the supervisor may take to stop everything before its thread is terminated, nodes included. */
 export const supervisorStopMs = 10_000;
 
+/** How often a node whose disk is full is started again. */
+export const fullDiskRetryMs = 1_000;
+
 /** How many messages may be on slow links at once. Further ones are dropped, as in a network. */
 export const maxDelayedMessages = 100_000;
 /** The shortest time between two reports of something that may happen with every message. */
@@ -98,6 +101,8 @@ export const maxBurdenMs = 60_000;
 /** How often a connection to another process is asked whether it is alive, and how many questions may stay without an answer. */
 export const pingMs = 125;
 export const maxUnanswered = 4;
+/** Behind so many bytes a question follows at once: its answer shows how long they took. */
+export const maxUntimedBytes: number = 16 * 1024;
 /** How long a process may take to answer a call. */
 export const handshakeMs: number = maxUnanswered * pingMs;
 /** The longest answer of a process that is asked who it is, and of one that lets nobody in. */

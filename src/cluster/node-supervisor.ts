@@ -2,6 +2,7 @@
 import { sharedNowMs } from '../actor/clock.js';
 import type { Burden, WriteDelay } from '../actor/burden.js';
 import { ElectorateError, messageOf, toWire } from '../errors.js';
+import { fullDiskRetryMs } from '../limits.js';
 import type { RestartLimits } from '../options.js';
 import { asTerm, type NodeId, type Term } from '../raft/brands.js';
 import type { ConfigurationInForce } from '../raft/log.js';
@@ -9,7 +10,7 @@ import { noOlderCopy } from '../storage/store.js';
 import type { SupervisorObservation } from './events.js';
 import type { NodeLife, NodeSettings, NodeThreadListener } from './node-thread.js';
 import type { SupervisedNode } from './protocol.js';
-import { restartDelayMs } from './restart-policy.js';
+import { isDiskFull, restartDelayMs } from './restart-policy.js';
 import type { Router } from './router.js';
 
 /** The parts of the cluster's supervisor that this uses. */
@@ -69,6 +70,8 @@ export class NodeSupervisor {
   /** When the node ended by itself, since the last `restart`. */
   readonly #exitsMs: number[] = [];
   #backOff: NodeJS.Timeout | undefined;
+  /** A life has taken part. Until then a failure is the answer to `launch`, and a full disk is not waited for. */
+  #hasBegun = false;
   #stopping = false;
 
   constructor(id: NodeId, around: Surroundings) {
@@ -214,7 +217,7 @@ export class NodeSupervisor {
     await this.#current.thread.stop('the cluster was stopped');
   }
 
-  /** A later life. Rejects when the store can't be opened; the node is marked failed then. */
+  /** A later life. Rejects when the store can't be opened; the node is marked failed then, or waits for room. */
   async #relaunch(cause: number | null): Promise<void> {
     if (this.#stopping) throw this.#down('the cluster is being stopped');
     if (this.#current !== null) throw this.#down('it is being started already');
@@ -232,7 +235,8 @@ export class NodeSupervisor {
   async #launch(cause: number | null): Promise<() => void> {
     this.#lifecycle = 'starting';
     this.#incarnation += 1;
-    this.#failure = null;
+    // A disk counts as full until a life has begun: a health check must not pass with each attempt.
+    if (!isDiskFull(this.#failure?.message ?? '')) this.#failure = null;
     const incarnation = this.#incarnation;
     const thread = this.#createThread(cause, {
       onOutgoing: (messages, sentMs) => this.#around.router.route(this.id, incarnation, messages, sentMs),
@@ -240,6 +244,7 @@ export class NodeSupervisor {
       onStoreFailed: (code, error) => {
         const what = `Node ${this.id} takes no further part: ${error}`;
         this.#failure = new ElectorateError(code, what, { details: { node: this.id } });
+        if (this.#waitsForRoom(error)) this.#replaceLater(current, error);
       },
       onClosed: () => this.#closed(current),
       onExited: (reason, refused) => this.#exited(current, reason, refused),
@@ -262,14 +267,18 @@ export class NodeSupervisor {
     return () => this.#begin(current, opened, cause);
   }
 
-  /** @throws ElectorateError `startFailed` when the system has no room for another thread; the node is marked failed then */
+  /** @throws ElectorateError `startFailed` when the system has no room for another thread, or the disk none to count the life */
   #createThread(cause: number | null, listener: NodeThreadListener): NodeLife {
     try {
       return this.#around.createLife(this.#around.settingsOf(this.#incarnation), listener);
     } catch (error) {
       const why = `The thread of ${this.id} can't be created: ${messageOf(error)}`;
       const refused = new ElectorateError('startFailed', why, { details: { node: this.id }, cause: error });
-      this.#fail(refused, cause);
+      if (this.#waitsForRoom(why)) {
+        // There was no such life.
+        this.#incarnation -= 1;
+        this.#awaitRoom(messageOf(error), cause);
+      } else this.#fail(refused, cause);
       throw refused;
     }
   }
@@ -280,6 +289,8 @@ export class NodeSupervisor {
     this.#lifecycle = 'up';
     this.#threadId = opened.threadId;
     current.begun = true;
+    this.#hasBegun = true;
+    this.#failure = null;
     current.firstTerm = opened.term;
     this.#around.router.connect(thread);
     const restarts = thread.incarnation - 1;
@@ -321,7 +332,8 @@ export class NodeSupervisor {
       { cause: planned?.cause ?? null },
     );
     if (planned !== null || this.#stopping) return;
-    if (refused === null) this.#answerExit(reason, exit);
+    if (this.#waitsForRoom(reason)) this.#awaitRoom(reason, exit);
+    else if (refused === null) this.#answerExit(reason, exit);
     else this.#fail(refused, exit);
   }
 
@@ -333,6 +345,32 @@ export class NodeSupervisor {
       this.#fail(this.#down(`unplanned exit number ${this.#exitsMs.length}: ${reason}`), exit);
       return;
     }
+    this.#relaunchAfter(delayMs, exit);
+  }
+
+  #waitsForRoom(reason: string): boolean {
+    return this.#hasBegun && !this.#stopping && this.#around.restart !== null && isDiskFull(reason);
+  }
+
+  /** Ends a life that could not write, once it has told its clients. Only the next life can know what is in the store. */
+  #replaceLater(current: CurrentLife, reason: string): void {
+    clearTimeout(this.#backOff);
+    this.#backOff = setTimeout(() => {
+      if (current.planned !== null || current.closed !== null) return;
+      this.#lifecycle = 'down';
+      void current.thread.stop(reason);
+    }, fullDiskRetryMs);
+  }
+
+  /** Only a start shows whether there is room enough. The status tells the reason meanwhile. */
+  #awaitRoom(reason: string, exit: number | null): void {
+    const what = `Node ${this.id} waits for room on its disk: ${reason}`;
+    this.#failure = new ElectorateError('storeFailed', what, { details: { node: this.id } });
+    this.#relaunchAfter(fullDiskRetryMs, exit);
+  }
+
+  #relaunchAfter(delayMs: number, exit: number | null): void {
+    clearTimeout(this.#backOff);
     this.#lifecycle = 'restarting';
     const cause = this.#emit({ type: 'restarting', delayMs, restarts: this.#incarnation }, { cause: exit });
     this.#backOff = setTimeout(() => {

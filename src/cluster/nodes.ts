@@ -61,7 +61,6 @@ export class Nodes {
     });
     if (this.#lifeline.ended !== null) life.end(this.#lifeline.ended);
     this.#lives.set(node, life);
-    this.#storeFailures.delete(node);
   }
 
   /** The current or last life: calls to one that has ended reject with the reason. */
@@ -76,6 +75,9 @@ export class Nodes {
     for (const event of events) {
       this.#view.observe(event);
       if (event.type === 'crashed' || event.type === 'exited') this.#endLife(event);
+      // Not with each new life: on a full disk none of them opens its store.
+      else if ((event.type === 'restarted' || event.type === 'nodeStarted') && event.node !== null)
+        this.#storeFailures.delete(event.node);
       else if (event.type === 'storeFailed' && this.#lives.get(event.node)?.incarnation === event.incarnation)
         this.#storeFailures.set(event.node, event.error);
     }

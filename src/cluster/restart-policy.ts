@@ -14,3 +14,13 @@ export function restartDelayMs(exitsMs: readonly number[], limits: RestartLimits
   if (recent > limits.maxRestarts) return null;
   return Math.min(limits.maxBackoffMs, limits.backoffMs * 2 ** Math.min(recent - 1, maxDoublings));
 }
+
+/**
+ * Whether the reason of a failure is a full disk or an exhausted quota. Such an end counts against no limit: it passes when somebody
+ * makes room. Read from the text, since LevelDB gives no code, only the words of the system.
+ */
+export function isDiskFull(reason: string): boolean {
+  return /\b(?:ENOSPC|EDQUOT)\b|no space left on device|quota exceeded|not enough space on the disk|system error -122\b/iu.test(
+    reason,
+  );
+}

@@ -125,3 +125,30 @@ test.serial('a node whose memory store is full fails with the reason, and is not
   t.like(node.status, { lifecycle: 'failed', failure: { code: 'storeFailed' } });
   t.deepEqual(seen, ['exited', 'failed']);
 });
+
+test.serial('a full disk fails a first start, and is waited for later unless restarts are off', async (t) => {
+  for (const restart of [resolveClusterOptions({}).restart, null]) {
+    const around = surroundingsOf(createRouter(t), []);
+    let isFull = true;
+    const node = new NodeSupervisor(id, {
+      ...around,
+      restart,
+      settingsOf(incarnation) {
+        if (isFull) throw new Error('ENOSPC: no space left on device, write');
+        return around.settingsOf(incarnation);
+      },
+    });
+    await t.throwsAsync(node.launch(), { message: /no space left/u });
+    t.is(node.status.lifecycle, 'failed');
+    isFull = false;
+    await node.restart();
+    isFull = true;
+    await t.throwsAsync(node.restart(), { message: /no space left/u });
+    const waiting = { lifecycle: 'restarting', incarnation: 2, failure: { code: 'storeFailed' } };
+    t.like(node.status, restart === null ? { lifecycle: 'failed' } : waiting);
+    isFull = false;
+    await node.restart();
+    t.like(node.status, { lifecycle: 'up', failure: null });
+    await node.stop();
+  }
+});

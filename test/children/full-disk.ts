@@ -1,0 +1,67 @@
+/**
+ * Three nodes on a small disk, which is filled, and emptied when each has tried more often than `restart` allows. Prints what it saw.
+ * Arguments: `cluster` or `replicas`, and a folder on that disk.
+ */
+import { rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Cluster, ElectorateError, Replica } from '../../src/index.js';
+import { freePorts } from '../network/support.js';
+
+const [kind, folder = ''] = process.argv.slice(2);
+const options = {
+  stateMachine: new URL('../../src/machine/map.js', import.meta.url),
+  restart: { maxRestarts: 1 },
+};
+
+async function startReplicas(): Promise<Replica[]> {
+  const members = Object.fromEntries((await freePorts(3)).map((port, at) => [`n${at}`, `127.0.0.1:${port}`]));
+  return await Promise.all(
+    Object.keys(members).map((id) =>
+      Replica.start({ ...options, id, group: 'g', members, dataDir: join(folder, id) }),
+    ),
+  );
+}
+
+const all =
+  kind === 'cluster'
+    ? [await Cluster.start({ ...options, nodes: 3, dataDir: join(folder, 'data') })]
+    : await startReplicas();
+const [client] = all;
+if (client === undefined) throw new Error('Nothing was started');
+await client.propose({ set: 'kept/before', to: 1 });
+
+const tried = new Promise<void>((resolve) => {
+  let tries = 0;
+  for (const each of all)
+    each.subscribe(({ type }) => void (type === 'restarting' && (tries += 1) === 9 && resolve()));
+});
+const ballast = join(folder, 'ballast');
+const { bavail, bsize } = statfsSync(folder);
+writeFileSync(ballast, Buffer.alloc(bavail * bsize));
+const end = new AbortController();
+const refused = client
+  .propose({ set: 'long', to: 'x'.repeat(200_000) }, { signal: end.signal })
+  .catch((error: unknown) => error);
+// Nothing else keeps the process alive while it waits for events.
+const alive = setInterval(() => {}, 1000);
+await tried;
+end.abort();
+const refusal = await refused;
+
+const back = new Promise<void>((resolve) => {
+  const nodes = new Set<unknown>();
+  for (const each of all)
+    each.subscribe(
+      ({ type, node }) =>
+        void (['leaderKnown', 'elected'].includes(type) && nodes.add(node).size === 3 && resolve()),
+    );
+});
+rmSync(ballast);
+await back;
+await client.propose({ set: 'kept/after', to: 2 });
+const kept = await client.read({ list: 'kept/' } as never);
+process.stdout.write(
+  JSON.stringify({ refusal: refusal instanceof ElectorateError ? refusal.code : refusal, kept }),
+);
+clearInterval(alive);
+await Promise.all(all.map((each) => each.stop()));

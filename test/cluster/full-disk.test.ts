@@ -1,0 +1,34 @@
+/** A real disk that is full for a while: a small one in memory, which only the process under test has mounted. */
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { messageOf } from '../../src/errors.js';
+import { temporaryFolder } from './support.js';
+
+const program = fileURLToPath(new URL('../children/full-disk.js', import.meta.url));
+
+/** Runs a command with the folder of the disk as its last argument, and returns what it prints. */
+async function onSmallDisk(...command: string[]): Promise<string> {
+  await using folder = await temporaryFolder();
+  const script = 'mount -t tmpfs -o size=4m tmpfs "$0" && exec "$@" "$0"';
+  const unshare = ['--user', '--map-root-user', '--mount', 'sh', '-c', script, folder.path, ...command];
+  return (await promisify(execFile)('unshare', unshare, { timeout: 90_000, killSignal: 'SIGKILL' })).stdout;
+}
+
+const hindrance = await onSmallDisk('true').catch(messageOf);
+if (hindrance !== '')
+  process.stderr.write(`Full disks are left out, since nothing can be mounted here: ${hindrance}\n`);
+const mounting = hindrance === '' ? test : test.skip;
+
+for (const kind of ['cluster', 'replicas']) {
+  mounting(
+    `${kind}: nodes whose disk was full come back by themselves, with all that was committed`,
+    async (t) => {
+      t.deepEqual(JSON.parse(await onSmallDisk(process.execPath, program, kind)), {
+        refusal: 'outcomeUnknown',
+        kept: { 'kept/before': 1, 'kept/after': 2 },
+      });
+    },
+  );
+}
