@@ -10,6 +10,7 @@ interface Room {
 /** The files of `src` that lie in no folder, but for `index.ts`. */
 export const sharedFiles: readonly string[] = [
   'address.ts',
+  'backlog.ts',
   'delay.ts',
   'errors.ts',
   'files.ts',

@@ -497,6 +497,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
   ],
 
   'raft/membership.ts': [
+    ['slow link: a new voter behind it is given up', '?.linkPatienceMs ?? 0)', '?.linkPatienceMs ?? 0) * 0'],
+    ['a group with slow disks gets no new voter', '2 * quorumPatienceMs(state)', '0'],
     ['§4.2.1: a new voter with a large state is given up', ' || isInstalling(state, time, peer)', ''],
     [
       '§4.1 a change begins before the last one has ended',
@@ -1384,6 +1386,13 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     ['no heartbeats', '[]) sendHeartbeat(turn, peer);', '[]) void peer;'],
     ['a leader that commits nothing leads for ever', 'if (isStuck(turn)) {', 'if (false) {'],
+    ['slow link: a leader that waits for it steps down', ' + Math.max(0, ...linksMs)', ''],
+    ['slow link: later entries on it count as progress', 'peer.matchIndex < next ?', 'true ?'],
+    [
+      'slow link: a lost connection is waited for',
+      '2 * (message.backlogMs ?? 0)',
+      'Math.max(peer.linkPatienceMs, 2 * (message.backlogMs ?? 0))',
+    ],
     ['an idle leader steps down', 'commitIndex === lastIndexOf(log)', 'false'],
     ['a leader does not wait for a follower that takes a snapshot over', ' || installs)', ')'],
     ['one fast follower hides that no quorum takes entries', 'Math.min(matchIndex, next)', 'matchIndex'],
@@ -1522,6 +1531,7 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ['entries on a slow link are sent again', ' || contact.nowMs <= oldest.sentMs', ''],
     ['entries on a slow disk are sent again', '> lateMs', '>= 0'],
     ['a long value on a slow link is sent again', ' + oldest.bytes / slowestBytesPerMs', ''],
+    ['slow link: a backlog makes entries count as lost', ' + peer.linkPatienceMs', ''],
     ['long values pile up on the way', ' && bytes < maxBytesInFlight', ''],
     [
       'the first entries on a slow link are sent again',

@@ -44,7 +44,12 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     ...'messages time log progress configuration random ballot replay reads snapshots'.split(' '),
   ]
     .map((name) => `raft/${name}.test.js`)
-    .concat('scenarios.test.js', 'simulation/replication.test.js', 'simulation/slow-disks.test.js'),
+    .concat(
+      'scenarios.test.js',
+      'simulation/replication.test.js',
+      'simulation/slow-disks.test.js',
+      'simulation/slow-links.test.js',
+    ),
   actor: ['actor/mailbox.test.js', 'actor/actor.test.js', 'actor/applier.test.js'],
   machine: ['machine/sessions.test.js', 'machine/keeper.test.js'],
   storage: ['storage/level-store.test.js', 'storage/memory-store.test.js'],

@@ -126,6 +126,7 @@ const shapesByType: Readonly<Record<Message['type'], Shape>> = {
     success: isBoolean,
     hint: (hint, { success }) => hint === null || (success === false && isHint(hint)),
     report: (report) => report === null || isReport(report),
+    backlogMs: (backlogMs) => backlogMs === undefined || isTimeout(backlogMs),
   },
   snapshotPart: {
     ...envelope,

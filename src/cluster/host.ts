@@ -7,6 +7,7 @@ import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
@@ -132,9 +133,10 @@ class Host {
     };
   }
 
-  #welcome(socket: WebSocket, { socket: { remoteAddress } }: IncomingMessage): void {
+  #welcome(socket: WebSocket, { socket: wire }: IncomingMessage): void {
+    const { remoteAddress } = wire;
     this.#lastGuest += 1;
-    const guest = new Guest(socket, {
+    const guest = new Guest(socket, wire, {
       listenHost: this.#address.host,
       hasTls: this.#group !== null,
       folder: join(this.#folder, `cluster-${this.#lastGuest}`),
@@ -188,11 +190,11 @@ class Guest {
   readonly #processes = new Map<number, ChildProcess>();
   #left: Promise<void> | null = null;
 
-  constructor(socket: WebSocket, house: House) {
+  constructor(socket: WebSocket, wire: Socket, house: House) {
     this.#socket = socket;
     this.#house = house;
-    hear(socket, readToHost, {
-      ask: () => {},
+    hear(socket, wire, readToHost, {
+      reassure: () => socket.pong(),
       onFrame: (frame) => this.#take(frame),
       onNonsense: house.onNonsense,
     });

@@ -1,5 +1,6 @@
 /** The machines of a cluster with the option `hosts`, as its supervisor uses them: their processes are like those of this one. */
 import { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
 import type { NodeEvent } from '../actor/protocol.js';
@@ -101,11 +102,11 @@ class Link {
   #pinged: (() => void) | null = null;
   #lost: string;
 
-  private constructor(address: string, socket: WebSocket) {
+  private constructor(address: string, socket: WebSocket, wire: Socket) {
     this.name = checkAddress('hosts', address, null).host;
     this.#socket = socket;
     this.#lost = `the connection to ${address} was lost, and with it the nodes and stores there (start another cluster)`;
-    hear(socket, readFromHost, {
+    hear(socket, wire, readFromHost, {
       ask: () => this.#ping(),
       onFrame: (frame) => this.#hear(frame),
       onNonsense: (why) => (this.#lost = plainText(`${address} says what makes no sense: ${why}`)),
@@ -129,10 +130,10 @@ class Link {
       ...(secret === null ? {} : { headers: { [secretHeader]: secret } }),
       ...(credentials === null ? {} : callingOptions(credentials, group, null)),
     });
-    await new Promise<void>((resolve, reject) => {
+    const wire = await new Promise<Socket>((resolve, reject) => {
       const refuse = (why: string): void =>
         reject(new ElectorateError('startFailed', plainText(`The host ${address} can't be used: ${why}`)));
-      socket.once('open', resolve);
+      socket.once('upgrade', (response) => socket.once('open', () => resolve(response.socket)));
       // TLS says little of what is wrong: a host that wants a certificate hangs up on who shows none.
       const how = credentials === null ? 'without a certificate' : 'with a certificate of the same ca.pem';
       socket.on('error', (error) =>
@@ -142,7 +143,7 @@ class Link {
         void readRefusal(response).then(({ detail }) => refuse(detail));
       });
     });
-    const link = new Link(address, socket);
+    const link = new Link(address, socket, wire);
     await link.#readClock();
     return link;
   }

@@ -1,5 +1,6 @@
 /** Where other processes come in: each says who it is, and is let in or told why not. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
@@ -106,7 +107,7 @@ export class Door {
     const refusal = this.#refuse(request, hello);
     if (refusal !== null) return this.#turnAway(socket, refusal);
     if (hello === null || lane === undefined) return this.#turnAway(socket, nobody);
-    lane.handleUpgrade(request, socket, head, (accepted) => this.#welcome(accepted, hello));
+    lane.handleUpgrade(request, socket, head, (accepted) => this.#welcome(accepted, request.socket, hello));
   }
 
   #turnAway(socket: Duplex, refusal: Refusal): void {
@@ -133,7 +134,7 @@ export class Door {
     return this.#host.judge(hello, certified);
   }
 
-  #welcome(socket: WebSocket, hello: Hello): void {
+  #welcome(socket: WebSocket, wire: Socket, hello: Hello): void {
     const refuse = (detail: string): void => this.#host.onRefused({ reason: 'malformed', detail });
     const visit: Visit = {
       hello,
@@ -146,8 +147,9 @@ export class Door {
       onEnd: (then) => void socket.once('close', then),
       end: () => socket.terminate(),
     };
-    hear(socket, (text) => readFrame(text, socket.protocol, this.#host.versions), {
-      ask: () => {},
+    hear(socket, wire, (text) => readFrame(text, socket.protocol, this.#host.versions), {
+      // Callers of every version take it as a sign of life, and do not answer it.
+      reassure: () => visit.answer({ type: 'ping', atMs: sharedNowMs() }),
       onFrame: (frame) => {
         if (frame.type === 'ping') visit.answer({ type: 'pong', atMs: frame.atMs, peerMs: sharedNowMs() });
         else this.#host.onFrame(visit, frame);

@@ -1,21 +1,28 @@
 /** Hears the other end of a connection, text by text, until one makes no sense: that ends the connection, and nothing else. */
+import type { Socket } from 'node:net';
 import type { RawData, WebSocket } from 'ws';
 import { messageOf } from '../errors.js';
-import { Liveness } from './liveness.js';
+import { watchLiveness, type Voice } from './liveness.js';
 import { Slices } from './slices.js';
 
 interface Listener<F> {
-  /** Sends something that the other end answers, so that its silence shows; the end that is asked does nothing. */
-  ask(): void;
   /** Throws where the frame makes no sense, which is worth a connection and never a process. */
   onFrame(frame: F): void;
   /** The connection was ended. */
   onNonsense(why: string): void;
 }
 
-/** @param read throws where a text makes no sense */
-export function hear<F>(socket: WebSocket, read: (text: string) => F, listener: Listener<F>): void {
-  const liveness = new Liveness(socket, () => listener.ask());
+/**
+ * @param wire the socket that carries the connection
+ * @param read throws where a text makes no sense
+ */
+export function hear<F>(
+  socket: WebSocket,
+  wire: Socket,
+  read: (text: string) => F,
+  listener: Listener<F> & Voice,
+): void {
+  watchLiveness(socket, wire, listener);
   const slices = new Slices(socket);
   let isOver = false;
   const end = (error: unknown): void => {
@@ -29,7 +36,6 @@ export function hear<F>(socket: WebSocket, read: (text: string) => F, listener: 
   socket.on('message', (data: RawData) => {
     // Others may have arrived with the one that made no sense.
     if (isOver) return;
-    liveness.heard();
     slices.count();
     try {
       listener.onFrame(read(String(data)));

@@ -1,9 +1,18 @@
 /** One connection to another process, which calls again for as long as it is not closed. */
 import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
+import { Backlog } from '../backlog.js';
 import { messageOf } from '../errors.js';
-import { longestRedialMs, maxRefusalBytes, maxWaitingBytes, redialMs, refusedRedialMs } from '../limits.js';
+import {
+  longestRedialMs,
+  maxRefusalBytes,
+  maxUntimedBytes,
+  maxWaitingBytes,
+  redialMs,
+  refusedRedialMs,
+} from '../limits.js';
 import { plainText } from '../plain-text.js';
 import { isRecord } from '../storage/parse-stored.js';
 import { readBody } from './body.js';
@@ -39,6 +48,10 @@ export class Lane {
   /** Texts for a connection that is being made. */
   #waiting: string[] = [];
   #waitingBytes = 0;
+  /** Times the questions: each is answered when all texts before it have arrived. */
+  #backlog = new Backlog();
+  /** Sent since the last question. */
+  #untimedBytes = 0;
 
   constructor(dial: () => WebSocket, known: readonly Version[], listener: LaneListener) {
     this.#dial = dial;
@@ -51,6 +64,11 @@ export class Lane {
     return this.#socket.readyState === WebSocket.OPEN;
   }
 
+  /** How long texts take on the connection that stands; 0: there is none. */
+  get backlogMs(): number {
+    return this.isOpen ? this.#backlog.longestMs(sharedNowMs()) : 0;
+  }
+
   /**
    * @param mayBeLost false: it goes out however much is waiting
    * @returns false: the connection is down, or too much waits for a slow peer, and nothing is sent
@@ -58,7 +76,7 @@ export class Lane {
   send(frame: Frame, mayBeLost = true): boolean {
     if (this.isOpen) {
       if (mayBeLost && this.#socket.bufferedAmount > maxWaitingBytes) return false;
-      this.#socket.send(writeFrame(frame));
+      this.#write(writeFrame(frame));
       return true;
     }
     if (this.#socket.readyState !== WebSocket.CONNECTING || this.#waitingBytes > maxWaitingBytes)
@@ -91,6 +109,19 @@ export class Lane {
     setTimeout(() => this.#socket.terminate(), redialMs).unref();
   }
 
+  #write(text: string): void {
+    this.#socket.send(text);
+    this.#untimedBytes += text.length;
+    if (this.#untimedBytes > maxUntimedBytes) this.#ask();
+  }
+
+  #ask(): void {
+    const atMs = sharedNowMs();
+    this.#untimedBytes = 0;
+    this.#backlog.add(atMs);
+    this.#socket.send(writeFrame({ type: 'ping', atMs }));
+  }
+
   #callAgain(): void {
     clearTimeout(this.#redial);
     this.#redial = undefined;
@@ -100,12 +131,15 @@ export class Lane {
   #call(): WebSocket {
     this.#waiting = [];
     this.#waitingBytes = 0;
+    this.#backlog = new Backlog();
     const socket = this.#dial();
+    let wire: Socket;
     let hello: Hello | null = null;
     let why = 'it was closed';
     let refused = false;
-    socket.once('upgrade', ({ headers }) => {
-      hello = readHello(headers[helloHeader]);
+    socket.once('upgrade', (response) => {
+      wire = response.socket;
+      hello = readHello(response.headers[helloHeader]);
     });
     socket.once('open', () => {
       const refusal = hello === null ? notOurs : this.#listener.judge(hello);
@@ -114,15 +148,18 @@ export class Lane {
         this.#listener.onRefused(refusal ?? notOurs);
         return socket.terminate();
       }
-      hear(socket, (text) => readFrame(text, socket.protocol, this.#known), {
-        ask: () => socket.send(writeFrame({ type: 'ping', atMs: sharedNowMs() })),
-        onFrame: (frame) => this.#listener.onFrame(frame),
+      hear(socket, wire, (text) => readFrame(text, socket.protocol, this.#known), {
+        ask: () => this.#ask(),
+        onFrame: (frame) => {
+          if (frame.type === 'pong') this.#backlog.confirm(frame.atMs, sharedNowMs());
+          this.#listener.onFrame(frame);
+        },
         onNonsense: (nonsense) => {
           refused = true;
           this.#listener.onNonsense(nonsense);
         },
       });
-      for (const text of this.#waiting) socket.send(text);
+      for (const text of this.#waiting) this.#write(text);
       this.#waiting = [];
       this.#redialMs = redialMs;
       this.#listener.onOpen(hello);

@@ -1,25 +1,34 @@
 /**
  * Ends a connection whose other end is silent: no cut cable shows by itself, and TCP keeps quiet for seconds after it is mended.
- * Counts questions and not time, since a thread that stood still would find time gone by and the answers not read yet.
+ * Each byte that comes in is a sign of life, since a long text may take any time. Bytes that go out are none: the kernel takes them
+ * for a dead process, too. Counts looks and not time, since a thread that stood still would find time gone by and nothing read yet.
  */
+import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { maxUnanswered, pingMs } from '../limits.js';
 
-export class Liveness {
-  readonly #timer: NodeJS.Timeout;
-  #unanswered = 0;
+/** How one end of a connection shows that it lives. */
+export type Voice =
+  /** The caller sends something that the other end answers. */
+  | { ask(): void }
+  /** The other end sends something that needs no answer, when bytes come and no question does: it waits behind a long text. */
+  | { reassure(): void };
 
-  /** @param ask sends something that the other end answers; the end that is asked does nothing */
-  constructor(socket: WebSocket, ask: () => void) {
-    this.#timer = setInterval(() => {
-      if (this.#unanswered >= maxUnanswered) socket.terminate();
-      this.#unanswered += 1;
-      ask();
-    }, pingMs);
-    socket.once('close', () => clearInterval(this.#timer));
-  }
-
-  heard(): void {
-    this.#unanswered = 0;
-  }
+/**
+ * Watches until the connection has ended.
+ * @param wire the socket that carries it
+ */
+export function watchLiveness(socket: WebSocket, wire: Socket, voice: Voice): void {
+  let { bytesRead, bytesWritten } = wire;
+  let unanswered = 0;
+  const timer = setInterval(() => {
+    const isHeard = wire.bytesRead > bytesRead;
+    if (isHeard) unanswered = 0;
+    if (unanswered >= maxUnanswered) return socket.terminate();
+    unanswered += 1;
+    if ('ask' in voice) voice.ask();
+    else if (isHeard && wire.bytesWritten === bytesWritten) voice.reassure();
+    ({ bytesRead, bytesWritten } = wire);
+  }, pingMs);
+  socket.once('close', () => clearInterval(timer));
 }

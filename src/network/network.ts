@@ -274,7 +274,7 @@ export class Network {
       case 'deliver': {
         const peer = this.#peers.get(id);
         const toOwn = ({ message, sentMs }: Delivery): Delivery => {
-          return { message, sentMs: peer?.toOwnMs(sentMs) ?? sentMs };
+          return { message: peer?.addBacklog(message) ?? message, sentMs: peer?.toOwnMs(sentMs) ?? sentMs };
         };
         return this.#listener.onMessages(id, incarnation, frame.messages.map(toOwn));
       }

@@ -2,6 +2,7 @@
 import { WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
 import type { Delivery } from '../actor/protocol.js';
+import type { FlatMessage } from '../flat.js';
 import { handshakeMs, maxFrameBytes } from '../limits.js';
 import type { NodeId } from '../raft/brands.js';
 import { ClockOffset } from './clock-offset.js';
@@ -122,9 +123,24 @@ export class Peer {
     return peerMs - (this.#clock.best?.offsetMs ?? 0);
   }
 
+  /**
+   * Adds the backlog toward this peer to the answer to a heartbeat. Both ends do so: entries wait at the leader's, and the answers to
+   * them at the follower's. The message need not have been checked.
+   */
+  addBacklog(message: FlatMessage): FlatMessage {
+    if (message.type !== 'appendEntriesReply' || message.entryCount !== 0) return message;
+    const { backlogMs: toldMs = 0 } = message;
+    const { backlogMs } = this.#lanes.bulk;
+    return backlogMs === 0 || typeof toldMs !== 'number'
+      ? message
+      : { ...message, backlogMs: toldMs + backlogMs };
+  }
+
   /** Messages that can't be sent now are lost, as in any network. */
   deliver(messages: readonly Delivery[]): void {
-    const overtaking = messages.filter(({ message }) => isControlMessage(message));
+    const overtaking = messages
+      .filter(({ message }) => isControlMessage(message))
+      .map(({ message, sentMs }) => ({ message: this.addBacklog(message), sentMs }));
     const bulk =
       overtaking.length === messages.length
         ? []

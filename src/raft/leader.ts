@@ -98,7 +98,9 @@ function isStuck({ state, time }: Turn): boolean {
   else if (leadership.stuck?.held !== held) leadership.stuck = { held, sinceMs: time.runningMs };
   const sinceMs = leadership.stuck?.sinceMs ?? time.runningMs;
   const patienceMs = Math.max(options.quorumPatience * timeoutMs, quorumPatienceMs(state));
-  return time.runningMs - sinceMs >= stuckPatience * patienceMs;
+  // A long value shows only when all of it has arrived. A connection that is lost again and again gains no time by this.
+  const linksMs = leadership.peers.map((peer) => (peer.matchIndex < next ? peer.linkPatienceMs : 0));
+  return time.runningMs - sinceMs >= stuckPatience * patienceMs + Math.max(0, ...linksMs);
 }
 
 export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply): void {
@@ -125,6 +127,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   if (message.entryCount === 0) {
     peer.heartbeatsAnswered += 1;
     noteRoundTrip(leadership, time.nowMs - message.sent.nowMs);
+    peer.linkPatienceMs = 2 * (message.backlogMs ?? 0);
     resendIfLost(turn, peer);
   } else if (message.success) {
     // The batch was sent twice, and its other copy is answered already: this one took longer than answers do.

@@ -11,6 +11,7 @@ import {
   otherMembers,
   type Configuration,
 } from './configuration.js';
+import { quorumPatienceMs } from './disks.js';
 import type { MembershipOutcome } from './effects.js';
 import type { Input } from './inputs.js';
 import { invariant } from './invariant.js';
@@ -110,14 +111,18 @@ function advanceCatchUp(
   const { runningMs } = turn.time;
   const { target, round, sinceMs } = catchUp;
   const behind = whoIsBehind(turn, leadership, catchUp);
+  // Where all disks are slow, a new voter has to write before it answers, and the leader before it reads that.
+  const roundMs = Math.max(state.timeoutMs, 2 * quorumPatienceMs(state));
   if (behind.length > 0) {
-    const silent = behind.filter((each) => runningMs - each.sinceMs >= patienceTimeouts * state.timeoutMs);
+    const patienceMs = (id: NodeId): number =>
+      patienceTimeouts * roundMs + (leadership.peers.find((peer) => peer.id === id)?.linkPatienceMs ?? 0);
+    const silent = behind.filter((each) => runningMs - each.sinceMs >= patienceMs(each.id));
     if (silent.length > 0) giveUp(turn, change, catchUp, catchUpFailed(silent));
     else leadership.change = { ...change, catchUp: { ...catchUp, behind } };
     return;
   }
   const doneMs = catchUp.doneMs ?? runningMs;
-  if (doneMs - sinceMs >= state.timeoutMs) {
+  if (doneMs - sinceMs >= roundMs) {
     // So much was appended meanwhile that the new voters would keep the others waiting.
     if (round < maxRounds)
       leadership.change = { ...change, catchUp: beginRound(turn, { ...catchUp, round: round + 1 }) };

@@ -127,6 +127,11 @@ export interface AppendEntriesReply extends Envelope {
   readonly hint: ConflictHint | null;
   /** Non-null exactly where T adapts. */
   readonly report: GapReport | null;
+  /**
+   * How long entries and the answers to them take on the connections that stand between the two nodes; left out: no time. The network
+   * adds it to the answer to a heartbeat, which overtakes both.
+   */
+  readonly backlogMs?: number;
 }
 
 /** A gap, and how long ago it was seen. A length of 0: there is none to report. */

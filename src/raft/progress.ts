@@ -30,6 +30,8 @@ export interface Progress {
   receipt: Receipt | null;
   /** How long the last batch took until it was answered; 0 before the first. */
   answeredInMs: number;
+  /** How much longer it is waited for because of a slow link: twice the backlog that its last answer to a heartbeat told. */
+  linkPatienceMs: number;
   /** Send stamp of the newest message of this term that it answered, be it the request for its vote; null: none. */
   contact: Time | null;
   /** The length of the lease that it has given this leader, from `contact` on; 0: a vote is none. */
@@ -52,6 +54,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex): Progress {
     inFlight: [],
     receipt: null,
     answeredInMs: 0,
+    linkPatienceMs: 0,
     contact: null,
     promisedMs: 0,
     heard: noPeak,

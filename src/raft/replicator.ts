@@ -26,7 +26,7 @@ import { observe, persistLog, reply, send, type Turn } from './turn.js';
 const maxInFlight = 8;
 /** A batch may be a single long value: with this many bytes on their way, the next one waits. */
 const maxBytesInFlight = 4 * maxBatchBytes;
-/** The slowest way to a peer carries as much. A long value after short ones takes its time, and is not lost. */
+/** A peer reads and writes as much at least, and links that tell no backlog carry it. A long value after short ones takes its time, and is not lost. */
 const slowestBytesPerMs = 4_000;
 
 /**
@@ -141,7 +141,8 @@ export function sendHeartbeat(
 /**
  * Sends entries again when they count as lost, or the answer to them. That is when the peer has answered a heartbeat that was sent
  * later, and the oldest batch takes more than twice as long as the last one did, and as heartbeats do. A heartbeat alone is no
- * proof: it overtakes entries, and never waits for a disk.
+ * proof: it overtakes entries, and never waits for a disk. A slow link is no proof either, and a copy would make it slower still. A lost
+ * connection has no backlog, so its entries are late at once.
  */
 export function resendIfLost(turn: Turn, peer: Progress): void {
   const { answeredInMs, contact, inFlight } = peer;
@@ -154,7 +155,7 @@ export function resendIfLost(turn: Turn, peer: Progress): void {
   );
   // Where all disks are slow, the peer has to write before it answers, and the leader before it reads that.
   const lateMs = Math.max(2 * usualMs, 2 * quorumPatienceMs(turn.state)) + oldest.bytes / slowestBytesPerMs;
-  if (turn.time.nowMs - oldest.sentMs > lateMs) resume(turn, peer);
+  if (turn.time.nowMs - oldest.sentMs > lateMs + peer.linkPatienceMs) resume(turn, peer);
 }
 
 /** Sends again, from the oldest unanswered batch on, and waits no more for the earlier copies. */

@@ -31,10 +31,12 @@ import type { Time } from '../raft/time.js';
 import { drawDelayNs, type Delay } from '../delay.js';
 import { EventQueue } from './event-queue.js';
 import {
+  addBacklog,
   createLink,
   drawArrivalNs,
   goodQuality,
   happens,
+  queuedArrivalNs,
   setQuality,
   type Link,
   type LinkQuality,
@@ -305,8 +307,8 @@ export class World {
   /** Whether that link is as it was in the beginning. */
   isGood(from: SimulatedNode, to: SimulatedNode): boolean {
     const { quality } = this.#link(from, to);
-    const { up, delay, loss, entriesLost } = quality;
-    return up && delay === this.options.linkDelay && loss === 0 && !entriesLost;
+    const { up, delay, bytesPerMs, loss, entriesLost } = quality;
+    return up && delay === this.options.linkDelay && bytesPerMs === null && loss === 0 && !entriesLost;
   }
 
   /** Sets every link back as it was in the beginning. Nodes and disks stay as they are. */
@@ -617,10 +619,11 @@ export class World {
     const { entriesLost } = link.quality;
     if (arrivalNs < 0 || (entriesLost && message.type === 'appendEntries' && message.entries.length > 0))
       return;
-    this.#schedule(arrivalNs, 'deliver', to, message, node, link.cuts);
+    const told = addBacklog(message, link, this.#link(to, node), this.nowMs);
+    this.#schedule(queuedArrivalNs(link, told, this.#nowNs, arrivalNs), 'deliver', to, told, node, link.cuts);
     if (!happens(link.quality.duplication, this.random)) return;
     const againNs = this.#nowNs + drawDelayNs(link.quality.delay, this.random);
-    this.#schedule(againNs, 'deliver', to, message, node, link.cuts);
+    this.#schedule(queuedArrivalNs(link, told, this.#nowNs, againNs), 'deliver', to, told, node, link.cuts);
   }
 
   /** Arms a timer, at the soonest for the next nanosecond: time has to move, however often a timer is armed anew. */

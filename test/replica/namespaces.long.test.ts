@@ -23,7 +23,7 @@ function onHosts(title: string, body: (t: ExecutionContext, hosts: Hosts) => Pro
 }
 
 test.serial('with links of 5 ± 2 ms they elect, write, fail over and catch up', async (t) => {
-  await using links = await SlowLinks.open(Processes.ids, [3, 7]);
+  await using links = await SlowLinks.open(Processes.ids, { delayMs: [3, 7] });
   await using processes = await Processes.start({ counts: true, snapshotAfter: 50 }, links.places);
   await processes.failOver();
   t.deepEqual(processes.overlaps, []);

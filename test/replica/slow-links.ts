@@ -1,8 +1,17 @@
-/** Doors before the doors of replicas: whatever comes and goes is delayed there, in order. */
+/** Doors before the doors of replicas: whatever comes and goes is delayed or throttled there, in order. */
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { freePorts } from '../network/support.js';
 import type { Place } from './processes.js';
+
+/** Holds for each direction of each connection. */
+interface Slowness {
+  /** The shortest and the longest delay of what is sent. */
+  readonly delayMs?: readonly [number, number];
+  readonly bytesPerMs?: number;
+  /** Later bytes are taken and lost, and so is the end of the connection. */
+  readonly stopsAfterBytes?: number;
+}
 
 export class SlowLinks implements AsyncDisposable {
   readonly places: Readonly<Record<string, Place>>;
@@ -15,8 +24,12 @@ export class SlowLinks implements AsyncDisposable {
     this.#sockets = sockets;
   }
 
-  /** @param delayMs the shortest and the longest delay of what is sent */
-  static async open(ids: readonly string[], delayMs: readonly [number, number]): Promise<SlowLinks> {
+  /** How many bytes have been sent, over all connections. */
+  get bytes(): number {
+    return [...this.#sockets].reduce((sum, { bytesRead }) => sum + bytesRead, 0);
+  }
+
+  static async open(ids: readonly string[], slowness: Slowness): Promise<SlowLinks> {
     const ports = await freePorts(3);
     const places: Record<string, Place> = {};
     const doors: Server[] = [];
@@ -26,8 +39,8 @@ export class SlowLinks implements AsyncDisposable {
       const door = createServer((caller) => {
         const replica = connect(port, '127.0.0.1');
         sockets.add(caller).add(replica);
-        forward(caller, replica, delayMs);
-        forward(replica, caller, delayMs);
+        forward(caller, replica, slowness);
+        forward(replica, caller, slowness);
       });
       doors.push(door);
       await once(door.listen(0, '127.0.0.1'), 'listening');
@@ -45,14 +58,28 @@ export class SlowLinks implements AsyncDisposable {
   }
 }
 
-function forward(from: Socket, to: Socket, [least, most]: readonly [number, number]): void {
+const pieceBytes = 4096;
+
+function forward(from: Socket, to: Socket, slowness: Slowness): void {
+  const { delayMs: [least, most] = [0, 0], bytesPerMs = Infinity, stopsAfterBytes = Infinity } = slowness;
+  let freeMs = 0;
+  let passedBytes = 0;
   // Timers of the same millisecond expire in any order.
   const waiting: (() => void)[] = [];
-  const later = (then: () => void): void => {
+  const later = (bytes: number, then: () => void): void => {
+    passedBytes += bytes;
+    if (passedBytes > stopsAfterBytes) return;
+    const nowMs = performance.now();
+    freeMs = Math.max(freeMs, nowMs) + bytes / bytesPerMs;
     waiting.push(then);
-    setTimeout(() => waiting.shift()?.(), least + Math.random() * (most - least));
+    setTimeout(() => waiting.shift()?.(), freeMs - nowMs + least + Math.random() * (most - least)).unref();
   };
-  from.on('data', (data) => later(() => to.write(data)));
-  from.on('close', () => later(() => to.destroy()));
+  from.on('data', (data) => {
+    for (let at = 0; at < data.length; at += pieceBytes) {
+      const piece = data.subarray(at, at + pieceBytes);
+      later(piece.length, () => to.write(piece));
+    }
+  });
+  from.on('close', () => later(0, () => to.destroy()));
   from.on('error', () => {});
 }

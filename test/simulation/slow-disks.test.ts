@@ -1,9 +1,10 @@
 /** Disks on which a write takes longer than the election timeout, which is 150 ms in here. */
 import test from 'ava';
+import { asNodeId } from '../../src/raft/brands.js';
 import { noteWrite, quorumPatienceMs } from '../../src/raft/disks.js';
 import { fixedDelay, type Delay } from '../../src/delay.js';
 import type { World } from '../../src/simulation/world.js';
-import { createWorld, followersOf, leaderOf } from './worlds.js';
+import { createWorld, followersOf, idsOf, leaderOf } from './worlds.js';
 
 /** A world, and how long it takes until a value is committed there, whoever leads. */
 function createSlowWorld(
@@ -95,4 +96,21 @@ test('a write that took an hour is no reason to wait for one', (t) => {
   t.is(quorumPatienceMs(state), 0);
   noteWrite(state, second.id, 3_600_000);
   t.is(quorumPatienceMs(state), 100 * 150);
+});
+
+test('a group whose writes all take 2 s gets a new voter while its clients write on', (t) => {
+  let outcome: string | undefined;
+  const world = createWorld(
+    { nodes: 3, storeDelay: fixedDelay(2000) },
+    { replied: (_node, requestId, { type }) => void (requestId === 1 && (outcome = type)) },
+  );
+  world.run(30_000);
+  const leader = leaderOf(world);
+  world.add(asNodeId('n4'));
+  world.changeMembers(leader.id, { voters: idsOf(4), learners: [] }, { voters: idsOf(3), learners: [] }, 1);
+  for (let values = 0; values < 20; values += 1) {
+    world.run(3000);
+    world.propose(leader.id, 'x');
+  }
+  t.is(outcome, 'membersChanged');
 });

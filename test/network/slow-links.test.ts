@@ -1,0 +1,53 @@
+/** Two processes, and a text from `a` to `b` that takes 2 s on its connection. */
+import test from 'ava';
+import { asNodeId } from '../../src/raft/brands.js';
+import { SlowLinks } from '../replica/slow-links.js';
+import { deliveryOf, End, membersOf } from './support.js';
+
+const portOf = (address = ''): number => Number(address.split(':')[1]);
+
+async function open(id: string, { places }: SlowLinks): Promise<End> {
+  const members = membersOf({ a: portOf(places['a']?.address), b: portOf(places['b']?.address) });
+  return await new End(id, portOf(places[id]?.listen), members, {
+    address: places[id]?.address ?? null,
+  }).open();
+}
+
+async function sendLongText(a: End, b: End): Promise<void> {
+  await a.until(() => a.isConnectedTo('b'));
+  await b.until(() => b.isConnectedTo('a'));
+  a.stations.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b', { entries: ['x'.repeat(400_000)] })]);
+}
+
+/** Sends the answer to a heartbeat, and returns the backlog that it arrives with. */
+async function toldMs(from: End, to: End): Promise<number> {
+  const before = to.received.length;
+  for (const station of from.stations.values())
+    station.deliver([deliveryOf('', '', { type: 'appendEntriesReply', entryCount: 0 })]);
+  await to.until(() => to.received.length > before);
+  const { backlogMs = 0 } = (to.received[before]?.message ?? {}) as { backlogMs?: number };
+  return backlogMs;
+}
+
+test('a long text arrives over a slow link, and answers to heartbeats tell its time in both directions', async (t) => {
+  t.timeout(30_000);
+  await using links = await SlowLinks.open(['a', 'b'], { bytesPerMs: 200 });
+  await using a = await open('a', links);
+  await using b = await open('b', links);
+  await sendLongText(a, b);
+  await b.until(() => b.received.length === 1);
+  for (const ms of await Promise.all([toldMs(a, b), toldMs(b, a)])) t.true(ms > 1500, `${ms} ms`);
+});
+
+test('a connection that stops in the middle of a long text is made anew, though the kernel takes more bytes', async (t) => {
+  t.timeout(30_000);
+  await using links = await SlowLinks.open(['a', 'b'], { bytesPerMs: 200, stopsAfterBytes: 300_000 });
+  await using a = await open('a', links);
+  await using b = await open('b', links);
+  await sendLongText(a, b);
+  let times = 0;
+  // The next news is the new connection.
+  await a.until(() => (times += 1) > 1 && a.isConnectedTo('b'));
+  t.is(b.received.length, 0);
+  t.true((await toldMs(b, a)) < 1500);
+});
