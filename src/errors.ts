@@ -38,8 +38,8 @@ export type ErrorCode =
   /** The reason of a mandate's signal: another replica may lead. Stop what only the leader may do. */
   | 'leadershipLost'
   /**
-   * A write failed and the node takes no further part. See to the disk, then `restart(id)` it. A memory store that is full stays
-   * so: start another cluster.
+   * A write failed and the node takes no further part. See to the disk, then `restart(id)` it. After a full disk it comes back by
+   * itself. A memory store that is full stays so: start another cluster.
    */
   | 'storeFailed'
   /** The module of the state machine can't be loaded, or doesn't take back its own snapshot; the message says why. Mend the module. */
