@@ -97,6 +97,10 @@ export class Network {
     return this.#refusals.get(null)?.total ?? 0;
   }
 
+  get members(): ConfigurationInForce {
+    return this.#members;
+  }
+
   get links(): readonly LinkStatus[] {
     return [...this.#peers.values()].map((peer) => peer.status);
   }

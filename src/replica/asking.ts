@@ -1,13 +1,19 @@
-/** Asks other processes who they are, without joining them. */
-import { setTimeout } from 'node:timers/promises';
+/** Asks other processes who they are and what they know, without joining them. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { onAbort } from '../actor/lifeline.js';
+import type { NodeStatus } from '../actor/protocol.js';
 import { messageOf } from '../errors.js';
 import { ask } from '../network/ask.js';
+import type { Hello } from '../network/hello.js';
+import { Peer } from '../network/peer.js';
+import { versions } from '../network/versions.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
+import { isOlder } from '../raft/log.js';
 import { found, readIntroduction, type Introduction } from './founding.js';
 import type { ResolvedReplicaOptions } from './options.js';
 
-/** How often the others are asked until the group is formed, in ms. */
+/** How often the others are asked until their answers suffice, in ms. */
 const askAgainMs = 100;
 
 /**
@@ -30,7 +36,7 @@ export async function awaitFounding(
     const founding = found(self, options.members, new Map(answers));
     if ('configuration' in founding) return founding.configuration;
     onWaiting(founding.waitsFor);
-    await setTimeout(askAgainMs, undefined, { signal });
+    await sleep(askAgainMs, undefined, { signal });
   }
 }
 
@@ -41,6 +47,82 @@ export async function introductionOf(
   { group, credentials }: ResolvedReplicaOptions,
 ): Promise<Introduction> {
   return readIntroduction(await ask({ id, group, address }, credentials), id, group);
+}
+
+/**
+ * Asks the others, for one election timeout at most, whether the members have changed after the end of this node's log. Resolves with
+ * one that says so; null: none does.
+ */
+export async function findLaterMembers(
+  { id, incarnation, lastLogTerm, lastLogIndex }: NodeStatus,
+  store: string,
+  options: ResolvedReplicaOptions,
+  signal: AbortSignal,
+): Promise<NodeId | null> {
+  const { group, members, node } = options;
+  const configured = { term: lastLogTerm, index: lastLogIndex };
+  const self = { group, id, address: members[id] ?? '', store, incarnation, configured };
+  const over = new AbortController();
+  const timer = setTimeout(() => over.abort(), node.electionTimeoutMs);
+  const forget = onAbort(signal, () => over.abort());
+  const knowing = await Promise.all(
+    othersIn(options).map(async ([other, address]) => {
+      while (!over.signal.aborted) {
+        const isLater =
+          (await knowsLater({ id: other, address }, self, options, over.signal)) &&
+          !(await dependsOnSelf(other, address, options));
+        if (isLater === true) over.abort();
+        if (isLater !== null) return isLater ? other : null;
+        await sleep(askAgainMs, undefined, { signal: over.signal }).catch(() => {});
+      }
+      return null;
+    }),
+  );
+  clearTimeout(timer);
+  forget();
+  return knowing.find((other) => other !== null) ?? null;
+}
+
+/** Calls a process and hangs up after its hello, which tells of its members in every version. Null: it has not said. */
+async function knowsLater(
+  other: { readonly id: NodeId; readonly address: string },
+  self: Hello,
+  { credentials }: ResolvedReplicaOptions,
+  signal: AbortSignal,
+): Promise<boolean | null> {
+  return await new Promise((resolve) => {
+    const end = (isLater: boolean | null): void => {
+      forget();
+      peer.close();
+      resolve(isLater);
+    };
+    const peer = new Peer(
+      other,
+      () => self,
+      { credentials, versions },
+      {
+        judge: () => null,
+        // A node that has just begun has yet to tell its supervisor of the members in its log.
+        onMet: ({ configured }) => end(configured.index === 0 ? null : isOlder(self.configured, configured)),
+        // Only a process whose members are no older than the caller's refuses it for these reasons.
+        onRefused: ({ reason }) => end(reason === 'notAMember' || reason === 'otherStore' ? true : null),
+        onLost: () => end(null),
+        onNonsense: () => end(null),
+        onFrame: () => {},
+      },
+    );
+    const forget = onAbort(signal, () => end(null));
+  });
+}
+
+/**
+ * Whether the members that a process knows still have this node as their sole voter, or are only changing from that. They prove no old
+ * copy then: a leader sends an entry while it writes it, and may have been killed in between. Nobody could lead if it stayed away.
+ */
+async function dependsOnSelf(id: NodeId, address: string, options: ResolvedReplicaOptions): Promise<boolean> {
+  const introduction = await introductionOf(id, address, options).catch(() => null);
+  const { voters = [], oldVoters = null } = introduction?.configuration ?? {};
+  return (oldVoters ?? voters).join() === options.id;
 }
 
 function othersIn({ id: self, members }: ResolvedReplicaOptions): [id: NodeId, address: string][] {

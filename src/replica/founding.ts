@@ -20,6 +20,8 @@ export interface Introduction {
   readonly members: readonly NodeId[];
   /** The configuration that it boots with; null: it belongs to no group yet. */
   readonly founding: Configuration | null;
+  /** The configuration in force; earlier versions leave it out. */
+  readonly configuration?: Configuration;
 }
 
 export type Founding =
@@ -69,14 +71,15 @@ export function found(
 export function readIntroduction(value: unknown, id: NodeId, group: string): Introduction {
   if (!isRecord(value) || !Array.isArray(value['members']))
     throw new Error('what listens there is no replica');
-  const { founding, store, members } = value;
+  const { founding, store, members, configuration } = value;
   if (value['group'] !== group || value['id'] !== id)
     throw new Error(plainText(`there is ${String(value['id'])} of ${String(value['group'])}`));
   if (
     typeof store !== 'string' ||
     !members.every(isNodeId) ||
-    !(founding === null || isConfiguration(founding))
+    !(founding === null || isConfiguration(founding)) ||
+    !(configuration === undefined || isConfiguration(configuration))
   )
     throw new Error('its introduction makes no sense');
-  return { id, group, store, members, founding };
+  return { id, group, store, members, founding, ...(configuration === undefined ? {} : { configuration }) };
 }

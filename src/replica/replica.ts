@@ -18,6 +18,7 @@ import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
 import { Mandates, type Mandate } from '../mandate/mandates.js';
+import { atExit } from './exit.js';
 import { Leading, type Work } from './leading.js';
 import {
   checkMembers,
@@ -28,6 +29,9 @@ import {
 import type { FromReplica, ReplicaInit } from './protocol.js';
 import type { ReplicaSupervisor } from './supervisor.js';
 import { Tenure } from '../mandate/tenure.js';
+
+/** The longest time for which a process that exits waits for its supervisor's thread, in ms. */
+const longestExitMs = 1_000;
 
 export interface ReplicaStatus {
   readonly id: NodeId;
@@ -64,6 +68,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   readonly #leading: Leading;
   readonly #nodes: Nodes;
   readonly #onSigterm = (): void => void this.#endBySigterm();
+  readonly #forgetExit: () => void;
   #stopped: Promise<void> | null = null;
 
   private constructor(options: ResolvedReplicaOptions, store: string) {
@@ -82,9 +87,16 @@ export class Replica<M = undefined> implements AsyncDisposable {
     this.#thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
       { options, store, tenure },
       new URL('../../workers/replica.js', import.meta.url).href,
-      { onMessage: (message) => this.#receive(message), onExited: (error) => this.#end(error) },
+      {
+        onMessage: (message) => this.#receive(message),
+        onExited: (error) => {
+          this.#forgetExit();
+          this.#end(error);
+        },
+      },
     );
     this.#nodes = new Nodes(options.node, this.#thread.keepAlive);
+    this.#forgetExit = atExit(() => this.#endByExit());
   }
 
   /**
@@ -241,6 +253,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
       // One that can't hand over is no reason to stay: the others will find out by themselves.
     }
     this.#end(new ElectorateError('clusterStopped', 'The replica was stopped'));
+    // Its supervisor says goodbye now, and soon takes no more calls.
+    this.#forgetExit();
     await this.#thread.stop();
     this.#nodes.close();
   }
@@ -286,6 +300,15 @@ export class Replica<M = undefined> implements AsyncDisposable {
     await this.stop();
     // As if nobody had listened.
     if (process.listenerCount('SIGTERM') === 0) process.kill(process.pid, 'SIGTERM');
+  }
+
+  /** The signal first: this thread takes no message any more, so it gets no further mandate, and the others may elect at once. */
+  #endByExit(): void {
+    this.#mandates.close();
+    const told = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+    void this.#thread.call((supervisor) => supervisor.leave(told)).catch(() => {});
+    // After an election timeout they have found out by themselves.
+    Atomics.wait(told, 0, 0, Math.min(this.options.node.electionTimeoutMs, longestExitMs));
   }
 
   async #call<T>(invoke: SupervisorCall<T, ReplicaSupervisor>): Promise<T> {

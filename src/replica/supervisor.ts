@@ -2,9 +2,10 @@
  * The supervisor of a replica: runs its node, keeps the links to the others, and decides for how long the service may act as leader.
  * It has a thread of its own, so that a busy service costs nobody a heartbeat.
  */
+import { setImmediate } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
-import type { Delivery, NodeEvents } from '../actor/protocol.js';
+import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
 import { answerCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, noteReplica, storePathOf } from '../cluster/data-dir.js';
 import { alarmsOn } from '../cluster/delay-line.js';
@@ -19,10 +20,10 @@ import type { FlatMessage } from '../flat.js';
 import { Network, type Station } from '../network/network.js';
 import { coreOptions } from '../options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
-import type { Configuration } from '../raft/configuration.js';
+import { isSoleVoter, type Configuration } from '../raft/configuration.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { Authority } from '../mandate/authority.js';
-import { awaitFounding, introductionOf } from './asking.js';
+import { awaitFounding, findLaterMembers, introductionOf } from './asking.js';
 import type { Introduction } from './founding.js';
 import type { Monitor } from './monitor.js';
 import { Ports } from './ports.js';
@@ -43,6 +44,8 @@ export class ReplicaSupervisor {
   readonly #authority: Authority;
   readonly #ports: Ports;
   readonly #stopping = new AbortController();
+  /** The newest life of the node that has taken part. */
+  #life: NodeLife | null = null;
   #founding: Configuration | null;
   #waitsFor: string | null = null;
   #lives: number;
@@ -118,6 +121,7 @@ export class ReplicaSupervisor {
       livesBefore: this.#lives,
       router: {
         connect: (thread) => {
+          this.#life = thread;
           this.#router.connect(thread);
           this.#network.join(thread.incarnation);
         },
@@ -145,7 +149,7 @@ export class ReplicaSupervisor {
   async start(): Promise<void> {
     await this.#openMonitor();
     await this.#network.listen(this.#init.options.listen);
-    if (this.#founding === null) this.#askMembers();
+    if (this.#founding === null) this.#meanwhile(this.#form());
     else await this.#begin();
   }
 
@@ -207,15 +211,29 @@ export class ReplicaSupervisor {
     this.#authority.close();
   }
 
+  /**
+   * The process exits: its service has stopped for good, and waits until `told` is 1. The node is cut off before the goodbye, so that no
+   * heartbeat or vote follows it. Its thread is not waited for: its store is made to be ended at any moment.
+   */
+  async leave(told: Int32Array): Promise<void> {
+    this.#router.close();
+    if (this.#life !== null) this.#network.sayGoodbye(this.#life.incarnation, this.#life.ledger.shownTerm);
+    // TLS keeps a text back until the write before it is reported as done, which takes a turn of the event loop.
+    await setImmediate();
+    Atomics.store(told, 0, 1);
+    Atomics.notify(told, 0);
+  }
+
   get #introduction(): Introduction {
     const { store, options } = this.#init;
     const { id, group, node } = options;
-    return { id, group, store, members: node.voters, founding: this.#founding };
+    const { configuration } = this.#network.members;
+    return { id, group, store, members: node.voters, founding: this.#founding, configuration };
   }
 
-  /** Asks the others until it is clear which group this node belongs to. */
-  #askMembers(): void {
-    this.#form().catch((error: unknown) => {
+  /** The start does not wait for other processes. */
+  #meanwhile(asking: Promise<void>): void {
+    asking.catch((error: unknown) => {
       // The store was refused: that was reported, and it stays so.
       this.#waitsFor = messageOf(error);
     });
@@ -235,9 +253,32 @@ export class ReplicaSupervisor {
     this.#learnMembers(inForce(this.#founding));
     const begin = await this.#node.launch();
     markFounded(this.#init.options.dataDir);
-    this.#stopping.signal.throwIfAborted();
-    this.#waitsFor = null;
-    begin();
+    const takePart = (): void => {
+      this.#stopping.signal.throwIfAborted();
+      this.#waitsFor = null;
+      begin();
+    };
+    const hasOthers = Object.keys(this.#init.options.members).length > 1;
+    const node = hasOthers ? await this.#ports.nodeStatus() : null;
+    if (node === null || !isSoleVoter(node.configuration, node.id)) takePart();
+    else this.#meanwhile(this.#refuseOldCopy(node).then(takePart));
+  }
+
+  /** A sole voter needs nobody to be elected: a copy of its store from before the group grew would lead beside the real leader. */
+  async #refuseOldCopy(node: NodeStatus): Promise<void> {
+    const { store, options } = this.#init;
+    this.#waitsFor = 'the other `members`: it is the only voter, and asks whether that has changed';
+    const other = await findLaterMembers(node, store, options, this.#stopping.signal);
+    if (other === null) return;
+    await this.#node.stop();
+    const reason =
+      `${other}: it knows later members than ${node.id}, whose \`dataDir\` is an old copy. Bring back the newest one; ` +
+      `or empty it, remove ${node.id} with \`changeMembers\`, and add it again`;
+    this.#emit(
+      { type: 'failed', code: 'storeLost', reason },
+      { node: node.id, incarnation: node.incarnation },
+    );
+    throw new ElectorateError('storeLost', reason);
   }
 
   #settingsOf(incarnation: number): NodeSettings {

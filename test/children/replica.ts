@@ -1,20 +1,35 @@
 /**
  * A replica in a process of its own: `replica.js OPTIONS`, as JSON. Its lines: `ready`; `leads TERM MS` and `lost TERM MS REASON`, on
  * the clock that all processes share; with `"counts": true` also `acknowledged CLIENT NUMBER MS`, for as long as it lives; `follows NODE MS` when a node has found a leader.
- * It reads lines, too: `block MS` keeps its main thread busy, `status` is answered with `status JSON`, `stop` ends it in order.
+ * With `"windsUpMs"` it works in `lead`, and says `done TERM MS` so long after its signal.
+ *
+ * It reads lines, too: `block MS` keeps its main thread busy, `status` is answered with `status JSON`, `members JSON` with `changed`,
+ * `calendar MS` sets its calendar forward, `fail` makes its work throw, and `stop` ends it in order. `end HOW` ends it without a stop.
  */
+import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { sharedNowMs } from '../../src/actor/clock.js';
-import { ElectorateError, Replica, type ReplicaOptions } from '../../src/index.js';
+import { ElectorateError, Replica, type Mandate, type ReplicaOptions } from '../../src/index.js';
 import type InOrder from './in-order.js';
 
-const { counts = false, ...options } = JSON.parse(process.argv[2] ?? '') as ReplicaOptions & {
+const {
+  counts = false,
+  windsUpMs,
+  ...options
+} = JSON.parse(process.argv[2] ?? '') as ReplicaOptions & {
   counts?: boolean;
+  windsUpMs?: number;
 };
 
 function say(...words: readonly unknown[]): void {
   process.stdout.write(`${words.join(' ')}\n`);
 }
+
+// Before the start: the replica keeps the function that it finds then.
+const { now } = Date;
+let aheadMs = 0;
+Date.now = () => now() + aheadMs;
 
 const replica = await Replica.start<InOrder>({
   ...options,
@@ -23,15 +38,53 @@ const replica = await Replica.start<InOrder>({
 say('ready');
 replica.subscribe(({ type, node, atMs }) => {
   if (type === 'leaderKnown') say('follows', node, atMs);
+  if (type === 'exitNoticed') say('noticed');
 });
 
+const orders = new EventEmitter();
+
+function report({ term, signal }: Mandate): void {
+  say('leads', term, sharedNowMs());
+  signal.addEventListener('abort', () => {
+    const { details } = signal.reason as ElectorateError;
+    say('lost', term, sharedNowMs(), details['reason']);
+    orders.emit('lost');
+  });
+}
+
+async function work(mandate: Mandate): Promise<void> {
+  report(mandate);
+  // Rejects at an `error`.
+  await once(orders, 'lost');
+  await setTimeout(windsUpMs);
+  say('done', mandate.term, sharedNowMs());
+}
+
 async function lead(): Promise<void> {
-  for await (const { term, signal } of replica.leadership()) {
-    say('leads', term, sharedNowMs());
-    signal.addEventListener('abort', () => {
-      const { details } = signal.reason as ElectorateError;
-      say('lost', term, sharedNowMs(), details['reason']);
-    });
+  if (windsUpMs === undefined) for await (const mandate of replica.leadership()) report(mandate);
+  else await replica.lead(work).catch(({ message }: Error) => say('failed', message));
+}
+
+/** As a service that has a listener of its own for the exit, and exits when it loses its signal. */
+function end(how: string): void {
+  process.on('exit', () => say('exits'));
+  orders.on('lost', () => process.exit(99));
+  setImmediate(() => {
+    if (how === 'exit') process.exit(7);
+    if (how === 'throw') throw new Error('nobody catches this');
+    void Promise.reject(new Error('nobody handles this'));
+  });
+}
+
+/** Tries again: a change is refused when the leader changes meanwhile. */
+async function changeMembers(members: Record<string, string>): Promise<void> {
+  try {
+    await replica.changeMembers(members);
+    say('changed');
+  } catch (error) {
+    say('unchanged', (error as ElectorateError).code);
+    await setTimeout(100);
+    await changeMembers(members);
   }
 }
 
@@ -46,13 +99,17 @@ async function count(): Promise<void> {
 
 async function listen(): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
-    const [word, ms] = line.split(' ');
+    const [word, value = ''] = line.split(' ');
     if (word === 'block') {
-      const endMs = sharedNowMs() + Number(ms);
+      const endMs = sharedNowMs() + Number(value);
       while (sharedNowMs() < endMs);
       say('unblocked', sharedNowMs());
     } else if (word === 'status') say('status', JSON.stringify(await replica.status()));
     else if (word === 'count') say('counted', JSON.stringify(await replica.read(null)));
+    else if (word === 'members') void changeMembers(JSON.parse(value) as Record<string, string>);
+    else if (word === 'calendar') aheadMs += Number(value);
+    else if (word === 'fail') orders.emit('error', new Error('the work has failed'));
+    else if (word === 'end') end(value);
     else if (word === 'stop') break;
   }
   await replica.stop();

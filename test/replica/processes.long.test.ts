@@ -145,6 +145,7 @@ test.serial(
     for (const line of lines) clients.take(line);
     t.deepEqual(clients.wrongIn((await processes.ask(processes.leader, 'count', 'counted')) as Counts), []);
     t.true(clients.acknowledged > kills);
+    t.log(processes.summary);
     t.deepEqual(processes.overlaps, []);
     t.true(processes.reigns.length > kills / 4);
 

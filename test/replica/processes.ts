@@ -8,10 +8,13 @@ import { sharedNowMs } from '../../src/actor/clock.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
+import type { ReplicaStatus } from '../../src/replica/replica.js';
+import type { Counts } from '../children/in-order.js';
 import { temporaryFolder } from '../cluster/support.js';
+import { Clients } from '../evidence/lives.js';
 import { freePorts } from '../network/support.js';
 
-const program = fileURLToPath(new URL('../children/replica.js', import.meta.url));
+const ownProgram = fileURLToPath(new URL('../children/replica.js', import.meta.url));
 
 /** The time in which one replica could act as leader. */
 export interface Reign {
@@ -21,7 +24,14 @@ export interface Reign {
   untilMs: number;
 }
 
-type Options = Partial<ReplicaOptions> & { readonly counts?: boolean };
+type Options = Partial<ReplicaOptions> & {
+  readonly counts?: boolean;
+  readonly windsUpMs?: number;
+  /** That of another version. */
+  readonly program?: string;
+  /** Its error output is heard as lines that begin with `stderr`, and not shown. */
+  readonly mayFail?: boolean;
+};
 
 /** Where a replica runs. */
 export interface Place {
@@ -47,6 +57,8 @@ export class Processes implements AsyncDisposable {
   readonly #places: Readonly<Record<string, Place>>;
   readonly credentials: ReadonlyMap<string, Credentials>;
   readonly #folder: AsyncDisposable;
+  /** The newest `acknowledged` of each client. */
+  readonly #acknowledged = new Map<string, string>();
   readonly #running = new Map<string, ChildProcess>();
   readonly #listeners = new Set<(id: string, words: readonly string[]) => void>();
 
@@ -63,14 +75,19 @@ export class Processes implements AsyncDisposable {
     this.#folder = folder;
   }
 
-  /** Three processes with mutual TLS, which have all elected somebody. */
-  static async start(options: Options = {}, places?: Readonly<Record<string, Place>>): Promise<Processes> {
+  /** Three processes with mutual TLS, which have yet to be started. */
+  static async create(options: Options = {}, places?: Readonly<Record<string, Place>>): Promise<Processes> {
     const authority = await makeAuthority('g', 1);
     const credentials = new Map<string, Credentials>();
     for (const id of Processes.ids)
       credentials.set(id, await makeCredentials(authority, { group: 'g', id, days: 1 }));
     const found = places ?? (await onThisMachine(Processes.ids));
-    const processes = new Processes(options, found, credentials, await temporaryFolder());
+    return new Processes(options, found, credentials, await temporaryFolder());
+  }
+
+  /** All three run, and have elected somebody. */
+  static async start(options: Options = {}, places?: Readonly<Record<string, Place>>): Promise<Processes> {
+    const processes = await Processes.create(options, places);
     const leads = processes.until((_, [word]) => word === 'leads');
     await Promise.all(processes.ids.map((id) => processes.start(id)));
     await leads;
@@ -104,20 +121,29 @@ export class Processes implements AsyncDisposable {
   }
 
   /** Resolves when others can reach it. */
-  async start(id: string): Promise<void> {
+  async start(id: string, own: Options = {}): Promise<void> {
     const { listen, command = [] } = this.#places[id] ?? {};
-    const options = {
+    const {
+      program = ownProgram,
+      mayFail = false,
+      ...options
+    } = {
       id,
       group: 'g',
-      members: Object.fromEntries(this.ids.map((each) => [each, this.#places[each]?.address])),
+      members: this.addressesOf(this.ids),
       listen,
       tls: this.credentials.get(id),
       dataDir: join(this.path, id),
       electionTimeoutMs: 150,
       ...this.#options,
+      ...own,
     };
     const [first = '', ...more] = [...command, process.execPath, program, JSON.stringify(options)];
-    const child = spawn(first, more, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const child = spawn(first, more);
+    createInterface({ input: child.stderr }).on('line', (line) => {
+      if (mayFail) this.#hear(id, ['stderr', line]);
+      else process.stderr.write(`${line}\n`);
+    });
     // It may be killed while it is told something.
     child.stdin.on('error', () => {});
     this.#running.set(id, child);
@@ -128,6 +154,53 @@ export class Processes implements AsyncDisposable {
     });
     failed.catch(() => {});
     await Promise.race([ready, failed]);
+  }
+
+  addressesOf(ids: readonly string[]): Record<string, string> {
+    return Object.fromEntries(ids.map((id) => [id, this.#places[id]?.address ?? '']));
+  }
+
+  async changeMembers(by: string, ids: readonly string[]): Promise<void> {
+    this.tell(by, `members ${JSON.stringify(this.addressesOf(ids))}`);
+    await this.until((who, [word]) => who === by && word === 'changed');
+  }
+
+  /** Resolves with its exit code, when all its lines are heard. */
+  async end(id: string, line = 'stop'): Promise<number | null> {
+    const child = this.#running.get(id);
+    if (child === undefined) throw new Error(`${id} is not running`);
+    this.tell(id, line);
+    await once(child, 'close');
+    return child.exitCode;
+  }
+
+  /** A reign that has not ended, now or as soon as there is one. */
+  async reigning(): Promise<Reign> {
+    for (;;) {
+      const reign = this.reigns.at(-1);
+      if (reign?.untilMs === Infinity) return reign;
+      await this.until((_, [word]) => word === 'leads');
+    }
+  }
+
+  async status(id: string): Promise<ReplicaStatus> {
+    return (await this.ask(id, 'status', 'status')) as ReplicaStatus;
+  }
+
+  /** The writes that are lost or applied twice, as this replica reads them: there must be none. */
+  async wrongWrites(id: string): Promise<string[]> {
+    // They go on writing: what is acknowledged from now on may be missing in the answer.
+    const clients = new Clients();
+    for (const line of this.#acknowledged.values()) clients.take(line);
+    if (clients.acknowledged === 0) return ['nothing was written'];
+    return clients.wrongIn((await this.ask(id, 'count', 'counted')) as Counts);
+  }
+
+  /** For the log of a test. */
+  get summary(): string {
+    const inOrder = this.reigns.toSorted((a, b) => a.term - b.term);
+    const gapsMs = inOrder.slice(1).map(({ fromMs }, at) => fromMs - (inOrder[at]?.untilMs ?? fromMs));
+    return `${inOrder.length} reigns; the longest time without a leader: ${Math.round(Math.max(0, ...gapsMs))} ms`;
   }
 
   isUp(id: string): boolean {
@@ -170,7 +243,8 @@ export class Processes implements AsyncDisposable {
     if (child === undefined) throw new Error(`${id} is not running`);
     const atMs = sharedNowMs();
     child.kill('SIGKILL');
-    await once(child, 'exit');
+    // Its last lines may come after its exit.
+    await once(child, 'close');
     for (const reign of this.reigns) if (reign.id === id && reign.untilMs === Infinity) reign.untilMs = atMs;
     return atMs;
   }
@@ -192,6 +266,7 @@ export class Processes implements AsyncDisposable {
   #hear(id: string, words: readonly string[]): void {
     const [word, term, ms] = words;
     if (word === 'leads') this.reigns.push({ id, term: Number(term), fromMs: Number(ms), untilMs: Infinity });
+    if (word === 'acknowledged') this.#acknowledged.set(words[1] ?? '', words.join(' '));
     const ended = this.reigns.find((reign) => reign.id === id && reign.term === Number(term));
     if (word === 'lost' && ended !== undefined) ended.untilMs = Number(ms);
     for (const listener of this.#listeners) listener(id, words);
