@@ -218,8 +218,13 @@ const costs: Shape<Costs> = object(
   sameFor(['message', 'candidateWrite', 'voterWrite', 'logWrite', 'notice'], listOf(number)),
 );
 
-/** Nothing is computed on it here: scripts get it as it was written. */
-const untouched = partly<object>({}) as Shape<never>;
+/** Nothing is computed on a summary here: it is for scripts. */
+const summary = partly<object>({}) as Shape<never>;
+
+const machine = partly<{ readonly memoryBytes: unknown; readonly busy: unknown }>({
+  memoryBytes: maybe(number),
+  busy: maybe(numberOrNull),
+}) as Shape<Result['machine']>;
 
 const run: Shape<Run> = partly<Run>({
   run: number,
@@ -238,12 +243,12 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   runs: listOf(run),
   throughput: usually([], listOf(object({ run: number, writes: calls, reads: calls }))),
   costs,
-  summary: untouched,
+  summary,
 });
 
 const result: Shape<Result> = partly<Result>({
   experiment: string as Shape<Result['experiment']>,
-  machine: untouched,
+  machine,
   cells: listOf((value) => {
     const read = measured(value);
     return { ...read, elections: read.elections.map((each) => filledIn(each, read.cell.fault)) };

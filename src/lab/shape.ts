@@ -139,11 +139,36 @@ export function object<T extends object>(parts: { readonly [K in keyof T]-?: Sha
   };
 }
 
-/** Checks these parts alone, and takes all others over as they are. */
+/** Checks these parts, and takes all others over as plain data of any type: a report may show them. */
 export function partly<T extends object>(parts: { readonly [K in keyof T]?: Shape<T[K]> }): Shape<T> {
   const checked = object(parts as Record<string, Shape<unknown>>);
   return (value) => {
     const read = checked(value);
-    return { ...(value as T), ...read };
+    const others = Object.entries(value as T).filter(([name]) => !Object.hasOwn(parts, name));
+    return { ...plainParts(others, maxLevels), ...read } as T;
+  };
+}
+
+/** To show or write a value takes a recursive call for each level. */
+const maxLevels = 16;
+
+/** Leaves out the names that every object has: with a `toString` of its own, an object throws where it is shown. */
+function plainParts(parts: readonly (readonly [string, unknown])[], levels: number): object {
+  const shape = plainData(levels);
+  return Object.fromEntries(
+    parts
+      .filter(([name]) => !(name in Object.prototype))
+      .map(([name, part]) => [string(name), readPart(shape, part, string(name))]),
+  );
+}
+
+function plainData(levels: number): Shape<unknown> {
+  return (value) => {
+    if (typeof value === 'string') return string(value);
+    if (typeof value !== 'object' || value === null) return value;
+    if (levels === 0) throw new Misfit(`nested at most ${maxLevels} levels deep`);
+    return Array.isArray(value)
+      ? listOf(plainData(levels - 1))(value)
+      : plainParts(Object.entries(value), levels - 1);
   };
 }

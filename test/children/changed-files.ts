@@ -22,6 +22,7 @@ import { readReleased } from '../released/files.js';
 
 const [folder = ''] = process.argv.slice(2);
 const file = join(folder, 'changed');
+const original = join(folder, 'original');
 const commands = [...results, ...checks];
 
 const texts = {
@@ -75,12 +76,13 @@ for (const [name, text] of Object.entries(texts)) {
   const command = commands.find(({ usage }) => usage.startsWith(`${name} `));
   if (command === undefined) throw new Error(`There is no command ${name}`);
   const picture = { picture: join(folder, 'picture.svg'), force: true };
+  writeFileSync(original, text);
   await assert(
     asyncProperty(change, async (changeText) => {
       writeFileSync(file, changeText(text));
       shown = '';
       try {
-        await command.run([{}], name === 'compare' ? [file, file] : [file]);
+        await command.run([{}], name === 'compare' ? [file, original] : [file]);
         if (name === 'replay') await command.run([picture], [file]);
       } catch (error) {
         if (!(error instanceof ElectorateError)) throw error;

@@ -6,6 +6,7 @@ import { runExperiment } from '../../src/lab/experiment.js';
 import { parseResult, readResult } from '../../src/lab/read.js';
 import { stress } from '../../src/lab/stress.js';
 import { explain } from '../../src/lab/explain.js';
+import { circumstances } from '../../src/report/circumstances.js';
 import { temporaryFolder } from '../cluster/support.js';
 
 const result = await runExperiment('bench', [{ engine: 'simulation', elections: 2, cluster: { seed: 1 } }]);
@@ -83,6 +84,21 @@ test('what a file names is shown as it is, and no unknown name gets further', (t
     /`cells\[0\]\.elections\[0\]\.marks\[0\]` .*one of/u,
   );
   t.regex(messageOf('{"schema":"\\u001b[2J"}'), /its schema is ␛\[2J$/u);
+});
+
+test('conditions of a file are shown as plain text, whatever their names and values are', (t) => {
+  const odd = { fault: null, engine: { '\u001b[2J': 'a\nWorse', ms: { toString: 1 } }, constructor: 1 };
+  const read = parseResult(changed({ cell: { ...cell?.cell, ...odd } }, {}), 'a.json');
+  const shown = circumstances(read, result).flatMap(Object.values).join();
+  t.regex(shown, /␛\[2J a␊Worse/u);
+  t.notRegex(shown, /\p{Cc}|native code/u);
+});
+
+test('a part that is nested too deep, or a figure of the machine that is no number, is named', (t) => {
+  const withMachine = (machine: object): string => JSON.stringify({ ...result, machine });
+  const nested = withMachine({ cpu: 'deep' }).replace('"deep"', '['.repeat(10_000) + ']'.repeat(10_000));
+  t.regex(messageOf(nested), /`machine\.cpu\[0\].* nested at most 16 levels/u);
+  t.regex(messageOf(withMachine({ busy: 'very' })), /`machine\.busy` .* a number/u);
 });
 
 test('a file is read as any program saves it', async (t) => {
