@@ -19,11 +19,17 @@ export function openBrowser(address: string): void {
   const [command, ...args] = openers[process.platform] ?? [];
   const hasScreen = process.platform !== 'linux' || process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'];
   if (command === undefined || !process.stdout.isTTY || !hasScreen) return;
-  const shown = address.startsWith('file:') ? address : leadTo(address);
+  const shown = address.startsWith('file:') ? pageAt(address) : leadTo(address);
   if (shown === null) return;
   const opened = spawn(command, [...args, shown], { stdio: 'ignore', detached: true });
   opened.on('error', removeLead);
   opened.unref();
+}
+
+/** Null: the system picks the program by the ending of a file, and would run one that ends like a script. */
+function pageAt(address: string): string | null {
+  // To `cmd` of Windows, the rest of a name after `&` is another command.
+  return /\.html?$/iu.test(address) ? address.replaceAll('&', '%26') : null;
 }
 
 /** Called when a browser has come. */
