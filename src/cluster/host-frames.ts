@@ -8,6 +8,7 @@ import { isAddress } from '../address.js';
 import { resolveDelay } from '../delay.js';
 import { isDelivery, isTime, packed, parseText, unpacked } from '../network/frames.js';
 import { isNodeId } from '../options.js';
+import { plainText } from '../plain-text.js';
 import { isConfiguration, isCount, isRecord } from '../storage/parse-stored.js';
 import { manifest } from '../version.js';
 import type { FromHosted, ToHosted, Verb } from './hosted-node.js';
@@ -52,6 +53,12 @@ export function readToHost(text: string): ToHost {
 /** @throws Error when it is none */
 export function readFromHost(text: string): FromHost {
   const frame = checked<FromHost>(text, fromHost);
+  // These texts become errors and events, which a terminal shows.
+  if (frame.type === 'storeFailed') return { ...frame, error: plainText(frame.error) };
+  if (frame.type === 'exited') {
+    const refused = frame.refused && { ...frame.refused, message: plainText(frame.refused.message) };
+    return { ...frame, reason: plainText(frame.reason), refused };
+  }
   return frame.type === 'outgoing' ? { ...frame, messages: frame.messages.map(unpacked) } : frame;
 }
 

@@ -80,6 +80,10 @@ class Host {
         done(refusal === null, 403, JSON.stringify(refusal));
       },
     });
+    this.#door.on('wsClientError', ({ message }, socket) => {
+      socket.destroy();
+      this.#tellRefusal(`Somebody asked for a connection that is no WebSocket: ${message}`);
+    });
     this.#server = makeServer(
       credentials,
       ({ detail }) => this.#tellRefusal(detail),

@@ -13,6 +13,7 @@ import { step } from '../../src/raft/step.js';
 import { maxCount } from '../../src/storage/parse-stored.js';
 import { nothing } from '../storage/stores.js';
 import { slow } from './harness.js';
+import { seeded } from '../seeded.js';
 
 const ids = ['n1', 'n2', 'n3'];
 const peers = new Set(['n2', 'n3']);
@@ -139,7 +140,7 @@ for (const [profile, rules, adaptiveTimeout] of [
       fc.property(fc.array(happenings, { minLength: 20, maxLength: 40 }), (drawn) => {
         accepted += runThrough({ rules, adaptiveTimeout }, drawn);
       }),
-      { numRuns: 400 },
+      seeded(400),
     );
     t.true(accepted > 3000);
   });

@@ -8,6 +8,7 @@ import type { Entry } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import { command } from '../storage/stores.js';
 import { append, appendReply, heartbeat, timeoutNow, voteReply, voteRequest } from './messages.js';
+import { seeded } from '../seeded.js';
 
 const peers = new Set(['n2', 'n3']);
 
@@ -224,6 +225,6 @@ test('no value whatever makes the parser throw', (t) => {
     fc.property(fc.oneof(anything, spoilt), (value) => {
       t.notThrows(() => parseMessage(value, peers));
     }),
-    { numRuns: 500 },
+    seeded(500),
   );
 });

@@ -19,6 +19,7 @@ import { checks } from '../../src/cli/checks.js';
 import { results } from '../../src/cli/results.js';
 import { ElectorateError } from '../../src/errors.js';
 import { readReleased } from '../released/files.js';
+import { seeded } from '../seeded.js';
 
 const [folder = ''] = process.argv.slice(2);
 const file = join(folder, 'changed');
@@ -91,6 +92,6 @@ for (const [name, text] of Object.entries(texts)) {
       }
       if (/[^\P{Cc}\n]|\[native code\]/u.test(shown)) throw new Error(`It printed ${JSON.stringify(shown)}`);
     }),
-    { seed: 1, numRuns: 150 },
+    seeded(150),
   );
 }

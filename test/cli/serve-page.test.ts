@@ -14,6 +14,7 @@ import { resolveCell } from '../../src/lab/cell.js';
 import type { Moment } from '../../src/report/browser/story.js';
 import { livePage } from '../../src/report/live-page.js';
 import { eventually, quick } from '../cluster/support.js';
+import { seeded } from '../seeded.js';
 
 const html = await livePage(methodsOf(Cluster.prototype));
 
@@ -189,7 +190,7 @@ test.serial('whatever is sent, there is a result or a refusal in words, and the 
       const { code, body } = await ask(`${served.address}call`, {}, sent);
       t.true(code === 204 || (code === 400 && /JSON|^Expected|^Nobody leads/u.test(body)), `${code} ${body}`);
     }),
-    { numRuns: 1000 },
+    seeded(1000),
   );
   told.say({ text: 'still here' });
   await storyUntil(served.address, stillHere);

@@ -22,6 +22,7 @@ import { ElectorateError } from '../../src/errors.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import { alteredBytes, alteredJson } from '../altered.js';
 import { findTracer } from '../evidence/recorded-disk.js';
+import { seeded } from '../seeded.js';
 
 const source = new URL('../../src/cluster/data-dir.js', import.meta.url);
 const withFolder = test as TestFn<{ folder: string }>;
@@ -112,7 +113,7 @@ withFolder(
           seen.refused += 1;
         }
       }),
-      { numRuns: 150 },
+      seeded(150),
     );
     t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));
   },

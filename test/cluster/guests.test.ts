@@ -1,4 +1,6 @@
 /** A host, and clusters that say what they like. */
+import { once } from 'node:events';
+import { get } from 'node:http';
 import test from 'ava';
 import { array, assert, asyncProperty } from 'fast-check';
 import { Cluster } from '../../src/cluster/cluster.js';
@@ -7,6 +9,7 @@ import { openHost } from '../../src/cluster/host.js';
 import { heartbeat, voteRequest } from '../actor/messages.js';
 import { spoilt } from '../network/spoilt.js';
 import { anywhere, Guest, startWith } from './guest.js';
+import { seeded } from '../seeded.js';
 
 const call = (verb: string, ...values: readonly unknown[]): object => ({
   type: 'call',
@@ -53,7 +56,7 @@ test('whatever a cluster says, its host serves the next one', async (t) => {
       guest.say(text);
       await guest.isHeard();
     }),
-    { numRuns: 100 },
+    seeded(100),
   );
   await using cluster = await Cluster.start({ nodes: 1, hosts: [host.address] });
   t.truthy(await cluster.propose(1));
@@ -78,6 +81,14 @@ test('whatever a cluster says to its node, the node ends when it is told to, or 
       t.true(await guest.isHeard());
       t.true(await ended);
     }),
-    { numRuns: 4 },
+    seeded(4),
   );
+});
+
+test('a request for another protocol than WebSocket is ended and named', async (t) => {
+  const told: string[] = [];
+  await using host = await openHost(anywhere, null, (line) => told.push(line));
+  const request = get(`http://${host.address}`, { headers: { connection: 'upgrade', upgrade: 'h2c' } });
+  await t.throwsAsync(once(request, 'response'), { code: 'ECONNRESET' });
+  t.regex(told.join(), /^Refused: .*no WebSocket/u);
 });

@@ -16,6 +16,7 @@ import { ElectorateError } from '../../src/errors.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import { checkCredentials, type Credentials } from '../../src/network/credentials.js';
 import { alteredBytes } from '../altered.js';
+import { seeded } from '../seeded.js';
 
 const authority = await makeAuthority('billing', 1);
 const real = await makeCredentials(authority, { group: 'billing', id: 'a', days: 1 });
@@ -35,7 +36,7 @@ test('whatever a group is called, its certificates have that name, and count as 
       const [cert, ca] = [credentials.cert, credentials.ca].map((pem) => new X509Certificate(pem));
       t.true(ca !== undefined && cert?.checkIssued(ca));
     }),
-    { numRuns: 200 },
+    seeded(200),
   );
 });
 
@@ -62,7 +63,7 @@ test('whatever is given for a certificate, it can be used or is refused by the n
         seen.refused += 1;
       }
     }),
-    { numRuns: 1000 },
+    seeded(1000),
   );
   t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));
 });

@@ -11,6 +11,7 @@ import { coreOptions } from '../../src/options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { checkAnswer } from '../../src/replica/foreign-data.js';
 import { spoilt } from '../network/spoilt.js';
+import { seeded } from '../seeded.js';
 
 const id = asNodeId('b');
 const configuration = { voters: ['a', 'b'], oldVoters: null, learners: [] };
@@ -89,7 +90,7 @@ for (const [who, read] of [
         for (const settled of await Promise.allSettled(calls))
           if (settled.status === 'rejected') t.true(settled.reason instanceof Error);
       }),
-      { numRuns: 1_000 },
+      seeded(1_000),
     );
     t.true(passed > 100);
   });
@@ -99,4 +100,15 @@ test('an event that says who leads names a term, and whoever takes over', (t) =>
   for (const wrong of [{ term: { toString: false } }, { term: -1 }, { to: 7 }, { incarnation: null }])
     for (const read of [fromReplica, readFromHost])
       t.throws(() => read(told({ type: 'handedOver', to: 'c', ...wrong })), undefined, JSON.stringify(wrong));
+});
+
+test('the reason that a host gives for the end of a node or a store is plain text', (t) => {
+  const [code, words] = ['storeFailed', '\u001b[2J'];
+  for (const frame of [
+    { type: 'exited', process: 1, reason: words, refused: { code, message: words } },
+    { type: 'storeFailed', process: 1, code, error: words },
+  ]) {
+    const text = JSON.stringify(frame);
+    t.deepEqual(readFromHost(text), JSON.parse(text.replaceAll('\\u001b', '␛')));
+  }
 });

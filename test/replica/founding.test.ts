@@ -7,6 +7,7 @@ import { listen } from '../../src/network/server.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import { found, readIntroduction, type Introduction } from '../../src/replica/founding.js';
 import { spoilt, textOf } from '../network/spoilt.js';
+import { seeded } from '../seeded.js';
 
 const addresses = { a: 'h:1', b: 'h:2', c: 'h:3' };
 const members = ['a', 'b', 'c'].map(asNodeId);
@@ -73,7 +74,7 @@ test('whatever a member answers, what follows from it can be written down, or th
       const result = found(introduce('a'), addresses, new Map([[id, introduced]]));
       t.deepEqual(JSON.parse(JSON.stringify(result)), result);
     }),
-    { numRuns: 300, examples: [[textOf(laterOne(1))], [textOf(laterOne('nested'))]] },
+    { ...seeded(300), examples: [[textOf(laterOne(1))], [textOf(laterOne('nested'))]] },
   );
   await new Promise((resolve) => server.close(resolve));
 });

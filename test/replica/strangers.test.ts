@@ -7,6 +7,7 @@ import { eventually, temporaryFolder } from '../cluster/support.js';
 import { heartbeat, voteRequest } from '../actor/messages.js';
 import { Caller, freePorts, helloOf } from '../network/support.js';
 import { spoilt, textOf } from '../network/spoilt.js';
+import { seeded } from '../seeded.js';
 
 const configuration = { voters: ['a'], oldVoters: null, learners: [] };
 const places = { a: { address: '127.0.0.1:1', store: 's' } };
@@ -82,7 +83,7 @@ test.serial('nothing that another process says ends a replica, or keeps it from 
     asyncProperty(tuple(constantFrom('/bulk', '/control'), spoilt(...frames)), async ([path, text]) => {
       await say(own, path, text);
     }),
-    { numRuns: 200 },
+    seeded(200),
   );
   await replica.propose(3);
   t.true((await replica.status()).refused > known.length);

@@ -25,6 +25,7 @@ import { isEntry } from '../../src/storage/parse-stored.js';
 import { ownerOf, type StoredState } from '../../src/storage/store.js';
 import { alteredBytes, alteredJson } from '../altered.js';
 import { after, baseAt, batch, batchesFrom, command, nothing, owner, vote } from './stores.js';
+import { seeded } from '../seeded.js';
 
 function freshFolder(t: ExecutionContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'electorate-store-'));
@@ -444,7 +445,7 @@ test('whatever a record says: the store opens and goes on from there, or is refu
         seen.refused += 1;
       }
     }),
-    { numRuns: 60 },
+    seeded(60),
   );
   t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));
 });

@@ -10,6 +10,7 @@ import type { Snapshot } from '../../src/raft/log.js';
 import { SnapshotFile } from '../../src/storage/snapshot-file.js';
 import { alteredBytes, alteredJson } from '../altered.js';
 import { baseAt } from './stores.js';
+import { seeded } from '../seeded.js';
 
 function pathFor(t: ExecutionContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'electorate-snapshot-'));
@@ -109,7 +110,7 @@ test('whatever is in the file: it is a snapshot that can be read to its end, or 
         seen.refused += 1;
       }
     }),
-    { numRuns: 300 },
+    seeded(300),
   );
   t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));
 });
