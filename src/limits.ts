@@ -101,6 +101,8 @@ export const maxBurdenMs = 60_000;
 /** How often a connection to another process is asked whether it is alive, and how many questions may stay without an answer. */
 export const pingMs = 125;
 export const maxUnanswered = 4;
+/** The same between a cluster and a host. Their connection is never made again, and nodes and stores end with it. */
+export const maxUnansweredWithHost = 40;
 /** Behind so many bytes a question follows at once: its answer shows how long they took. */
 export const maxUntimedBytes: number = 16 * 1024;
 /** How long a process may take to answer a call. */

@@ -13,7 +13,13 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
 import { Throttle } from '../actor/throttle.js';
 import { writeAddress, type Address } from '../address.js';
-import { maxFrameBytes, maxGuests, maxHostedNodes, maxUnreadBytes } from '../limits.js';
+import {
+  maxFrameBytes,
+  maxGuests,
+  maxHostedNodes,
+  maxUnreadBytes,
+  maxUnansweredWithHost,
+} from '../limits.js';
 import { checkCredentials, type Credentials } from '../network/credentials.js';
 import type { Refusal } from '../network/refusal.js';
 import { hear } from '../network/hearing.js';
@@ -199,6 +205,7 @@ class Guest {
     this.#house = house;
     hear(socket, wire, readToHost, {
       reassure: () => socket.pong(),
+      maxUnanswered: maxUnansweredWithHost,
       onFrame: (frame) => this.#take(frame),
       onNonsense: house.onNonsense,
     });

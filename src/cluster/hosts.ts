@@ -6,7 +6,7 @@ import { sharedNowMs } from '../actor/clock.js';
 import type { NodeEvent } from '../actor/protocol.js';
 import { checkAddress } from '../address.js';
 import { ElectorateError, messageOf } from '../errors.js';
-import { handshakeMs, maxFrameBytes } from '../limits.js';
+import { handshakeMs, maxFrameBytes, maxUnansweredWithHost } from '../limits.js';
 import { makeAuthority, makeCredentials } from '../network/certificates.js';
 import { ClockOffset } from '../network/clock-offset.js';
 import { checkCredentials, readCertificate, type Credentials } from '../network/credentials.js';
@@ -108,6 +108,7 @@ class Link {
     this.#lost = `the connection to ${address} was lost, and with it the nodes and stores there (start another cluster)`;
     hear(socket, wire, readFromHost, {
       ask: () => this.#ping(),
+      maxUnanswered: maxUnansweredWithHost,
       onFrame: (frame) => this.#hear(frame),
       onNonsense: (why) => (this.#lost = plainText(`${address} says what makes no sense: ${why}`)),
     });

@@ -2,10 +2,13 @@
 import type { Socket } from 'node:net';
 import type { RawData, WebSocket } from 'ws';
 import { messageOf } from '../errors.js';
+import { maxUnanswered } from '../limits.js';
 import { watchLiveness, type Voice } from './liveness.js';
 import { Slices } from './slices.js';
 
 interface Listener<F> {
+  /** How many questions may stay without an answer; by default as many as between members. */
+  readonly maxUnanswered?: number;
   /** Throws where the frame makes no sense, which is worth a connection and never a process. */
   onFrame(frame: F): void;
   /** The connection was ended. */
@@ -22,7 +25,7 @@ export function hear<F>(
   read: (text: string) => F,
   listener: Listener<F> & Voice,
 ): void {
-  watchLiveness(socket, wire, listener);
+  watchLiveness(socket, wire, listener, listener.maxUnanswered ?? maxUnanswered);
   const slices = new Slices(socket);
   let isOver = false;
   const end = (error: unknown): void => {

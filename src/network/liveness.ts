@@ -5,7 +5,7 @@
  */
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
-import { maxUnanswered, pingMs } from '../limits.js';
+import { pingMs } from '../limits.js';
 
 /** How one end of a connection shows that it lives. */
 export type Voice =
@@ -18,7 +18,7 @@ export type Voice =
  * Watches until the connection has ended.
  * @param wire the socket that carries it
  */
-export function watchLiveness(socket: WebSocket, wire: Socket, voice: Voice): void {
+export function watchLiveness(socket: WebSocket, wire: Socket, voice: Voice, maxUnanswered: number): void {
   let { bytesRead, bytesWritten } = wire;
   let unanswered = 0;
   const timer = setInterval(() => {

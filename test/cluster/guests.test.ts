@@ -1,14 +1,16 @@
 /** A host, and clusters that say what they like. */
 import { once } from 'node:events';
 import { get } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import test from 'ava';
 import { array, assert, asyncProperty } from 'fast-check';
+import { WebSocket, WebSocketServer } from 'ws';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { readToHost } from '../../src/cluster/host-frames.js';
+import { hostProtocol, readToHost } from '../../src/cluster/host-frames.js';
 import { openHost } from '../../src/cluster/host.js';
 import { heartbeat, voteRequest } from '../actor/messages.js';
 import { spoilt } from '../network/spoilt.js';
-import { anywhere, Guest, startWith } from './guest.js';
+import { anywhere, Guest, secretOf, startWith } from './guest.js';
 import { seeded } from '../seeded.js';
 
 const call = (verb: string, ...values: readonly unknown[]): object => ({
@@ -91,4 +93,23 @@ test('a request for another protocol than WebSocket is ended and named', async (
   const request = get(`http://${host.address}`, { headers: { connection: 'upgrade', upgrade: 'h2c' } });
   await t.throwsAsync(once(request, 'response'), { code: 'ECONNRESET' });
   t.regex(told.join(), /^Refused: .*no WebSocket/u);
+});
+
+test('a host gives up a silent cluster after seconds, and not after a stall of a busy machine', async (t) => {
+  await using host = await openHost(anywhere, null, () => {});
+  const headers = await secretOf(host);
+  const startMs = performance.now();
+  await once(new WebSocket(`ws://${host.address}`, hostProtocol, { headers }), 'close');
+  t.true(performance.now() - startMs > 4000);
+});
+
+test('a cluster asks a silent host dozens of times before it gives up', async (t) => {
+  const host = new WebSocketServer({ ...anywhere });
+  let questions = 0;
+  host.on('connection', (socket) => socket.on('message', () => (questions += 1)));
+  await once(host, 'listening');
+  const hosts = [`127.0.0.1:${(host.address() as AddressInfo).port}`];
+  await t.throwsAsync(Cluster.start({ nodes: 1, hosts }), { code: 'startFailed', message: /was lost/u });
+  await new Promise((resolve) => host.close(resolve));
+  t.true(questions > 24);
 });
