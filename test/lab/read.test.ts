@@ -94,8 +94,9 @@ test('conditions of a file are shown as plain text, whatever their names and val
   t.notRegex(shown, /\p{Cc}|native code/u);
 });
 
+const withMachine = (machine: object): string => JSON.stringify({ ...result, machine });
+
 test('a part that is nested too deep, or a figure of the machine that is no number, is named', (t) => {
-  const withMachine = (machine: object): string => JSON.stringify({ ...result, machine });
   const nested = withMachine({ cpu: 'deep' }).replace('"deep"', '['.repeat(10_000) + ']'.repeat(10_000));
   t.regex(messageOf(nested), /`machine\.cpu\[0\].* nested at most 16 levels/u);
   t.regex(messageOf(withMachine({ busy: 'very' })), /`machine\.busy` .* a number/u);
