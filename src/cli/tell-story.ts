@@ -206,12 +206,12 @@ export function tellStory(
 }
 
 function toldElection(
-  { election, costs, lostMs }: WatchedElection,
+  { election, costs, lostAtMs }: WatchedElection,
   since: (atMs: number) => number,
 ): NonNullable<Moment['election']> {
   return {
-    lostMs: since(lostMs),
-    readyMs: since(lostMs + election.readyMs),
+    lostMs: since(lostAtMs),
+    readyMs: since(lostAtMs + election.readyMs),
     title: `${election.leader} was lost, ${election.winner} was elected`,
     body: explanationMarkup(election, { costs }),
   };

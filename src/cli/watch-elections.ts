@@ -1,22 +1,20 @@
-/** Finds the elections of a running cluster, and says of each why it began and why it took as long as it did. */
+/** Tells the elections of a running cluster as the laboratory finds them: why each began, and why it took so long. */
 import { sharedNowMs } from '../actor/clock.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterEvent } from '../cluster/events.js';
 import type { Leader } from '../cluster/leader-view.js';
-import { analyse, type Loss } from '../lab/analyse.js';
 import { isWon, type WonElection } from '../lab/election.js';
 import { explain } from '../lab/explain.js';
 import type { FaultName } from '../lab/faults.js';
-import { Recorder } from '../lab/recorder.js';
+import { findLosses, withTimeline, type Struck } from '../lab/find-elections.js';
+import { isOfNode, Recorder } from '../lab/recorder.js';
 import type { CellResult } from '../lab/result.js';
-import { timelineOf } from '../lab/timeline.js';
-import type { NodeId, Term } from '../raft/brands.js';
 
 /** An election with all that its steps are told from. */
 export interface WatchedElection extends Pick<CellResult, 'costs'> {
   readonly election: WonElection;
   /** When the leader was lost, on the shared clock. */
-  readonly lostMs: number;
+  readonly lostAtMs: number;
 }
 
 /** A cluster on threads, or one whose time is another. */
@@ -47,6 +45,20 @@ const faultOf: Partial<Record<ClusterEvent['type'], FaultName>> = {
   diskStalled: 'disk-stall',
 };
 
+/** Events that end a fault. No event ends a crash: a node comes back as a follower. */
+const endOf: Partial<Record<FaultName, ClusterEvent['type']>> = {
+  transfer: 'transferFailed',
+  hang: 'resumed',
+  isolate: 'healed',
+  'disk-stall': 'healed',
+};
+
+/** A leader since it was ready, and the fault that is on it. */
+interface Reign extends Leader {
+  readonly fromMs: number;
+  struck: Struck | null;
+}
+
 /**
  * Tells of each election but the first one, before which there was no leader to lose.
  * @param tell is given how long there was no leader, and a sentence
@@ -56,60 +68,57 @@ export function watchElections(
   cluster: WatchedCluster,
   tell: (electedMs: number, sentence: string, watched: WatchedElection) => void,
 ): () => void {
-  const recorder = new Recorder(cluster);
-  let leader: { readonly node: NodeId; readonly term: Term } | null = null;
-  /** A follower may have given the leader up before the fault: then the story begins earlier. */
-  let lost: (Pick<Loss, 'fault' | 'atMs'> & { readonly sinceMs: number }) | null = null;
+  const recorder = new Recorder();
+  let reign: Reign | null = null;
   void cluster.waitForLeader?.().then(
-    ({ id, term }) => (leader ??= { node: id, term }),
+    (leader) => (reign ??= { ...leader, fromMs: -Infinity, struck: null }),
     // It has ended, and nobody will be lost.
     () => {},
   );
   const cutOff = new Set<string | null>();
   const timers = new Set<NodeJS.Timeout>();
 
-  const tellElection = (loss: Loss, sinceMs: number): void => {
-    const events = recorder.events.filter(({ atMs }) => atMs >= sinceMs);
-    const analysis = analyse(loss, events);
-    const election = analysis.election({ run: 1, atMs: 0, messages: null, outageMs: null, lateMs: {} });
-    const told = { ...election, timeline: timelineOf(loss, events) };
-    if (!isWon(told)) return;
-    const { costs } = analysis;
-    tell(told.electedMs, explain(told, { costs }).sentence, { election: told, costs, lostMs: loss.atMs });
+  const tellEnd = ({ fromMs, struck, ...leader }: Reign): void => {
+    const events = recorder.events.filter(({ atMs }) => atMs >= fromMs);
+    const run = { events, measured: { fromMs, untilMs: Infinity } };
+    const lost = findLosses(run, cluster.nodeIds, leader, struck === null ? [] : [struck]).find(
+      ({ analysis }) => analysis.hasWinner && analysis.loss.term === leader.term,
+    );
+    if (lost === undefined) return;
+    const { costs, loss } = lost.analysis;
+    const measured = { run: 1, atMs: 0, messages: null, outageMs: null, lateMs: {} };
+    const election = withTimeline({ ...lost, election: lost.analysis.election(measured) });
+    if (isWon(election))
+      tell(election.electedMs, explain(election, { costs }).sentence, {
+        election,
+        costs,
+        lostAtMs: loss.atMs,
+      });
   };
 
   const unsubscribe = cluster.subscribe((event) => {
-    const { node, atMs } = event;
-    if (event.type === 'isolated') cutOff.add(node);
-    if (event.type === 'healed') cutOff.clear();
-    if (leader !== null) {
-      const fault = node === leader.node ? faultOf[event.type] : undefined;
-      // A node that is cut off gives up a leader that the others still have.
-      const isGivenUp = event.type === 'suspected' && event.leaderId === leader.node && !cutOff.has(node);
-      if (fault !== undefined && (lost?.fault ?? null) === null)
-        lost = { fault, atMs, sinceMs: lost?.sinceMs ?? atMs };
-      else if (isGivenUp) lost ??= { fault: null, atMs, sinceMs: atMs };
-      if (lost !== null && isBack(event, lost.fault, leader.term)) lost = null;
-    }
-    if (event.type !== 'ready' || event.term <= (leader?.term ?? 0)) return;
-    if (leader !== null && lost !== null) {
-      const { sinceMs, ...loss } = lost;
-      const survivors = cluster.nodeIds.filter((id) => loss.fault === null || id !== leader?.node);
-      const whole = { ...loss, leader: leader.node, term: leader.term, survivors };
-      timers.add(setTimeout(() => tellElection(whole, sinceMs), patienceMs / (cluster.speed ?? 1)));
-    }
-    [leader, lost] = [event, null];
+    if (event.type === 'isolated') cutOff.add(event.node);
+    if (event.type === 'healed' || event.type === 'partitioned') cutOff.clear();
+    if (event.type === 'linkSet' && !event.policy.cut)
+      for (const id of [event.from, event.to]) cutOff.delete(id);
+    // A node that is cut off gives up a leader that the others still have.
+    if (!isOfNode(event) || !cutOff.has(event.node)) recorder.see(event);
+    if (reign !== null) reign.struck = struckAfter(event, reign);
+    if (event.type !== 'ready' || event.term <= (reign?.term ?? 0)) return;
+    if (reign !== null) timers.add(setTimeout(tellEnd, patienceMs / (cluster.speed ?? 1), reign));
+    reign = { id: event.node, term: event.term, fromMs: event.atMs, struck: null };
   });
   return () => {
     unsubscribe();
-    recorder[Symbol.dispose]();
     for (const timer of timers) clearTimeout(timer);
   };
 }
 
-/** Whether a leader that was given up is heard again, or one that was taken away is back. */
-function isBack(event: ClusterEvent, fault: FaultName | null, term: Term): boolean {
-  if (fault !== null) return event.type === 'resumed' || event.type === 'healed';
-  if (event.type === 'leaderKnown') return event.term === term;
-  return event.type === 'roundLost' && event.reason === 'leaderHeard';
+/** The first fault counts until it ends, unless it is a slow disk: a leader that writes nothing outlives that. */
+function struckAfter({ type, node, atMs }: ClusterEvent, { id, struck }: Reign): Struck | null {
+  if (node !== null && node !== id) return struck;
+  if (struck !== null && type === endOf[struck.fault]) return null;
+  const fault = faultOf[type];
+  const isFirst = struck === null || struck.fault === faultOf.diskStalled;
+  return fault !== undefined && isFirst ? { fault, leader: id, atMs } : struck;
 }

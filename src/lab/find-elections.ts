@@ -42,6 +42,8 @@ interface Open {
   quorumLostMs: number | null;
 }
 
+type FoundLoss = Open & Pick<FoundElection, 'events'>;
+
 /**
  * @param around the number of the run, the writes of its clients that were answered, and who led when its events began, where
  *   they do not say so
@@ -55,11 +57,28 @@ export function findElections(
     readonly leader?: Leader | null;
   },
 ): FoundElection[] {
-  const found: FoundElection[] = [];
-  const { voters } = run.cluster;
+  const losses = findLosses(run, run.cluster.voters, around.leader ?? null, struck);
+  return losses.map((loss) => ({
+    analysis: loss.analysis,
+    election: electionOf(run, loss, around),
+    events: loss.events,
+  }));
+}
+
+/**
+ * Decides when a leader was lost, and whether it was replaced or taken back: for measurements and for live views alike.
+ * @param firstLeader led when the events began; null: the events say who leads
+ */
+export function findLosses(
+  run: Pick<WatchedRun, 'events' | 'measured'>,
+  voters: readonly NodeId[],
+  firstLeader: Leader | null,
+  struck: readonly Struck[],
+): FoundLoss[] {
+  const found: FoundLoss[] = [];
   const up = new Set(voters);
   const strikes = [...struck];
-  let leader = around.leader ?? null;
+  let leader = firstLeader;
   let open: Open | null = null;
 
   const begin = (loss: Pick<Loss, 'fault' | 'atMs'>, from: number): Open => {
@@ -69,10 +88,7 @@ export function findElections(
     return { analysis, from, suspicions: [], doubters: new Set(), stander: null, quorumLostMs: null };
   };
   const close = (until: number): void => {
-    if (open === null) return;
-    const { analysis, from } = open;
-    const events = run.events.slice(from, until);
-    found.push({ analysis, election: electionOf(run, open, around), events });
+    if (open !== null) found.push({ ...open, events: run.events.slice(open.from, until) });
     open = null;
   };
 
@@ -106,7 +122,7 @@ export function findElections(
     }
     if (open === null) continue;
     see(open, event);
-    if (open.analysis.isOver || isTakenBack(open)) close(at + 1);
+    if (open.analysis.isOver || isTakenBack(open, event)) close(at + 1);
   }
   close(run.events.length);
   return found;
@@ -132,9 +148,10 @@ function isNeedless(event: KeptEvent, leader: Leader | null): boolean {
   }
 }
 
-/** All who had given the leader up have heard it again, and no term began. */
-function isTakenBack({ analysis, doubters, stander }: Open): boolean {
-  return analysis.loss.fault === null && stander === null && doubters.size === 0;
+/** No term began, and all who had given the leader up have heard it again, or the leader has given its transfer up. */
+function isTakenBack({ analysis: { loss }, doubters, stander }: Open, { type }: KeptEvent): boolean {
+  const isOver = loss.fault === null || (loss.fault === 'transfer' && type === 'transferFailed');
+  return isOver && stander === null && doubters.size === 0;
 }
 
 function see(open: Open, event: KeptEvent): void {

@@ -12,6 +12,7 @@ const keptTypes = {
   suspected: 'always',
   exitNoticed: 'always',
   handedOver: 'always',
+  transferFailed: 'always',
   takingOver: 'always',
   timerFired: 'always',
   roundOpened: 'always',

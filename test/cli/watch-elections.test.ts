@@ -31,7 +31,6 @@ async function toldOf(
       nodeIds: ['n1', 'n2', 'n3'],
       ...(first === undefined ? {} : { waitForLeader: () => Promise.resolve(first) }),
       subscribe: (listener: (event: object) => void) => {
-        // The recorder listens before the one that tells.
         setImmediate(() => events.forEach((each) => listener(each)));
         return () => {};
       },
@@ -80,3 +79,59 @@ test('a fault counts from when it struck, though a follower had given the leader
   );
   t.is(first?.[0], 12);
 });
+
+const givesUp = (atMs: number): object =>
+  event(atMs, 'n3', 'suspected', { leaderId: 'n2', silentMs: 150, term: 1 });
+
+const losses: readonly (readonly [title: string, events: readonly object[], electedMs: number])[] = [
+  [
+    'a crashed leader is not back when links are healed',
+    [event(1000, 'n2', 'crashed'), event(1010, null, 'healed'), givesUp(1150)],
+    152,
+  ],
+  [
+    'a hung leader is not back when another node runs again',
+    [event(1000, 'n2', 'hung'), event(1010, 'n1', 'resumed'), givesUp(1150)],
+    152,
+  ],
+  [
+    'a hang that is over is not the beginning of a later loss',
+    [event(500, 'n2', 'hung'), event(510, 'n2', 'resumed'), event(1000, 'n2', 'crashed')],
+    152,
+  ],
+  [
+    'a slow disk that the leader has outlived is not the beginning of a later loss',
+    [event(500, 'n2', 'diskStalled'), event(1000, 'n2', 'crashed')],
+    152,
+  ],
+  [
+    'a transfer that has failed is not the beginning of a later loss',
+    [
+      event(500, 'n2', 'handedOver', { to: 'n1', term: 1 }),
+      event(650, 'n2', 'transferFailed'),
+      givesUp(1140),
+    ],
+    12,
+  ],
+  [
+    'a node whose links are set again is cut off no more',
+    [
+      event(500, 'n3', 'isolated'),
+      event(510, null, 'linkSet', { from: 'n3', to: 'n1', policy: { cut: false } }),
+      givesUp(1140),
+    ],
+    12,
+  ],
+  [
+    'a leader that steps down by itself is lost from then on',
+    [event(1000, 'n2', 'steppedDown', { from: 'leader', reason: 'quorumLost', term: 1 }), givesUp(1150)],
+    152,
+  ],
+];
+
+for (const [title, events, electedMs] of losses) {
+  test(title, async (t) => {
+    const [first] = await toldOf([...takesOver(0, 'n2', 1), ...events, ...takesOver(1150, 'n3', 2)], 1);
+    t.is(first?.[0], electedMs);
+  });
+}
