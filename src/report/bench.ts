@@ -1,6 +1,7 @@
 /** One cell of elections: how long there was no leader, and where the time went. */
 import { isStruck, type Election, type Mark, type Phases } from '../lab/election.js';
 import { explain } from '../lab/explain.js';
+import { faults } from '../lab/faults.js';
 import { idealCdf } from '../lab/ideal.js';
 import type { CellResult, Result } from '../lab/result.js';
 import { idealInput } from '../lab/summary.js';
@@ -76,7 +77,8 @@ export function benchReport(result: Result, measured: CellResult): Report {
 /** Answers how long there was no leader: in half of the elections, and at most. */
 function answerOf({ cell, summary: { electedMs } }: CellResult): string {
   if (electedMs === null) return 'Nobody was elected.';
-  const beginning = cell.fault === 'start' ? 'New clusters are without a leader for' : 'Without a leader for';
+  const isNew = cell.fault !== null && faults[cell.fault].leader === 'none';
+  const beginning = isNew ? 'New clusters are without a leader for' : 'Without a leader for';
   const most = electedMs.count === 1 ? '' : `, at most ${inMs(electedMs.max)}`;
   return `${beginning} ${halfOf(electedMs)}${most}.`;
 }
@@ -133,7 +135,7 @@ function expectedCurve({ cell, costs, summary: { ideal } }: CellResult): Line[] 
 
 /** Bars of single elections, from the fastest to the slowest: means of several would hide the slowest. */
 function phasesChart({ elections }: CellResult): Block {
-  const sorted = byTime(elections);
+  const sorted = byTime(elections).toSorted((a, b) => a.readyMs - b.readyMs);
   const shares = [0, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 1];
   const ranks = new Set(shares.map((share) => Math.round(share * (sorted.length - 1))));
   const shown = sorted.filter((_, rank) => ranks.has(rank));
@@ -141,7 +143,7 @@ function phasesChart({ elections }: CellResult): Block {
   return {
     type: 'bars',
     title: 'Where the time went',
-    note: 'Each bar is one election, from the fastest to the slowest.',
+    note: 'Each bar is one election until its winner could commit, from the fastest to the slowest.',
     x: 'ms',
     parts,
     bars: shown.map((election, at) => ({

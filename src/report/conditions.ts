@@ -72,7 +72,7 @@ function lossesIn(cells: readonly CellResult[]): number {
 
 /** The question, for a title. */
 export function titleOf(fault: FaultName | null): string {
-  if (fault === 'start') return 'Time until a new cluster has a leader';
+  if (fault !== null && faults[fault].leader === 'none') return 'Time until a new cluster has a leader';
   return `Time without a leader${fault === null ? '' : ` that ${faults[fault].verb}`}`;
 }
 

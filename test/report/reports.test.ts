@@ -122,6 +122,12 @@ test('where the time went: each bar is one election, and the slowest is among th
   t.is(new Set(chart?.bars.map(({ election }) => election)).size, chart?.bars.length ?? 0);
 });
 
+test('the bar that is called the fastest is the shortest, though another leader was elected sooner', (t) => {
+  const cell = cellOf({}, [electionOf(140, { readyMs: 170 }), electionOf(150)]);
+  const [chart] = blocksOf(reportOf(resultOf('bench', [cell])), 'bars');
+  t.like(chart?.bars[0], { label: 'the fastest', election: { electedMs: 150 } });
+});
+
 test('a sweep lays its curves over each other, each with a name and a colour of its own', (t) => {
   const cells = ['3 nodes', '5 nodes', '7 nodes'].map((name, at) =>
     cellOf(
