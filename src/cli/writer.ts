@@ -1,5 +1,4 @@
 /** A client of the cluster that a page shows: it writes on its beat, whatever became of what it wrote before. */
-import { setMaxListeners } from 'node:events';
 import type { JsonValue } from '../json.js';
 import type { Telling } from './tell-story.js';
 
@@ -18,7 +17,6 @@ interface WritableCluster {
 /** @returns a function that ends it */
 export function writeSteadily(cluster: WritableCluster, told: Telling): () => void {
   const ended = new AbortController();
-  setMaxListeners(mostWaiting, ended.signal);
   let waiting = 0;
   let answeredMs: number[] = [];
   const write = async (): Promise<void> => {

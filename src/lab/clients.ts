@@ -1,5 +1,5 @@
 /** Open-loop writers: each sends on its beat, whatever became of what it sent before. What they miss is the outage. */
-import { EventEmitter, setMaxListeners } from 'node:events';
+import { EventEmitter } from 'node:events';
 import { sharedNowMs } from '../actor/clock.js';
 import type { Cluster, NodeHandle } from '../cluster/cluster.js';
 import { ElectorateError } from '../errors.js';
@@ -38,8 +38,6 @@ export class Clients implements Disposable {
   /** @param leader whom they ask first */
   constructor(cluster: WrittenCluster, { count, intervalMs }: ClientLoad, leader: NodeId) {
     this.#cluster = cluster;
-    // One a write under way: more than Node.js takes for a leak.
-    setMaxListeners(0, this.#ended.signal);
     const { voters, electionTimeoutMs } = cluster.options;
     for (let client = 0; client < count; client += 1) {
       const guess = new LeaderGuess(voters, leader, electionTimeoutMs);

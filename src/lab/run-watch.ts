@@ -1,5 +1,4 @@
 /** Counts what a cluster reports while it is under contention, and looks at its nodes twice a second. */
-import { setMaxListeners } from 'node:events';
 import type { NodeStatus } from '../actor/protocol.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterEvent } from '../cluster/events.js';
@@ -45,7 +44,6 @@ export class RunWatch {
 
   private constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    setMaxListeners(0, this.#ended.signal);
     this.#tallies = new Map(
       cluster.nodeIds.map((id) => [id, { blockedMs: 0, allocatedMb: 0, dropped: new Map() }]),
     );
@@ -55,7 +53,6 @@ export class RunWatch {
 
   static async begin(cluster: Cluster): Promise<RunWatch> {
     const signal = AbortSignal.timeout(lastLookMs);
-    setMaxListeners(0, signal);
     await Promise.allSettled(cluster.nodeIds.map((id) => cluster.node(id).status({ signal })));
     return new RunWatch(cluster);
   }
