@@ -78,7 +78,9 @@ function addCommand(program: Command, spec: CommandSpec): void {
         );
       const typed = takesLists === true ? combinationsOf(command.opts()) : [command.opts()];
       if (typed.length > 1)
-        process.stderr.write(`A comma makes a list. Measured one by one: ${listOf(typed)}\n`);
+        process.stderr.write(
+          `A comma makes a list; a fraction has a point, as in 0.15.\nMeasured one by one: ${listOf(typed)}\n`,
+        );
       const [options = {}, ...others] = typed.map((flags) => typedOptions(table, flags));
       await spec.run([options, ...others], command.args);
     } catch (error) {

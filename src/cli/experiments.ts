@@ -9,7 +9,7 @@ import { ablate } from '../lab/ablate.js';
 import { adviseOptionTable, adviseTimeouts } from '../lab/advise.js';
 import { cellOptionTable } from '../lab/cell.js';
 import { runExperiment, type ExperimentRun } from '../lab/experiment.js';
-import { faults } from '../lab/faults.js';
+import { faultNames, faults } from '../lab/faults.js';
 import { figure16OptionTable, measureFigure16 } from '../lab/figure-16.js';
 import { textOf } from '../lab/long-result.js';
 import type { Result } from '../lab/result.js';
@@ -39,7 +39,7 @@ interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {
   readonly measure: (options: readonly Options[], run: ExperimentRun) => Promise<Result>;
 }
 
-const waysToLose = Object.entries(faults).map(([name, { about }]) => [name, about] as const);
+const waysToLose = faultNames.map((name) => [name, faults[name].about] as const);
 
 /** The options of a cell without those of contentions, which belong to `stress`. */
 const benchTable = without(cellOptionTable, 'contention', 'recovery');
@@ -109,7 +109,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'Contentions, joined by + where they come together': Object.values(contentions).map(
         ({ forms, about }) => [forms.join(', '), about] as const,
       ),
-      'Ways to lose a leader meanwhile': waysToLose.filter(([name]) => name !== 'start'),
+      'Ways to lose a leader meanwhile': waysToLose.filter(([name]) => faults[name].strike !== null),
     },
     options: stressOptionTable,
     first: ['--contention', '--duration', '--runs', '--fault', '--election-timeout'],
@@ -155,10 +155,13 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
     usage: name,
     options: { ...table, ...('cluster' in table ? clusterTable : {}), ...outputTable },
     usual: { '--exit-notice': 'off', '--json': freshFile, '--report': freshFile, ...usual },
-    run: ([first, ...others]) =>
-      tellExperiment(name as Result['experiment'], first, (run) =>
-        measure([first, ...others].map(withoutOutputs), run),
-      ),
+    run: (combinations) => {
+      const limits = [...new Set(combinations.map(({ failAbove }) => failAbove))];
+      if (limits.length > 1) refuseOption('failAbove', limits.join(','), 'to be one number, without a comma');
+      return tellExperiment(name as Result['experiment'], combinations[0], (run) =>
+        measure(combinations.map(withoutOutputs), run),
+      );
+    },
   };
 });
 
@@ -294,7 +297,8 @@ function withoutOutputs(options: Options): Options {
 /** A distribution of delays as one word. */
 function delayFrom(option: string, word: unknown): Delay {
   if (typeof word === 'number') return { type: 'fixed', ms: word };
-  const [, name, ...numbers] = /^([a-z-]+):(\d+(?:\.\d+)?):(\d+(?:\.\d+)?)$/u.exec(String(word)) ?? [];
+  const [, name, ...numbers] =
+    /^([a-z-]+):(\d+(?:\.\d+)?):(\d+(?:\.\d+)?)$/u.exec(String(word).toLowerCase()) ?? [];
   const [first = 0, second = 0] = numbers.map(Number);
   if (name === 'uniform') return { type: 'uniform', minMs: first, maxMs: second };
   if (name === 'long-tailed') return { type: 'longTailed', minMs: first, maxMs: second };

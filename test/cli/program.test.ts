@@ -102,6 +102,7 @@ for (const [line, message] of [
     'bench --election-timeout 150,slow',
     "Expected `--election-timeout <ms>` to be a number of milliseconds or 'adaptive', got 'slow'",
   ],
+  ['bench --fail-above 1,500', "Expected `--fail-above <ms>` to be one number, without a comma, got '1,500'"],
   ['bench --fault crash,fire', "Expected `--fault <kind>` to be one of 'crash', "],
   ['bench --fault cut-in --profile vanilla', 'Expected `--fault <kind>` to be another one where the rule'],
   [
