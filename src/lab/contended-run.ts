@@ -12,7 +12,7 @@ import { toMicrosecond, type Election } from './election.js';
 import { findElections, withTimeline } from './find-elections.js';
 import { withoutLeaderMs } from './leading.js';
 import { outagesOf } from './outages.js';
-import { pause } from './waiting.js';
+import { abortOnStoreFailure, pause } from './waiting.js';
 import { Recorder } from './recorder.js';
 import type { Cell, Costs, Run } from './result.js';
 import { RunWatch } from './run-watch.js';
@@ -50,19 +50,22 @@ const timelines = 20;
 /**
  * The measurement begins when the cluster has settled and before anything is done to it, so that nothing that comes of it
  * is missed.
- * @throws ElectorateError what `Cluster.start` throws; `trialTimedOut` when it does not settle; the signal's reason
+ * @throws ElectorateError what `Cluster.start` throws; `trialTimedOut` when it does not settle; `storeFailed`; the signal's reason
  */
 export async function runUnderContention(
   { cell, run: number, seed }: ContendedTask,
   holder: Holder,
-  signal: AbortSignal,
+  interrupted: AbortSignal,
 ): Promise<ContendedReport> {
+  const broken = new AbortController();
+  const signal = AbortSignal.any([interrupted, broken.signal]);
   const { fault, durationMs } = cell;
   using recorder = new Recorder();
   await using cluster = await Cluster.start(optionsToStart(cell.cluster, seed), {
     signal,
     onEvent: (event) => recorder.see(event),
   });
+  abortOnStoreFailure(cluster, broken);
   const { leader } = await settle(cluster, signal);
   await using threads = await watchThreads(cluster);
   const watch = await RunWatch.begin(cluster);

@@ -14,6 +14,7 @@ import type { Cell, Result } from './result.js';
 import { simulateElections } from './simulated.js';
 import { measureElections } from './threads.js';
 import { measureThroughput } from './throughput.js';
+import { abortOnStoreFailure } from './waiting.js';
 
 /** How an experiment is watched and ended. Callbacks must not throw. */
 export interface ExperimentRun {
@@ -69,6 +70,7 @@ export async function runExperiment(
       const { seed } = log.cell.cluster;
       const untilShare = logs.length === 1 ? 1 : Math.min(1, log.share + 1 / 5);
       let failure: unknown = null;
+      const broken = new AbortController();
       log.begin();
       try {
         signal.throwIfAborted();
@@ -78,8 +80,11 @@ export async function runExperiment(
           isOver: () => log.share >= untilShare,
           // The same seed again would draw the same moments again.
           seed: turn === 0 ? seed : deriveSeed(seed, turn, 1),
-          signal,
-          began: (cluster) => onCluster?.(cluster),
+          signal: AbortSignal.any([signal, broken.signal]),
+          began: (cluster) => {
+            abortOnStoreFailure(cluster, broken);
+            onCluster?.(cluster);
+          },
           found: (found) => {
             log.found(found);
             onElection?.(found.election, progress());

@@ -108,8 +108,8 @@ export async function callSteadily(
       continue;
     }
     const answer = timed.answer(answers.length % clients, Math.min(nowMs, Math.max(dueMs, wakeMs)));
-    // Thrown below, when all calls have been made.
-    answer.catch(() => {});
+    // Thrown below. No more calls are made: the cluster may have been stopped.
+    answer.catch(() => (endMs = -Infinity));
     answers.push(answer);
     // Answers are read between calls, also where these are behind their time.
     if (answers.length % 100 === 0) await setImmediate();

@@ -2,7 +2,9 @@
 import { once, type EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { timeLimit } from '../actor/lifeline.js';
+import type { Cluster } from '../cluster/cluster.js';
 import { passed } from '../contention/rhythm.js';
+import { ElectorateError } from '../errors.js';
 import type { ResolvedClusterOptions } from '../options.js';
 
 /** At least `ms`, with the event loop's own grain. @throws the signal's reason, not an error around it */
@@ -52,6 +54,14 @@ export async function firstFound<T>(
     signal.throwIfAborted();
     throw error;
   }
+}
+
+/** Ends a measurement when a store fails: all that follows would be the work of a full disk, and not of the fault. */
+export function abortOnStoreFailure(cluster: Cluster, measurement: AbortController): void {
+  cluster.subscribe((event) => {
+    if (event.type !== 'storeFailed') return;
+    measurement.abort(new ElectorateError('storeFailed', `Node ${event.node} can't write. ${event.error}`));
+  });
 }
 
 /** An election that takes longer has come to nothing: without chance in it, the same candidates collide for ever. */

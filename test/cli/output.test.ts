@@ -26,6 +26,24 @@ test('a disk that fills up leaves the earlier result as it was, and no part of t
   t.deepEqual(await readdir(folder), ['a.json']);
 });
 
+for (const command of [
+  'bench --writes --rate 500 --fault crash',
+  'stress --contention none --runs 1 --clients 8',
+]) {
+  test(`${command}: a store that can't grow ends it, and is named`, async (t) => {
+    const { code, stderr } = await shell(
+      `ulimit -f 32 && $electorate ${command} --nodes 3 --election-timeout 500 --duration 1min --json -`,
+    );
+    t.is(code, 1, stderr);
+    t.regex(stderr.replaceAll(/\s+/gu, ' '), /Node n\d can't write\..*File too large/u);
+  });
+}
+
+test('a number that a comma has split is called a list first, and told about the point', async (t) => {
+  const { stderr } = await electorate([...bench, '--heartbeat', '0,15']);
+  t.regex(stderr, /^A comma makes a list; a fraction has a point.*\n.*heartbeat 0; heartbeat 15\n/u);
+});
+
 test('a JSON that takes nothing costs neither the tables nor the report; one line says what is lost', async (t) => {
   const folder = await folderOf(t);
   const [json, report, svg] = ['full.json', 'a.html', 'charts'].map((name) => join(folder, name));

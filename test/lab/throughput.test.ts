@@ -2,7 +2,7 @@ import test from 'ava';
 import { ElectorateError } from '../../src/errors.js';
 import { runExperiment } from '../../src/lab/experiment.js';
 import { parseResult } from '../../src/lab/read.js';
-import { callAgain, callSteadily } from '../../src/lab/throughput.js';
+import { after, callAgain, callSteadily } from '../../src/lab/throughput.js';
 
 const fail = (): Promise<void> => Promise.reject(new ElectorateError('commandFailed', 'no'));
 
@@ -75,4 +75,14 @@ test.serial('a cluster is written to and read, and its result is read as it was 
   for (const calls of [run?.writes, run?.reads]) t.true((calls?.ms.count ?? 0) >= 4);
   t.is(measured?.summary.writes?.perSecond.p50, run?.writes.perSecond);
   t.deepEqual(parseResult(JSON.stringify(result), 'a.json'), result);
+});
+
+test('at a fixed rate no more calls are made once one has failed', async (t) => {
+  const isOver = after(10_000);
+  const stopped = new Error('The cluster was stopped');
+  await t.throwsAsync(
+    callSteadily(1000, 1, () => Promise.reject(stopped), isOver),
+    { is: stopped },
+  );
+  t.false(isOver());
 });
