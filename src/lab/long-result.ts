@@ -7,14 +7,14 @@ import { createInterface } from 'node:readline';
 import type { Result } from './result.js';
 
 const opening = '"elections":[';
-/** Shorter results are one line. */
+/** A result of so many elections, in all its cells together, is still one line. */
 const maxInLine = 100_000;
 const pieceLength = 2 ** 20;
 
 /** JSON, in pieces. */
 export function* textOf(result: Pick<Result, 'cells'>): Generator<string> {
   const { cells } = result;
-  if (cells.every(({ elections }) => elections.length <= maxInLine)) {
+  if (cells.reduce((sum, { elections }) => sum + elections.length, 0) <= maxInLine) {
     yield `${JSON.stringify(result)}\n`;
     return;
   }
@@ -34,18 +34,23 @@ export function* textOf(result: Pick<Result, 'cells'>): Generator<string> {
   yield `${piece}\n`;
 }
 
-/** The value of what {@link textOf} has written line by line. @throws SyntaxError, or an error of the file */
+/**
+ * The value of what {@link textOf} has written line by line. JSON in any other layout has to fit into a string.
+ * @throws SyntaxError, RangeError, or an error of the file
+ */
 export async function readLines(file: string): Promise<unknown> {
   let around = '';
+  let isInList = false;
   const lists: unknown[][] = [];
   for await (const line of createInterface({ input: createReadStream(file) })) {
-    if (around.endsWith(opening) && !line.startsWith(']'))
-      lists.at(-1)?.push(JSON.parse(line.replace(/,$/u, '')));
+    if (isInList && !line.startsWith(']')) lists.at(-1)?.push(JSON.parse(line.replace(/,$/u, '')));
     else {
       around += line;
-      if (around.endsWith(opening)) lists.push([]);
+      isInList = line.endsWith(opening);
+      if (isInList) lists.push([]);
     }
   }
   const result = JSON.parse(around) as Pick<Result, 'cells'>;
+  if (lists.length === 0) return result;
   return { ...result, cells: result.cells.map((cell, at) => ({ ...cell, elections: lists[at] })) };
 }

@@ -31,3 +31,19 @@ test('a long one has an election on each line, and is the same value, read at on
   await writeFile(file, text);
   t.true(isDeepStrictEqual(await readLines(file), result));
 });
+
+test('many short cells make a long result as well', (t) => {
+  const election = { ...cells[0]?.elections[1], timeline: null } as Election;
+  const half = cells.map((cell) => ({ ...cell, elections: Array.from({ length: 60_000 }, () => election) }));
+  const [first = ''] = textOf({ cells: [...half, ...half] });
+  t.true(first.length < 2 ** 21);
+});
+
+test('a long file keeps its elections when it is one line, or pretty-printed', async (t) => {
+  await using folder = await temporaryFolder();
+  const file = join(folder.path, 'long.json');
+  for (const indent of [0, 2]) {
+    await writeFile(file, JSON.stringify({ cells }, null, indent));
+    t.true(isDeepStrictEqual(await readLines(file), { cells }));
+  }
+});
