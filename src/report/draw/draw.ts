@@ -1,26 +1,11 @@
 /** From charts to SVG: Observable Plot over a DOM that lives in memory. Slow to load: import it only to draw. */
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';
-import type { Election } from '../../lab/election.js';
 import type { Chart } from '../blocks.js';
 import { drawLines } from './lines.js';
 import { drawMarks } from './marks.js';
+import type { Plan } from './plan.js';
 import { drawBars, drawRanges } from './rows.js';
-
-/** A chart before it is drawn at a width. */
-export interface Plan {
-  /** The options of Plot, but for size, grid and fonts. */
-  readonly options: Plot.PlotOptions;
-  /** SVG in a box of 28 × 12, with what it stands for. */
-  readonly legend: readonly { readonly label: string; readonly swatch: string }[];
-  /** Can be read off by pointer and keyboard. Keys move through them in this order. */
-  readonly points: readonly {
-    readonly x: number;
-    readonly y: number;
-    readonly text: string;
-    readonly election?: Election | undefined;
-  }[];
-}
 
 /** One chart in two widths: letters keep their size, so a phone gets a drawing of its own, not a shrunken one. */
 export interface Drawn extends Pick<Plan, 'legend' | 'points'> {

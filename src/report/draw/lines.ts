@@ -3,8 +3,8 @@ import * as Plot from '@observablehq/plot';
 import type { Chart } from '../blocks.js';
 import { scaleOf, signOf } from '../text-plot.js';
 import { digits } from '../words.js';
-import type { Plan } from './draw.js';
 import { dashes, seriesColour } from './palette.js';
+import type { Plan } from './plan.js';
 
 export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'lines' }>): Plan {
   // A letter on each curve tells it apart without its colour, each at another height; a single one needs none.

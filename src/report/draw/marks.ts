@@ -4,8 +4,8 @@ import { isStalled, type BlameCause, type Election } from '../../lab/election.js
 import type { Chart } from '../blocks.js';
 import { scaleOf } from '../text-plot.js';
 import { causeWords, electionWords, outcomeWords } from '../words.js';
-import type { Plan } from './draw.js';
 import { styleOf } from './palette.js';
+import type { Plan } from './plan.js';
 
 interface Dot {
   readonly x: number;

@@ -3,8 +3,8 @@ import * as Plot from '@observablehq/plot';
 import type { Chart } from '../blocks.js';
 import { scaleOf } from '../text-plot.js';
 import { digits } from '../words.js';
-import type { Plan } from './draw.js';
 import { styleOf } from './palette.js';
+import type { Plan } from './plan.js';
 
 /** The least width of a segment that has room for its letter, in pixels. */
 const letterWidth = 14;
