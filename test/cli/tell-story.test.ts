@@ -14,9 +14,8 @@ async function storyOf(
   ...later: readonly (readonly [event: object, status: object])[]
 ): Promise<Moment[]> {
   const listeners: ((event: ClusterEvent) => void)[] = [];
-  const answers = [status, ...later.map(([, next]) => next)].map((answer) => {
-    return { strain: { heartbeatGaps: [] }, lastContactMs: null, ...answer } as unknown as NodeStatus;
-  });
+  // Not a list of answers: on a busy machine the timer of the story asks in between.
+  let current = status;
   const moments: Moment[] = [];
   let nowMs = 100;
   using told = tellStory({
@@ -26,7 +25,10 @@ async function storyOf(
       listeners.push(listener);
       return () => {};
     },
-    node: () => ({ status: async () => answers.shift() as NodeStatus }),
+    node: () => ({
+      status: async () =>
+        ({ strain: { heartbeatGaps: [] }, lastContactMs: null, ...current }) as unknown as NodeStatus,
+    }),
   });
   told.readers.add((news) => void moments.push(...news));
   const happen = (event: object): void => {
@@ -35,7 +37,8 @@ async function storyOf(
   };
   for (const event of events) happen(event);
   await setImmediate();
-  for (const [event] of later) {
+  for (const [event, next] of later) {
+    current = next;
     // Whatever the supervisor tells, each node is asked.
     happen({ ...event, cause: null });
     await setImmediate();
