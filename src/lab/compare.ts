@@ -91,9 +91,21 @@ export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[
  * Compares results that were taken in turns: the first of `a`, the first of `b`, the second of `a`, and so on. What the machine did to
  * both of a turn cancels out, so a smaller difference is shown than by two results; it takes three turns.
  * @param maxRegression as for {@link compare}
- * @throws ElectorateError `invalidOption` where {@link compare} does for any turn, or not all turns hold the same
+ * @throws ElectorateError `invalidOption` where {@link compare} does for any turn, the sides differ in their number of turns, or
+ *   the turns of one side differ in their options or in what they hold
  */
 export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegression = 0): ComparedCells[] {
+  if (a.length === 0 || a.length !== b.length) {
+    refuse(`to have as many turns, and one at least, got ${a.length} and ${b.length}`);
+  }
+  // Files in the order in which they were measured would put both sides into each.
+  for (const [side, results] of Object.entries({ first: a, second: b })) {
+    const odd = results.map(optionsOf).findIndex((options, _, [first]) => options !== first);
+    if (odd === -1) continue;
+    refuse(
+      `to have the same options in all their turns, got others in turn ${odd + 1} of the ${side}: give all turns of one side, then those of the other`,
+    );
+  }
   const turns = a.map((first, at) => compare(first, b[at] ?? first));
   const [cells = []] = turns;
   if (turns.some(({ length }) => length !== cells.length)) refuse('to hold the same in each turn');
@@ -115,6 +127,16 @@ export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegr
       undisturbed: undisturbed.length < all.length ? null : meanOf(undisturbed),
     };
   });
+}
+
+/** Options that may differ from turn to turn: they say nothing of how long anything takes. */
+const ofTurn: ReadonlySet<string> = new Set(['name', 'seed', 'elections', 'runs', 'durationMs', 'dataDir']);
+
+function optionsOf({ cells }: Result): string {
+  return JSON.stringify(
+    cells.map(({ cell }) => cell),
+    (name, value: unknown) => (ofTurn.has(name) ? undefined : value),
+  );
 }
 
 /** One side of all turns. */

@@ -184,3 +184,13 @@ test('in turns, what the machine does to both sides of each cancels out', (t) =>
   const [few] = compareTurns(turns(0).slice(0, 2), turns(5).slice(0, 2));
   t.is(few?.figures[0]?.interval, null, 'two turns tell nothing of a third');
 });
+
+test('turns are refused where a side lacks one, or where the sides are mixed', (t) => {
+  t.throws(() => compareTurns([first, second], [slower]), { code: 'invalidOption', message: /got 2 and 1/u });
+  t.throws(() => compareTurns([], []), { code: 'invalidOption' });
+  t.throws(() => compareTurns([first, slower, second], [slower, first, slower]), {
+    code: 'invalidOption',
+    message: /others in turn 2 of the first/u,
+  });
+  t.notThrows(() => compareTurns([first, second], [slower, slower]), 'seeds may differ');
+});
