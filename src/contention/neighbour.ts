@@ -1,5 +1,6 @@
 /** The life of a process that disturbs a cluster as other programs of a machine do. */
 import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { fsyncSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,8 +39,8 @@ function actOf(nuisance: Nuisance): () => void {
     case 'spawn':
       return () => void spawnSync('true');
     case 'flush': {
-      const path = join(tmpdir(), `electorate-flush-${process.pid}`);
-      const file = openSync(path, 'w');
+      const path = join(tmpdir(), `electorate-flush-${randomUUID()}`);
+      const file = openSync(path, 'wx');
       // So that nothing is left of it, however the process ends.
       unlinkSync(path);
       return () => {
