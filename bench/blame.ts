@@ -1,13 +1,16 @@
 /**
  * Is the right one blamed for a lost leader? Each pressure has a known cause. The run knows of it for one question only, whether
- * somebody had ordered it: what was to blame is found from what was seen. Late and lossy links, and a router without a processor,
- * are in test/lab/blame.test.ts.
+ * somebody had ordered it: what was to blame is found from what was seen. Words as arguments choose the pressures that have one of
+ * them in their names. It takes a quiet machine: other programs cost leaders as well, and their causes are not expected here.
  */
-import type { BlameCause } from '../src/lab/election.js';
+import { fixedDelay } from '../src/delay.js';
+import { messageOf } from '../src/errors.js';
+import type { BlameCause, Election } from '../src/lab/election.js';
 import { runExperiment } from '../src/lab/experiment.js';
 import type { ClusterOptions } from '../src/options.js';
 import { causeWords } from '../src/report/words.js';
-import { aim, ask, size, tell } from './harness.js';
+import { aim, ask, size } from './harness.js';
+import { electionsUnder, setLinks, takeProcessorOf, type ByHand } from './pressures-by-hand.js';
 
 /** `vanilla` is the protocol of the paper, which loses a leader sooner. */
 const clusters = {
@@ -17,7 +20,14 @@ const clusters = {
   'vanilla, T = 150': { profile: 'vanilla' },
 } as const satisfies Readonly<Record<string, ClusterOptions>>;
 
-/** With what may be said of each; where several fit, one brings the other about. */
+const byHand: Readonly<Record<string, ByHand>> = {
+  "the leader's links 300 ms late": setLinks({ delay: fixedDelay(300) }),
+  "the leader's links lose 80 %": setLinks({ loss: 0.8 }),
+  "the leader's processor taken": takeProcessorOf('leader'),
+  "the router's processor taken": takeProcessorOf('router'),
+};
+
+/** A contention or one of those above, with what may be said of it; where several fit, one brings the other about. */
 const pressures: readonly (readonly [string, keyof typeof clusters, readonly BlameCause[]])[] = [
   ['none', 'vanilla, T = 50', []],
   ['stop:300/1000', 'vanilla, T = 150', ['suspended']],
@@ -45,43 +55,54 @@ const pressures: readonly (readonly [string, keyof typeof clusters, readonly Bla
   ['disk:250/1000@leader', 'vanilla, T = 150', ['flush']],
   ['flushes:4', 'vanilla, T = 50', ['flush', 'runQueue']],
   ['main:400/1000', 'vanilla, T = 150', []],
+  ["the leader's links 300 ms late", 'T = 150', ['link']],
+  ["the leader's links lose 80 %", 'T = 150', ['link']],
+  ["the leader's processor taken", 'T = 150', ['runQueue']],
+  ["the router's processor taken", 'T = 150', ['runQueue']],
 ];
 
-ask('Who is blamed for a lost leader, beside pressures of known cause: five nodes');
-const chosen = pressures.slice(0, size(pressures.length, 2));
-const result = await runExperiment(
-  'stress',
-  chosen.map(([contention, cluster]) => ({
-    name: `${contention}, ${cluster}`,
-    contention,
-    clients: 2,
-    clientIntervalMs: 20,
-    runs: size(2, 1),
-    durationMs: size(4000, 1000),
-    cluster: { ...clusters[cluster], seed: 1 },
-  })),
-  { onTurn: ({ cell, share }) => console.error(`${(100 * share).toFixed(0)} %: ${cell.name}`) },
-);
-tell(result);
+/** @returns the reason instead, where the pressure did not come about */
+async function measure(pressure: string, cluster: ClusterOptions): Promise<readonly Election[] | string> {
+  const durationMs = size(4000, 1000);
+  const begin = byHand[pressure];
+  if (begin !== undefined) return await electionsUnder(begin, cluster, durationMs).catch(messageOf);
+  const { cells } = await runExperiment('stress', [
+    { contention: pressure, clients: 2, clientIntervalMs: 20, durationMs, cluster },
+  ]);
+  const idle = cells.flatMap(({ runs }) => runs).find(({ exerted }) => !exerted);
+  return idle === undefined
+    ? cells.flatMap(({ elections }) => elections)
+    : (idle.missing?.reason ?? idle.evidence);
+}
 
-let [wrong, unknown] = [0, 0];
-console.log(`${'pressure'.padEnd(42)}${'leaders'.padEnd(18)}who was blamed`);
-for (const [at, { cell, elections }] of result.cells.entries()) {
-  const causes = chosen[at]?.[2] ?? [];
-  const said = new Map<string, number>();
-  for (const { blame } of elections) {
-    if (blame === null) continue;
-    // On a busy machine there is more than what was done on purpose.
-    const isRight = causes.includes(blame.cause) || blame.byHost;
-    if (blame.cause === 'unknown') unknown += 1;
-    else if (!isRight) wrong += 1;
-    const words = `${causeWords[blame.cause][1]}${isRight ? '' : ` (WRONG: ${blame.evidence})`}`;
-    said.set(words, (said.get(words) ?? 0) + 1);
+ask('Who is blamed for a lost leader, beside pressures of known cause: five nodes');
+const words = process.argv.slice(2).filter((word) => word !== '--smoke');
+const chosen = pressures.filter(([name]) => words.length === 0 || words.some((word) => name.includes(word)));
+const causesAmiss: BlameCause[] = [];
+let exerted = 0;
+console.log(`${'pressure'.padEnd(42)}${'leaders'.padEnd(20)}who was blamed`);
+for (const [pressure, cluster, causes] of chosen.slice(0, size(chosen.length, 2))) {
+  const name = `${pressure}, ${cluster}`.padEnd(42);
+  const elections = await measure(pressure, { ...clusters[cluster], seed: 1 });
+  if (typeof elections === 'string') {
+    console.log(`${name}shows nothing: ${elections}`);
+    continue;
   }
-  const list = [...said].map(([words, times]) => `${times} × ${words}`).join('; ');
+  exerted += 1;
+  const blames = elections.flatMap(({ blame }) => blame ?? []);
+  const said = blames.map(
+    ({ cause, thread }) => `${causeWords[cause][1]}${thread === null ? '' : ` (${thread})`}`,
+  );
+  const list = [...new Set(said)].map((one) => `${said.filter((other) => other === one).length} × ${one}`);
   const saved = elections.filter(({ outcome }) => outcome === 'saved').length;
   const lost = `${elections.length - saved} lost, ${saved} saved`;
-  console.log(`${cell.name.padEnd(42)}${lost.padEnd(18)}${list || '–'}`);
+  console.log(`${name}${lost.padEnd(20)}${list.join('; ') || '–'}`);
+  for (const { cause, evidence, sinceMs } of blames.filter((blame) => !causes.includes(blame.cause))) {
+    causesAmiss.push(cause);
+    console.log(`  NOT EXPECTED, at ${sinceMs.toFixed(0)} ms: ${evidence}`);
+  }
 }
-aim('elections for which the wrong one was blamed', wrong, '≤', 0, '');
+const unknown = causesAmiss.filter((cause) => cause === 'unknown').length;
+aim('pressures that came about', exerted, '≥', size(chosen.length, 2), '');
+aim('elections for which something else was blamed', causesAmiss.length - unknown, '≤', 0, '');
 aim('elections without a cause', unknown, '≤', 0, '');

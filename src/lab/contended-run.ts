@@ -140,7 +140,7 @@ export async function runUnderContention(
 }
 
 /** Watches each thread under the name of its node, also after a restart. */
-async function watchThreads(cluster: Cluster): Promise<PressureWatch> {
+export async function watchThreads(cluster: Cluster): Promise<PressureWatch> {
   const { nodes, supervisorThreadId } = await cluster.status();
   const threads = new Map<number, string>();
   for (const { id, threadId } of nodes) if (threadId !== null) threads.set(threadId, id);

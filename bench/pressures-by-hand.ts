@@ -1,0 +1,86 @@
+/** Pressures that `stress` does not offer, done to a cluster that is watched as `stress` watches one. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { sharedNowMs } from '../src/actor/clock.js';
+import { Cluster } from '../src/cluster/cluster.js';
+import type { LinkPolicy } from '../src/cluster/link.js';
+import type { Nuisance } from '../src/contention/neighbour.js';
+import type { UnderWay } from '../src/contention/rhythm.js';
+import { watchThreads } from '../src/lab/contended-run.js';
+import type { Election } from '../src/lab/election.js';
+import { findElections } from '../src/lab/find-elections.js';
+import { Recorder } from '../src/lab/recorder.js';
+import { settle } from '../src/lab/settle.js';
+import { slicesOf, standstillsOf } from '../src/lab/slices.js';
+import type { WatchedRun } from '../src/lab/watched-run.js';
+import type { ClusterOptions } from '../src/options.js';
+
+/** Begins a pressure. Rejects where this machine or user can't. */
+export type ByHand = (cluster: Cluster, leader: string) => Promise<UnderWay>;
+
+/** The elections of one cluster under a pressure that the laboratory is not told of. */
+export async function electionsUnder(
+  begin: ByHand,
+  options: ClusterOptions,
+  forMs: number,
+): Promise<Election[]> {
+  using recorder = new Recorder();
+  await using cluster = await Cluster.start(options, { onEvent: (event) => recorder.see(event) });
+  const { leader } = await settle(cluster, new AbortController().signal);
+  await using threads = await watchThreads(cluster);
+  const fromMs = sharedNowMs();
+  const pressure = await begin(cluster, leader);
+  await setTimeout(forMs);
+  const untilMs = sharedNowMs();
+  await pressure.end();
+  const { samples } = await threads.end();
+  const run: WatchedRun = {
+    cluster: cluster.options,
+    measured: { fromMs, untilMs },
+    events: [...recorder.events],
+    slices: slicesOf(samples),
+    standstills: standstillsOf(samples),
+    cores: availableParallelism(),
+    taken: new Set(),
+  };
+  return findElections(run, [], { run: 1, acknowledged: null }).map(({ election }) => election);
+}
+
+/** Sets every link from the leader. */
+export function setLinks(policy: LinkPolicy): ByHand {
+  return async (cluster, leader) => {
+    const followers = cluster.nodeIds.filter((id) => id !== leader);
+    await Promise.all(followers.map((id) => cluster.setLink(leader, id, policy)));
+    return { end: () => cluster.heal() };
+  };
+}
+
+/** Pins a thread to one processor, which a program with a real-time priority takes for 400 ms out of 1000. Linux only. */
+export function takeProcessorOf(thread: 'leader' | 'router'): ByHand {
+  return async (cluster, leader) => {
+    const { nodes, supervisorThreadId } = await cluster.status();
+    const threadId =
+      thread === 'router' ? supervisorThreadId : nodes.find(({ id }) => id === leader)?.threadId;
+    const [, core = '0'] =
+      /Cpus_allowed_list:\s*(\d+)/u.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
+    const pinned = ['--cpu-list', core, 'chrt', '--fifo', '1'];
+    // Throws where the priority is not allowed.
+    execFileSync('taskset', [...pinned, 'true']);
+    execFileSync('taskset', ['--pid', '--cpu-list', core, String(threadId)]);
+    const entry = fileURLToPath(new URL('../workers/neighbour.js', import.meta.url));
+    const nuisance: Nuisance = { type: 'burn', forMs: 400, restMs: 600 };
+    const neighbour = spawn('taskset', [...pinned, process.execPath, entry, JSON.stringify(nuisance)]);
+    const ended = once(neighbour, 'exit');
+    neighbour.stdin.write('begin\n');
+    return {
+      end: async () => {
+        neighbour.kill('SIGKILL');
+        await ended;
+      },
+    };
+  };
+}
