@@ -1,0 +1,29 @@
+/** The time from a crash until the next leader can commit, found in four ways that have to agree. */
+import { fixedDelay } from '../src/delay.js';
+import { runExperiment } from '../src/lab/experiment.js';
+import { median } from '../src/lab/statistics.js';
+import { crashLeaders } from './outside-script.js';
+
+/** In ms: medians, and the mean of the formula. NaN where nobody was elected. */
+export type FourWays = Readonly<Record<'formula' | 'simulation' | 'bench' | 'script', number>>;
+
+/** The two real clusters run side by side, so that the machine does the same to both. */
+export async function measureFourWays(nodes: number, delayMs: number, elections: number): Promise<FourWays> {
+  const cluster = { nodes, electionTimeoutMs: 500, heartbeatMs: 30, seed: 1 };
+  const real = { ...cluster, store: 'memory' } as const;
+  const linkDelay = fixedDelay(delayMs);
+  const simulated = await runExperiment('bench', [
+    { engine: 'simulation', elections: 200, linkDelay, storeDelay: fixedDelay(0), cluster },
+  ]);
+  const [threads, seen] = await Promise.all([
+    runExperiment('bench', [{ elections, linkDelay, cluster: real }]),
+    crashLeaders(real, delayMs, elections),
+  ]);
+  return {
+    // With the delay that was asked for: the formula of a run on threads takes the delay that the run has measured.
+    formula: simulated.cells[0]?.summary.ideal?.readyMeanMs ?? Number.NaN,
+    simulation: simulated.cells[0]?.summary.readyMs?.p50 ?? Number.NaN,
+    bench: threads.cells[0]?.summary.readyMs?.p50 ?? Number.NaN,
+    script: median(seen),
+  };
+}
