@@ -1,16 +1,20 @@
 /** A host, and clusters that say what they like. */
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import test from 'ava';
 import { array, assert, asyncProperty } from 'fast-check';
 import { WebSocket, WebSocketServer } from 'ws';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { hostProtocol, readToHost } from '../../src/cluster/host-frames.js';
 import { openHost } from '../../src/cluster/host.js';
+import { maxHostedNodes } from '../../src/limits.js';
 import { heartbeat, voteRequest } from '../actor/messages.js';
 import { spoilt } from '../network/spoilt.js';
 import { anywhere, Guest, secretOf, startWith } from './guest.js';
+import { temporaryFolder } from './support.js';
 import { seeded } from '../seeded.js';
 
 const call = (verb: string, ...values: readonly unknown[]): object => ({
@@ -112,4 +116,19 @@ test('a cluster asks a silent host dozens of times before it gives up', async (t
   await t.throwsAsync(Cluster.start({ nodes: 1, hosts }), { code: 'startFailed', message: /was lost/u });
   await new Promise((resolve) => host.close(resolve));
   t.true(questions > 24);
+});
+
+test.serial('a host that runs all the nodes it can refuses one more', async (t) => {
+  await using folder = await temporaryFolder();
+  await using host = await openHost(anywhere, null, () => {});
+  // So many real nodes would take gigabytes.
+  const { execPath } = process;
+  t.teardown(() => void (process.execPath = execPath));
+  process.execPath = join(folder.path, 'idle');
+  await writeFile(process.execPath, '#!/bin/sh\nexec sleep 100\n', { mode: 0o755 });
+  using guest = await Guest.visit(host);
+  const last = maxHostedNodes + 1;
+  const refused = guest.hears(`{"type":"exited","process":${last},"reason":"There is no room`);
+  for (let number = 1; number <= last; number += 1) guest.say({ ...startWith(), process: number });
+  t.true(await refused);
 });
