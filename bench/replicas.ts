@@ -1,12 +1,14 @@
 /**
  * What does a network cost? Elections of nodes that are processes, against the same on threads; and three replicas of a service, over
- * mutual TLS: what their clients see of a planned hand-over, and whether a follower that is 40 MB behind delays a heartbeat.
+ * mutual TLS: what their clients see of a planned hand-over, and whether a follower that is 40 MB behind delays a heartbeat;
+ * how soon the next job begins after one that winds up, or fails. `ONLY=ends` measures that last part alone.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { sharedNowMs } from '../src/actor/clock.js';
 import { runExperiment } from '../src/lab/experiment.js';
@@ -18,6 +20,8 @@ import { aim, ask, figure, size, tell } from './harness.js';
 
 const timeoutMs = 150;
 const heartbeatMs = 30;
+const ids = ['a', 'b', 'c'];
+const failure = 'The service fails on purpose';
 
 /** A write that was acknowledged, and by the leader of which term. */
 interface Written {
@@ -27,10 +31,22 @@ interface Written {
 
 /** From a child: it is there, or an answer to what it was told. */
 type Said =
-  | { readonly type: 'ready' | 'done' | 'leads' }
+  | { readonly type: 'ready' | 'done' }
+  | { readonly type: 'leads' | 'ended'; readonly atMs: number }
   | { readonly type: 'written'; readonly written: readonly Written[] }
   | { readonly type: 'gap'; readonly longestMs: number; readonly lastIndex: number };
-type Told = 'warmUp' | 'write' | 'rest' | 'fill' | 'stop' | 'gap';
+type Told = 'warmUp' | 'write' | 'rest' | 'fill' | 'stop' | 'windUp' | 'throw' | 'gap';
+
+/** Three replicas in processes of their own. */
+interface Service {
+  readonly children: ReadonlyMap<string, ChildProcess>;
+  /** Emits `leads` with the id and the time. */
+  readonly leaders: EventEmitter;
+  readonly leader: () => string;
+  readonly start: (id: string) => Promise<void>;
+  /** Resolves with the next answer of this type. */
+  readonly told: (id: string, word: Told, type: Said['type']) => Promise<Said>;
+}
 
 if (process.argv[2] === 'replica') await serve(JSON.parse(process.argv[3] ?? '') as ReplicaOptions);
 else await measure();
@@ -51,6 +67,7 @@ async function serve(options: ReplicaOptions): Promise<void> {
   };
   // Of the leader's messages, as this replica gets them.
   let longestMs = 0;
+  let windsUp = false;
   const take = async (told: Told): Promise<void> => {
     if (told === 'warmUp') {
       for (let left = size(1000, 10); left > 0; left -= 1) await replica.propose({ set: 'a', to: left });
@@ -72,7 +89,13 @@ async function serve(options: ReplicaOptions): Promise<void> {
       longestMs = Math.max(0, ...gaps);
       say({ type: 'gap', longestMs, lastIndex: node?.lastLogIndex ?? 0 });
     }
-    if (told === 'stop') {
+    if (told === 'throw')
+      setImmediate(() => {
+        say({ type: 'ended', atMs: sharedNowMs() });
+        throw new Error(failure);
+      });
+    if (told === 'stop' || told === 'windUp') {
+      windsUp = told === 'windUp';
       await replica.stop();
       process.exit();
     }
@@ -80,18 +103,31 @@ async function serve(options: ReplicaOptions): Promise<void> {
   process.on('message', (told: Told) => void take(told));
   process.once('disconnect', () => process.exit());
   say({ type: 'ready' });
-  await lead(replica);
+  await replica.lead(async ({ signal }) => {
+    say({ type: 'leads', atMs: sharedNowMs() });
+    await once(signal, 'abort');
+    if (windsUp) await windUp();
+  });
 }
 
 function say(said: Said): void {
   process.send?.(said);
 }
 
-async function lead(replica: Replica): Promise<void> {
-  for await (const _ of replica.leadership()) say({ type: 'leads' });
+async function windUp(): Promise<void> {
+  await setTimeout(size(1_500, 100));
+  say({ type: 'ended', atMs: sharedNowMs() });
 }
 
 async function measure(): Promise<void> {
+  if (process.env['ONLY'] !== 'ends') {
+    await measureElections();
+    await withService({ electionTimeoutMs: timeoutMs, heartbeatMs }, measureClients);
+  }
+  await withService({ electionTimeoutMs: 500 }, measureEnds);
+}
+
+async function measureElections(): Promise<void> {
   ask('What does a network cost? Three nodes, T = 150');
   const cluster = { nodes: 3, electionTimeoutMs: timeoutMs, seed: 1 };
   const processes = { ...cluster, placement: 'processes' } as const;
@@ -112,12 +148,13 @@ async function measure(): Promise<void> {
   );
   aim('a killed process instead of a thread, more in the median', killed - threads, '≤', 3, 'ms');
   aim('a killed process, where the others are told, median', noticed, '≤', 25, 'ms');
-  await measureReplicas();
 }
 
-async function measureReplicas(): Promise<void> {
+async function withService(
+  timing: Partial<ReplicaOptions>,
+  use: (service: Service) => Promise<void>,
+): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'electorate-bench-'));
-  const ids = ['a', 'b', 'c'];
   const firstPort = 20_000 + (process.pid % 20_000);
   const members = Object.fromEntries(ids.map((id, at) => [id, `127.0.0.1:${firstPort + at}`]));
   const authority = await makeAuthority('bench', 1);
@@ -133,18 +170,20 @@ async function measureReplicas(): Promise<void> {
       members,
       tls,
       dataDir: join(folder, id),
-      electionTimeoutMs: timeoutMs,
-      heartbeatMs,
+      ...timing,
       stateMachine: new URL('../src/machine/map.js', import.meta.url).href,
     };
-    const child = fork(fileURLToPath(import.meta.url), [
-      'replica',
-      JSON.stringify(options),
-      ...process.argv.slice(2),
-    ]);
+    const child = fork(
+      fileURLToPath(import.meta.url),
+      ['replica', JSON.stringify(options), ...process.argv.slice(2)],
+      { stdio: ['ignore', 'inherit', 'pipe', 'ipc'] },
+    );
+    let errors = '';
+    child.stderr?.on('data', (text) => (errors += text));
+    child.once('close', () => errors.includes(failure) || process.stderr.write(errors));
     children.set(id, child);
     child.on('message', (said: Said) => {
-      if (said.type === 'leads') leaders.emit('leads', id);
+      if (said.type === 'leads') leaders.emit('leads', id, said.atMs);
     });
     await once(child, 'message');
   };
@@ -165,62 +204,104 @@ async function measureReplicas(): Promise<void> {
     const elected = once(leaders, 'leads');
     await Promise.all(ids.map(start));
     await elected;
-    // The time from each write of a client to the next: across a hand-over, and otherwise.
-    const handOvers: number[] = [];
-    const others: number[] = [];
-    for (let round = 0; round < size(20, 2); round += 1) {
-      const leading = leader;
-      const client = ids.find((id) => id !== leading) ?? '';
-      // A service has run for a while when it is replaced, and V8 has compiled what it does.
-      for (const id of ids) await told(id, 'warmUp', 'done');
-      await told(client, 'write', 'done');
-      const stopped = once(children.get(leading) as ChildProcess, 'exit');
-      children.get(leading)?.send('stop');
-      await stopped;
-      await new Promise((resolve) => setTimeout(resolve, timeoutMs));
-      const { written } = (await told(client, 'rest', 'written')) as Extract<Said, { type: 'written' }>;
-      for (const [at, { atMs, term }] of written.slice(1).entries()) {
-        const before = written[at] as Written;
-        (term === before.term ? others : handOvers).push(atMs - before.atMs);
-      }
-      await start(leading);
-    }
-    // On a busy machine an ordinary write may take as long as a hand-over.
-    for (const [name, waits] of Object.entries({ 'ordinary writes': others, 'hand-overs': handOvers })) {
-      const { count, p50, p90, max } = summarize(waits);
-      console.log(
-        `${count} ${name}: p50 ${figure(p50)}, p90 ${figure(p90)}, longest ${figure(max)} ms from answer to answer`,
-      );
-    }
-    aim(
-      'a planned hand-over, from one answer that a client gets to the next, median',
-      median(handOvers),
-      '≤',
-      10,
-      'ms',
-    );
-
-    const [behind = '', other = ''] = ids.filter((id) => id !== leader);
-    const killed = once(children.get(behind) as ChildProcess, 'exit');
-    children.get(behind)?.kill('SIGKILL');
-    await killed;
-    await told(leader, 'fill', 'done');
-    await told(other, 'gap', 'gap');
-    await start(behind);
-    const end = (await told(other, 'gap', 'gap')) as Extract<Said, { type: 'gap' }>;
-    let longestMs = end.longestMs;
-    for (;;) {
-      const [mine, theirs] = (await Promise.all([told(behind, 'gap', 'gap'), told(other, 'gap', 'gap')])) as [
-        Extract<Said, { type: 'gap' }>,
-        Extract<Said, { type: 'gap' }>,
-      ];
-      longestMs = Math.max(longestMs, mine.longestMs, theirs.longestMs);
-      if (mine.lastIndex >= end.lastIndex) break;
-    }
-    const lateMs = Math.max(0, longestMs - heartbeatMs);
-    aim('latest heartbeat while 40 MB are caught up', lateMs, '≤', timeoutMs / 3, 'ms');
+    await use({ children, leaders, leader: () => leader, start, told });
   } finally {
-    for (const child of children.values()) child.kill('SIGKILL');
+    // The next service needs their ports.
+    await Promise.all(
+      [...children.values()].filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'exit')),
+    );
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   }
+}
+
+async function measureClients({ children, leader, start, told }: Service): Promise<void> {
+  // The time from each write of a client to the next: across a hand-over, and otherwise.
+  const handOvers: number[] = [];
+  const others: number[] = [];
+  for (let round = 0; round < size(20, 2); round += 1) {
+    const leading = leader();
+    const client = ids.find((id) => id !== leading) ?? '';
+    // A service has run for a while when it is replaced, and V8 has compiled what it does.
+    for (const id of ids) await told(id, 'warmUp', 'done');
+    await told(client, 'write', 'done');
+    const stopped = once(children.get(leading) as ChildProcess, 'exit');
+    children.get(leading)?.send('stop');
+    await stopped;
+    await setTimeout(timeoutMs);
+    const { written } = (await told(client, 'rest', 'written')) as Extract<Said, { type: 'written' }>;
+    for (const [at, { atMs, term }] of written.slice(1).entries()) {
+      const before = written[at] as Written;
+      (term === before.term ? others : handOvers).push(atMs - before.atMs);
+    }
+    await start(leading);
+  }
+  // On a busy machine an ordinary write may take as long as a hand-over.
+  for (const [name, waits] of Object.entries({ 'ordinary writes': others, 'hand-overs': handOvers })) {
+    const { count, p50, p90, max } = summarize(waits);
+    console.log(
+      `${count} ${name}: p50 ${figure(p50)}, p90 ${figure(p90)}, longest ${figure(max)} ms from answer to answer`,
+    );
+  }
+  aim(
+    'a planned hand-over, from one answer that a client gets to the next, median',
+    median(handOvers),
+    '≤',
+    10,
+    'ms',
+  );
+
+  const [behind = '', other = ''] = ids.filter((id) => id !== leader());
+  const killed = once(children.get(behind) as ChildProcess, 'exit');
+  children.get(behind)?.kill('SIGKILL');
+  await killed;
+  await told(leader(), 'fill', 'done');
+  await told(other, 'gap', 'gap');
+  await start(behind);
+  const end = (await told(other, 'gap', 'gap')) as Extract<Said, { type: 'gap' }>;
+  let longestMs = end.longestMs;
+  for (;;) {
+    const [mine, theirs] = (await Promise.all([told(behind, 'gap', 'gap'), told(other, 'gap', 'gap')])) as [
+      Extract<Said, { type: 'gap' }>,
+      Extract<Said, { type: 'gap' }>,
+    ];
+    longestMs = Math.max(longestMs, mine.longestMs, theirs.longestMs);
+    if (mine.lastIndex >= end.lastIndex) break;
+  }
+  const lateMs = Math.max(0, longestMs - heartbeatMs);
+  aim('latest heartbeat while 40 MB are caught up', lateMs, '≤', timeoutMs / 3, 'ms');
+}
+
+async function measureEnds(service: Service): Promise<void> {
+  ask('How soon does the next job begin? Three replicas, T = 500');
+  const planned = await endLeaders(service, 'windUp', size(10, 1));
+  aim('jobs that began while the one before wound up', planned.filter((ms) => ms < 0).length, '≤', 0, '');
+  aim('from the end of a job that winds up to the next one, longest', Math.max(...planned), '≤', 50, 'ms');
+  const failed = await endLeaders(service, 'throw', size(20, 1));
+  aim('from an uncaught error to the next job, median', median(failed), '≤', 30, 'ms');
+}
+
+/** The times from the end of a leader's job to the beginning of the next one, in ms. */
+async function endLeaders(
+  { children, leaders, leader, start, told }: Service,
+  how: 'windUp' | 'throw',
+  rounds: number,
+): Promise<number[]> {
+  const gapsMs: number[] = [];
+  while (gapsMs.length < rounds) {
+    for (const id of ids) await told(id, 'warmUp', 'done');
+    // A replica that has just started votes for nobody for one election timeout.
+    await setTimeout(size(500, 0));
+    const leading = leader();
+    const next = once(leaders, 'leads');
+    const closed = once(children.get(leading) as ChildProcess, 'close').then(() => null);
+    const ended = await Promise.race([told(leading, how, 'ended'), closed]);
+    const [, beganMs] = (await next) as [string, number];
+    // On a busy machine it may have had no job any more.
+    if (ended?.type === 'ended') gapsMs.push(beganMs - ended.atMs);
+    await closed;
+    await start(leading);
+  }
+  const { p50, p90, max } = summarize(gapsMs);
+  console.log(`${rounds} times ${how}: p50 ${figure(p50)}, p90 ${figure(p90)}, longest ${figure(max)} ms`);
+  return gapsMs;
 }
