@@ -41,7 +41,8 @@ replica.subscribe(({ type, node, atMs }) => {
   if (type === 'exitNoticed') say('noticed');
 });
 
-const orders = new EventEmitter();
+// `fail` may come when no work runs.
+const orders = new EventEmitter().on('error', () => {});
 
 function report({ term, signal }: Mandate): void {
   say('leads', term, sharedNowMs());

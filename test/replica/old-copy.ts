@@ -1,0 +1,40 @@
+/** A backup from before a group grew. */
+import { cp } from 'node:fs/promises';
+import { join } from 'node:path';
+import { eventually } from '../cluster/support.js';
+import type { Processes } from './processes.js';
+
+/**
+ * Founds the group with a alone, adds b and c, and ends a. Resolves with a copy of its folder from when it was alone.
+ * @param others the options of b and c
+ */
+export async function growPastCopy(
+  processes: Processes,
+  others: Parameters<Processes['start']>[1] = {},
+): Promise<string> {
+  const copy = join(processes.path, 'copy');
+  await processes.start('a', { members: processes.addressesOf(['a']) });
+  await processes.reigning();
+  await processes.end('a');
+  await cp(join(processes.path, 'a'), copy, { recursive: true });
+  // It asks b and c, which know nothing later, and leads.
+  await Promise.all([processes.start('a'), processes.start('b', others), processes.start('c', others)]);
+  await processes.changeMembers('a', processes.ids);
+  for (const id of ['b', 'c'])
+    await eventually(async () => {
+      const { node } = await processes.status(id);
+      return node?.configuration.voters.length === 3 && node.configuration.oldVoters === null;
+    });
+  await processes.end('a');
+  return copy;
+}
+
+/** Starts a with the copy, and ends it. Resolves with why it took no part, or with `it took part`. */
+export async function startWithCopy(processes: Processes, dataDir: string): Promise<string> {
+  // However long the others take to answer.
+  await processes.start('a', { dataDir, electionTimeoutMs: 20_000 });
+  await eventually(async () => !/asks whether/u.test((await processes.status('a')).waitsFor ?? ''));
+  const { waitsFor, node } = await processes.status('a');
+  await processes.end('a');
+  return node === null && waitsFor !== null ? waitsFor : 'it took part';
+}
