@@ -39,7 +39,7 @@ const pressures: readonly (readonly [string, keyof typeof clusters, readonly Bla
   ['quota:10/1000', 'vanilla, T = 150', ['throttled']],
   ['quota:10/1000@pod', 'vanilla, T = 150', ['throttled']],
   ['hog:300/1000@leader', 'vanilla, T = 150', ['eventLoop']],
-  ['hog:700/1000@n2:n3:n4', 'T = 150', ['eventLoop', 'runQueue']],
+  ['hog:700/1000@n2:n3:n4', 'T = 150', ['eventLoop']],
   ['hog:400/1000@follower', 'T = 150', ['eventLoop']],
   ['hog:400/1000@follower', 'T = 50', ['eventLoop']],
   ['realtime:400/1000', 'T = 150', ['runQueue']],

@@ -1,4 +1,5 @@
 /** Why a leader was not heard: which thread was kept from its work, by what, and for how much of the silence. Pure. */
+import { tickMsFor } from '../actor/clock.js';
 import type { Resource } from '../contention/exertion.js';
 import type { NodeId } from '../raft/brands.js';
 import { brokenLinkSpans } from './broken-links.js';
@@ -6,7 +7,7 @@ import { toMicrosecond, type Blame, type BlameCause } from './election.js';
 import { exposureOf, stallsOf, type Exposure, type Hindrance } from './exposure.js';
 import type { EventOf, KeptEvent } from './recorder.js';
 import { commonOf, lengthOf, without, type Span } from './spans.js';
-import { during, eventsOf, lastUntil, timeoutAt, type WatchedRun } from './watched-run.js';
+import { during, lastUntil, timeoutAt, type WatchedRun } from './watched-run.js';
 import { inMs, listed } from '../wording.js';
 
 /** One cause, and how much of the silence it covers. */
@@ -56,12 +57,11 @@ export function blameFor(run: WatchedRun, { node, leaderId: leader, atMs, silent
 
   // Nothing that ended before the silence can have caused it, and few stalls outlast it for long.
   const local = during(run, { fromMs: heard.fromMs, untilMs: heard.untilMs + outlastingMs });
-  const spans = without([heard], countsStandstills(run, atMs) ? [] : stallsOf(local, node));
-  const exposures = [leader, node].map((thread) => exposureOf(local, thread, spans));
+  const spans = without([heard], countsStandstills(run, atMs) ? [] : lostSpansOf(local, node));
   const covers: Cover[] = [
     ...exitOf(local, leader, heard),
-    ...hindrances(exposures, [leader]),
     brokenLink(run, leader, node, spans),
+    ...hindrances(exposuresOf(local, leader, node, spans), [leader]),
   ];
   return verdict(run, covers, { spans, prefix: '' });
 }
@@ -74,25 +74,33 @@ export function blameForLostQuorum(run: WatchedRun, leader: NodeId, atMs: number
   const { voters, rules } = run.cluster;
   const heard = onSharedClock(run, leader, { fromMs: atMs - timeoutAt(run, atMs), untilMs: atMs });
   const local = during(run, { fromMs: heard.fromMs, untilMs: atMs + outlastingMs });
-  const spans = without([heard], rules.runningClock ? stallsOf(local, leader) : []);
-  const leaders = exposureOf(local, leader, spans);
+  const spans = without([heard], rules.runningClock ? lostSpansOf(local, leader) : []);
   const byFollower = voters
     .filter((id) => id !== leader)
     .map((id) => {
       const ended = endOf(run, id, atMs);
       const whole = { forMs: lengthOf([heard]), sinceMs: heard.fromMs };
       if (ended !== null) return { covers: [{ ...ended, ...whole }], mostMs: Infinity };
-      const covers = [
-        ...hindrances([leaders, exposureOf(local, id, spans)], [leader, id]),
-        brokenLink(run, leader, id, spans),
-        brokenLink(run, id, leader, spans),
-      ];
-      return { covers, mostMs: Math.max(0, ...covers.map(({ forMs }) => forMs)) };
+      const links = [brokenLink(run, leader, id, spans), brokenLink(run, id, leader, spans)];
+      const [own, leaders] = exposuresOf(local, id, leader, spans);
+      // The leader's own troubles make no follower slower than another.
+      const mostMs = Math.max(...Object.values(own.ms), ...links.map(({ forMs }) => forMs));
+      return { covers: [...links, ...hindrances([own, leaders], [leader, id])], mostMs };
     })
     .toSorted((a, b) => a.mostMs - b.mostMs);
   const needed = byFollower[Math.floor(voters.length / 2) - 1];
   const prefix = `${leader} stepped down because no quorum had answered it: `;
   return verdict(run, needed?.covers ?? [], { spans, prefix });
+}
+
+/** While the silent node stands still there is nothing to hear, whatever keeps the waiting one meanwhile. */
+function exposuresOf(
+  run: WatchedRun,
+  silent: NodeId,
+  waiting: NodeId,
+  spans: readonly Span[],
+): [Exposure, Exposure] {
+  return [exposureOf(run, silent, spans), exposureOf(run, waiting, without(spans, stallsOf(run, silent)))];
 }
 
 /** A link that somebody had cut, or made slow or lossy. */
@@ -108,11 +116,17 @@ function onSharedClock(run: WatchedRun, node: NodeId, { fromMs, untilMs }: Span)
   if (!run.cluster.rules.runningClock) return { fromMs, untilMs };
   let beganMs = fromMs;
   const near = during(run, { fromMs: fromMs - outlastingMs, untilMs });
-  for (const stall of eventsOf(near, 'stalled').toReversed()) {
-    if (stall.atMs <= beganMs) break;
-    if (stall.node === node) beganMs -= stall.durationMs;
+  for (const lost of lostSpansOf(near, node).toReversed()) {
+    if (lost.untilMs <= beganMs) break;
+    beganMs -= lengthOf([lost]);
   }
   return { fromMs: beganMs, untilMs };
+}
+
+/** The times that a node's running clock leaves out: each standstill but for its first tick. */
+function lostSpansOf(run: WatchedRun, node: NodeId): Span[] {
+  const tickMs = tickMsFor(run.cluster.heartbeatMs);
+  return stallsOf(run, node).map(({ fromMs, untilMs }) => ({ fromMs: fromMs + tickMs, untilMs }));
 }
 
 /**
@@ -245,8 +259,9 @@ function verdict(run: WatchedRun, covers: readonly Cover[], { spans, prefix }: S
   const beganMs = spans[0]?.fromMs ?? run.measured.fromMs;
   const tooLongMs = Math.max(0, silentMs - heartbeatMs);
   const since = (atMs: number): number => toMicrosecond(atMs - run.measured.fromMs);
+  // Two threads may wait at the same time, so that their sum exceeds the silence. The first cause that covers all of it stays.
   const best = covers.reduce<Cover | null>(
-    (most, cover) => (cover.forMs > (most?.forMs ?? 0) ? cover : most),
+    (most, cover) => (Math.min(cover.forMs, silentMs) > (most?.forMs ?? 0) ? cover : most),
     null,
   );
   if (best === null || best.forMs < leastShare * tooLongMs) {

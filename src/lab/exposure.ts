@@ -39,7 +39,9 @@ export function exposureOf(run: WatchedRun, thread: string, during: readonly Spa
   const stalled = commonOf(stalls, running);
 
   const ms = { runQueue: 0, throttled: 0, steal: 0, suspended: lengthOf(suspended) };
-  let [unexplainedMs, behindMs] = [lengthOf(stalled), 0];
+  // Before the first slice nobody has looked whether the thread ran or waited.
+  const watched = { fromMs: run.slices[0]?.fromMs ?? -Infinity, untilMs: Infinity };
+  let [unexplainedMs, behindMs] = [lengthOf(commonOf(stalled, [watched])), 0];
   let sinceMs = Math.min(suspended[0]?.fromMs ?? Infinity, stalled[0]?.fromMs ?? Infinity);
   for (const slice of slices) {
     const part = partOf(run, slice, { thread, running, stalls });

@@ -132,8 +132,8 @@ test('nobody is blamed for less than a third, for a write of who waits, or off t
 test('by its running clock, the time in which a node stood still itself is no silence', (t) => {
   const events = [stalled(1450, n3, 100)];
   const running = runOf(events, { options: { stallGraceMs: 150 } });
-  // It began 100 ms earlier on the shared clock.
-  t.like(blameFor(running, suspicion), { cause: 'unknown', sinceMs: 240 });
+  // It began 100 ms earlier on the shared clock, less the tick of 7.5 ms that the running clock has counted.
+  t.like(blameFor(running, suspicion), { cause: 'unknown', sinceMs: 247.5 });
   const wall = runOf(events, { options: { rules: { runningClock: false } } });
   t.like(blameFor(wall, suspicion), { cause: 'eventLoop', thread: 'n3', forMs: 100 });
 });
@@ -141,7 +141,7 @@ test('by its running clock, the time in which a node stood still itself is no si
 test('a timeout that is longer than the grace goes on while a node stands still: what kept the leader counts', (t) => {
   // The host starves n1 for 220 ms, and n3 for the first 130 of them.
   const events = [stalled(1430, n3, 130), stalled(1520, n1, 220)];
-  const late = gaveUp(1510, n3, 81) as Suspicion;
+  const late = gaveUp(1510, n3, 88) as Suspicion;
   const waited = (stallGraceMs: number): WatchedRun =>
     runOf(events, { options: { stallGraceMs }, slices: slices(1300, 1520, { waitedMs: { n1: 20 } }) });
   t.like(blameFor(waited(75), late), { cause: 'runQueue', thread: 'n1', forMs: 210, byHost: true });
@@ -174,6 +174,40 @@ test('a leader that stepped down for want of a quorum: the thread that kept it f
   t.is(blameForLostQuorum(runOf([down, stalled(1410, n3, 140), lost]), n1, 1420).thread, 'n3');
   const both = [down, done(1100, n3, { type: 'crashed' }), lost];
   t.is(blameForLostQuorum(runOf(both), n1, 1420).cause, 'fault');
+});
+
+test('followers that are blocked are to blame, though their leader waits for a processor meanwhile', (t) => {
+  const blocked = [n2, n3].map((id) => stalled(2000, id, 700, { burdenMs: 700 }));
+  const run = runOf(blocked, { slices: slices(1200, 1500, { waitedMs: { n1: 15, n2: 15, n3: 15 } }) });
+  t.like(blameForLostQuorum(run, n1, 1420), { cause: 'eventLoop', thread: 'n2', forMs: 120 });
+});
+
+test('a leader that is blocked is to blame, though its follower waits for a processor meanwhile', (t) => {
+  const blocked = stalled(1680, n1, 300, { burdenMs: 300 });
+  const run = runOf([blocked], { slices: slices(1340, 1500, { waitedMs: { n1: 15, n3: 15 } }) });
+  t.like(blameFor(run, suspicion), { cause: 'eventLoop', thread: 'n1', forMs: 120 });
+});
+
+test('a follower that only waits for a processor now and then is not slower than blocked ones', (t) => {
+  const blocked = ['n3', 'n4', 'n5'].map((id, place) =>
+    stalled(1980 - 20 * place, asNodeId(id), 700, { burdenMs: 700 }),
+  );
+  const busy = slices(1200, 1500, { waitedMs: { n1: 10, n2: 10 } });
+  const run = runOf(blocked, { options: { nodes: 5 }, slices: busy });
+  t.like(blameForLostQuorum(run, n1, 1420), { cause: 'eventLoop', thread: 'n3' });
+});
+
+test('two threads that wait at the same time outweigh neither a cut link nor a thread that has ended', (t) => {
+  const busy = { slices: slices(1340, 1500, { waitedMs: { n1: 15, n3: 15 } }) };
+  const cut = done(1300, null, { type: 'linkCut', from: n1, to: n3, oneWay: true });
+  const exited = done(1400, n1, { type: 'exited', planned: false, reason: 'out of memory' });
+  t.is(blameFor(runOf([cut], busy), suspicion).cause, 'link');
+  t.is(blameFor(runOf([exited], busy), suspicion).cause, 'exited');
+});
+
+test('a standstill from before the threads were watched is not taken for a blocked event loop', (t) => {
+  const run = runOf([stalled(1480, n1, 120)], { slices: slices(1480, 1500, {}) });
+  t.is(blameFor(run, suspicion).cause, 'unknown');
 });
 
 test('a leader whose messages were late, or the answers to them, heard no quorum because of the link', (t) => {
