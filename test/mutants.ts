@@ -44,6 +44,66 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ['an adopted term that nothing shows is not written', '  persistHardState(turn);\n', ''],
   ],
 
+  'raft/promises.ts': [
+    ['a brand-new node waits for a lease', 'currentTerm === 0', 'false'],
+    ['a sole voter waits for its own lease', 'return isAlone(state) ? 0', 'return false ? 0'],
+    [
+      'replicas: a restart keeps the timeout of this start only',
+      'Math.max(promise.writtenMs ?? 0,',
+      'Math.max(0,',
+    ],
+    [
+      'replicas: a sole voter stands at once, whatever it has promised',
+      'promise.writtenMs === 0 ? 0',
+      'isAlone(state) ? 0',
+    ],
+    [
+      'replicas: a promise is given before it is written',
+      'Math.min(promise.durableMs, wantedMs)',
+      'wantedMs',
+    ],
+    ['replicas: a promise that runs is overwritten', 'if (isShorter &&', 'if (false &&'],
+    ['replicas: heartbeats go by the own timeout', 'toldMs > 0', 'false'],
+    ['replicas: heartbeats wait for the write of a promise', 'isPromise: true,', ''],
+  ],
+
+  'raft/service.ts': [
+    ['replicas: the end of a mandate is final', 'currentTerm > service.endedTerm', 'true'],
+    ['replicas: a term is given up while the work winds up', "service.will === 'windsUp' || ", ''],
+    ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
+    ['replicas: an unwilling leader leads on', "service.will !== 'unwilling'", 'true'],
+    ['replicas: failing work is handed round at the same pace', ' * 2 ** state.gaveWay.times', ''],
+    ['replicas: an unwilling leader hands over to another', 'isFit = peer.isWilling && ', 'isFit = '],
+  ],
+
+  'mandate/authority.ts': [
+    [
+      'replicas: all promise the own timeout',
+      'trustedShare * promiseMs',
+      'trustedShare * this.#around.timeoutMs',
+    ],
+    [
+      'replicas: the members of the start count for ever',
+      'this.#configuration = configuration',
+      'this.#configuration ??= configuration',
+    ],
+    [
+      'replicas: a late answer begins a term that was handed over',
+      'this.#led.term <= this.#endedTerm',
+      'false',
+    ],
+    [
+      'replicas: others are released before the service has stopped',
+      'if (this.#ending === null) return true',
+      'if (true) return true',
+    ],
+  ],
+
+  'mandate/suspension.ts': [
+    ['replicas: a clock that is set is a suspension', 'sleptMs > marginMs', 'gainedMs > marginMs'],
+    ['replicas: a suspension is not seen', 'Math.abs(gainedMs) <= marginMs', 'true'],
+  ],
+
   'raft/disks.ts': [
     [
       'one slow disk slows its group',
@@ -71,8 +131,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       "  turn.effects.push({ type: 'send', message: tellWrite(turn.state, message) });\n  persistHardState(turn);",
     ],
     ['pitfall 5: writes term and vote again and again', '  state.hardStateDirty = false;\n', ''],
-    ['pitfall 5: writes no vote', 'votedFor: state.votedFor }', 'votedFor: null }'],
-    ['writes neither term nor vote', 'state.hardStateDirty ? {', 'false ? {'],
+    ['pitfall 5: writes no vote', '? { currentTerm, votedFor }', '? { currentTerm, votedFor: null }'],
+    ['writes neither term nor vote', 'state.hardStateDirty ? ', 'false ? '],
     [
       're-arming leaves the earlier expiry valid',
       'armed = true;\n  timerState.generation += 1;',
@@ -224,6 +284,13 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
 
   'raft/succession.ts': [
     [
+      'replicas: hands over to a node that is no voter any more',
+      'configuration.voters.includes(id)',
+      'configuration',
+    ],
+    ['replicas: hands over to a silent node', '!isSilent(state, time, { contact: heard })', 'true'],
+    ['replicas: unwilling ones are ranked like the others', 'a.isWilling !== b.isWilling', 'false'],
+    [
       'a node far behind is preferred',
       'isUpToDate(state, peer) ? priorityOf(state, peer.id) : -Number.MAX_VALUE',
       'priorityOf(state, peer.id)',
@@ -285,12 +352,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     ['a higher priority takes over at once', '>= steadyTimeouts * state.timeoutMs', '>= 0'],
     ['a transfer never fails', '(time.runningMs >= transfer.deadlineMs)', '(false)'],
-    ['hands over before all is committed', 'state.commitIndex === lastIndex && ', ''],
-    [
-      'hands over to a node without the whole log',
-      '} else if (state.commitIndex === lastIndex && peer?.matchIndex === lastIndex) {',
-      '} else if (peer !== undefined) {',
-    ],
+    ['hands over before all is committed', 'state.commitIndex === lastIndex &&', ''],
+    ['hands over to a node without the whole log', 'peer?.matchIndex === lastIndex', 'peer !== undefined'],
     ['no bound on how many proposals wait', 'waiting.length < mostWaiting.count && ', ''],
     ['no bound on how long waiting proposals are', ' && bytes <= mostWaiting.bytes', ''],
     ['leads on after it has handed over', "  becomeFollower(turn, 'handedOver', 'electionTimer');\n", ''],
@@ -442,11 +505,7 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'peer.contact[clock] + (isPromise ? peer.promisedMs : 0)',
       'peer.contact[clock] + (isPromise ? timeoutMs : 0)',
     ],
-    [
-      'lease: a new leader counts on a T that it has yet to tell',
-      'isPromise ? graceMs : 0',
-      'isPromise ? timeoutMs : 0',
-    ],
+    ['lease: a new leader counts on a T that it has yet to tell', '? graceMs : 0', '? timeoutMs : 0'],
     [
       'pitfall 18: votes are promises',
       'Math.min(leadership.graceMs, options.electionTimeoutMs)',
@@ -562,14 +621,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
 
   'raft/election.ts': [
     // Start.
-    [
-      'pitfall 4: a restart forgets the lease',
-      'if (rules.lease && rules.restartWait',
-      'if (false && rules.restartWait',
-    ],
-    ['rule restartWait is not read', 'rules.restartWait && ', ''],
-    ['a brand-new node waits for a lease', 'state.currentTerm > 0 && ', ''],
-    ['a sole voter waits for its own lease', ' && !soleVoter', ''],
+    ['pitfall 4: a restart forgets the lease', 'rules.lease && rules.restartWait', 'false'],
+    ['rule restartWait is not read', ' && rules.restartWait', ''],
     ['a sole voter waits for its timeout', 'if (soleVoter) {', 'if (false) {'],
     ['every start is prompt', 'state.currentTerm === 0 && lastLog.index === 0', 'true'],
     ['no start is prompt', 'rules.promptStart && isBrandNew', 'false'],

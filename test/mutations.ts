@@ -49,8 +49,10 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       'simulation/replication.test.js',
       'simulation/slow-disks.test.js',
       'simulation/slow-links.test.js',
+      'simulation/replicas.test.js',
     ),
   actor: ['actor/mailbox.test.js', 'actor/actor.test.js', 'actor/applier.test.js'],
+  mandate: ['simulation/replicas.test.js', 'mandate/authority.test.js', 'mandate/mandates.test.js'],
   machine: ['machine/sessions.test.js', 'machine/keeper.test.js'],
   storage: ['storage/level-store.test.js', 'storage/memory-store.test.js'],
 };
@@ -59,6 +61,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
 const limitsMs: Readonly<Record<string, number>> = {
   raft: 300_000,
   actor: 60_000,
+  mandate: 120_000,
   machine: 60_000,
   storage: 120_000,
 };

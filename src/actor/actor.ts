@@ -287,6 +287,9 @@ class Actor {
       case 'peerExited':
         if (this.#begun) this.#offer({ ...input, arrived: this.#clock.read() });
         break;
+      case 'service':
+        this.#offer({ ...input, arrived: this.#clock.read() });
+        break;
       case 'roster':
         this.#setRoster(input.roster);
         break;

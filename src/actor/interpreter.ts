@@ -3,7 +3,7 @@
  * messages are sent first, in one batch.
  */
 import { messageOf } from '../errors.js';
-import type { Effect, Outcome, PersistEffect } from '../raft/effects.js';
+import { writesTerm, type Effect, type Outcome, type PersistEffect } from '../raft/effects.js';
 import { unreachable } from '../raft/invariant.js';
 import {
   entriesFrom,
@@ -67,7 +67,7 @@ export class Interpreter {
 
   /** For how long entries alone are being written, with neither term nor vote; null: they are not. */
   get writingEntriesMs(): number | null {
-    if (this.#write === null || this.#write.effect.hardState !== null) return null;
+    if (this.#write === null || writesTerm(this.#write.effect)) return null;
     return this.#around.loop.nowMs() - this.#write.sinceMs;
   }
 

@@ -2,7 +2,7 @@
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
 import type { SetTimerEffect } from '../raft/effects.js';
-import type { ProposalRequest, TimerName } from '../raft/inputs.js';
+import type { ProposalRequest, Service, TimerName } from '../raft/inputs.js';
 import { bytesOf, type Snapshot } from '../raft/log.js';
 import { isControlMessage, type Message } from '../raft/messages.js';
 import type { Time } from '../raft/time.js';
@@ -23,6 +23,7 @@ export type Mail = { readonly arrived: Time } & (
     }
   | { readonly type: 'snapshotTaken' | 'snapshotInstalled'; readonly snapshot: Snapshot }
   | { readonly type: 'transfer'; readonly requestId: number; readonly to: NodeId | null }
+  | { readonly type: 'service'; readonly service: Service }
   | { readonly type: 'storeFailed'; readonly error: string }
   | { readonly type: 'peerExited'; readonly node: NodeId; readonly incarnation: number; readonly term: Term }
 );

@@ -126,6 +126,8 @@ export class Mailbox {
         return { type: mail.type, id, snapshot: mail.snapshot };
       case 'transfer':
         return { type: 'transfer', id, requestId: mail.requestId, to: mail.to };
+      case 'service':
+        return { type: 'service', id, service: mail.service };
       case 'storeFailed':
         return { type: 'storeFailed', id, error: mail.error };
       case 'peerExited':

@@ -12,7 +12,15 @@ import type {
 } from '../raft/messages.js';
 import type { LogPosition, Snapshot } from '../raft/log.js';
 import type { Time } from '../raft/time.js';
-import { continues, isCount, isEntry, isPosition, isRecord, isSnapshot } from '../storage/parse-stored.js';
+import {
+  continues,
+  isCount,
+  isEntry,
+  isPosition,
+  isPromiseMs,
+  isRecord,
+  isSnapshot,
+} from '../storage/parse-stored.js';
 
 type Parsed =
   | { readonly message: Message }
@@ -127,6 +135,8 @@ const shapesByType: Readonly<Record<Message['type'], Shape>> = {
     hint: (hint, { success }) => hint === null || (success === false && isHint(hint)),
     report: (report) => report === null || isReport(report),
     backlogMs: (backlogMs) => backlogMs === undefined || isTimeout(backlogMs),
+    promiseMs: (promiseMs) => promiseMs === undefined || isPromiseMs(promiseMs),
+    isWilling: (isWilling) => isWilling === undefined || isBoolean(isWilling),
   },
   snapshotPart: {
     ...envelope,

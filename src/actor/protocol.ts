@@ -6,7 +6,7 @@ import type { LogIndex, NodeId, Term } from '../raft/brands.js';
 import type { Configuration, Members } from '../raft/configuration.js';
 import type { MembershipOutcome, Outcome, TransferOutcome } from '../raft/effects.js';
 import type { CoreEvent, Role } from '../raft/events.js';
-import type { TimerName } from '../raft/inputs.js';
+import type { Service, TimerName } from '../raft/inputs.js';
 import type { ConfigurationInForce, Entry } from '../raft/log.js';
 import type { CoreOptions } from '../raft/options.js';
 import type { Reaction } from '../machine/state-machine.js';
@@ -30,6 +30,8 @@ export interface NodeInit {
   readonly roster: readonly NodeId[];
   readonly configuration: Configuration;
   readonly options: CoreOptions;
+  /** A service relies on its promises (`raft/promises.ts`). */
+  readonly isReplica?: boolean;
   /** Seeds this life's generator. */
   readonly seed: number;
   readonly store: StoreInit;
@@ -69,6 +71,8 @@ export type ToNode =
   | { readonly type: 'begin' }
   | { readonly type: 'deliver'; readonly messages: readonly Delivery[] }
   | { readonly type: 'peerExited'; readonly node: NodeId; readonly incarnation: number; readonly term: Term }
+  /** The service of a replica has changed. */
+  | { readonly type: 'service'; readonly service: Service }
   /** The nodes of the cluster have changed. */
   | { readonly type: 'roster'; readonly roster: readonly NodeId[] }
   /** A direct line to another node. Replaces an earlier one. */
@@ -189,6 +193,8 @@ export interface NodeStatus {
     readonly id: NodeId;
     readonly matchIndex: LogIndex;
     readonly heartbeatsAnswered: number;
+    /** It is a voter, and has answered lately. */
+    readonly mayTakeOver: boolean;
   }[];
   /** False after a failed write, until the node is restarted; and for good when its store has lost entries. */
   readonly participating: boolean;

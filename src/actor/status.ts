@@ -4,6 +4,7 @@ import { isSoleVoter, isVoter } from '../raft/configuration.js';
 import { quorumPromiseMs } from '../raft/lease.js';
 import { configurationInForce, lastPositionOf } from '../raft/log.js';
 import type { RaftState } from '../raft/state.js';
+import { mayTakeOver } from '../raft/succession.js';
 import type { Time } from '../raft/time.js';
 import type { NodeStatus } from './protocol.js';
 
@@ -34,10 +35,11 @@ export function lastTurnOf(state: RaftState, time: Time): LastTurn {
     commitIndex: state.commitIndex,
     snapshotIndex: state.snapshot?.position.index ?? asLogIndex(0),
     electionTimeoutMs: state.timeoutMs,
-    peers: (state.leadership?.peers ?? []).map(({ id, matchIndex, heartbeatsAnswered }) => ({
-      id,
-      matchIndex,
-      heartbeatsAnswered,
+    peers: (state.leadership?.peers ?? []).map((peer) => ({
+      id: peer.id,
+      matchIndex: peer.matchIndex,
+      heartbeatsAnswered: peer.heartbeatsAnswered,
+      mayTakeOver: mayTakeOver(state, time, peer),
     })),
     participating: state.participating,
     confirmedUntilMs: confirmedUntilMs(state, time),

@@ -62,15 +62,15 @@ const simulateTable = {
   },
   profile: choice(
     'profile',
-    ['mixed', 'standard', 'vanilla'],
-    'the rules; mixed draws them for each history',
+    ['mixed', 'standard', 'vanilla', 'replicas'],
+    'the rules; mixed draws them for each history; replicas checks their right to lead',
   ),
   nodes: {
     type: 'list',
-    of: ['2', '3', '4', '5', '6', '7', '8', '9'],
+    of: ['1', '2', '3', '4', '5', '6', '7', '8', '9'],
     default: ['3', '4', '5', '6', '7'],
     flag: '--nodes <list>',
-    about: 'sizes of clusters to draw from',
+    about: 'sizes of clusters to draw from; replicas begin with 1 to 5',
   },
   shard: {
     type: 'text',
@@ -95,7 +95,12 @@ const simulate: CommandSpec = {
   options: simulateTable,
   run: async ([given]) => {
     const { replay, ...options } = resolveOptions(simulateTable, given);
-    const settings: HistorySettings = { profile: options.profile, nodes: options.nodes.map(Number) };
+    const { profile } = options;
+    const nodes =
+      profile === 'replicas' && given['nodes'] === undefined ? [1, 2, 3, 4, 5] : options.nodes.map(Number);
+    if (profile !== 'replicas' && nodes.includes(1))
+      refuseOption('nodes', given['nodes'], 'to be 2 or more, unless `profile` is replicas');
+    const settings: HistorySettings = { profile, nodes };
     if (replay !== undefined) {
       const idle = (['seeds', 'seed', 'for', 'shard', 'threads', 'json', 'force'] as const).find(
         (option) => given[option] !== undefined,
@@ -202,7 +207,7 @@ const merge: CommandSpec = {
 const histories: Shape<HistoriesResult> = object<HistoriesResult>({
   schema: oneOf({ 'electorate-histories/1': 0 }),
   options: object({
-    profile: oneOf({ mixed: 0, standard: 0, vanilla: 0 }),
+    profile: oneOf({ mixed: 0, standard: 0, vanilla: 0, replicas: 0 }),
     nodes: listOf(number),
     firstSeed: number,
   }),

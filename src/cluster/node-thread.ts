@@ -6,6 +6,7 @@ import type { Delivery, FromNode, LineEnd, NodeInit, ToNode } from '../actor/pro
 import { ElectorateError, messageOf, type ErrorCode } from '../errors.js';
 import { oldGenerationMb, openTimeoutMs, stopGraceMs, youngGenerationMb } from '../limits.js';
 import type { NodeId, Term } from '../raft/brands.js';
+import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { unreachable } from '../raft/invariant.js';
 import { drain } from './drain.js';
@@ -34,7 +35,7 @@ export interface NodeThreadListener {
 }
 
 /** One life of a node, wherever it runs. */
-export type NodeLife = Omit<NodeThread, 'ledger' | 'join'> & {
+export type NodeLife = Omit<NodeThread, 'ledger' | 'join' | 'tellService'> & {
   readonly ledger: Pick<Ledger, 'shownTerm' | 'sentDirect'>;
 };
 
@@ -120,6 +121,10 @@ export class NodeThread {
   /** Hands the node its end of a direct line. */
   join(end: LineEnd): void {
     this.#raftPort.postMessage({ type: 'join', ...end } satisfies ToNode, [end.port]);
+  }
+
+  tellService(service: Service): void {
+    this.#post({ type: 'service', service });
   }
 
   tellRoster(roster: readonly NodeId[]): void {

@@ -275,6 +275,7 @@ export function transferFailed(leaderId: NodeId, why: string): ElectorateError {
 const transferWords: Readonly<Record<TransferFailure, string>> = {
   noSuchVoter: 'there is no such voter beside it to hand over to',
   inProgress: 'it is handing over already',
+  notAnswering: 'the other node has not answered for an election timeout',
   notCaughtUp: 'the other node did not get the whole log within an election timeout',
 };
 

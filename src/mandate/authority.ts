@@ -10,8 +10,12 @@ import type { Cancel, EventLoop } from '../actor/event-loop.js';
 import type { FlatMessage } from '../flat.js';
 import { quorumValue } from '../raft/ballot.js';
 import type { NodeId, Term } from '../raft/brands.js';
-import { isSoleVoter, type Configuration } from '../raft/configuration.js';
+import { isSoleVoter, isVoter, type Configuration } from '../raft/configuration.js';
+import type { CoreEvent } from '../raft/events.js';
+import type { Service } from '../raft/inputs.js';
 import type { Message } from '../raft/messages.js';
+import { isPromiseMs } from '../storage/parse-stored.js';
+import { readOffsets, type ClockOffsets, type MachineClocks } from './suspension.js';
 import type { EndReason, Tenure } from './tenure.js';
 
 /** How much of a promise counts: clocks that are being corrected run up to this much faster than others. */
@@ -22,180 +26,224 @@ type AnyMessage = Message | FlatMessage;
 
 interface Surroundings<M extends AnyMessage> {
   readonly id: NodeId;
-  /** The least time for which a voter promises. */
-  readonly promiseMs: number;
+  /** The own election timeout: the promise of a voter that tells none. */
+  readonly timeoutMs: number;
   readonly hostPatienceMs: number;
   readonly loop: EventLoop;
+  readonly clocks: MachineClocks;
   /** Shared with the service's thread. */
   readonly tenure: Tenure;
   /** The service may act as leader of this term from now on. */
-  begin(term: Term): void;
+  begin(term: Term, offsets: ClockOffsets): void;
   /** It has to stop. `confirm` follows, unless it hangs. */
   end(term: Term, reason: EndReason): void;
+  /** Tells the node that the service has changed. */
+  tell(service: Service): void;
   /** Sends what was held back. */
   send(messages: readonly M[], sentMs: number): void;
 }
 
+/** A term that the node leads, or has led. */
+interface Led {
+  readonly term: Term;
+  readonly offsets: ClockOffsets;
+  /** Of each other node, the answer that ends last: when the trusted part of its promise does, and how long the whole one is. */
+  readonly promises: Map<NodeId, { readonly untilMs: number; readonly promiseMs: number }>;
+  /** Its first entry is committed. */
+  isReady: boolean;
+}
+
 export class Authority<M extends AnyMessage = FlatMessage> {
   readonly #around: Surroundings<M>;
+  /** Null: the node does not run. */
   #configuration: Configuration | null = null;
-  /** The newest term that the node has led. */
-  #term = 0 as Term;
-  /** When each other node was sent the newest message of this term that it has answered. */
-  readonly #answered = new Map<NodeId, number>();
-  /**
-   * The service in that term waits, acts as leader, or has stopped. `resigned`: its node leads on until it has handed over.
-   * `ended`: its node's heartbeats stay here, so that others elect somebody.
-   */
-  #service: 'waits' | 'acts' | 'resigned' | 'ended' = 'waits';
+  #led: Led | null = null;
+  /** The term in which the service acts; null: it does not. */
+  #acting: Term | null = null;
+  /** The service does not act in this term any more, nor in an earlier one. */
+  #endedTerm = 0;
+  #will: Service['will'] = 'unwilling';
+  /** The service as the node knows it; null: this life has not been told. */
+  #told: Service | null = null;
   /** It was told to stop, and has not confirmed it yet; at `untilMs` the promises are over anyway. */
   #ending: { readonly term: Term; readonly untilMs: number } | null = null;
-  #held: { readonly message: M; readonly sentMs: number }[] = [];
-  #cancelLook: Cancel | null = null;
-  #onReleased: (() => void)[] = [];
+  /** The messages and notices that wait for that. */
+  #held: (() => void)[] = [];
+  #nextLook: { readonly atMs: number; readonly cancel: Cancel } | null = null;
 
   constructor(around: Surroundings<M>) {
     this.#around = around;
   }
 
+  /**
+   * The configuration in force, behind the turn that has written it. So this may be one step behind the node's messages, which is safe:
+   * the quorums of two configurations that follow one another have a voter in common.
+   */
   learnMembers(configuration: Configuration): void {
     this.#configuration = configuration;
+    // A node that is added again may come with an empty store.
+    for (const id of this.#led?.promises.keys() ?? [])
+      if (!isVoter(configuration, id) && !configuration.learners.includes(id)) this.#led?.promises.delete(id);
+    this.#look();
   }
 
   /** Takes all that the node sends. Returns what may leave now. */
   letOut(messages: readonly M[], sentMs: number): readonly M[] {
-    const isMuted = this.#isHostSilent();
-    if (isMuted && this.#service === 'acts') this.#end('hostSilent');
-    return messages.filter((message) => this.#mayLeave(message, sentMs, isMuted));
+    return messages.filter((message) => this.#mayLeave(message, sentMs));
   }
 
   /** Takes all that another node sends, before this one gets it. */
   see(from: NodeId, messages: readonly { readonly message: M }[]): void {
-    let isAnswered = false;
+    if (this.#led === null) return;
+    const { promises, term } = this.#led;
+    const before = promises.get(from);
     for (const { message } of messages) {
-      if (message.type !== 'appendEntriesReply') continue;
-      if (message.requestTerm !== this.#term || message.term !== this.#term) continue;
-      if (typeof message.sent?.nowMs !== 'number') continue;
+      if (message.type !== 'appendEntriesReply' || message.requestTerm !== term || message.term !== term)
+        continue;
+      const { promiseMs = this.#around.timeoutMs } = message;
+      if (!Number.isFinite(message.sent?.nowMs) || !isPromiseMs(promiseMs) || promiseMs === 0) continue;
       // It echoes this process's own clock: a time to come would be a lie.
-      const sentMs = Math.min(message.sent.nowMs, this.#around.loop.nowMs());
-      this.#answered.set(from, Math.max(sentMs, this.#answered.get(from) ?? sentMs));
-      isAnswered = true;
+      const untilMs = Math.min(message.sent.nowMs, this.#around.loop.nowMs()) + trustedShare * promiseMs;
+      if (untilMs > (promises.get(from)?.untilMs ?? 0)) promises.set(from, { untilMs, promiseMs });
     }
-    if (isAnswered) this.#extend();
+    if (promises.get(from) !== before) this.#look();
   }
 
-  /** The node is elected. Where nobody else votes, there is no promise to wait for. */
-  elected(term: Term): void {
-    if (this.#configuration === null || !isSoleVoter(this.#configuration, this.#around.id)) return;
-    if (term > this.#term) this.#lead(term);
-    this.#act(Number.POSITIVE_INFINITY);
-  }
-
-  steppedDown(): void {
-    if (this.#service === 'acts') this.#end('deposed');
+  /** Takes the events that say whether the node leads. They may come later than its messages. */
+  observe(event: Extract<CoreEvent, { type: 'ready' | 'steppedDown' }>): void {
+    if (this.#configuration === null) return;
+    if (event.type === 'ready') {
+      this.#lead(event.term);
+      if (this.#led?.term === event.term) this.#led.isReady = true;
+    } else if (event.from === 'leader')
+      this.#end(event.term, event.reason === 'handedOver' ? 'handedOver' : 'deposed');
+    this.#look();
   }
 
   /** The node has ended. Calls `tell` when nobody acts for it any more: only then may others hear of it. */
-  ended(tell: () => void): void {
-    if (this.#service === 'acts') this.#end('ended');
+  ended(tell: () => void = () => {}): void {
+    this.#configuration = null;
+    this.#told = null;
+    if (this.#led !== null) this.#end(this.#led.term, 'ended');
     if (this.#ending === null) tell();
-    else this.#onReleased.push(tell);
+    else this.#held.push(tell);
   }
 
-  /** The service is about to hand over, and does not act as leader of this term any more. */
-  resign(term: Term): void {
-    if (this.#service === 'acts' && term === this.#term) this.#service = 'resigned';
+  /** Whether the service wants to lead. While it winds up, it is given no mandate. */
+  setWill(will: Service['will']): void {
+    this.#will = will;
+    this.#look();
   }
 
   /** The service does not act as leader of this term any more, whoever said so first. */
   confirm(term: Term): void {
-    if (this.#service === 'acts' && term === this.#term) this.#service = 'ended';
+    this.#endedTerm = Math.max(this.#endedTerm, term);
+    if (this.#acting === term) this.#acting = null;
     if (this.#ending !== null && this.#ending.term <= term) this.#release();
+    this.#look();
   }
 
   close(): void {
-    this.#cancelLook?.();
+    this.#configuration = null;
+    this.#nextLook?.cancel();
     this.#release();
   }
 
-  #mayLeave(message: M, sentMs: number, isMuted: boolean): boolean {
+  #mayLeave(message: M, sentMs: number): boolean {
     const { type, term } = message;
-    if (type === 'appendEntries' || type === 'snapshotPart') {
-      if (term > this.#term) this.#lead(term);
-      return !isMuted && this.#service !== 'ended';
-    }
-    // A service that hangs should not be elected.
-    if (isMuted && (type === 'preVoteRequest' || type === 'voteRequest')) return false;
+    if (type === 'appendEntries') this.#lead(term);
     const isHandingOver = type === 'timeoutNow';
     if (!isHandingOver && !(type === 'voteReply' && message.granted)) return true;
-    if (this.#service === 'acts') this.#end(isHandingOver ? 'handedOver' : 'deposed');
+    // Also where the service has not begun yet: a late answer must not let it.
+    if (this.#led !== null) this.#end(this.#led.term, isHandingOver ? 'handedOver' : 'deposed');
     if (this.#ending === null) return true;
-    this.#held.push({ message, sentMs });
+    this.#held.push(() => this.#around.send([message], sentMs));
     return false;
   }
 
   #lead(term: Term): void {
+    if (term <= (this.#led?.term ?? 0)) return;
     // The service stops being the leader of one term before it becomes that of the next.
-    if (this.#service === 'acts') this.#end('deposed');
-    this.#term = term;
-    this.#service = 'waits';
-    this.#answered.clear();
+    if (this.#led !== null) this.#end(this.#led.term, 'deposed');
+    const { clocks, loop } = this.#around;
+    this.#led = {
+      term,
+      offsets: readOffsets(clocks, () => loop.nowMs()),
+      promises: new Map(),
+      isReady: false,
+    };
   }
 
-  #extend(): void {
-    const mayAct = this.#service === 'waits' || this.#service === 'acts';
-    if (!mayAct || this.#configuration === null || this.#isHostSilent()) return;
-    const { id, promiseMs } = this.#around;
-    const answeredMs = quorumValue(this.#configuration, (voter) =>
-      voter === id ? Number.POSITIVE_INFINITY : (this.#answered.get(voter) ?? Number.NEGATIVE_INFINITY),
-    );
-    const untilMs = answeredMs + trustedShare * promiseMs;
-    if (Number.isFinite(untilMs) && untilMs > this.#around.loop.nowMs()) this.#act(untilMs);
-  }
-
-  #act(untilMs: number): void {
-    const { tenure, begin } = this.#around;
-    tenure.extend(this.#term, untilMs);
-    if (this.#service === 'waits') begin(this.#term);
-    this.#service = 'acts';
-    this.#cancelLook ??= this.#lookAt(untilMs);
-  }
-
-  /** Looks whether the time has run out. */
+  /** Draws all conclusions from what is known now. Called after every change, and in time by itself. */
   #look(): void {
-    this.#cancelLook = null;
-    const { tenure, loop } = this.#around;
+    const { hostPatienceMs, loop, tenure, timeoutMs } = this.#around;
+    const nowMs = loop.nowMs();
+    const isHostSilent = nowMs - tenure.hostHeardMs > hostPatienceMs;
     // A silent service gets no more time, whoever answers.
-    if (this.#service === 'acts' && tenure.untilMs <= loop.nowMs())
-      this.#end(this.#isHostSilent() ? 'hostSilent' : 'unconfirmed');
-    if (this.#ending !== null && this.#ending.untilMs <= loop.nowMs()) this.#release();
-    const nextMs = this.#service === 'acts' ? tenure.untilMs : this.#ending?.untilMs;
-    if (nextMs !== undefined) this.#cancelLook = this.#lookAt(nextMs);
+    if (!isHostSilent) this.#grant(nowMs);
+    else if (this.#acting !== null) this.#end(this.#acting, 'hostSilent');
+    if (this.#ending !== null && this.#ending.untilMs <= nowMs) this.#release();
+    if (this.#ending !== null) this.#lookBy(this.#ending.untilMs);
+    if (this.#configuration === null) return;
+    const will = isHostSilent ? 'unwilling' : this.#will;
+    if (this.#told?.will !== will || this.#told.endedTerm !== this.#endedTerm) {
+      this.#told = { will, endedTerm: this.#endedTerm };
+      this.#around.tell(this.#told);
+    }
+    this.#lookBy(nowMs + timeoutMs);
   }
 
-  #lookAt(untilMs: number): Cancel {
-    const { loop, promiseMs } = this.#around;
-    return loop.after(Math.min(Math.max(1, untilMs - loop.nowMs()), promiseMs), () => this.#look());
+  /** Lets the service act for as long as the voters of the configuration in force allow, be that longer than before or shorter. */
+  #grant(nowMs: number): void {
+    const { begin, id, tenure, timeoutMs } = this.#around;
+    const configuration = this.#configuration;
+    if (configuration === null || this.#led === null || this.#led.term <= this.#endedTerm) return;
+    const { isReady, offsets, promises, term } = this.#led;
+    // The only voter needs no promise, once it is committed that it is the only one.
+    if (isSoleVoter(configuration, id) && !isReady && this.#acting === null) return;
+    const untilMs = quorumValue(configuration, (voter) =>
+      voter === id ? Number.POSITIVE_INFINITY : (promises.get(voter)?.untilMs ?? 0),
+    );
+    if (untilMs <= nowMs) {
+      if (this.#acting !== null) this.#end(term, 'unconfirmed');
+      return;
+    }
+    if (this.#acting === null && this.#will === 'windsUp') return;
+    const counted = [...promises].filter(
+      ([voter, promise]) => isVoter(configuration, voter) && promise.untilMs >= untilMs,
+    );
+    const lengthsMs = counted.map(([, { promiseMs }]) => promiseMs);
+    tenure.grant(term, untilMs, counted.length === 0 ? timeoutMs : Math.min(...lengthsMs));
+    if (this.#acting === null) begin(term, offsets);
+    this.#acting = term;
+    this.#lookBy(Math.min(untilMs, nowMs + timeoutMs));
   }
 
-  #end(reason: EndReason): void {
-    this.#service = 'ended';
-    this.#ending = { term: this.#term, untilMs: this.#around.tenure.untilMs };
-    this.#around.tenure.end(reason);
-    this.#around.end(this.#term, reason);
+  #lookBy(atMs: number): void {
+    if (this.#nextLook !== null && this.#nextLook.atMs <= atMs) return;
+    this.#nextLook?.cancel();
+    const { loop } = this.#around;
+    const cancel = loop.after(Math.max(1, atMs - loop.nowMs()), () => {
+      this.#nextLook = null;
+      this.#look();
+    });
+    this.#nextLook = { atMs, cancel };
+  }
+
+  #end(term: Term, reason: EndReason): void {
+    this.#endedTerm = Math.max(this.#endedTerm, term);
+    if (this.#acting !== term) return;
+    const { end, loop, tenure } = this.#around;
+    this.#acting = null;
+    // The time of an only voter has no end, and its service may hang for ever.
+    const untilMs = Number.isFinite(tenure.untilMs) ? tenure.untilMs : loop.nowMs() + tenure.promiseMs;
+    this.#ending = { term, untilMs };
+    tenure.end(reason);
+    end(term, reason);
   }
 
   #release(): void {
     this.#ending = null;
-    const [held, told] = [this.#held, this.#onReleased];
-    this.#held = [];
-    this.#onReleased = [];
-    for (const { message, sentMs } of held) this.#around.send([message], sentMs);
-    for (const tell of told) tell();
-  }
-
-  #isHostSilent(): boolean {
-    const { hostPatienceMs, loop, tenure } = this.#around;
-    return loop.nowMs() - tenure.hostHeardMs > hostPatienceMs;
+    for (const release of this.#held.splice(0)) release();
   }
 }

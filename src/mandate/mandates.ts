@@ -2,6 +2,7 @@
 import type { Cancel, EventLoop } from '../actor/event-loop.js';
 import { ElectorateError } from '../errors.js';
 import type { Term } from '../raft/brands.js';
+import { offsetsIfAwake, type ClockOffsets, type MachineClocks } from './suspension.js';
 import { endReasons, type EndReason, type Tenure } from './tenure.js';
 
 /** The right to act as the only leader of a term. */
@@ -17,28 +18,23 @@ export interface Mandate {
 interface Surroundings {
   /** That of the service's thread. */
   readonly loop: EventLoop;
-  /** What the calendar shows, in ms. */
-  readonly calendarMs: () => number;
+  readonly clocks: MachineClocks;
   readonly tenure: Tenure;
-  /** The least time for which others promise to elect nobody. */
-  readonly promiseMs: number;
   readonly hostPatienceMs: number;
   /** The service has stopped acting as leader of this term. */
   confirm(term: Term): void;
 }
 
-/** How much further than the monotonic clock that of the calendar may run between two looks, as a share of the promise. */
-const driftShare = 0.1;
+/** The longest sleep of the machine that ends no mandate, as a share of the promise. */
+const sleepShare = 0.1;
 
 export class Mandates {
   readonly #around: Surroundings;
   #cancelBeat: Cancel = () => {};
-  #current: { readonly mandate: Mandate; readonly end: AbortController } | null = null;
+  #current: { readonly mandate: Mandate; readonly end: AbortController; offsets: ClockOffsets } | null = null;
   #cancelLook: Cancel = () => {};
-  /** The calendar ahead of the monotonic clock, which stands still while a machine is suspended. */
-  #aheadMs = 0;
-  /** The newest term in which the service has resigned: its mandate may still be on its way. */
-  #resigned = 0;
+  /** The newest term that has ended for the service: its mandate may still be on its way. */
+  #endedTerm = 0;
 
   constructor(around: Surroundings) {
     this.#around = around;
@@ -49,10 +45,10 @@ export class Mandates {
     return this.#current?.mandate ?? null;
   }
 
-  begin(term: Term): void {
-    if (term <= this.#resigned) return;
+  /** @param offsets from before the first promise of the term was asked for */
+  begin(term: Term, offsets: ClockOffsets): void {
+    if (term <= this.#endedTerm) return;
     const end = new AbortController();
-    this.#aheadMs = this.#around.calendarMs() - this.#around.loop.nowMs();
     const mandate: Mandate = {
       term,
       signal: end.signal,
@@ -62,22 +58,12 @@ export class Mandates {
         return !end.signal.aborted;
       },
     };
-    this.#current = { mandate, end };
+    this.#current = { mandate, end, offsets };
     this.#check();
   }
 
   end(term: Term, reason: EndReason): void {
-    this.#abort(term, reason);
-    this.#around.confirm(term);
-  }
-
-  /** Ends that of this term, because leadership is about to be handed over. */
-  resign(term: Term): void {
-    this.#resigned = term;
-    this.#abort(term, 'handedOver');
-  }
-
-  #abort(term: Term, reason: EndReason): void {
+    this.#endedTerm = Math.max(this.#endedTerm, term);
     const current = this.#current;
     if (current?.mandate.term === term) {
       this.#current = null;
@@ -85,6 +71,7 @@ export class Mandates {
       const why = `This replica does not lead term ${term} any more: ${endReasons[reason]}`;
       current.end.abort(new ElectorateError('leadershipLost', why, { details: { term, reason } }));
     }
+    this.#around.confirm(term);
   }
 
   close(): void {
@@ -103,13 +90,13 @@ export class Mandates {
   #check(): void {
     if (this.#current === null) return;
     const { term } = this.#current.mandate;
-    const { calendarMs, loop, promiseMs, tenure } = this.#around;
-    const nowMs = loop.nowMs();
-    const aheadMs = calendarMs() - nowMs;
-    const leftMs = tenure.untilMsOf(term) - nowMs;
-    if (aheadMs - this.#aheadMs > driftShare * promiseMs) return this.end(term, 'suspended');
+    const { clocks, loop, tenure } = this.#around;
+    const { promiseMs } = tenure;
+    const leftMs = tenure.untilMsOf(term) - loop.nowMs();
+    const offsets = offsetsIfAwake(this.#current.offsets, sleepShare * promiseMs, clocks, () => loop.nowMs());
+    if (offsets === null) return this.end(term, 'suspended');
     if (leftMs <= 0) return this.end(term, tenure.endReason ?? 'unconfirmed');
-    this.#aheadMs = aheadMs;
+    this.#current.offsets = offsets;
     this.#cancelLook();
     this.#cancelLook = loop.after(Math.min(leftMs, promiseMs / 2), () => this.#check());
   }

@@ -10,13 +10,13 @@ export const endReasons = {
   deposed: 'another replica is being elected',
   handedOver: 'leadership was handed over',
   hostSilent: 'the service has blocked its event loop for longer than `hostPatienceMs`',
-  suspended: 'the machine or process stood still',
+  suspended: 'the machine was suspended, or, on other systems than Linux, its clock was set forward',
   ended: 'the node has ended',
 } as const;
 
 export type EndReason = keyof typeof endReasons;
 
-/** Four numbers of 64 bits: the term, until when, when the service was heard last, and why the time was cut short. */
+/** Five numbers of 64 bits: the term, until when, when the service was heard last, why the time was cut short, and the promise. */
 export class Tenure {
   readonly #cells: BigInt64Array;
 
@@ -25,11 +25,12 @@ export class Tenure {
   }
 
   static allocate(): SharedArrayBuffer {
-    return new SharedArrayBuffer(4 * BigInt64Array.BYTES_PER_ELEMENT);
+    return new SharedArrayBuffer(5 * BigInt64Array.BYTES_PER_ELEMENT);
   }
 
   /** Called by the supervisor's thread alone. */
-  extend(term: Term, untilMs: number): void {
+  grant(term: Term, untilMs: number, promiseMs: number): void {
+    Atomics.store(this.#cells, 4, toMicroseconds(promiseMs));
     if (Number(Atomics.load(this.#cells, 0)) !== term) {
       // No moment shows the new term with the time of the old one.
       Atomics.store(this.#cells, 1, 0n);
@@ -49,6 +50,11 @@ export class Tenure {
   get endReason(): EndReason | null {
     const reasons = Object.keys(endReasons) as EndReason[];
     return reasons[Number(Atomics.load(this.#cells, 3)) - 1] ?? null;
+  }
+
+  /** The shortest promise that counts. Margins are shares of it. */
+  get promiseMs(): number {
+    return Number(Atomics.load(this.#cells, 4)) / 1_000;
   }
 
   get untilMs(): number {

@@ -14,6 +14,8 @@ export interface HardState {
   readonly votedFor: NodeId | null;
   /** Entries that the node had acknowledged are gone from its store: no later life may open it. */
   readonly lost?: true;
+  /** Of a replica: no lease that it has given lasts longer. Left out: it may have promised T. */
+  readonly promiseMs?: number;
 }
 
 /** One atomic, durable write. Every effect behind it in the list waits until it is flushed. */
@@ -21,11 +23,18 @@ export interface PersistEffect {
   readonly type: 'persist';
   /** The new term and vote, or null when unchanged. */
   readonly hardState: HardState | null;
+  /** Of `hardState`, the promise alone is new. */
+  readonly isPromise?: true;
   /** Remove every entry from this index on, before appending; null: nothing to remove. */
   readonly truncateFrom: LogIndex | null;
   readonly entries: readonly Entry[];
   /** After that, forget every entry up to here; null: forget nothing. */
   readonly base: LogBase | null;
+}
+
+/** Whether it writes a new term or vote. Heartbeats and their answers wait for such a write, and for no other. */
+export function writesTerm({ hardState, isPromise }: PersistEffect): boolean {
+  return hardState !== null && isPromise !== true;
 }
 
 interface SendEffect {
@@ -121,6 +130,8 @@ export type TransferOutcome =
 export type TransferFailure =
   /** The configuration has no such voter beside the leader. */
   | 'noSuchVoter'
+  /** The voter has not answered for T. */
+  | 'notAnswering'
   /** Another transfer is under way. */
   | 'inProgress'
   /** The other node did not get the whole log within T. */

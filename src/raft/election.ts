@@ -9,6 +9,7 @@ import type { Input } from './inputs.js';
 import { dropLease, extendLease, leaseRemainingMs } from './lease.js';
 import { configurationInForce, lastPositionOf } from './log.js';
 import type { PreVoteReply, VoteReply } from './messages.js';
+import { restartLeaseMs } from './promises.js';
 import { drawBetween } from './random.js';
 import {
   adoptTerm,
@@ -31,15 +32,12 @@ import { armElectionTimer, armTimer, drawRetryWait, isVotingMember, observe, typ
 /** Starts a life as a follower, with the promises of the life before it. */
 export function handleStart(turn: Turn): void {
   const { state, time } = turn;
-  const { rules, electionTimeoutMs } = state.options;
+  const { rules } = state.options;
   resumeFromSnapshot(turn);
   const { configuration } = configurationInForce(state.log);
   const soleVoter = isSoleVoter(configuration, state.id);
-  // The life before may have promised its leader a lease just before it ended (pitfall 4). Where T adapts, the least T
-  // is kept: the one in force is on no disk, and waiting for the highest would cost more than it saves.
-  if (rules.lease && rules.restartWait && state.currentTerm > 0 && !soleVoter) {
-    state.leaseUntilMs = time.nowMs + electionTimeoutMs;
-  }
+  const leaseMs = rules.lease && rules.restartWait ? restartLeaseMs(state) : 0;
+  if (leaseMs > 0) state.leaseUntilMs = time.nowMs + leaseMs;
   const lastLog = lastPositionOf(state.log);
   observe(turn, {
     type: 'started',
@@ -48,7 +46,8 @@ export function handleStart(turn: Turn): void {
     restartWaitMs: leaseRemainingMs(state, time),
   });
   if (soleVoter) {
-    becomeCandidate(turn);
+    if (leaseMs > 0) armTimer(turn, 'election', leaseMs);
+    else becomeCandidate(turn);
     return;
   }
   const isBrandNew = state.currentTerm === 0 && lastLog.index === 0;
@@ -168,6 +167,9 @@ function dependsOnSilentPeers(state: RaftState, round: OpenRound): boolean {
  */
 export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'peerExited' }>): void {
   const { state } = turn;
+  // A replica that has just stopped is not silent yet, and must not be the first to be handed leadership.
+  const peer = state.leadership?.peers.find(({ id }) => id === notice.node);
+  if (peer !== undefined && state.promise !== null) peer.isWilling = false;
   if (!state.options.rules.exitNotice || state.role !== 'follower') return;
   if (state.leaderId !== notice.node) return;
   if (state.leaderIncarnation !== notice.incarnation || state.currentTerm !== notice.term) return;

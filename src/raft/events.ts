@@ -33,6 +33,8 @@ export type StepDownReason =
   | 'quorumLost'
   /** A quorum answered, but for many T none took the entries that wait to be committed. */
   | 'noProgress'
+  /** The service of a replica may not act in this term any more. */
+  | 'mandateEnded'
   /** It has told another node to take over. */
   | 'handedOver'
   | 'leaderHeard'
@@ -49,6 +51,8 @@ export type TransferReason =
   | 'requested'
   /** The other node has a higher priority, and has been up to date for long enough. */
   | 'priority'
+  /** The service of this replica does not want to lead, and that of the other one does. */
+  | 'unwilling'
   /** This node was removed. */
   | 'removed';
 

@@ -15,7 +15,7 @@ import {
   truncateLog,
   type Entry,
 } from './log.js';
-import type { AppendEntries, ConflictHint } from './messages.js';
+import type { AppendEntries, AppendEntriesReply, ConflictHint } from './messages.js';
 import { adoptTerm, becomeFollower, closeRound, leaveGroup, reportLoss } from './roles.js';
 import { awaitLeader } from './silence.js';
 import { laterOf, type Time } from './time.js';
@@ -217,7 +217,8 @@ function campaignOnlyAsVoter(turn: Turn): void {
 /** Answers behind the flush of the entries that it acknowledges, and echoes which request it answers. */
 function answer(turn: Turn, message: AppendEntries, success: boolean, hint: ConflictHint | null): void {
   const { state, time } = turn;
-  send(turn, {
+  const { promise, service, timeoutMs } = state;
+  const reply: AppendEntriesReply = {
     type: 'appendEntriesReply',
     group: state.group,
     from: state.id,
@@ -231,5 +232,8 @@ function answer(turn: Turn, message: AppendEntries, success: boolean, hint: Conf
     success,
     hint,
     report: reportGaps(state, time),
-  });
+  };
+  if (promise === null) return send(turn, reply);
+  const promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, promise.durableMs) : 0;
+  send(turn, { promiseMs, isWilling: service.will === 'willing', ...reply });
 }

@@ -14,6 +14,14 @@ export interface ProposalRequest {
   readonly proposal: Proposal;
 }
 
+/** The service of a replica, as its node knows it. */
+export interface Service {
+  /** Whether it wants to lead. `windsUp`: it does not, but its node is to lead on until it is asked to hand over. */
+  readonly will: 'willing' | 'unwilling' | 'windsUp';
+  /** It does not act as leader of this term any more, nor of an earlier one. */
+  readonly endedTerm: number;
+}
+
 export type Input =
   /** First input of a life, exactly once: the node begins to take part. */
   | { readonly type: 'start'; readonly id: number }
@@ -46,6 +54,8 @@ export type Input =
   | { readonly type: 'snapshotTaken' | 'snapshotInstalled'; readonly id: number; readonly snapshot: Snapshot }
   /** Hand leadership over to a node, or to the best successor; answered like a proposal. */
   | { readonly type: 'transfer'; readonly id: number; readonly requestId: number; readonly to: NodeId | null }
+  /** At a replica: its service has changed. */
+  | { readonly type: 'service'; readonly id: number; readonly service: Service }
   /** A write failed: this life takes no further part. */
   | { readonly type: 'storeFailed'; readonly id: number; readonly error: string }
   /** The supervisor is certain that a peer's thread is gone. */

@@ -9,6 +9,7 @@ import { isLeaderConfirmed, quorumCheckDueMs, quorumContactMs } from './lease.js
 import { lastIndexOf, termAt, type RaftLog } from './log.js';
 import type { AppendEntriesReply, ConflictHint } from './messages.js';
 import { advance, retreat, type Progress } from './progress.js';
+import { heartbeatMsOf } from './promises.js';
 import {
   advanceCommit,
   appendProposals,
@@ -54,10 +55,18 @@ export function hearWhileWriting({ state }: Turn, message: AppendEntriesReply): 
 /** A heartbeat that is late by less than h does not delay the next ones; one that is later starts a new beat. */
 function armNextHeartbeat(turn: Turn): void {
   const { state, time } = turn;
-  const { heartbeatMs } = state.options;
+  const heartbeatMs = heartbeatMsOf(state);
   const onBeatMs = state.timers.heartbeat.deadlineMs + heartbeatMs;
   const nextMs = onBeatMs > time.nowMs ? onBeatMs : time.nowMs + heartbeatMs;
   armTimerAt(turn, 'heartbeat', nextMs, heartbeatMs, 'now');
+}
+
+/** A peer may have told a promise that would be over before the next heartbeat. */
+function hastenHeartbeat(turn: Turn): void {
+  const { deadlineMs, delayMs } = turn.state.timers.heartbeat;
+  const heartbeatMs = heartbeatMsOf(turn.state);
+  if (heartbeatMs < delayMs)
+    armTimerAt(turn, 'heartbeat', deadlineMs - delayMs + heartbeatMs, heartbeatMs, 'now');
 }
 
 /** Steps down when no quorum has answered within T. Without this check, leases can deadlock a group (pitfall 10). */
@@ -119,6 +128,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
 
   const sinceMs = quorumContactMs(state, time, 'runningMs');
   noteContact(state, peer, message);
+  hastenHeartbeat(turn);
   noteAnsweredGap(state, sinceMs, time);
   noteAnswered(turn, peer.id);
   takeReport(turn, peer, message);
@@ -165,11 +175,22 @@ function lastPossibleMatch(log: RaftLog, mismatch: number, { term, index }: Conf
   return at;
 }
 
-/** Keeps the newest message that a peer has answered, and its promise. An answer that was overtaken changes nothing. */
-function noteContact({ options }: RaftState, peer: Progress, { sent, report }: AppendEntriesReply): void {
+/** Keeps the newest message that a peer has answered, and its promise. */
+function noteContact({ options }: RaftState, peer: Progress, answer: AppendEntriesReply): void {
   const { adaptiveTimeout, electionTimeoutMs } = options;
+  const { isWilling = true, promiseMs, report, sent } = answer;
+  const { nowMs: beforeMs } = peer.contact ?? sent;
+  if (promiseMs !== undefined) {
+    // The latest end of any single answer. The newest contact with the longest promise would be more than was ever promised.
+    const newestMs = Math.max(beforeMs, sent.nowMs);
+    peer.promisedMs = Math.max(peer.promisedMs - (newestMs - beforeMs), promiseMs - (newestMs - sent.nowMs));
+  }
+  // It was overtaken.
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;
   peer.contact = peer.contact === null ? sent : laterOf(peer.contact, sent);
+  peer.isWilling = isWilling;
+  peer.toldMs = promiseMs ?? 0;
+  if (promiseMs !== undefined) return;
   peer.promisedMs =
     adaptiveTimeout === null || report === null
       ? electionTimeoutMs

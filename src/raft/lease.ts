@@ -48,7 +48,7 @@ export function quorumContactMs(state: RaftState, time: Time, clock: keyof Time)
 
 /**
  * At a leader: the end of the leases that a quorum has given it. With a fixed T that is the quorum contact + T. Where T
- * adapts, each voter counts with the T that its newest answer named: it has promised no more.
+ * adapts, each voter counts with the T that its newest answer named: it has promised no more. Replicas tell their promises.
  */
 export function quorumPromiseMs(state: RaftState, time: Time, clock: keyof Time): number {
   return quorumMomentMs(state, time, clock, 'promise');
@@ -61,7 +61,9 @@ function quorumMomentMs(state: RaftState, time: Time, clock: keyof Time, of: 'co
   // A vote is no lease. A new leader is given time for its first answers, but its authority lasts for the least T only.
   const graceMs =
     clock === 'nowMs' ? Math.min(leadership.graceMs, options.electionTimeoutMs) : leadership.graceMs;
-  const since = leadership.since[clock] + (isPromise ? graceMs : 0);
+  // The voters of a replica may promise less than that: once a quorum has answered, only their answers count.
+  const isTold = clock === 'nowMs' && state.promise !== null && leadership.answered === null;
+  const since = leadership.since[clock] + (isPromise && !isTold ? graceMs : 0);
   const momentOf = (id: NodeId): number => {
     if (id === state.id) return time[clock] + (isPromise ? timeoutMs : 0);
     const peer = leadership.peers.find((candidate) => candidate.id === id);

@@ -132,6 +132,10 @@ export interface AppendEntriesReply extends Envelope {
    * adds it to the answer to a heartbeat, which overtakes both.
    */
   readonly backlogMs?: number;
+  /** Of a replica: its lease lasts so long from this contact on, across restarts. Left out: as long as the leader's own would. */
+  readonly promiseMs?: number;
+  /** Of a replica: whether its service wants to lead. Left out: it does. */
+  readonly isWilling?: boolean;
 }
 
 /** A gap, and how long ago it was seen. A length of 0: there is none to report. */

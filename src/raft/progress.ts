@@ -36,6 +36,12 @@ export interface Progress {
   contact: Time | null;
   /** The length of the lease that it has given this leader, from `contact` on; 0: a vote is none. */
   promisedMs: number;
+  /** The promise in its newest answer; 0: it has told none. */
+  toldMs: number;
+  /** Its service wants to lead. */
+  isWilling: boolean;
+  /** Since when it has been willing, up to date and able to take over, on the `now` clock; null: it is not. */
+  fitSinceMs: number | null;
   /** The worst gap that it has reported; only where T adapts. */
   heard: Peak;
   /** Empty AppendEntries of this term that it answered. */
@@ -57,6 +63,9 @@ export function createProgress(id: NodeId, lastIndex: LogIndex): Progress {
     linkPatienceMs: 0,
     contact: null,
     promisedMs: 0,
+    toldMs: 0,
+    isWilling: true,
+    fitSinceMs: null,
     heard: noPeak,
     heartbeatsAnswered: 0,
     successorRank: null,

@@ -3,8 +3,8 @@ import type { Ballot } from './ballot.js';
 import type { LogIndex, NodeId, Term } from './brands.js';
 import type { Configuration, Members } from './configuration.js';
 import type { HardState, MembershipOutcome, SetTimerEffect } from './effects.js';
-import type { Phase, Role } from './events.js';
-import type { ProposalRequest, TimerName } from './inputs.js';
+import type { Phase, Role, TransferReason } from './events.js';
+import type { ProposalRequest, Service, TimerName } from './inputs.js';
 import { createLog, emptyBase, type Entry, type LogBase, type RaftLog, type Snapshot } from './log.js';
 import type { Round } from './messages.js';
 import type { CoreOptions } from './options.js';
@@ -29,6 +29,8 @@ interface StateInit {
   readonly base?: LogBase | null;
   readonly entries: readonly Entry[];
   readonly snapshot?: Snapshot | null;
+  /** A service relies on its promises (`promises.ts`). */
+  readonly isReplica?: boolean;
 }
 
 /**
@@ -125,6 +127,7 @@ export interface Leadership {
 /** A leader that hands over, and to whom. */
 export interface Transfer {
   readonly to: NodeId;
+  readonly reason: TransferReason;
   /** The request for it; null: there was none. */
   readonly requestId: number | null;
   /** On the running clock: then it is given up. */
@@ -188,6 +191,16 @@ export interface RaftState {
   slowWrites: Readonly<Record<string, number>>;
   /** The end of the lease on the `now` clock; minus infinity: there is none. */
   leaseUntilMs: number;
+  /** The longest promise. Null: this is no replica. */
+  readonly promise: {
+    /** In the last write that was begun; null: the store is of a version that wrote none. */
+    writtenMs: number | null;
+    /** Certain to be on the disk. */
+    durableMs: number;
+  } | null;
+  service: Service;
+  /** How often it has handed over because its service was unwilling, and when the last time, on the `now` clock. */
+  gaveWay: { readonly times: number; readonly lastMs: number };
   /** The leader of `currentTerm`, if it was announced dead: its last messages put off no election. */
   noticedLeader: NodeId | null;
 
@@ -217,12 +230,13 @@ export interface RaftState {
  */
 export function createState(init: StateInit): RaftState {
   const base = init.base ?? emptyBase(init.configuration);
+  const { currentTerm, promiseMs = currentTerm === 0 ? 0 : null } = init.hardState;
   return {
     id: init.id,
     group: init.group,
     incarnation: init.incarnation,
     options: init.options,
-    currentTerm: init.hardState.currentTerm,
+    currentTerm,
     votedFor: init.hardState.votedFor,
     log: createLog(base, init.entries),
     snapshot: init.snapshot ?? null,
@@ -243,6 +257,9 @@ export function createState(init: StateInit): RaftState {
         : { heard: noPeak, answered: noPeak, answeredBy: null, unanswered: null, adoptedMs: 0 },
     slowWrites: {},
     leaseUntilMs: Number.NEGATIVE_INFINITY,
+    promise: init.isReplica === true ? { writtenMs: promiseMs, durableMs: 0 } : null,
+    service: { will: 'willing', endedTerm: 0 },
+    gaveWay: { times: 0, lastMs: 0 },
     noticedLeader: null,
     round: null,
     roundCounter: 0,

@@ -22,7 +22,9 @@ import {
   hearWhileWriting,
 } from './leader.js';
 import { advanceChange, handleChangeMembers } from './membership.js';
+import { notePromiseDurable, writePromise } from './promises.js';
 import { leaveGroup } from './roles.js';
+import { giveUpEndedTerm, heedWill } from './service.js';
 import {
   handleSnapshotInstalled,
   handleSnapshotPart,
@@ -52,10 +54,12 @@ import { handlePreVoteRequest, handleVoteRequest } from './votes.js';
 export function step(state: RaftState, input: Input, time: Time): Effect[] {
   const turn: Turn = { state, time, cause: input.id, effects: [] };
   if (state.participating) {
+    notePromiseDurable(state);
     takeInput(turn, input);
     advanceChange(turn);
     answerReads(turn);
     continueTransfer(turn);
+    giveUpEndedTerm(turn);
     releaseProposals(turn);
   } else if (input.type === 'propose') {
     for (const { requestId } of input.requests) reply(turn, requestId, { type: 'storeFailed' });
@@ -68,6 +72,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
   }
   // A term that no message of this turn shows is written all the same: a later message must not show it first.
   persistHardState(turn);
+  writePromise(turn);
   return turn.effects;
 }
 
@@ -125,6 +130,9 @@ function takeInput(turn: Turn, input: Input): void {
       return handleRead(turn, input);
     case 'changeMembers':
       return handleChangeMembers(turn, input);
+    case 'service':
+      state.service = input.service;
+      return;
     case 'peerExited':
       return handlePeerExited(turn, input);
     case 'snapshotTaken':
@@ -199,6 +207,7 @@ function takeTimer(turn: Turn, input: Extract<Input, { type: 'timer' }>): void {
       return handleVoteTimeout(turn);
     case 'heartbeat':
       handleHeartbeatTimeout(turn);
+      heedWill(turn);
       return heedPriorities(turn);
     case 'quorumCheck':
       return handleQuorumCheck(turn);

@@ -14,14 +14,14 @@ import type { TimeoutNow } from './messages.js';
 import type { Progress } from './progress.js';
 import { becomeCandidate, becomeFollower } from './roles.js';
 import type { RaftState, Transfer } from './state.js';
-import { isUpToDate, priorityOf, successorsOf } from './succession.js';
+import { isUpToDate, mayTakeOver, priorityOf, successorsOf } from './succession.js';
 import { isVotingMember, observe, reply, send, type Turn } from './turn.js';
 
 /** How many proposals wait for a leader at most, and how long they may be together: all of them are written at once. */
 const mostWaiting = { count: 1024, bytes: 4 * maxBatchBytes };
 
-/** For how many times T a voter with a higher priority must have been up to date before it is handed leadership. */
-const steadyTimeouts = 10;
+/** For how many times T a voter that is wanted as leader must have been up to date before it is handed leadership. */
+export const steadyTimeouts = 10;
 
 /** Somebody asks this node to hand leadership over, to a certain voter or to the best successor. */
 export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { type: 'transfer' }>): void {
@@ -34,9 +34,13 @@ export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { t
     reply(turn, requestId, { type: 'transferFailed', reason: 'inProgress' });
     return;
   }
-  const peer = successorsOf(state, time).find(({ id }) => to === null || id === to);
+  const { voters } = configurationInForce(state.log).configuration;
+  const peer = successorsOf(state, time).find(({ id }) => voters.includes(id) && (to === null || id === to));
   if (peer === undefined) reply(turn, requestId, { type: 'transferFailed', reason: 'noSuchVoter' });
-  else begin(turn, peer, requestId, 'requested');
+  // The service of a replica has stopped, and waits. In a cluster, a node that a script has just started is given T to answer.
+  else if (state.promise !== null && !mayTakeOver(state, time, peer))
+    reply(turn, requestId, { type: 'transferFailed', reason: 'notAnswering' });
+  else beginTransfer(turn, peer, requestId, 'requested');
 }
 
 /**
@@ -48,13 +52,20 @@ export function heedPriorities(turn: Turn): void {
   const { leadership, transfer } = state;
   const [peer] = successorsOf(state, time);
   if (leadership === null || transfer !== null || peer === undefined) return;
-  if (priorityOf(state, peer.id) <= priorityOf(state, state.id) || !isUpToDate(state, peer)) {
+  // Where the two services differ in their will, that decides.
+  const isAlike = state.service.will === (peer.isWilling ? 'willing' : 'unwilling');
+  if (
+    !isAlike ||
+    !mayTakeOver(state, time, peer) ||
+    priorityOf(state, peer.id) <= priorityOf(state, state.id) ||
+    !isUpToDate(state, peer)
+  ) {
     leadership.preferred = null;
   } else if (leadership.preferred?.id !== peer.id) {
     leadership.preferred = { id: peer.id, sinceMs: time.nowMs };
   } else if (time.nowMs - leadership.preferred.sinceMs >= steadyTimeouts * state.timeoutMs) {
     leadership.preferred = null;
-    begin(turn, peer, null, 'priority');
+    beginTransfer(turn, peer, null, 'priority');
   }
 }
 
@@ -64,12 +75,18 @@ export function stopLeading(turn: Turn): void {
   if (state.transfer !== null) return;
   const [peer] = successorsOf(state, time);
   if (peer === undefined) becomeFollower(turn, 'notVoter', 'electionTimer');
-  else begin(turn, peer, null, 'removed');
+  else beginTransfer(turn, peer, null, 'removed');
 }
 
-function begin(turn: Turn, { id }: Progress, requestId: number | null, reason: TransferReason): void {
+/** `continueTransfer` takes it from here. */
+export function beginTransfer(
+  turn: Turn,
+  { id }: Progress,
+  requestId: number | null,
+  reason: TransferReason,
+): void {
   const { state, time } = turn;
-  state.transfer = { to: id, requestId, deadlineMs: time.runningMs + state.timeoutMs };
+  state.transfer = { to: id, reason, requestId, deadlineMs: time.runningMs + state.timeoutMs };
   observe(turn, { type: 'transferBegun', term: state.currentTerm, to: id, reason });
 }
 
@@ -111,7 +128,11 @@ export function continueTransfer(turn: Turn): void {
   if (leadership === null) {
     // Something else has ended its leadership.
     end(turn, transfer, { type: 'notLeader', leaderId: state.leaderId });
-  } else if (state.commitIndex === lastIndex && peer?.matchIndex === lastIndex) {
+  } else if (
+    state.commitIndex === lastIndex &&
+    peer?.matchIndex === lastIndex &&
+    mayTakeOver(state, time, peer)
+  ) {
     handOver(turn, transfer);
   } else if (time.runningMs >= transfer.deadlineMs) {
     observe(turn, { type: 'transferFailed', term: state.currentTerm, to: transfer.to });
@@ -128,6 +149,8 @@ function handOver(turn: Turn, transfer: Transfer): void {
   const { state } = turn;
   const { to } = transfer;
   const term = state.currentTerm;
+  if (transfer.reason === 'unwilling')
+    state.gaveWay = { times: state.gaveWay.times + 1, lastMs: turn.time.nowMs };
   state.roundCounter += 1;
   send(turn, {
     type: 'timeoutNow',

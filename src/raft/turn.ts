@@ -6,7 +6,7 @@
 import type { LogIndex } from './brands.js';
 import { isVoter } from './configuration.js';
 import { quorumPatienceMs, tellWrite } from './disks.js';
-import type { Effect, Outcome, SetTimerEffect } from './effects.js';
+import type { Effect, HardState, Outcome, SetTimerEffect } from './effects.js';
 import type { CoreEvent } from './events.js';
 import type { TimerName } from './inputs.js';
 import type { Entry, LogBase } from './log.js';
@@ -57,12 +57,17 @@ export function persistLog(
   const { state } = turn;
   turn.effects.push({
     type: 'persist',
-    hardState: state.hardStateDirty ? { currentTerm: state.currentTerm, votedFor: state.votedFor } : null,
+    hardState: state.hardStateDirty ? hardStateOf(state) : null,
     truncateFrom,
     entries,
     base,
   });
   state.hardStateDirty = false;
+}
+
+export function hardStateOf({ currentTerm, votedFor, promise }: RaftState): HardState {
+  const promiseMs = promise?.writtenMs ?? null;
+  return promiseMs === null ? { currentTerm, votedFor } : { currentTerm, votedFor, promiseMs };
 }
 
 /** Arms a timer `delayMs` from now; the heartbeat on the `now` clock, the others on the running one. */

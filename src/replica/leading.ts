@@ -2,12 +2,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { onAbort, timeLimit } from '../actor/lifeline.js';
 import type { Mandate, Mandates } from '../mandate/mandates.js';
+import type { Service } from '../raft/inputs.js';
 
 /** What a service does in one term. */
 export type Work = (mandate: Mandate) => unknown;
 
 /** One that runs. */
 interface Running {
+  readonly signal: AbortSignal;
   /** False: it has itself asked for an end that waits for work. */
   isAwaited: boolean;
 }
@@ -22,8 +24,19 @@ export class Leading {
   #ends = 0;
   #closed = false;
 
-  constructor(mandates: Mandates) {
+  /** The ways in which the service has asked for the right to lead. Work that throws takes `lead` back. */
+  readonly #asked = new Set<'lead' | 'leadership'>();
+  readonly #tellWill: (will: Service['will']) => void;
+  #will: Service['will'] = 'unwilling';
+
+  constructor(mandates: Mandates, tellWill: (will: Service['will']) => void) {
     this.#mandates = mandates;
+    this.#tellWill = tellWill;
+  }
+
+  ask(by: 'lead' | 'leadership'): void {
+    this.#asked.add(by);
+    this.#updateWill();
   }
 
   /** The next mandate after that of a term; null: there will be none. */
@@ -37,13 +50,17 @@ export class Leading {
 
   /** Resolves when the work is done, or its signal has ended it. */
   async work(mandate: Mandate, work: Work): Promise<void> {
-    const running = { isAwaited: true };
+    const running = { signal: mandate.signal, isAwaited: true };
+    const forget = onAbort(mandate.signal, () => this.look());
     this.#running.add(running);
     try {
       await this.#within.run(running, async () => await work(mandate));
     } catch (error) {
-      if (!isEndedBy(mandate.signal, error)) throw error;
+      if (isEndedBy(mandate.signal, error)) return;
+      this.#asked.delete('lead');
+      throw error;
     } finally {
+      forget();
       this.#running.delete(running);
       this.look();
     }
@@ -65,6 +82,7 @@ export class Leading {
   /** A planned end: does `next` when all work has ended, or after `patienceMs`. No term begins until that has settled. */
   async end<T>(patienceMs: number, next: () => Promise<T>): Promise<T> {
     this.#ends += 1;
+    this.#updateWill();
     try {
       const areDone = (): true | undefined =>
         [...this.#running].some(({ isAwaited }) => isAwaited) ? undefined : true;
@@ -79,12 +97,23 @@ export class Leading {
   /** To be called when something has changed. */
   look(): void {
     for (const wake of this.#waiting) wake();
+    // Work that ends with its signal, and a `lead` that is called again at once, change nothing.
+    setImmediate(() => this.#updateWill());
   }
 
   close(): void {
     this.#closed = true;
     this.#mandates.close();
     this.look();
+  }
+
+  #updateWill(): void {
+    const isLate = [...this.#running].some(({ signal }) => signal.aborted);
+    const wish = this.#asked.size > 0 && !isLate ? 'willing' : 'unwilling';
+    const will = this.#ends > 0 ? 'windsUp' : wish;
+    if (will === this.#will || this.#closed) return;
+    this.#will = will;
+    this.#tellWill(will);
   }
 
   /** Looks after every change, until something is found. */

@@ -5,6 +5,7 @@ import type { SupervisedNode } from '../cluster/protocol.js';
 import type { LinkStatus } from '../network/peer.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
+import type { ClockOffsets } from '../mandate/suspension.js';
 import type { EndReason } from '../mandate/tenure.js';
 
 /** `workerData` of the supervisor's thread. */
@@ -23,7 +24,7 @@ export interface ReplicaInit {
 export type FromReplica =
   | FromSupervisor
   /** The service may act as leader of this term. */
-  | { readonly type: 'acting'; readonly term: Term }
+  | { readonly type: 'acting'; readonly term: Term; readonly offsets: ClockOffsets }
   /** It may not any more, and confirms that it has stopped. */
   | { readonly type: 'actedOut'; readonly term: Term; readonly reason: EndReason };
 

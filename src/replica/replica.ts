@@ -19,6 +19,7 @@ import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
 import { Mandates, type Mandate } from '../mandate/mandates.js';
 import { atExit } from './exit.js';
+import { machineClocks } from '../mandate/suspension.js';
 import { Leading, type Work } from './leading.js';
 import {
   checkMembers,
@@ -76,14 +77,14 @@ export class Replica<M = undefined> implements AsyncDisposable {
     const tenure = Tenure.allocate();
     this.#mandates = new Mandates({
       loop: quietEventLoop,
-      calendarMs: Date.now,
+      clocks: machineClocks,
       tenure: new Tenure(tenure),
-      promiseMs: options.node.electionTimeoutMs,
       hostPatienceMs: options.hostPatienceMs,
-      // When the thread has ended, there is nobody left to tell.
-      confirm: (term) => void this.#thread.call((supervisor) => supervisor.confirmEnd(term)).catch(() => {}),
+      confirm: (term) => this.#tell((supervisor) => supervisor.confirmEnd(term)),
     });
-    this.#leading = new Leading(this.#mandates);
+    this.#leading = new Leading(this.#mandates, (will) =>
+      this.#tell((supervisor) => supervisor.setWill(will)),
+    );
     this.#thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
       { options, store, tenure },
       new URL('../../workers/replica.js', import.meta.url).href,
@@ -127,15 +128,22 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * process that stood still learns late that it leads no more.
    *
    * Work that returns is done for that term, and the replica leads on. Planned ends wait for it (`windUpMs`). This resolves when the
-   * replica is stopped, and rejects with what the work throws, unless that only says that the signal has ended it.
+   * replica is stopped, and rejects with what the work throws, unless that only says that the signal has ended it. After that the
+   * replica leaves leadership to others, until this is called again.
    */
   async lead(work: Work): Promise<void> {
     checkListener('work', work);
-    for await (const mandate of this.leadership()) await this.#leading.work(mandate, work);
+    this.#leading.ask('lead');
+    for await (const mandate of this.#terms(undefined)) await this.#leading.work(mandate, work);
   }
 
   /** The terms in which this replica leads, each once, for a loop that nothing waits for. It ends when the replica is stopped. */
   async *leadership({ signal }: CallOptions = {}): AsyncGenerator<Mandate, void, undefined> {
+    this.#leading.ask('leadership');
+    yield* this.#terms(signal);
+  }
+
+  async *#terms(signal: AbortSignal | undefined): AsyncGenerator<Mandate, void, undefined> {
     for (let term = 0; ;) {
       const mandate = await this.#thread.keepAlive.during(this.#leading.after(term, signal));
       if (mandate === null) return;
@@ -160,7 +168,9 @@ export class Replica<M = undefined> implements AsyncDisposable {
   async transferLeadership(to?: string, options: CallOptions = {}): Promise<Leader> {
     const { node, links } = await this.status();
     if (node?.role !== 'leader') throw notLeader(this.id, node?.leaderId ?? null);
-    const heirs = links.filter(({ id, connected }) => connected && node.configuration.voters.includes(id));
+    const heirs = node.peers.filter(
+      ({ id, mayTakeOver }) => mayTakeOver && links.some((link) => link.id === id && link.connected),
+    );
     const wanted = to === undefined ? null : asNodeId(to);
     if (!heirs.some(({ id }) => wanted === null || id === wanted))
       throw transferFailed(this.id, 'it is connected to no such voter that could take over');
@@ -264,8 +274,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * @param limitMs for how long to wait for the next leader; left out: for ever
    */
   async #endTerm(to: NodeId | null, limitMs?: number): Promise<void> {
-    this.#resign();
-    await this.#leading.end(this.options.windUpMs, async () => {
+    const ended = this.#leading.end(this.options.windUpMs, async () => {
       // It may have been elected anew meanwhile.
       const term = this.#resign();
       if (term === null) return;
@@ -274,16 +283,16 @@ export class Replica<M = undefined> implements AsyncDisposable {
       // Until then its vote may be needed, and its copy of the log.
       await this.#nodes.wait({ afterTerm: term, signal });
     });
+    // Not before the node knows that the work winds up: it would give the term up at once.
+    this.#resign();
+    await ended;
   }
 
   /** The service stops acting as leader, and its node leads on. Returns the term; null: it does not lead. */
   #resign(): Term | null {
     const { current } = this.#nodes;
     const term = this.#mandates.current?.term ?? (current?.id === this.id ? current.term : null);
-    if (term === null) return null;
-    this.#mandates.resign(term);
-    // Otherwise the order to take over would have to wait for the service here.
-    void this.#thread.call((supervisor) => supervisor.resign(term)).catch(() => {});
+    if (term !== null) this.#mandates.end(term, 'handedOver');
     return term;
   }
 
@@ -304,11 +313,18 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /** The signal first: this thread takes no message any more, so it gets no further mandate, and the others may elect at once. */
   #endByExit(): void {
+    // The node is not to stand again in the moment before it leaves.
+    this.#tell((supervisor) => supervisor.setWill('windsUp'));
     this.#mandates.close();
     const told = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-    void this.#thread.call((supervisor) => supervisor.leave(told)).catch(() => {});
+    this.#tell((supervisor) => supervisor.leave(told));
     // After an election timeout they have found out by themselves.
     Atomics.wait(told, 0, 0, Math.min(this.options.node.electionTimeoutMs, longestExitMs));
+  }
+
+  #tell(invoke: SupervisorCall<void, ReplicaSupervisor>): void {
+    // When the thread has ended, there is nobody left to tell.
+    this.#thread.call(invoke).catch(() => {});
   }
 
   async #call<T>(invoke: SupervisorCall<T, ReplicaSupervisor>): Promise<T> {
@@ -322,7 +338,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
       case 'life':
         return this.#addLife(message);
       case 'acting':
-        this.#mandates.begin(message.term);
+        this.#mandates.begin(message.term, message.offsets);
         return this.#leading.look();
       case 'actedOut':
         return this.#mandates.end(message.term, message.reason);

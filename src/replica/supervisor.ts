@@ -21,8 +21,10 @@ import { Network, type Station } from '../network/network.js';
 import { coreOptions } from '../options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSoleVoter, type Configuration } from '../raft/configuration.js';
+import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { Authority } from '../mandate/authority.js';
+import { machineClocks } from '../mandate/suspension.js';
 import { awaitFounding, findLaterMembers, introductionOf } from './asking.js';
 import type { Introduction } from './founding.js';
 import type { Monitor } from './monitor.js';
@@ -43,6 +45,8 @@ export class ReplicaSupervisor {
   readonly #node: NodeSupervisor;
   readonly #authority: Authority;
   readonly #ports: Ports;
+  /** The newest life of the node. */
+  #thread: NodeThread | null = null;
   readonly #stopping = new AbortController();
   /** The newest life of the node that has taken part. */
   #life: NodeLife | null = null;
@@ -71,11 +75,13 @@ export class ReplicaSupervisor {
     });
     this.#authority = new Authority({
       id,
-      promiseMs: node.electionTimeoutMs,
+      timeoutMs: node.electionTimeoutMs,
+      clocks: machineClocks,
       hostPatienceMs: options.hostPatienceMs,
       loop: nodeEventLoop,
       tenure: new Tenure(tenure),
-      begin: (term) => this.#post({ type: 'acting', term }),
+      tell: (service) => this.#thread?.tellService(service),
+      begin: (term, offsets) => this.#post({ type: 'acting', term, offsets }),
       end: (term, reason) => this.#post({ type: 'actedOut', term, reason }),
       send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
     });
@@ -125,7 +131,10 @@ export class ReplicaSupervisor {
           this.#router.connect(thread);
           this.#network.join(thread.incarnation);
         },
-        disconnect: (self, incarnation) => this.#router.disconnect(self, incarnation),
+        disconnect: (self, incarnation) => {
+          this.#authority.ended();
+          return this.#router.disconnect(self, incarnation);
+        },
         route: (from, incarnation, messages, sentMs) => {
           const leaving = this.#authority.letOut(messages as readonly FlatMessage[], sentMs);
           if (leaving.length > 0) this.#router.route(from, incarnation, leaving, sentMs);
@@ -133,9 +142,12 @@ export class ReplicaSupervisor {
       },
       restart: node.restart,
       exitNotice: node.rules.exitNotice,
-      createLife: (settings, listener) => new NodeThread(settings, null, listener),
+      createLife: (settings, listener) => (this.#thread = new NodeThread(settings, null, listener)),
       settingsOf: (incarnation) => this.#settingsOf(incarnation),
-      learnMembers: (known) => this.#learnMembers(known),
+      learnMembers: (known) => {
+        this.#authority.learnMembers(known.configuration);
+        this.#learnMembers(known);
+      },
       isStoreLost: () => !hasStore(storePathOf(dataDir, id)),
       emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
       handOut: (thread) => this.#ports.handOut(thread),
@@ -172,9 +184,9 @@ export class ReplicaSupervisor {
     return { node: this.#node.status, waitsFor: this.#waitsFor, links, refused };
   }
 
-  /** The service has stopped acting as leader of this term, which its node is about to hand over. */
-  resign(term: Term): void {
-    this.#authority.resign(term);
+  /** Whether the service wants to lead. */
+  setWill(will: Service['will']): void {
+    this.#authority.setWill(will);
   }
 
   /** The service has stopped acting as leader of this term. */
@@ -293,6 +305,7 @@ export class ReplicaSupervisor {
       roster: this.#router.ids,
       configuration: this.#founding ?? { voters: [], oldVoters: null, learners: [] },
       options: coreOptions(node),
+      isReplica: true,
       seed: deriveSeed(node.seed, 0, incarnation),
       store: { kind: 'disk', path: storePathOf(dataDir, id), founded: isKnown },
       stateMachine: node.stateMachine,
@@ -305,7 +318,6 @@ export class ReplicaSupervisor {
   #learnMembers(members: ConfigurationInForce): void {
     const { voters, oldVoters, learners } = members.configuration;
     for (const id of [...voters, ...(oldVoters ?? []), ...learners]) this.#router.add(id);
-    this.#authority.learnMembers(members.configuration);
     this.#network.setMembers(members);
   }
 
@@ -340,8 +352,7 @@ export class ReplicaSupervisor {
   #observe(batch: NodeEvents): void {
     this.#monitor?.observe(batch);
     for (const event of batch) {
-      if (event.type === 'elected') this.#authority.elected(event.term);
-      else if (event.type === 'steppedDown' && event.from === 'leader') this.#authority.steppedDown();
+      if (event.type === 'ready' || event.type === 'steppedDown') this.#authority.observe(event);
     }
   }
 

@@ -89,6 +89,7 @@ const reasonWords: Readonly<Record<RoundLossReason | StepDownReason, string>> = 
   notVoter: 'it is no voter',
   storeFailed: 'its store failed',
   quorumLost: 'no quorum answers it',
+  mandateEnded: 'its service may not act in this term any more',
   noProgress: 'no quorum takes its entries',
   handedOver: 'it has handed over',
   roundLost: 'it was not elected',

@@ -58,8 +58,12 @@ export type ProcessFault =
   | { readonly type: 'freeze' | 'sleep' | 'block'; readonly node: Target; readonly forMs: number }
   /** The calendar of the machine is set. */
   | { readonly type: 'setClock'; readonly node: Target; readonly byMs: number }
+  /** The work takes so long to end before a planned hand-over; or it has failed, and the service is unwilling for so long. */
+  | { readonly type: 'windUp' | 'fail'; readonly node: Target; readonly forMs: number }
   /** The process is started anew, with another election timeout. */
-  | { readonly type: 'redeploy'; readonly node: Target; readonly timeoutMs: number };
+  | { readonly type: 'redeploy'; readonly node: Target; readonly timeoutMs: number }
+  /** It is started anew with the other version: the first release, or this one. */
+  | { readonly type: 'switchVersion'; readonly node: Target };
 
 export interface ScheduledFault {
   /** From the beginning of the history. */
@@ -83,7 +87,7 @@ export function drawFaults(
 }
 
 /** A change of the members: some begin while the last one is still under way. */
-export function drawChange(random: RandomState, nodes: number): Fault {
+export function drawChange(random: RandomState, nodes: number): Extract<Fault, { type: 'changeMembers' }> {
   return {
     type: 'changeMembers',
     more: drawInt(random, 3),
@@ -146,7 +150,7 @@ export function strike(
       world.stallDisk(idOf(world, fault.node), fault.forMs);
       return null;
     case 'changeMembers':
-      changeMembers(world, fault, replicas !== null);
+      changeMembers(world, fault, replicas);
       // The process of a replica lives on, and may be added again.
       return replicas === null ? { afterMs: fault.forMs, end: () => endRemoved(world) } : null;
     default:
@@ -177,19 +181,22 @@ function strikeTransfer(
   return { afterMs: forMs, end: () => world.inject({ type: 'timeoutNow', ...message }) };
 }
 
+/** A group of replicas grows to so many. */
+const mostReplicas = 5;
+
 function changeMembers(
   world: World,
   { more, leaves, learns }: Extract<Fault, { type: 'changeMembers' }>,
-  areReplicas: boolean,
+  replicas: Replicas | null,
 ): void {
   const leader = world.leader();
   if (leader === undefined) return;
   const known = configurationInForce(leader.state.log).configuration;
   const struck = leaves === null ? null : idOf(world, leaves);
   const leaver = known.voters.find((id) => id === struck);
-  const outsiders = areReplicas ? world.nodes.map(({ id }) => id).filter((id) => !isIn(known, id)) : [];
+  const outsiders = replicas !== null ? world.nodes.map(({ id }) => id).filter((id) => !isIn(known, id)) : [];
   const joining = [...known.learners, ...outsiders].slice(0, more);
-  while (joining.length < more) {
+  while (joining.length < more && (replicas === null || world.nodes.length < mostReplicas)) {
     const id = asNodeId(`n${world.nodes.length + 1}`);
     world.add(id);
     joining.push(id);
@@ -198,7 +205,8 @@ function changeMembers(
   const learners = known.learners.filter((id) => !joining.includes(id));
   if (learns && leaver !== undefined) learners.push(leaver);
   // A sole voter whose write fails begins the same term anew, which the checks take for another leader's.
-  if (voters.length > (areReplicas ? 0 : 1)) world.changeMembers(leader.id, { voters, learners }, known);
+  if (voters.length >= (replicas?.leastVoters ?? 2))
+    world.changeMembers(leader.id, { voters, learners }, known);
 }
 
 /** Ends for good who was a member, as the leader remembers, and is none any more. */
@@ -263,18 +271,21 @@ export function drawDelay(random: RandomState): Delay {
   ]);
 }
 
+/** @param isUpgrade versions differ instead of timeouts: the first release is safe only where all have the same */
 export function drawProcessFault(
   random: RandomState,
   nodes: number,
   electionTimeoutMs: number,
+  isUpgrade: boolean,
 ): ProcessFault {
   const node = drawTarget(random, nodes);
-  const kind = drawInt(random, 6);
-  if (kind < 3) {
+  const kind = drawInt(random, 9);
+  if (kind < 5) {
     const forMs = roundMs(drawBetween(random, 1, 30 * electionTimeoutMs));
-    return { type: pick(random, ['freeze', 'sleep', 'block'] as const), node, forMs };
+    return { type: pick(random, ['freeze', 'sleep', 'block', 'windUp', 'fail'] as const), node, forMs };
   }
-  if (kind === 3) return { type: 'setClock', node, byMs: roundMs(drawBetween(random, -1000, 2000)) };
+  if (kind === 5) return { type: 'setClock', node, byMs: roundMs(drawBetween(random, -1000, 2000)) };
+  if (isUpgrade) return { type: 'switchVersion', node };
   return { type: 'redeploy', node, timeoutMs: roundMs(electionTimeoutMs * 2 ** drawBetween(random, -2, 4)) };
 }
 

@@ -51,8 +51,8 @@ export interface HistoryPlan {
   readonly seed: number;
   readonly world: WorldOptions;
   readonly faults: readonly ScheduledFault[];
-  /** Each node has a process of its own, whose service acts as leader. */
-  readonly areReplicas: boolean;
+  /** Each node has a process of its own, whose service acts as leader; `upgrade`: they begin with the first release. Null: a cluster. */
+  readonly replicas: 'current' | 'upgrade' | null;
 }
 
 export interface HistoryResult {
@@ -109,30 +109,39 @@ export function planHistory(seed: number, settings: HistorySettings): HistoryPla
     ...(drawInt(random, 2) === 0 ? {} : { clockRates }),
     ...drawSnapshots(seed),
   };
-  if (settings.profile === 'replicas') return { seed, ...planReplicas(seed, world), areReplicas: true };
+  if (settings.profile === 'replicas') return { seed, ...planReplicas(seed, world) };
   const faults = drawFaults(random, enough.virtualMs, 150, () => drawFault(random, ids.length));
   // Without pre-votes a node that does not know of its removal deposes every leader (§4.2.3).
   const changes = rules.preVote ? drawMemberChanges(seed, ids.length) : [];
-  return { seed, world, faults: inOrder([...faults, ...changes]), areReplicas: false };
+  return { seed, world, faults: inOrder([...faults, ...changes]), replicas: null };
 }
 
 /** Quieter than other histories: there is to be time in which somebody has to act. */
-function planReplicas(seed: number, drawn: WorldOptions): Pick<HistoryPlan, 'world' | 'faults'> {
+function planReplicas(seed: number, drawn: WorldOptions): Omit<HistoryPlan, 'seed'> {
   const random = createRandom(seed + 0.375e9);
   const { voters } = drawn.configuration;
-  const { electionTimeoutMs, heartbeatMs, rules } = drawn.core;
-  const core = coreOptions({ electionTimeoutMs, heartbeatMs, rules });
-  // Nobody tells the others that a process is gone.
-  const world = { ...drawn, core, exitNoticeDelayMs: Number.POSITIVE_INFINITY };
-  const meanGapMs = drawBetween(random, 200, 3000);
+  const { adaptiveTimeout, electionTimeoutMs, priorities } = drawn.core;
+  const isUpgrade = drawInt(random, 4) === 0 && voters.length > 1;
+  const core = coreOptions({ adaptiveTimeout, electionTimeoutMs, priorities });
+  // Processes that end say so, or they are killed.
+  const exitNoticeDelayMs = drawInt(random, 3) === 0 ? drawn.exitNoticeDelayMs : Number.POSITIVE_INFINITY;
+  const meanGapMs = electionTimeoutMs * 2 ** drawBetween(random, 0, 4);
+  const shrinks = drawInt(random, 2) === 0;
   const draw = (): Fault => {
-    const kind = drawInt(random, 3);
-    if (kind === 0) return drawChange(random, voters.length);
-    if (kind === 1) return drawProcessFault(random, voters.length, electionTimeoutMs);
-    const fault = drawFault(random, voters.length);
+    const kind = drawInt(random, 4);
+    if (kind === 0) {
+      const change = drawChange(random, voters.length);
+      return shrinks && drawInt(random, 3) > 0 ? { ...change, more: 0 } : change;
+    }
+    if (kind === 1) return drawProcessFault(random, voters.length, electionTimeoutMs, isUpgrade);
+    const fault = drawFault(random, Math.max(2, voters.length));
     return fault.type === 'failDisk' ? { type: 'heal' } : fault;
   };
-  return { world, faults: drawFaults(random, enough.virtualMs, meanGapMs, draw) };
+  return {
+    world: { ...drawn, core, exitNoticeDelayMs },
+    faults: drawFaults(random, enough.virtualMs, meanGapMs, draw),
+    replicas: isUpgrade ? 'upgrade' : 'current',
+  };
 }
 
 function inOrder(faults: readonly ScheduledFault[]): ScheduledFault[] {
@@ -153,7 +162,9 @@ export function runHistory(plan: HistoryPlan, observer: WorldObserver = {}): His
     world = new World(
       plan.world,
       observers,
-      plan.areReplicas ? (created) => (replicas = new Replicas(created)) : null,
+      plan.replicas === null
+        ? null
+        : (created) => (replicas = new Replicas(created, plan.replicas === 'upgrade')),
     );
     const stage = stageOf(world, replicas);
     beUnderFaults(stage, plan.faults, clients, counted);
@@ -205,7 +216,9 @@ function beUnderFaults(
       isOver = world.steps >= enough.steps && counted.struck >= wanted;
     });
   };
-  const call = (): void => at(world.nowMs + clients.act(world), call);
+  // The steps of replicas are to go into time and faults, and not into values.
+  const slowness = replicas === null ? 1 : 10;
+  const call = (): void => at(world.nowMs + slowness * clients.act(world), call);
   at(0, call);
   for (const { atMs, fault } of faults) {
     at(atMs, () => {
@@ -250,7 +263,8 @@ const signOfLife = { write: -1, value: 1 } satisfies Write;
 
 function drawRules(random: RandomState, profile: HistorySettings['profile']): Rules {
   const kind = drawInt(random, 10);
-  if (profile === 'standard' || (profile === 'mixed' && kind < 6)) return standardRules;
+  if (profile === 'standard' || profile === 'replicas' || (profile === 'mixed' && kind < 6))
+    return standardRules;
   if (profile === 'vanilla' || kind < 8) return vanillaRules;
   const flip = (): boolean => drawInt(random, 2) === 0;
   const quorumCheck = flip();

@@ -57,7 +57,7 @@ export interface Happening extends Scheduled {
   readonly node: SimulatedNode;
   /** The node's life at that time. In a later life only messages still arrive. */
   readonly life: number;
-  readonly message: Message | null;
+  message: Message | null;
   /** The message's sender, and how often its link had been cut when it was sent. */
   readonly sender: SimulatedNode | null;
   readonly cuts: number;

@@ -108,7 +108,12 @@ export class SafetyChecker {
   #afterStep(node: SimulatedNode, input: Input, time: Time, effects: readonly Effect[]): void {
     const { state } = node;
     const witness = this.#witnessOf(node);
-    if (witness.incarnation !== state.incarnation) beginLife(witness, state, time);
+    if (witness.incarnation !== state.incarnation) {
+      // An only voter is elected in the turn that writes its term. Where a crash has undone that write, nothing of the term has left it.
+      if (witness.wasLeaderOf > node.disk.hardState.currentTerm)
+        for (const byTerm of this.#sightings) byTerm?.delete(witness.wasLeaderOf);
+      beginLife(witness, state, time);
+    }
     this.#notePromise(state, input, effects, witness);
     for (const effect of effects) {
       if (effect.type === 'send') {
@@ -124,7 +129,7 @@ export class SafetyChecker {
       this.#checkLeader(state, witness);
       this.#checkRivals(node, time);
     }
-    if (state.gaps !== null) this.#checkAuthority(node);
+    if (state.gaps !== null || state.promise !== null) this.#checkAuthority(node);
     if (input.type === 'timer' && input.timer === 'quorumCheck')
       checkStillHeard(state, input.generation, time);
     if (!holdsTimers(state)) fail('timers', brokenInvariants(state).join('; '));
@@ -208,7 +213,11 @@ export class SafetyChecker {
     const { lease, quorumCheck, restartWait } = state.options.rules;
     if (!lease || !quorumCheck || !restartWait || state.gaps !== null) return;
     const rival = this.#nodes.find((node) => node?.up && node.id !== id && node.state.role === 'leader');
-    if (rival === undefined || this.#nodes.some((node) => node?.clockRate !== clockRate)) return;
+    if (
+      rival === undefined ||
+      this.#nodes.some((node) => node?.clockRate !== clockRate || node.sleeps || node.sleptNs > 0)
+    )
+      return;
     if (hasAuthority(state, time) && hasAuthority(rival.state, time))
       fail('one authority', `${id} and ${rival.id} both take proposals`);
   }
@@ -313,7 +322,7 @@ export class SafetyChecker {
    * term, whom no later leader can have released, that have not been restarted since: a restart keeps of an adaptive T no
    * more than the floor.
    */
-  #checkAuthority({ id, state, clockRate }: SimulatedNode): void {
+  #checkAuthority({ id, state, clockRate, sleptNs }: SimulatedNode): void {
     const { configuration } = configurationInForce(state.log);
     for (const { id: peerId, contact, promisedMs } of state.leadership?.peers ?? []) {
       const peer = this.#nodes.find((node) => node?.id === peerId);
@@ -321,10 +330,10 @@ export class SafetyChecker {
       // It has voted, and promised nothing yet.
       if (promisedMs === 0) continue;
       const { bornMs, promisedUntilMs } = this.#witnessOf(peer);
-      if (peer.clockRate !== clockRate || bornMs > contact.nowMs) continue;
+      if (peer.clockRate !== clockRate || peer.sleptNs !== sleptNs || bornMs > contact.nowMs) continue;
       if (peer.state.currentTerm !== state.currentTerm) continue;
       const untilMs = contact.nowMs + promisedMs;
-      if (untilMs <= promisedUntilMs) continue;
+      if (untilMs <= promisedUntilMs + clockGrainMs) continue;
       fail(
         'authority',
         `${id} counts on ${peerId} until ${untilMs}, which promised until ${promisedUntilMs}`,
@@ -397,7 +406,7 @@ function beginLife(witness: Witness, state: RaftState, { nowMs }: Time): void {
   witness.term = 0;
   const { adaptiveTimeout, electionTimeoutMs, rules } = state.options;
   if (!rules.restartWait) witness.promisedUntilMs = Number.NEGATIVE_INFINITY;
-  else if (adaptiveTimeout !== null)
+  else if (adaptiveTimeout !== null && state.promise === null)
     witness.promisedUntilMs = Math.min(witness.promisedUntilMs, nowMs + electionTimeoutMs);
   witness.promisedTo = null;
   witness.bornMs = nowMs;
@@ -408,11 +417,11 @@ function hasAuthority(state: RaftState, time: Time): boolean {
   return state.leadership?.answered === null && isLeaderConfirmed(state, time);
 }
 
-/** The T that a follower says it has promised; null where T is fixed. */
+/** The T that a follower says it has promised; null in a cluster whose T is fixed. */
 function promiseIn(effects: readonly Effect[]): number | null {
   for (const effect of effects) {
     if (effect.type === 'send' && effect.message.type === 'appendEntriesReply')
-      return effect.message.report?.electionTimeoutMs ?? null;
+      return effect.message.promiseMs ?? effect.message.report?.electionTimeoutMs ?? null;
   }
   return null;
 }
@@ -433,6 +442,8 @@ function checkFlushed({ id, disk }: SimulatedNode, message: Message): void {
         `${id} votes for ${message.to} in term ${message.term}, ${held(disk)}`,
       );
     case 'appendEntriesReply':
+      if ((message.promiseMs ?? 0) > (disk.hardState.promiseMs ?? 0))
+        fail('flush before send', `${id} promises ${message.promiseMs} ms, and has not written that`);
       if (!message.success || lastIndexOf(disk) >= message.prevLogIndex + message.entryCount) break;
       return fail(
         'flush before send',

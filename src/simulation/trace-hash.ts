@@ -16,6 +16,7 @@ const kinds: Readonly<Record<Input['type'], number>> = {
   snapshotTaken: 8,
   snapshotInstalled: 9,
   changeMembers: 10,
+  service: 11,
 };
 const roles: Readonly<Record<Role, number>> = { follower: 0, candidate: 1, leader: 2 };
 

@@ -8,16 +8,17 @@ import { Mailbox, type MailboxBounds } from '../actor/mailbox.js';
 import { asTerm, type NodeId } from '../raft/brands.js';
 import type { Configuration, Members } from '../raft/configuration.js';
 import { noteWrite } from '../raft/disks.js';
-import type {
-  Effect,
-  HardState,
-  KeepPartEffect,
-  ObserveEffect,
-  Outcome,
-  PersistEffect,
-  SetTimerEffect,
+import {
+  writesTerm,
+  type Effect,
+  type HardState,
+  type KeepPartEffect,
+  type ObserveEffect,
+  type Outcome,
+  type PersistEffect,
+  type SetTimerEffect,
 } from '../raft/effects.js';
-import type { Input, TimerName } from '../raft/inputs.js';
+import type { Input, Service, TimerName } from '../raft/inputs.js';
 import { invariant, unreachable } from '../raft/invariant.js';
 import type { JsonValue } from '../json.js';
 import { baseAt, entryAt, startOfLog, type Entry, type Proposal, type Snapshot } from '../raft/log.js';
@@ -89,10 +90,12 @@ export interface WorldOptions {
 
 /** The supervisors of nodes in processes of their own, which see each message first. */
 export interface Gate extends WorldObserver {
+  /** Whether the next life of that node tells its promises and writes them down. */
+  tellsPromises(id: NodeId): boolean;
   /** False: the message stays here, until `release` sends it on. */
   letOut(node: SimulatedNode, message: Message): boolean;
-  /** Another node has sent this one a message, which it will read next. */
-  see(node: SimulatedNode, message: Message): void;
+  /** Another node has sent this one a message, which it will read next, as this returns it. */
+  letIn(node: SimulatedNode, message: Message): Message;
 }
 
 /**
@@ -214,6 +217,11 @@ export class World {
     return this.#request(id, (arrived) => ({ type: 'transfer', requestId, to, arrived }));
   }
 
+  /** Tells the node of a replica that its service has changed. */
+  tellService(id: NodeId, service: Service): void {
+    this.#request(id, (arrived) => ({ type: 'service', service, arrived }));
+  }
+
   /**
    * Ends a node's life now. A write under way is lost, or kept when `keepWrite` says so; what was durable stays.
    * The peers get an exit notice after `exitNoticeDelayMs`.
@@ -326,7 +334,7 @@ export class World {
     const { node, type } = event;
     if (!node.up || (event.life !== node.life && type !== 'deliver')) return;
     if (type === 'deliver' && this.#isLostOnTheWay(event)) return;
-    if (type === 'deliver' && event.message !== null) this.#gate?.see(node, event.message);
+    if (this.#gate !== null && event.message !== null) event.message = this.#gate.letIn(node, event.message);
     if (node.stalledUntilNs === 0 && type !== 'resume') this.#lag(node);
     if (node.stalledUntilNs > this.#nowNs) node.port.push(event);
     else if (type === 'resume') this.#resume(node);
@@ -429,7 +437,7 @@ export class World {
 
   /** False: the mail has to wait until the write has ended. */
   #takeWhileWriting(node: SimulatedNode, { write, sinceNs }: SuspendedTurn, mail: Mail): boolean {
-    if (write.hardState !== null) return false;
+    if (writesTerm(write)) return false;
     const time = timeAt(node, this.#nowNs);
     const input = node.mailbox.inputOf(mail, node.lastInputId + 1, node.state);
     const effects = stepWhileWriting(node.state, input, time, (this.#nowNs - sinceNs) / 1e6);
@@ -690,6 +698,7 @@ export class World {
       group: 'world',
       incarnation,
       options: core,
+      isReplica: this.#gate?.tellsPromises(id) ?? false,
       configuration: isFounder ? configuration : noMembers,
       seed,
       hardState,

@@ -1,6 +1,7 @@
 /** Checks values of a log or a store where they come in: from a disk, another node or a client. */
 import { isAddress } from '../address.js';
 import type { Configuration } from '../raft/configuration.js';
+import { maxDurationMs } from '../limits.js';
 import type { HardState } from '../raft/effects.js';
 import type { Entry, LogBase, LogPosition, Snapshot } from '../raft/log.js';
 
@@ -22,8 +23,14 @@ export function isHardState(value: unknown): value is HardState {
   return (
     isRecord(value) &&
     isCount(value['currentTerm']) &&
-    (value['votedFor'] === null || typeof value['votedFor'] === 'string')
+    (value['votedFor'] === null || typeof value['votedFor'] === 'string') &&
+    (value['promiseMs'] === undefined || isPromiseMs(value['promiseMs']))
   );
+}
+
+/** Bounded: otherwise one record or answer could keep a node from standing, or a service acting, for ever. */
+export function isPromiseMs(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0 && value <= maxDurationMs;
 }
 
 export function isEntry(value: unknown): value is Entry {

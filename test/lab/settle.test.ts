@@ -32,6 +32,7 @@ function status(id: string, looks: number): Partial<NodeStatus> {
         ? followers.map((peer, at) => ({
             id: peer,
             matchIndex: asLogIndex(7),
+            mayTakeOver: true,
             heartbeatsAnswered: looks * (at + 1),
           }))
         : [],

@@ -2,9 +2,11 @@
 import test from 'ava';
 import { nodeEventLoop } from '../../src/actor/clock.js';
 import { Authority } from '../../src/mandate/authority.js';
+import { machineClocks } from '../../src/mandate/suspension.js';
+import type { Service } from '../../src/raft/inputs.js';
 import { Tenure, type EndReason } from '../../src/mandate/tenure.js';
 import type { FlatMessage } from '../../src/flat.js';
-import { asNodeId, asTerm, type Term } from '../../src/raft/brands.js';
+import { asLogIndex, asNodeId, asTerm, type Term } from '../../src/raft/brands.js';
 import { eventually } from '../cluster/support.js';
 
 const [a, b, c] = ['a', 'b', 'c'].map(asNodeId) as [
@@ -15,6 +17,7 @@ const [a, b, c] = ['a', 'b', 'c'].map(asNodeId) as [
 
 class Scene {
   nowMs = 1_000;
+  told: Service | null = null;
   readonly begun: Term[] = [];
   readonly ended: [Term, EndReason][] = [];
   readonly sent: string[] = [];
@@ -25,7 +28,9 @@ class Scene {
     this.tenure.noteHost(this.nowMs);
     this.authority = new Authority({
       id: a,
-      promiseMs: 100,
+      timeoutMs: 100,
+      clocks: machineClocks,
+      tell: (service) => (this.told = service),
       hostPatienceMs: 10_000,
       loop: { ...nodeEventLoop, nowMs: () => this.nowMs },
       tenure: this.tenure,
@@ -34,6 +39,12 @@ class Scene {
       send: (messages) => this.sent.push(...messages.map(({ type }) => type)),
     });
     this.authority.learnMembers({ voters, oldVoters: null, learners: [] });
+    this.authority.setWill('willing');
+  }
+
+  /** The first entry of that term is committed. */
+  ready(term: number): void {
+    this.authority.observe({ type: 'ready', term: asTerm(term), index: asLogIndex(1) });
   }
 
   /** Sends a message, and says whether it has left. */
@@ -49,8 +60,9 @@ class Scene {
   }
 
   /** Another node answers what was sent to it at that moment. */
-  answers(from: typeof a, term: number, sentMs: number): void {
+  answers(from: typeof a, term: number, sentMs: number, promiseMs?: unknown): void {
     const message = {
+      promiseMs,
       type: 'appendEntriesReply',
       term,
       requestTerm: term,
@@ -103,7 +115,9 @@ for (const [type, more, reason] of [
 test('a service that has resigned holds nothing up, and its node leads on until it has handed over', (t) => {
   using scene = new Scene();
   scene.leads();
-  scene.authority.resign(asTerm(3));
+  scene.authority.setWill('windsUp');
+  scene.authority.confirm(asTerm(3));
+  t.deepEqual(scene.told, { will: 'windsUp', endedTerm: 3 });
   t.true(scene.lets('appendEntries', 3));
   scene.answers(b, 3, 1_000);
   t.deepEqual(scene.begun, [3]);
@@ -120,12 +134,12 @@ test('a service that does not confirm holds others back only for as long as they
   t.deepEqual(scene.sent, ['voteReply']);
 });
 
-test('a leader whose right has ended sends no heartbeats in that term, so that another is elected', (t) => {
+test('a leader whose right has ended is told so, and its service acts again in a later term only', (t) => {
   using scene = new Scene();
   scene.leads();
   // The service has looked at its clock first.
   scene.authority.confirm(asTerm(3));
-  t.false(scene.lets('appendEntries', 3));
+  t.deepEqual(scene.told, { will: 'willing', endedTerm: 3 });
   scene.answers(b, 3, 1_000);
   t.deepEqual(scene.begun, [3]);
   t.true(scene.lets('appendEntries', 5));
@@ -133,17 +147,17 @@ test('a leader whose right has ended sends no heartbeats in that term, so that a
   t.deepEqual(scene.begun, [3, 5]);
 });
 
-test('a service that hangs loses its leadership, and its node does not stand; it votes and follows', (t) => {
+test('a service that hangs loses its leadership, and is unwilling until it runs again', async (t) => {
   using scene = new Scene();
   scene.leads();
   scene.nowMs = 11_001;
-  t.false(scene.lets('appendEntries', 3));
+  scene.answers(b, 3, 11_000);
   t.deepEqual(scene.ended, [[asTerm(3), 'hostSilent']]);
-  t.false(scene.lets('preVoteRequest', 4));
-  t.false(scene.lets('voteRequest', 4));
-  t.true(scene.lets('appendEntriesReply', 4));
+  t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 3 });
+  // Its log may be the only one that is new enough.
+  t.true(scene.lets('preVoteRequest', 4));
   scene.tenure.noteHost(scene.nowMs);
-  t.true(scene.lets('preVoteRequest', 5));
+  await eventually(async () => scene.told?.will === 'willing');
 });
 
 test('a service that hangs until the promise runs out reads that it hung', async (t) => {
@@ -155,15 +169,73 @@ test('a service that hangs until the promise runs out reads that it hung', async
   t.deepEqual(scene.ended, [[asTerm(3), 'hostSilent']]);
 });
 
-test('the only voter acts as soon as it is elected, without an end', (t) => {
+test('the only voter acts as soon as it has committed, without an end', (t) => {
   using scene = new Scene([a]);
-  scene.authority.elected(asTerm(1));
+  scene.ready(1);
   t.deepEqual(scene.begun, [1]);
   t.is(scene.tenure.untilMsOf(asTerm(1)), Number.POSITIVE_INFINITY);
 });
 
 test('one of several does not act because it is elected', (t) => {
   using scene = new Scene();
-  scene.authority.elected(asTerm(1));
+  scene.ready(1);
   t.deepEqual(scene.begun, []);
+});
+
+test('a voter counts with the latest end of any single answer, and with the promise that it has told', (t) => {
+  using scene = new Scene();
+  scene.lets('appendEntries', 3);
+  for (const nothing of [0, -1, '500', Number.NaN, 1e300]) scene.answers(b, 3, 1_000, nothing);
+  t.deepEqual(scene.begun, []);
+  scene.answers(b, 3, 1_000, 20);
+  t.like(scene.tenure, { untilMs: 1_016, promiseMs: 20 });
+  scene.answers(b, 3, 1_000, 1_000);
+  scene.nowMs = 1_010;
+  scene.answers(b, 3, 1_010, 20);
+  t.like(scene.tenure, { untilMs: 1_800, promiseMs: 1_000 });
+});
+
+test('the right of an only voter has an end from the moment that others vote, and none when they are gone', (t) => {
+  using scene = new Scene([a]);
+  scene.ready(3);
+  scene.answers(b, 3, 1_000);
+  scene.authority.learnMembers({ voters: [a, b], oldVoters: [a], learners: [] });
+  t.is(scene.tenure.untilMs, 1_080);
+  scene.authority.learnMembers({ voters: [a], oldVoters: null, learners: [] });
+  t.is(scene.tenure.untilMs, Number.POSITIVE_INFINITY);
+  t.deepEqual(scene.ended, []);
+  // The promise of a member that was removed is not that of the one that is added under its name.
+  scene.authority.learnMembers({ voters: [a, b], oldVoters: [a], learners: [] });
+  t.deepEqual(scene.ended, [[asTerm(3), 'unconfirmed']]);
+});
+
+test('a late answer lets no service begin whose node has handed over, stepped down or ended', (t) => {
+  for (const end of [
+    (scene: Scene) => scene.lets('timeoutNow', 3),
+    (scene: Scene) =>
+      scene.authority.observe({ type: 'steppedDown', term: asTerm(3), from: 'leader', reason: 'higherTerm' }),
+    (scene: Scene) => scene.authority.ended(),
+  ]) {
+    using scene = new Scene();
+    scene.lets('appendEntries', 3);
+    end(scene);
+    scene.answers(b, 3, 1_000);
+    t.deepEqual(scene.begun, []);
+  }
+});
+
+test('late news of the end of one term does not end the next', (t) => {
+  using scene = new Scene();
+  scene.leads();
+  scene.authority.observe({ type: 'steppedDown', term: asTerm(2), from: 'leader', reason: 'higherTerm' });
+  t.deepEqual(scene.ended, []);
+});
+
+test('a service is given no term while it winds up', (t) => {
+  using scene = new Scene();
+  scene.authority.setWill('windsUp');
+  scene.leads();
+  t.deepEqual(scene.begun, []);
+  scene.authority.setWill('willing');
+  t.deepEqual(scene.begun, [3]);
 });

@@ -1,29 +1,79 @@
-/** The right to act as leader, as the service holds it. */
-import test from 'ava';
-import { quietEventLoop, sharedNowMs } from '../../src/actor/clock.js';
-import { asTerm } from '../../src/raft/brands.js';
+/** The right to act as leader, as the service holds it. The clocks are the test's own. */
+import test, { type ExecutionContext } from 'ava';
+import { quietEventLoop } from '../../src/actor/clock.js';
 import { Mandates } from '../../src/mandate/mandates.js';
+import { readOffsets } from '../../src/mandate/suspension.js';
 import { Tenure } from '../../src/mandate/tenure.js';
+import { asTerm } from '../../src/raft/brands.js';
+
+const nowMs = (): number => 1_000;
+
+function service(t: ExecutionContext, { hasUptime = true } = {}) {
+  const machine = { sleptMs: 0, setMs: 0 };
+  const clocks = {
+    calendarMs: () => machine.sleptMs + machine.setMs,
+    uptimeMs: () => (hasUptime ? machine.sleptMs : null),
+  };
+  const tenure = new Tenure(Tenure.allocate());
+  const loop = { ...quietEventLoop, nowMs };
+  const mandates = new Mandates({ loop, clocks, tenure, hostPatienceMs: 60_000, confirm: () => {} });
+  t.teardown(() => mandates.close());
+  const offsets = readOffsets(clocks, nowMs);
+  const begin = (term: number, promiseMs = 500) => {
+    tenure.grant(asTerm(term), nowMs() + promiseMs, promiseMs);
+    mandates.begin(asTerm(term), offsets);
+    return mandates.current;
+  };
+  return { machine, mandates, begin };
+}
 
 test('a mandate that arrives after the service has resigned from its term never begins, and the next one does', (t) => {
-  const tenure = new Tenure(Tenure.allocate());
-  const times = { promiseMs: 60_000, hostPatienceMs: 60_000 };
-  const mandates = new Mandates({
-    loop: quietEventLoop,
-    calendarMs: Date.now,
-    tenure,
-    ...times,
-    confirm: () => {},
-  });
-  t.teardown(() => mandates.close());
-  mandates.resign(asTerm(5));
-  for (const term of [asTerm(5), asTerm(6)]) {
-    tenure.extend(term, sharedNowMs() + 60_000);
-    mandates.begin(term);
-    t.is(mandates.current?.term, term === 5 ? undefined : term);
-  }
-  const { current } = mandates;
-  mandates.resign(asTerm(6));
-  t.true(current?.signal.aborted);
+  const { begin, mandates } = service(t);
+  mandates.end(asTerm(5), 'handedOver');
+  t.is(begin(5), null);
+  const mandate = begin(6);
+  t.is(mandate?.term, asTerm(6));
+  mandates.end(asTerm(6), 'handedOver');
+  t.true(mandate?.signal.aborted);
   t.is(mandates.current, null);
+});
+
+test('a clock that is set is no suspension, and hides none', (t) => {
+  const { begin, machine } = service(t);
+  const mandate = begin(1);
+  for (const setMs of [60, 3_600_000, -5_000]) {
+    machine.setMs = setMs;
+    t.true(mandate?.isCurrent());
+  }
+  Object.assign(machine, { sleptMs: 60, setMs: -9_000 });
+  t.false(mandate?.isCurrent());
+  t.like(mandate?.signal.reason, { details: { reason: 'suspended' } });
+});
+
+test('without a clock of the uptime, a calendar that gains ends the mandate, and the reason names both causes', (t) => {
+  const { begin, machine } = service(t, { hasUptime: false });
+  const mandate = begin(1);
+  machine.setMs = -5_000;
+  t.true(mandate?.isCurrent());
+  machine.setMs += 60;
+  t.false(mandate?.isCurrent());
+  t.regex(String(mandate?.signal.reason), /suspended.*clock was set/);
+});
+
+test('the sleep that ends a mandate is a tenth of the promise that counts', (t) => {
+  for (const [promiseMs, isCurrent] of [
+    [500, true],
+    [300, false],
+  ] as const) {
+    const { begin, machine } = service(t);
+    const mandate = begin(1, promiseMs);
+    machine.sleptMs = 40;
+    t.is(mandate?.isCurrent(), isCurrent);
+  }
+});
+
+test('a machine that sleeps between the promises and the beginning of the mandate does not act', (t) => {
+  const { begin, machine } = service(t);
+  machine.sleptMs = 5_000;
+  t.is(begin(1), null);
 });

@@ -1,0 +1,243 @@
+/** The right to lead in virtual time. Every scene runs under the checks of a history: never two that act, and somebody acts soon. */
+import test from 'ava';
+import { fixedDelay } from '../../src/delay.js';
+import { coreOptions } from '../../src/options.js';
+import { asNodeId, type NodeId } from '../../src/raft/brands.js';
+import type { Outcome } from '../../src/raft/effects.js';
+import { configurationInForce } from '../../src/raft/log.js';
+import type { CoreOptions } from '../../src/raft/options.js';
+import { strike, type Fault } from '../../src/simulation/faults.js';
+import { planHistory, runHistory } from '../../src/simulation/history.js';
+import { Replicas } from '../../src/simulation/replicas.js';
+import { SafetyChecker } from '../../src/simulation/safety.js';
+import { joinObservers, World } from '../../src/simulation/world.js';
+
+const T = 100;
+const [n1, n2, n3] = [asNodeId('n1'), asNodeId('n2'), asNodeId('n3')];
+const adaptiveTimeout = { minMs: T, maxMs: 20 * T, holdMs: 60_000, halfLifeMs: 60_000 };
+
+/** A group whose first member acts. */
+class Group {
+  readonly world: World;
+  readonly replies: Outcome[] = [];
+  #replicas!: Replicas;
+
+  constructor(count: number, core: Partial<CoreOptions> = {}, isUpgrade = false) {
+    const voters = Array.from({ length: count }, (_, at) => asNodeId(`n${at + 1}`));
+    this.world = new World(
+      {
+        seed: 1,
+        configuration: { voters, oldVoters: null, learners: [] },
+        core: coreOptions({ electionTimeoutMs: T, ...core }),
+        linkDelay: fixedDelay(0.5),
+        storeDelay: fixedDelay(1),
+        exitNoticeDelayMs: Number.POSITIVE_INFINITY,
+        mailbox: { control: 1024, data: 1024 },
+      },
+      joinObservers([
+        new SafetyChecker().observer(),
+        { replied: (_node, _id, outcome) => this.replies.push(outcome) },
+      ]),
+      (world) => (this.#replicas = new Replicas(world, isUpgrade)),
+    );
+    this.run(T);
+  }
+
+  /** The services that act, as `id@term`. */
+  get acting(): string {
+    const processes = this.world.nodes.filter(({ up }) => up).map((node) => this.#replicas.processOf(node));
+    return processes
+      .flatMap(({ acts, mandates, node }) => (acts ? `${node.id}@${mandates.current?.term}` : []))
+      .join();
+  }
+
+  /** Returns the time that has passed. */
+  run(forMs: number, until?: () => boolean): number {
+    const { nowMs } = this.world;
+    this.#replicas.run(forMs, until);
+    return this.world.nowMs - nowMs;
+  }
+
+  msUntilActs(id: NodeId): number {
+    return this.run(200 * T, () => this.acting.startsWith(id));
+  }
+
+  strike(fault: Fault, thenMs = 0): void {
+    strike(this.world, fault, this.#replicas);
+    this.run(thenMs);
+  }
+
+  change(voters: readonly NodeId[]): void {
+    const { configuration } = configurationInForce(this.world.node(n1).state.log);
+    this.world.changeMembers(n1, { voters, learners: [] }, configuration);
+  }
+
+  writtenMs(id: NodeId): number | undefined {
+    return this.world.node(id).disk.hardState.promiseMs;
+  }
+}
+
+const cutFirst = { type: 'isolate', node: 0, direction: 'both' } as const;
+
+test('a leader with a long timeout keeps voters with a short one, and stops before they elect another', (t) => {
+  const group = new Group(3, { electionTimeoutMs: 20 * T });
+  for (const node of [1, 2]) group.strike({ type: 'redeploy', node, timeoutMs: T }, 30 * T);
+  t.is(group.acting, 'n1@1');
+  t.is(group.writtenMs(n2), T);
+  group.strike(cutFirst, 2 * T);
+  t.is(group.acting, 'n2@2');
+});
+
+test('a promise outlives two restarts with a shorter timeout', (t) => {
+  const group = new Group(3, { electionTimeoutMs: 20 * T });
+  group.strike(cutFirst);
+  for (const node of [1, 2, 1, 2]) group.strike({ type: 'redeploy', node, timeoutMs: T }, T);
+  group.run(8 * T);
+  t.is(group.acting, 'n1@1');
+  group.run(20 * T);
+  t.regex(group.acting, /^n[23]@/);
+});
+
+test('a longer promise is given when it is written, in a step of doubling, and no heartbeat waits for that', (t) => {
+  const group = new Group(2, { adaptiveTimeout });
+  group.world.stallDisk(n2, 1.9 * T);
+  group.strike({ type: 'stall', node: 1, forMs: 0.6 * T }, 1.8 * T);
+  t.true(group.world.node(n2).state.timeoutMs > T);
+  t.is(group.writtenMs(n2), T);
+  group.run(T);
+  t.is(group.writtenMs(n2), 2 * T);
+  t.is(group.acting, 'n1@1');
+});
+
+test('an adaptive timeout saves replicas their elections', (t) => {
+  const group = new Group(3, { adaptiveTimeout });
+  for (let stall = 0; stall < 30; stall += 1)
+    group.strike({ type: 'freeze', node: 'leader', forMs: 2 * T }, 10 * T);
+  t.regex(group.acting, /@[23]$/);
+});
+
+test('a leader that was the only voter stops when it is cut off from those it has added', (t) => {
+  const group = new Group(1);
+  for (const id of [n2, n3]) group.world.add(id);
+  group.change([n1, n2, n3]);
+  group.run(T);
+  t.is(group.acting, 'n1@1');
+  group.strike(cutFirst, 2 * T);
+  t.is(group.acting, 'n2@2');
+});
+
+test('a leader that becomes the only voter acts on without the others, and at once after a restart', (t) => {
+  const group = new Group(3);
+  group.change([n1]);
+  group.run(T);
+  group.strike(cutFirst, 20 * T);
+  t.is(group.acting, 'n1@1');
+  group.strike({ type: 'redeploy', node: 0, timeoutMs: T }, 5);
+  t.is(group.acting, 'n1@2');
+});
+
+test('a follower that becomes the only voter keeps its promise across a restart', (t) => {
+  const group = new Group(2);
+  group.change([n2]);
+  const last = () => group.world.node(n2).disk.entries.at(-1);
+  group.run(T, () => last()?.index === 3);
+  group.strike(cutFirst);
+  group.strike({ type: 'redeploy', node: 1, timeoutMs: T }, T / 4);
+  t.is(group.acting, 'n1@1');
+  group.run(T);
+  t.is(group.acting, 'n2@2');
+});
+
+test('an only voter whose store tells no promise waits for one timeout, once', (t) => {
+  const group = new Group(1, {}, true);
+  t.is(group.writtenMs(n1), undefined);
+  group.strike({ type: 'switchVersion', node: 0 });
+  t.is(Math.floor(group.msUntilActs(n1) / T), 1);
+  group.run(T);
+  t.is(group.writtenMs(n1), 0);
+});
+
+for (const count of [1, 2, 3, 5]) {
+  test(`after a suspension, and after a service has hung, somebody of ${count} acts again, in a later term`, (t) => {
+    const group = new Group(count);
+    group.strike({ type: 'sleep', node: 0, forMs: T / 4 }, T);
+    t.is(group.acting, 'n1@2');
+    group.strike({ type: 'block', node: 0, forMs: 40 * T }, (count === 1 ? 42 : 23) * T);
+    t.is(group.acting, count === 1 ? 'n1@3' : 'n2@3');
+  });
+}
+
+test('a clock that is set costs no term', (t) => {
+  const group = new Group(3);
+  for (const byMs of [60, -3_600_000, 7_200_000]) group.strike({ type: 'setClock', node: 0, byMs }, T);
+  t.is(group.acting, 'n1@1');
+});
+
+test('a hand-over to a voter that is silent fails at once, and the leader acts on', (t) => {
+  const group = new Group(3);
+  group.world.crash(n2);
+  group.run(T);
+  group.world.transfer(n1, n2);
+  t.deepEqual(group.replies, [{ type: 'transferFailed', reason: 'notAnswering' }]);
+  group.run(5 * T);
+  t.is(group.acting, 'n1@1');
+});
+
+test('a voter that is removed while it catches up is not handed leadership', (t) => {
+  const group = new Group(3);
+  group.world.stallDisk(n2, T / 2);
+  group.world.propose(n1, { write: 1, value: 1 });
+  group.change([n1, n3]);
+  group.world.transfer(n1, n2);
+  group.run(5 * T);
+  t.deepEqual(group.replies.at(-1), { type: 'transferFailed', reason: 'notCaughtUp' });
+  t.is(group.acting, 'n1@1');
+});
+
+test('while work winds up nobody else acts, whatever the priorities, and right after it somebody does', (t) => {
+  const group = new Group(3, { priorities: { n3: 1 } });
+  group.strike({ type: 'windUp', node: 0, forMs: 30 * T });
+  t.is(Math.floor(group.msUntilActs(n3) / 10), 3 * T);
+  t.is(group.acting, 'n3@2');
+});
+
+test('an unwilling leader hands over after ten timeouts, the next time after twenty, and to no unwilling one', (t) => {
+  const group = new Group(3, { priorities: { n2: 1 } });
+  for (const node of [0, 1]) group.strike({ type: 'fail', node, forMs: 1e6 });
+  t.is(Math.round(group.msUntilActs(n3) / T), 9);
+  group.run(30 * T);
+  t.is(group.acting, 'n3@2');
+  group.world.transfer(n3, n1);
+  group.msUntilActs(n1);
+  t.is(Math.round(group.msUntilActs(n3) / T), 20);
+});
+
+test('work that fails after a long time goes to another replica with the next heartbeat', (t) => {
+  const group = new Group(3);
+  group.run(20 * T);
+  group.strike({ type: 'fail', node: 0, forMs: 1e6 }, T / 3);
+  t.is(group.acting, 'n2@2');
+});
+
+test('a willing successor goes before an unwilling one with a higher priority', (t) => {
+  const group = new Group(3, { priorities: { n1: 2, n2: 1 } });
+  group.strike({ type: 'fail', node: 1, forMs: 1e6 }, T);
+  group.strike(cutFirst, 2 * T);
+  t.is(group.acting, 'n3@2');
+});
+
+test('where nobody is willing the leader stays', (t) => {
+  const group = new Group(3);
+  for (const node of [0, 1, 2]) group.strike({ type: 'fail', node, forMs: 1e6 });
+  group.run(50 * T);
+  t.is(group.acting, 'n1@1');
+});
+
+test('histories of replicas break no rule', (t) => {
+  for (let seed = 280; seed < 300; seed += 1)
+    t.is(
+      runHistory(planHistory(seed, { profile: 'replicas', nodes: [1, 2, 3, 4, 5] })).violation,
+      null,
+      `seed ${seed}`,
+    );
+});
