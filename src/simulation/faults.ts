@@ -7,7 +7,6 @@ import { invariant } from '../raft/invariant.js';
 import { configurationInForce } from '../raft/log.js';
 import { drawBetween, drawUint32, type RandomState } from '../raft/random.js';
 import type { Delay } from '../delay.js';
-import type { Replicas } from './replicas.js';
 import type { World } from './world.js';
 
 /** A node by its place among the nodes, or the leader when the fault strikes (without one, the first node). */
@@ -27,6 +26,8 @@ export type Fault =
       readonly reordering: number;
       readonly delay: Delay;
     }
+  /** Every link carries entries at this speed. */
+  | { readonly type: 'throttle'; readonly bytesPerMs: number }
   | { readonly type: 'heal' }
   | { readonly type: 'stall'; readonly node: Target; readonly forMs: number }
   | { readonly type: 'stallDisk'; readonly node: Target; readonly forMs: number }
@@ -65,6 +66,12 @@ export type ProcessFault =
   /** It is started anew with the other version: the first release, or this one. */
   | { readonly type: 'switchVersion'; readonly node: Target };
 
+/** The processes around the nodes of a world. */
+interface Processes {
+  readonly leastVoters: number;
+  strike(fault: ProcessFault, id: NodeId): void;
+}
+
 export interface ScheduledFault {
   /** From the beginning of the history. */
   readonly atMs: number;
@@ -101,7 +108,7 @@ export function drawChange(random: RandomState, nodes: number): Extract<Fault, {
 export function strike(
   world: World,
   fault: Fault,
-  replicas: Replicas | null = null,
+  replicas: Processes | null = null,
 ): { readonly afterMs: number; readonly end: () => void } | null {
   switch (fault.type) {
     case 'crash': {
@@ -133,6 +140,7 @@ export function strike(
     case 'cut':
       world.setLink(idOf(world, fault.from), idOf(world, fault.to), { up: false });
       return null;
+    case 'throttle':
     case 'degrade': {
       const { type: _, ...quality } = fault;
       for (const from of world.nodes) for (const to of world.nodes) world.setLink(from.id, to.id, quality);
@@ -187,7 +195,7 @@ const mostReplicas = 5;
 function changeMembers(
   world: World,
   { more, leaves, learns }: Extract<Fault, { type: 'changeMembers' }>,
-  replicas: Replicas | null,
+  replicas: Processes | null,
 ): void {
   const leader = world.leader();
   if (leader === undefined) return;
@@ -196,7 +204,8 @@ function changeMembers(
   const leaver = known.voters.find((id) => id === struck);
   const outsiders = replicas !== null ? world.nodes.map(({ id }) => id).filter((id) => !isIn(known, id)) : [];
   const joining = [...known.learners, ...outsiders].slice(0, more);
-  while (joining.length < more && (replicas === null || world.nodes.length < mostReplicas)) {
+  const mostNodes = replicas === null ? Number.POSITIVE_INFINITY : mostReplicas;
+  while (joining.length < more && world.nodes.length < mostNodes) {
     const id = asNodeId(`n${world.nodes.length + 1}`);
     world.add(id);
     joining.push(id);

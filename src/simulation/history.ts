@@ -71,7 +71,7 @@ export interface HistoryResult {
 }
 
 /** A history is worth something from here on: the steps of it, or the time, and the faults. */
-const enough = { steps: 5000, virtualMs: 60_000, faults: 5 };
+const enough = { steps: 5000, stepsOfReplicas: 1500, virtualMs: 60_000, faults: 5 };
 
 export function planHistory(seed: number, settings: HistorySettings): HistoryPlan {
   const random = createRandom(seed);
@@ -135,7 +135,9 @@ function planReplicas(seed: number, drawn: WorldOptions): Omit<HistoryPlan, 'see
     }
     if (kind === 1) return drawProcessFault(random, voters.length, electionTimeoutMs, isUpgrade);
     const fault = drawFault(random, Math.max(2, voters.length));
-    return fault.type === 'failDisk' ? { type: 'heal' } : fault;
+    if (fault.type !== 'failDisk') return fault;
+    // Values are short here: at the lowest speed one takes several election timeouts.
+    return { type: 'throttle', bytesPerMs: roundMs(2 ** drawBetween(random, -1, 6)) };
   };
   return {
     world: { ...drawn, core, exitNoticeDelayMs },
@@ -209,11 +211,12 @@ function beUnderFaults(
 ): void {
   const agenda = new Agenda(world, run);
   const wanted = Math.min(enough.faults, faults.length);
+  const steps = replicas === null ? enough.steps : enough.stepsOfReplicas;
   let isOver = false;
   const at = (atMs: number, keep: () => void): void => {
     agenda.at(atMs, () => {
       keep();
-      isOver = world.steps >= enough.steps && counted.struck >= wanted;
+      isOver = world.steps >= steps && counted.struck >= wanted;
     });
   };
   // The steps of replicas are to go into time and faults, and not into values.

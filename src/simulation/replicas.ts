@@ -123,7 +123,8 @@ export class Replicas implements Gate {
         );
       case 'switchVersion':
         this.#world.crash(id);
-        if (!this.#upgraded.delete(id)) this.#upgraded.add(id);
+        // The first release would keep no more of an adaptive promise than its least timeout.
+        if (node.state.gaps !== null || !this.#upgraded.delete(id)) this.#upgraded.add(id);
         return this.#world.restart(id);
       default:
         unreachable(fault);

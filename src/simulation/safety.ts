@@ -12,7 +12,7 @@ import { unreachable } from '../raft/invariant.js';
 import { brokenInvariants } from '../raft/invariants.js';
 import { isLeaderConfirmed } from '../raft/lease.js';
 import { configurationInForce, entriesFrom, entryAt, lastIndexOf, termAt, type Entry } from '../raft/log.js';
-import type { Message } from '../raft/messages.js';
+import type { AppendEntriesReply, Message } from '../raft/messages.js';
 import type { RaftState } from '../raft/state.js';
 import { clockGrainMs, type Time } from '../raft/time.js';
 import { isVotingMember } from '../raft/turn.js';
@@ -42,6 +42,8 @@ interface Witness {
   wasLeaderOf: number;
   /** On its own clock: until then it has promised to help nobody replace its leader. */
   promisedUntilMs: number;
+  /** Until then it has to keep that promise across a restart. */
+  keptUntilMs: number;
   /** That leader, and its life. */
   promisedTo: { readonly from: NodeId; readonly incarnation: number } | null;
   /** The term of that leader; kept over a restart. */
@@ -308,7 +310,10 @@ export class SafetyChecker {
     if (input.type !== 'message' || input.message.type !== 'appendEntries') return;
     const { message, arrived } = input;
     if (state.leaderId !== message.from || message.term !== state.currentTerm) return;
-    const untilMs = arrived.nowMs + (promiseIn(effects) ?? state.options.electionTimeoutMs);
+    const { electionTimeoutMs } = state.options;
+    const { promiseMs = electionTimeoutMs, report } = answerIn(effects) ?? {};
+    const untilMs = arrived.nowMs + (report?.electionTimeoutMs ?? electionTimeoutMs);
+    witness.keptUntilMs = Math.max(witness.keptUntilMs, arrived.nowMs + promiseMs);
     // A leader that hands over takes the promises to it along, and those before; its own followers' next ones count again.
     const isKept = witness.promisedTo?.from === message.from && witness.promisedIn === message.term;
     const isReleased = !isKept && witness.promisedIn <= this.#handedOver;
@@ -390,6 +395,7 @@ export class SafetyChecker {
       logLength: 0,
       wasLeaderOf: 0,
       promisedUntilMs: Number.NEGATIVE_INFINITY,
+      keptUntilMs: Number.NEGATIVE_INFINITY,
       promisedTo: null,
       promisedIn: 0,
       bornMs: Number.NEGATIVE_INFINITY,
@@ -406,7 +412,9 @@ function beginLife(witness: Witness, state: RaftState, { nowMs }: Time): void {
   witness.term = 0;
   const { adaptiveTimeout, electionTimeoutMs, rules } = state.options;
   if (!rules.restartWait) witness.promisedUntilMs = Number.NEGATIVE_INFINITY;
-  else if (adaptiveTimeout !== null && state.promise === null)
+  else if (state.promise !== null)
+    witness.promisedUntilMs = Math.min(witness.promisedUntilMs, witness.keptUntilMs);
+  else if (adaptiveTimeout !== null)
     witness.promisedUntilMs = Math.min(witness.promisedUntilMs, nowMs + electionTimeoutMs);
   witness.promisedTo = null;
   witness.bornMs = nowMs;
@@ -417,12 +425,9 @@ function hasAuthority(state: RaftState, time: Time): boolean {
   return state.leadership?.answered === null && isLeaderConfirmed(state, time);
 }
 
-/** The T that a follower says it has promised; null in a cluster whose T is fixed. */
-function promiseIn(effects: readonly Effect[]): number | null {
-  for (const effect of effects) {
-    if (effect.type === 'send' && effect.message.type === 'appendEntriesReply')
-      return effect.message.promiseMs ?? effect.message.report?.electionTimeoutMs ?? null;
-  }
+function answerIn(effects: readonly Effect[]): AppendEntriesReply | null {
+  for (const effect of effects)
+    if (effect.type === 'send' && effect.message.type === 'appendEntriesReply') return effect.message;
   return null;
 }
 

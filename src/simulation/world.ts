@@ -368,6 +368,8 @@ export class World {
 
   /** The loop runs again: what had arrived is read first, then the timers are looked at (pitfall 1). */
   #resume(node: SimulatedNode): void {
+    // A stall within a stall ends with it, and the time was lost once.
+    if (node.stalledUntilNs === 0) return;
     const { heartbeatMs, rules } = node.state.options;
     const tickNs = Math.max(1, heartbeatMs / 4) * 1e6;
     const gapNs = (this.#nowNs - node.stalledSinceNs) * node.clockRate;

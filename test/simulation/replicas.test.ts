@@ -241,3 +241,10 @@ test('histories of replicas break no rule', (t) => {
       `seed ${seed}`,
     );
 });
+
+test('a stall within a stall is taken off the running clock once', (t) => {
+  const group = new Group(3);
+  group.strike({ type: 'freeze', node: 1, forMs: 10 * T }, T);
+  group.strike({ type: 'stall', node: 1, forMs: T }, 10 * T);
+  t.is(Math.round(group.world.node(n2).lostNs / 1e6 / T), 10);
+});
