@@ -13,10 +13,12 @@ import type { SupervisorEvent, SupervisorObservation } from '../cluster/events.j
 import { resolveLinkPolicy, type LinkPolicy } from '../cluster/link.js';
 import { NodeThread, type NodeLife, type NodeSettings } from '../cluster/node-thread.js';
 import { NodeSupervisor } from '../cluster/node-supervisor.js';
+import { isDiskFull } from '../cluster/restart-policy.js';
 import { Router } from '../cluster/router.js';
 import { deriveSeed } from '../cluster/seeds.js';
 import { ElectorateError, messageOf } from '../errors.js';
 import type { FlatMessage } from '../flat.js';
+import { fullDiskRetryMs } from '../limits.js';
 import { Network, type Station } from '../network/network.js';
 import { coreOptions } from '../options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
@@ -246,8 +248,11 @@ export class ReplicaSupervisor {
   /** The start does not wait for other processes. */
   #meanwhile(asking: Promise<void>): void {
     asking.catch((error: unknown) => {
-      // The store was refused: that was reported, and it stays so.
-      this.#waitsFor = messageOf(error);
+      const why = messageOf(error);
+      // Otherwise the store was refused: that was reported, and it stays so.
+      const needsRoom = this.#founding === null && isDiskFull(why);
+      this.#waitsFor = needsRoom ? `room on its disk: ${why}` : why;
+      if (needsRoom) setTimeout(() => this.#meanwhile(this.#form()), fullDiskRetryMs).unref();
     });
   }
 

@@ -62,6 +62,8 @@ export class SnapshotFile {
       await syncFolder(dirname(this.#path));
     } catch (error) {
       await file.close();
+      // It may have taken the last room, which the next life needs to open the store.
+      await rm(fresh, { force: true });
       throw error;
     }
     const before = this.#opened;

@@ -32,3 +32,19 @@ for (const kind of ['cluster', 'replicas']) {
     },
   );
 }
+
+mounting('a replica whose disk was full when its group formed joins when there is room', async (t) => {
+  await using roomy = await temporaryFolder();
+  const early = fileURLToPath(new URL('../children/full-disk-early.js', import.meta.url));
+  t.regex(await onSmallDisk(process.execPath, early, roomy.path), /^room on its disk: /u);
+});
+
+mounting('a snapshot that does not fit leaves no part of itself to keep the disk full', async (t) => {
+  const script = `
+    import { readdirSync } from 'node:fs';
+    import { SnapshotFile } from '${new URL('../../src/storage/snapshot-file.js', import.meta.url).href}';
+    const file = await SnapshotFile.open(process.argv[1] + '/snapshot');
+    const { code } = await file.save({}, [new Uint8Array(5_000_000)]).catch((error) => error);
+    console.log(code, readdirSync(process.argv[1]));`;
+  t.is(await onSmallDisk(process.execPath, '--input-type=module', '-e', script), 'ENOSPC []\n');
+});
