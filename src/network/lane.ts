@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
+import { isLoopback } from '../address.js';
 import { Backlog } from '../backlog.js';
 import { messageOf } from '../errors.js';
 import {
@@ -19,6 +20,7 @@ import { readBody } from './body.js';
 import { readFrame, writeFrame, type Frame } from './frames.js';
 import { hear } from './hearing.js';
 import { helloHeader, readHello, type Hello } from './hello.js';
+import { Pacer } from './pacer.js';
 import type { Refusal } from './refusal.js';
 import { isUntrusted, otherName } from './tls.js';
 import type { Version } from './versions.js';
@@ -36,6 +38,11 @@ export interface LaneListener {
   onRefused(refusal: Refusal): void;
 }
 
+/** A link is slow when the other end has said so often that bytes arrive, and has answered no question in between. */
+const slowAfterReassurances = 2;
+/** A text of this length can overflow the queue before a slow link, so that nothing at all is heard for a while. */
+const longTextBytes = 128 * 1024;
+
 export class Lane {
   readonly #dial: () => WebSocket;
   readonly #known: readonly Version[];
@@ -52,6 +59,12 @@ export class Lane {
   #backlog = new Backlog();
   /** Sent since the last question. */
   #untimedBytes = 0;
+  /** Since the last answer. */
+  #reassurances = 0;
+  /** The connection leaves this machine, and has yet to show that it is fast. */
+  #mayBeSlow = false;
+  /** Null: texts go out at once. */
+  #pacer: Pacer | null = null;
 
   constructor(dial: () => WebSocket, known: readonly Version[], listener: LaneListener) {
     this.#dial = dial;
@@ -75,7 +88,8 @@ export class Lane {
    */
   send(frame: Frame, mayBeLost = true): boolean {
     if (this.isOpen) {
-      if (mayBeLost && this.#socket.bufferedAmount > maxWaitingBytes) return false;
+      const waitingBytes = this.#socket.bufferedAmount + (this.#pacer?.waitingBytes ?? 0);
+      if (mayBeLost && waitingBytes > maxWaitingBytes) return false;
       this.#write(writeFrame(frame));
       return true;
     }
@@ -110,7 +124,8 @@ export class Lane {
   }
 
   #write(text: string): void {
-    this.#socket.send(text);
+    if (this.#mayBeSlow && text.length > longTextBytes) this.#pacer ??= new Pacer(this.#socket);
+    (this.#pacer ?? this.#socket).send(text);
     this.#untimedBytes += text.length;
     if (this.#untimedBytes > maxUntimedBytes) this.#ask();
   }
@@ -119,7 +134,28 @@ export class Lane {
     const atMs = sharedNowMs();
     this.#untimedBytes = 0;
     this.#backlog.add(atMs);
-    this.#socket.send(writeFrame({ type: 'ping', atMs }));
+    (this.#pacer ?? this.#socket).send(writeFrame({ type: 'ping', atMs }));
+  }
+
+  #measure(frame: Frame): void {
+    if (frame.type === 'pong') {
+      this.#reassurances = 0;
+      this.#backlog.confirm(frame.atMs, sharedNowMs());
+    } else if (frame.type === 'ping') {
+      this.#reassurances += 1;
+      if (this.#reassurances >= slowAfterReassurances) this.#pacer ??= new Pacer(this.#socket);
+    }
+  }
+
+  /** A new connection is paced if the last one was: a full queue may have ended it. */
+  #keepPace(socket: WebSocket): void {
+    if (this.#pacer !== null) this.#pacer = new Pacer(socket);
+    socket.on('pong', () => {
+      this.#pacer?.confirm();
+      if (this.#pacer?.isNeedless !== true) return;
+      this.#pacer = null;
+      this.#mayBeSlow = false;
+    });
   }
 
   #callAgain(): void {
@@ -133,12 +169,14 @@ export class Lane {
     this.#waitingBytes = 0;
     this.#backlog = new Backlog();
     const socket = this.#dial();
+    this.#keepPace(socket);
     let wire: Socket;
     let hello: Hello | null = null;
     let why = 'it was closed';
     let refused = false;
     socket.once('upgrade', (response) => {
       wire = response.socket;
+      this.#mayBeSlow = !isLoopback({ host: wire.remoteAddress ?? '', port: 0 });
       hello = readHello(response.headers[helloHeader]);
     });
     socket.once('open', () => {
@@ -151,7 +189,7 @@ export class Lane {
       hear(socket, wire, (text) => readFrame(text, socket.protocol, this.#known), {
         ask: () => this.#ask(),
         onFrame: (frame) => {
-          if (frame.type === 'pong') this.#backlog.confirm(frame.atMs, sharedNowMs());
+          this.#measure(frame);
           this.#listener.onFrame(frame);
         },
         onNonsense: (nonsense) => {

@@ -51,3 +51,25 @@ test('a connection that stops in the middle of a long text is made anew, though 
   t.is(b.received.length, 0);
   t.true((await toldMs(b, a)) < 1500);
 });
+
+test('a link that has shown itself slow is fed no faster than it carries, and its texts arrive whole and in order', async (t) => {
+  t.timeout(60_000);
+  await using links = await SlowLinks.open(['a', 'b'], { bytesPerMs: 200 });
+  await using a = await open('a', links);
+  await using b = await open('b', links);
+  await sendLongText(a, b);
+  await b.until(() => b.received.length === 1);
+  const before = links.bytes;
+  // Fragments end in the middle of characters.
+  const texts = ['€'.repeat(20_000), '€'.repeat(100_000), 'short'].map((value) =>
+    deliveryOf('a', 'b', { entries: [value] }),
+  );
+  a.stations.get(asNodeId('b'))?.deliver(texts);
+  await b.until(() => b.received.length >= 2);
+  t.true(links.bytes - before < 250_000, `${links.bytes - before} of 360,000 bytes had left`);
+  await b.until(() => b.received.length === 4);
+  t.deepEqual(
+    b.received.slice(1).map(({ message }) => message),
+    texts.map(({ message }) => message),
+  );
+});
