@@ -187,7 +187,10 @@ export class Lane {
         return socket.terminate();
       }
       hear(socket, wire, (text) => readFrame(text, socket.protocol, this.#known), {
-        ask: () => this.#ask(),
+        ask: () => {
+          // Fragments are answered meanwhile. Questions would pile up behind them, and their answers come all at once.
+          if ((this.#pacer?.waitingBytes ?? 0) === 0) this.#ask();
+        },
         onFrame: (frame) => {
           this.#measure(frame);
           this.#listener.onFrame(frame);

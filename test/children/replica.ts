@@ -108,6 +108,8 @@ async function listen(): Promise<void> {
     } else if (word === 'status') say('status', JSON.stringify(await replica.status()));
     else if (word === 'count') say('counted', JSON.stringify(await replica.read(null)));
     else if (word === 'members') void changeMembers(JSON.parse(value) as Record<string, string>);
+    else if (word === 'long')
+      say('committed', (await replica.propose({ client: 'x'.repeat(Number(value)), number: 1 })).term);
     else if (word === 'calendar') aheadMs += Number(value);
     else if (word === 'fail') orders.emit('error', new Error('the work has failed'));
     else if (word === 'end') end(value);

@@ -111,3 +111,21 @@ onHosts('a replica that stands still slows no other down', async (t, hosts) => {
   processes.signal(stopped, 'SIGCONT');
   await processes.writes(stopped);
 });
+
+onHosts(
+  'a long value at 2 Mbit/s, behind a queue of half a second, costs no leadership',
+  async (t, hosts) => {
+    await hosts.limit(2);
+    const terms: number[] = [];
+    // A busy machine may cost one now and then. New processes have measured no link yet.
+    while (terms.length < 3 && !terms.includes(0)) {
+      await using processes = await Processes.start({ electionTimeoutMs: 500 }, hosts.places);
+      const before = processes.reigns.at(-1)?.term ?? 0;
+      const committed = processes.until((_, [word]) => word === 'committed');
+      processes.tell(processes.leader, 'long 600000');
+      const [, term] = await Promise.race([committed, setTimeout(20_000, [], { ref: false })]);
+      terms.push(Number(term) - before);
+    }
+    t.true(terms.includes(0), `further terms: ${terms.join(', ')}`);
+  },
+);

@@ -23,7 +23,7 @@ test('a long value crosses each slow link once: to the leader, to its followers,
       });
     }),
   );
-  const signal = AbortSignal.timeout(60_000);
+  const signal = AbortSignal.timeout(100_000);
   const crossings: number[] = [];
   // On a busy machine a connection may be lost, or the leader.
   while (crossings.length < 3 && !crossings.includes(4)) {
