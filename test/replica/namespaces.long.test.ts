@@ -52,6 +52,41 @@ onHosts('a leader that is cut off for 15 s follows the next one within 1 s', asy
   t.deepEqual(processes.overlaps, []);
 });
 
+/** `ROLLS=20` takes some minutes. */
+const rolls = Number(process.env['ROLLS'] ?? 1);
+
+onHosts(
+  'a leader that is cut off while `electionTimeoutMs` is changed stops before the next one begins',
+  async (t, hosts) => {
+    t.timeout(3_600_000);
+    const [longMs, shortMs] = [2_000, 400];
+    await using processes = await Processes.start({ electionTimeoutMs: longMs, counts: true }, hosts.places);
+    for (let roll = 0; roll < rolls; roll += 1) {
+      const restart = async (id: string): Promise<void> => {
+        await processes.end(id);
+        await processes.start(id, { electionTimeoutMs: roll % 2 === 0 ? shortMs : longMs });
+        await processes.writes(id);
+      };
+      const { leader: last, followers: first } = processes;
+      for (const id of first) await restart(id);
+      // Until then they keep the promises of their earlier lives.
+      for (const id of first)
+        await eventually(async () => (await processes.status(id)).node?.restartWaitMs === 0);
+      const reign = await processes.reigning();
+      const { followers } = processes;
+      const next = processes.until((id, [word]) => id !== reign.id && word === 'leads');
+      await Promise.all([hosts.cut([reign.id], followers), hosts.cut(followers, [reign.id])]);
+      await next;
+      await eventually(async () => reign.untilMs < Infinity);
+      await hosts.heal();
+      await restart(last);
+    }
+    t.log(processes.summary);
+    t.deepEqual(await processes.wrongWrites('a'), []);
+    t.deepEqual(processes.overlaps, []);
+  },
+);
+
 onHosts(
   'a cable that carries one way only leaves one leader at a time, and a cluster that writes',
   async (t, hosts) => {

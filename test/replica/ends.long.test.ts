@@ -1,0 +1,80 @@
+/** How the work of a leading process ends, planned or not, and what the others see of it. */
+import test from 'ava';
+import { eventually } from '../cluster/support.js';
+import { Processes } from './processes.js';
+
+/** No busy machine costs a leader its place. */
+const patient = { electionTimeoutMs: 1_000 };
+
+test.serial(
+  'a leader that exits or fails aborts its signal and tells the others, with its own code and error',
+  async (t) => {
+    await using processes = await Processes.start({ ...patient, counts: true, mayFail: true });
+    for (const [how, code, output] of [
+      ['exit', 7, /^$/u],
+      ['throw', 1, /^Error: nobody catches this$/mu],
+      ['reject', 1, /^Error: nobody handles this$/mu],
+    ] as const) {
+      await Promise.all(processes.ids.map((id) => processes.writes(id)));
+      const { id: leader } = await processes.reigning();
+      const said: string[] = [];
+      const errors: string[] = [];
+      let isNoticed = false;
+      const forget = processes.listen((id, [word, line = '']) => {
+        if (word === 'noticed') isNoticed = true;
+        if (word === 'stderr') errors.push(line);
+        if (id === leader && (word === 'exits' || word === 'lost')) said.push(word);
+      });
+      const next = processes.until((id, [word]) => id !== leader && word === 'leads');
+      t.is(await processes.end(leader, `end ${how}`), code);
+      await next;
+      forget();
+      t.regex(errors.join('\n'), output);
+      t.deepEqual(said, ['exits', 'lost'], 'the listener of the service runs while it still leads');
+      t.true(isNoticed, how);
+      await processes.start(leader);
+    }
+    t.log(processes.summary);
+    t.deepEqual(await processes.wrongWrites('a'), []);
+    t.deepEqual(processes.overlaps, []);
+  },
+);
+
+test.serial('work that winds up after SIGTERM has ended before that of the next leader begins', async (t) => {
+  await using processes = await Processes.start({ ...patient, windsUpMs: 1_500 });
+  const { leader } = processes;
+  const done = processes.until((id, [word]) => id === leader && word === 'done');
+  const next = processes.until((id, [word]) => id !== leader && word === 'leads');
+  processes.signal(leader, 'SIGTERM');
+  const [[, , doneMs], [, , beganMs]] = await Promise.all([done, next]);
+  t.true(Number(doneMs) < Number(beganMs));
+});
+
+test.serial('work that has failed goes to another replica, though its process lives on', async (t) => {
+  await using processes = await Processes.start({ electionTimeoutMs: 500, windsUpMs: 0 });
+  // A busy machine may cost the leader its place first, which shows nothing.
+  for (let attempt = 1; ; attempt += 1) {
+    const { id: leader } = await processes.reigning();
+    const lost = processes.until((id, [word]) => id === leader && word === 'lost');
+    processes.tell(leader, 'fail');
+    await eventually(async () => processes.leader !== leader);
+    const [, , , reason] = await lost;
+    if (reason === 'handedOver') break;
+    t.true(attempt < 10, `It never handed over: ${reason}`);
+    await processes.end(leader);
+    await processes.start(leader);
+  }
+  t.deepEqual(processes.overlaps, []);
+});
+
+// Elsewhere it can't be told from a suspension.
+if (process.platform === 'linux')
+  test.serial('a calendar that is set forward or back ends no work', async (t) => {
+    await using processes = await Processes.start(patient);
+    const { leader } = processes;
+    for (const aheadMs of [200, 3_600_000, -3_600_000]) {
+      processes.tell(leader, `calendar ${aheadMs}`);
+      t.true((await processes.status(leader)).isLeading, `${aheadMs} ms`);
+    }
+    t.is(processes.reigns.length, 1);
+  });
