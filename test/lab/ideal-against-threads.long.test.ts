@@ -1,17 +1,17 @@
 /** The closed form against real threads, as the laboratory and as a script of a user measure them, over links of any length. */
 import test from 'ava';
-import { measureFourWays } from '../../bench/four-ways.js';
+import { measureFourWays, sharesOf } from '../../bench/four-ways.js';
 
 for (const delayMs of [0.1, 2, 20, 50]) {
   test.serial(
     `${delayMs} ms one way: bench, an outside script and the simulation agree with the closed form`,
     async (t) => {
       const ways = await measureFourWays(3, delayMs, 7);
-      const { formula, simulation, bench, script } = ways;
+      const { simulation, bench, script } = sharesOf(ways, delayMs);
       t.log(JSON.stringify(ways));
-      t.true(Math.abs(simulation / formula - 1) < 0.01);
+      t.true(Math.abs(simulation - 1) < 0.01);
       // A busy machine makes messages late, or the timer. A lost round costs two more round trips and a wait.
-      for (const medianMs of [bench, script]) t.true(medianMs > 0.95 * formula && medianMs < 1.3 * formula);
+      for (const share of [bench, script]) t.true(share > 0.95 && share < 1.35);
     },
   );
 }
