@@ -859,15 +859,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       "  clearTimer(turn, 'election');\n  state.responsive = [];",
       '  state.responsive = [];',
     ],
-    [
-      'a pre-vote asks for the current term',
-      "'preVote', asTerm(state.currentTerm + 1)",
-      "'preVote', state.currentTerm",
-    ],
+    ['a pre-vote asks for the current term', "'preVote', nextTerm(state)", "'preVote', state.currentTerm"],
     [
       'pre-vote: the own answer does not count',
-      'asTerm(state.currentTerm + 1));\n  recordAnswer(round.ballot, state.id, true);',
-      'asTerm(state.currentTerm + 1));',
+      'nextTerm(state));\n  recordAnswer(round.ballot, state.id, true);',
+      'nextTerm(state));',
     ],
     [
       'a sole voter waits for answers to its pre-vote',
@@ -887,7 +883,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       '  state.round = null;\n  // A node outside',
     ],
     ['pitfall 17: who is no voter stands', '  if (!isVotingMember(state)) return;\n', ''],
-    ['a candidate keeps its term', 'state.currentTerm = asTerm(state.currentTerm + 1);', ''],
+    ['a new group begins at term 1', 'Math.max(currentTerm, firstTerm)', 'currentTerm'],
+    ['a candidate keeps its term', 'state.currentTerm = nextTerm(state);', ''],
     ['a candidate votes for nobody', 'state.votedFor = state.id;', 'state.votedFor = null;'],
     [
       'a candidate remembers the leader of the last term',

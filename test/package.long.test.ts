@@ -140,7 +140,10 @@ for (const [source, find] of Object.entries(sources)) {
       t.regex(await runScript('ten.mjs', shown('ten lines')), /has \d+ entries\n$/u);
       t.is(await runScript('state.mjs', shown('state')), "{ color: 'red' }\nfalse\n");
       const [port] = await freePorts(1);
-      t.is(await runScript('replica.mjs', replica.replace('PORT', String(port))), 'a leads term 1\n');
+      t.regex(
+        await runScript('replica.mjs', replica.replace('PORT', String(port))),
+        /^a leads term \d{9,}\n$/u,
+      );
       const bench = [
         'electorate',
         'bench',

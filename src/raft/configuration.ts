@@ -1,5 +1,5 @@
 /** The members of a group: voters, learners and, during a joint change (§4.3), the voters of the old configuration. */
-import type { NodeId } from './brands.js';
+import type { NodeId, Term } from './brands.js';
 
 /** Where a member is found on a network, and which store it has there. The core only carries it. */
 export interface Place {
@@ -7,6 +7,23 @@ export interface Place {
   readonly address: string;
   /** The random name of its store: an emptied disk comes back with another one. */
   readonly store: string;
+}
+
+/** A member that a recovery has left out, with the store that it had then. */
+export interface LeftOut extends Place {
+  readonly id: NodeId;
+}
+
+/** Each recovery of a group begins a generation. The core only carries it. */
+export interface Generation {
+  /** Counts the recoveries, from 1. */
+  readonly number: number;
+  /** The term of the recovery. The leaders of this generation have later ones. */
+  readonly term: Term;
+  /** The member whose folder was recovered. */
+  readonly survivor: NodeId;
+  /** By this recovery and by those before it. */
+  readonly leftOut: readonly LeftOut[];
 }
 
 export interface Configuration {
@@ -18,6 +35,10 @@ export interface Configuration {
   readonly learners: readonly NodeId[];
   /** By member; only in a group over a network. */
   readonly places?: Readonly<Record<string, Place>>;
+  /** Candidates stand for later terms than this one; only in a group of replicas. */
+  readonly firstTerm?: Term;
+  /** Only in a group that was recovered. */
+  readonly generation?: Generation;
 }
 
 /** The aim of a change of the members: a configuration that is not joint. */

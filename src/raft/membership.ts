@@ -133,7 +133,12 @@ function advanceCatchUp(
   const isSame = isSameSet(target.voters, configuration.voters);
   if (isSame || canDecide(turn, leadership, catchUp)) {
     leadership.change = { ...change, catchUp: null };
-    appendConfiguration(turn, { ...target, oldVoters: isSame ? null : configuration.voters });
+    // The first term and the generation outlast every change.
+    appendConfiguration(turn, {
+      ...configuration,
+      ...target,
+      oldVoters: isSame ? null : configuration.voters,
+    });
     advanceChange(turn);
   } else if (runningMs - doneMs >= state.timeoutMs) {
     giveUp(turn, change, catchUp, { type: 'newQuorumMissing' });

@@ -38,7 +38,7 @@ export type RefusalReason =
   | 'votedForAnother';
 
 interface VoteRequestFields {
-  /** The term asked for: `currentTerm + 1` in a pre-vote, the candidate's `currentTerm` in a vote. */
+  /** The term asked for: the next one in a pre-vote, the candidate's `currentTerm` in a vote. */
   readonly term: Term;
   readonly round: Round;
   readonly lastLog: LogPosition;

@@ -11,7 +11,7 @@ import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from '
 import type { TransferToken } from './messages.js';
 import { createProgress } from './progress.js';
 import { appendProposals, noteAnswered, replicateAndPersist } from './replicator.js';
-import type { OpenRound } from './state.js';
+import type { OpenRound, RaftState } from './state.js';
 import { rankSuccessors } from './succession.js';
 import {
   armElectionTimer,
@@ -32,7 +32,7 @@ export function openPreVote(turn: Turn): void {
   const { state } = turn;
   clearTimer(turn, 'election');
   state.responsive = [];
-  const round = openRound(turn, 'preVote', asTerm(state.currentTerm + 1));
+  const round = openRound(turn, 'preVote', nextTerm(state));
   recordAnswer(round.ballot, state.id, true);
   if (isWon(round.ballot)) {
     winPreVote(turn, round);
@@ -69,7 +69,7 @@ export function becomeCandidate(turn: Turn, token: TransferToken | null = null):
   if (!isVotingMember(state)) return;
 
   state.role = 'candidate';
-  state.currentTerm = asTerm(state.currentTerm + 1);
+  state.currentTerm = nextTerm(state);
   state.votedFor = state.id;
   state.termLeader = null;
   state.noticedLeader = null;
@@ -259,6 +259,12 @@ export function armRetryWait(turn: Turn): number {
   const waitMs = drawRetryWait(turn, true);
   if (isVotingMember(turn.state)) armTimer(turn, 'election', waitMs);
   return waitMs;
+}
+
+/** The term to stand for. A node may be above 0 and below `firstTerm`: a version that does not know the field may have led first. */
+function nextTerm({ currentTerm, log }: RaftState): Term {
+  const { firstTerm = 0 } = configurationInForce(log).configuration;
+  return asTerm(Math.max(currentTerm, firstTerm) + 1);
 }
 
 /** Opens a round and asks every other voter at once: nothing ever waits for a single peer (pitfall 21). */

@@ -9,6 +9,7 @@ import { plainText } from '../plain-text.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
 import { isConfiguration, isRecord } from '../storage/parse-stored.js';
+import { firstTermAt } from './first-term.js';
 
 /** The introduction of a process, for anybody who asks. */
 export interface Introduction {
@@ -63,6 +64,7 @@ export function found(
     oldVoters: null,
     learners: [],
     places: Object.fromEntries(places),
+    firstTerm: firstTermAt(Date.now()),
   };
   return { configuration };
 }

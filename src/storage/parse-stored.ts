@@ -1,6 +1,6 @@
 /** Checks values of a log or a store where they come in: from a disk, another node or a client. */
 import { isAddress } from '../address.js';
-import type { Configuration } from '../raft/configuration.js';
+import type { Configuration, Generation } from '../raft/configuration.js';
 import { maxDurationMs } from '../limits.js';
 import type { HardState } from '../raft/effects.js';
 import type { Entry, LogBase, LogPosition, Snapshot } from '../raft/log.js';
@@ -104,14 +104,28 @@ export function isConfiguration(value: unknown): value is Configuration {
     isIdList(value['voters']) &&
     (value['oldVoters'] === null || isIdList(value['oldVoters'])) &&
     isIdList(value['learners']) &&
-    (!('places' in value) || isPlaces(value['places']))
+    (!('places' in value) || isPlaces(value['places'])) &&
+    (!('firstTerm' in value) || isCount(value['firstTerm'])) &&
+    (!('generation' in value) || isGeneration(value['generation']))
   );
 }
 
 function isPlaces(value: unknown): boolean {
-  if (!isRecord(value)) return false;
-  return Object.values(value).every(
-    (place) => isRecord(place) && isAddress(place['address']) && typeof place['store'] === 'string',
+  return isRecord(value) && Object.values(value).every(isPlace);
+}
+
+function isPlace(value: unknown): boolean {
+  return isRecord(value) && isAddress(value['address']) && typeof value['store'] === 'string';
+}
+
+export function isGeneration(value: unknown): value is Generation {
+  return (
+    isRecord(value) &&
+    isCount(value['number']) &&
+    isCount(value['term']) &&
+    typeof value['survivor'] === 'string' &&
+    Array.isArray(value['leftOut']) &&
+    value['leftOut'].every((member) => isPlace(member) && typeof member.id === 'string')
   );
 }
 

@@ -1,0 +1,23 @@
+/** The tokens of a new group begin at the calendar. */
+import test from 'ava';
+import { firstTermAt } from '../../src/replica/first-term.js';
+import { Group } from './group.js';
+
+test('the first term counts the seconds since 2020, and fits 32 bits whatever the clock says', (t) => {
+  t.is<number, number>(firstTermAt(Date.UTC(2080, 0, 1)), (60 * 365 + 15) * 86_400);
+  t.is<number, number>(firstTermAt(Date.UTC(2500, 0, 1)), 2 ** 31 - 2 ** 24);
+  t.is(firstTermAt(0), firstTermAt(Date.UTC(2020, 0, 1)));
+});
+
+test('a new group leads after its first term, which outlasts a change of the members', async (t) => {
+  await using group = await Group.create();
+  const { a = '', b = '' } = group.members;
+  const before = firstTermAt(Date.now());
+  const founder = await group.start('a', { members: { a } });
+  const { term } = await founder.waitForLeader();
+  t.true(term > before && term <= firstTermAt(Date.now()) + 1);
+  const added = await group.start('b', { members: { a, b } });
+  t.is<unknown, number>((await added.status()).node?.term ?? 0, 0);
+  await founder.changeMembers({ a, b });
+  t.like((await founder.status()).node?.configuration, { voters: ['a', 'b'], firstTerm: term - 1 });
+});
