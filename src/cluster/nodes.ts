@@ -8,7 +8,9 @@ import type { NodeEvent } from '../actor/protocol.js';
 import { ElectorateError } from '../errors.js';
 import { maxDurationMs } from '../limits.js';
 import { refuseOption } from '../option-table.js';
+import { quorumValue } from '../raft/ballot.js';
 import type { NodeId } from '../raft/brands.js';
+import type { Configuration } from '../raft/configuration.js';
 import type { Proposal } from '../raft/log.js';
 import { longestTimeout, type CoreOptions } from '../raft/options.js';
 import { Client } from './client.js';
@@ -34,6 +36,8 @@ export class Nodes {
   #newestTerm = 0;
   /** Why stores of nodes have failed, until their next lives. */
   readonly #storeFailures = new Map<NodeId, string>();
+  /** The members, as the last node knows them whose store has failed. */
+  #members: Configuration | null = null;
   /** Callers that wait for a leader: each event may bring theirs. */
   readonly #waiting = new Map<symbol, () => void>();
 
@@ -79,7 +83,7 @@ export class Nodes {
       else if ((event.type === 'restarted' || event.type === 'nodeStarted') && event.node !== null)
         this.#storeFailures.delete(event.node);
       else if (event.type === 'storeFailed' && this.#lives.get(event.node)?.incarnation === event.incarnation)
-        this.#storeFailures.set(event.node, event.error);
+        void this.#noteStoreFailure(event.node, event.error);
     }
     this.#subscribers.tell(events);
     const leader = this.#view.current();
@@ -231,8 +235,8 @@ export class Nodes {
         if (leader !== null) return resolve(leader);
         const [why] = this.#storeFailures.values();
         // A full disk, as a rule: nobody can vote until somebody has seen to it.
-        if (why !== undefined && this.#storeFailures.size === this.#lives.size)
-          reject(new ElectorateError('storeFailed', `No node can lead, since none can write. ${why}`));
+        if (why !== undefined && !this.#canQuorumWrite())
+          reject(new ElectorateError('storeFailed', `No node can lead, since too few can write. ${why}`));
       };
       this.#waiting.set(key, lookAgain);
       lookAgain();
@@ -242,6 +246,23 @@ export class Nodes {
     } finally {
       this.#waiting.delete(key);
     }
+  }
+
+  async #noteStoreFailure(id: NodeId, why: string): Promise<void> {
+    this.#storeFailures.set(id, why);
+    const status = await this.#lives
+      .get(id)
+      ?.status()
+      .catch(() => null);
+    this.#members = status?.configuration ?? this.#members;
+    for (const lookAgain of this.#waiting.values()) lookAgain();
+  }
+
+  #canQuorumWrite(): boolean {
+    if (this.#storeFailures.size === this.#lives.size) return false;
+    // A node that is being added may know no members yet.
+    if (this.#members === null || this.#members.voters.length === 0) return true;
+    return quorumValue(this.#members, (id) => (this.#storeFailures.has(id) ? 0 : 1)) === 1;
   }
 
   /** By the next heartbeat a quorum has answered the leader, or it has stepped down. */

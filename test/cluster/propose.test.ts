@@ -129,8 +129,8 @@ test.serial(
   async (t) => {
     const node = new URL('entries/poisoned.js', import.meta.url).href;
     await using cluster = await startWith(quick, { node });
-    await t.throwsAsync(cluster.propose({ poison: 'all' }), { message: /none can write.*Poisoned/u });
-    const told = { code: 'storeFailed', message: /none can write.*Poisoned/u };
+    await t.throwsAsync(cluster.propose({ poison: 'all' }), { message: /too few can write.*Poisoned/u });
+    const told = { code: 'storeFailed', message: /too few can write.*Poisoned/u };
     await t.throwsAsync(cluster.waitForLeader(), told);
     await t.throwsAsync(cluster.propose('next'), told);
     await Promise.all(cluster.nodeIds.map((id) => cluster.restart(id)));
@@ -204,3 +204,9 @@ test.serial(
     t.true(term > leader.term);
   },
 );
+
+test.serial('where the nodes that can still write are no quorum, a proposal is told so', async (t) => {
+  const node = new URL('entries/poisoned.js', import.meta.url).href;
+  await using cluster = await startWith({ ...quick, nodes: 2 }, { node });
+  await t.throwsAsync(cluster.propose({ poison: 'n2' }), { message: /too few can write.*Poisoned/u });
+});
