@@ -4,6 +4,7 @@
  * voters know that the leader they made a promise to has given way.
  */
 import { otherVoters } from './configuration.js';
+import { quorumPatienceMs } from './disks.js';
 import type { TransferOutcome } from './effects.js';
 import type { TransferReason } from './events.js';
 import type { Input, ProposalRequest } from './inputs.js';
@@ -81,12 +82,14 @@ export function stopLeading(turn: Turn): void {
 /** `continueTransfer` takes it from here. */
 export function beginTransfer(
   turn: Turn,
-  { id }: Progress,
+  { id, linkPatienceMs }: Progress,
   requestId: number | null,
   reason: TransferReason,
 ): void {
   const { state, time } = turn;
-  state.transfer = { to: id, reason, requestId, deadlineMs: time.runningMs + state.timeoutMs };
+  // Where all disks are slow, or the link is, the last entries take longer than T.
+  const slowMs = 2 * quorumPatienceMs(state) + linkPatienceMs;
+  state.transfer = { to: id, reason, requestId, deadlineMs: slowMs + time.runningMs + state.timeoutMs };
   observe(turn, { type: 'transferBegun', term: state.currentTerm, to: id, reason });
 }
 

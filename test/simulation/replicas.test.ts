@@ -248,3 +248,13 @@ test('a stall within a stall is taken off the running clock once', (t) => {
   group.strike({ type: 'stall', node: 1, forMs: T }, 10 * T);
   t.is(Math.round(group.world.node(n2).lostNs / 1e6 / T), 10);
 });
+
+test('a hand-over waits for entries on a slow link', (t) => {
+  const group = new Group(3);
+  group.strike({ type: 'throttle', bytesPerMs: 1 });
+  group.world.propose(n1, { write: 1, value: 1 });
+  group.run(3 * T);
+  group.world.transfer(n1, n2);
+  group.run(10 * T);
+  t.is(group.acting, 'n2@2');
+});
