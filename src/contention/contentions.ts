@@ -128,7 +128,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     forms: ['quota:50', 'quota:50/100', 'quota:50@pod'],
     about:
       'the process gets 50 % of one processor in each period (of 100 ms), as a container does; @pod: the control group above it does',
-    read: quota,
+    read: (level) => quota({ ...level, amount: level.amount.replace(/^([\d.]+) ?%/u, '$1') }),
   },
   stop: {
     forms: ['stop:400/2000'],
@@ -272,7 +272,8 @@ export function readContention(text: string, cores: number = availableParallelis
   if (written === 'none') return { text: written, exertions: [] };
   const exertions = written.split('+').map((part) => {
     const word = part.trim();
-    const [, kind = '', amount = '', target = null] = /^([^:]*):?([^@]*)(?:@(.*))?$/su.exec(word) ?? [];
+    const [, name = '', amount = '', target = null] = /^([^:]*):?([^@]*)(?:@(.*))?$/su.exec(word) ?? [];
+    const kind = name.toLowerCase();
     const entry = Object.hasOwn(contentions, kind) ? contentions[kind] : undefined;
     if (entry === undefined) {
       const forms = Object.values(contentions).flatMap((each) => each.forms);

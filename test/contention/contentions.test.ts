@@ -18,6 +18,7 @@ test('a contention is kept as it was written, and its parts have a shortest word
     ['processes:2x@nice19', 'processes:4@nice19'],
     ['hog:0.5/~2@n2:n3', 'hog:0.5/~2@n2:n3'],
     ['quota:50/100', 'quota:50'],
+    ['Quota:50%', 'quota:50'],
     ['quota:50/20@pod', 'quota:50/20@pod'],
     ['freeze:400/~2000', 'freeze:400/~2000'],
     ['starve:2x@leader+spawns:4x', 'starve:4@leader+spawns:8'],
