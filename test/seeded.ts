@@ -4,5 +4,15 @@
  */
 export function seeded(runs: number): { readonly seed: number; readonly numRuns: number } {
   const { PROPERTY_SEED: seed = '1', PROPERTY_TIMES: times = '1' } = process.env;
+  watch ??= setInterval(checkMemory, 20).unref();
   return { seed: Number(seed), numRuns: runs * Number(times) };
+}
+
+/** The cap on the memory of a process that runs such a test. The runner's timeout is the cap on its time. */
+const mostMegabytes = 1_500;
+let watch: NodeJS.Timeout | undefined;
+
+function checkMemory(): void {
+  const megabytes = process.resourceUsage().maxRSS / 1_000;
+  if (megabytes > mostMegabytes) throw new Error(`Input from outside has taken ${megabytes} MB of memory`);
 }

@@ -4,6 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Cluster } from '../cluster/cluster.js';
 import { messageOf } from '../errors.js';
 import { listen, makeServer } from '../network/server.js';
+import { plainText } from '../plain-text.js';
 import { Story, type Moment } from '../report/browser/story.js';
 import { storyLine } from '../report/live-page.js';
 import { callCluster, parseCall, scriptOf } from './calls.js';
@@ -44,6 +45,13 @@ export async function servePage(
   };
   told.readers.add(tell);
 
+  const refused = { count: 0, last: '' };
+  const say = (response: ServerResponse, code: number, words: string): void => {
+    // Every browser asks for an icon.
+    if (response.req.url !== '/favicon.ico')
+      Object.assign(refused, { count: refused.count + 1, last: words });
+    response.writeHead(code, { 'content-type': 'text/plain; charset=utf-8' }).end(words);
+  };
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { host, origin } = request.headers;
     const [, given, path] = request.url?.split('/') ?? [];
@@ -90,16 +98,16 @@ export async function servePage(
       told.readers.delete(tell);
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));
+      if (refused.count > 0)
+        process.stderr.write(
+          `Requests that the page has refused: ${refused.count}. The last: ${plainText(refused.last).slice(0, 200)}\n`,
+        );
     },
   };
 }
 
 function dataOf(moments: readonly Moment[]): string {
   return `data: ${storyLine(moments)}\n`;
-}
-
-function say(response: ServerResponse, code: number, words: string): void {
-  response.writeHead(code, { 'content-type': 'text/plain; charset=utf-8' }).end(words);
 }
 
 /**

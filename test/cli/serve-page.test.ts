@@ -243,3 +243,18 @@ test.serial('a page is told who leads, what is heard, and each election with its
     [],
   );
 });
+
+test.serial('a page says at its end how many requests it has refused, and why the last', async (t) => {
+  const served = await servePage(
+    { nodeIds: [] },
+    { readers: new Set(), nowMs: () => 0, say: () => {} },
+    html,
+  );
+  for (const path of ['/', '/favicon.ico', '/guess/']) await ask(new URL(path, served.address).href);
+  const { write } = process.stderr;
+  const said: unknown[] = [];
+  process.stderr.write = (text: unknown) => said.push(text) > 0;
+  t.teardown(() => void (process.stderr.write = write));
+  await served[Symbol.asyncDispose]();
+  t.deepEqual(said, ['Requests that the page has refused: 2. The last: This page has another address.\n']);
+});
