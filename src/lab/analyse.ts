@@ -72,7 +72,7 @@ export class ElectionAnalysis {
   readonly #messages: number[] = [];
   readonly #notices: number[] = [];
   #rounds = 0;
-  #burdenMs = 0;
+  readonly #burdenMs = new Map<NodeId, number>();
   #givenUpMs: number | null = null;
   #winner: Elected | null = null;
 
@@ -153,7 +153,7 @@ export class ElectionAnalysis {
         }
         break;
       case 'stalled':
-        this.#burdenMs += event.burdenMs;
+        this.#burdenMs.set(stamp.node, (this.#burdenMs.get(stamp.node) ?? 0) + event.burdenMs);
         break;
       default:
     }
@@ -229,10 +229,12 @@ export class ElectionAnalysis {
       ...measured,
       ...(slowestMs > flushMs ? { disk: toMicrosecond(slowestMs - flushMs) } : {}),
     };
-    if (this.#burdenMs === 0) return lateMs;
+    // Each lateness is that of one thread: the burdens of several don't add up.
+    const burdenMs = Math.max(0, ...this.#burdenMs.values());
+    if (burdenMs === 0) return lateMs;
     for (const late of Object.keys(lateMs) as Lateness[]) {
       const ms = lateMs[late] ?? 0;
-      if (late !== 'clocks') lateMs[late] = toMicrosecond(Math.max(0, ms - this.#burdenMs));
+      if (late !== 'clocks') lateMs[late] = toMicrosecond(Math.max(0, ms - burdenMs));
     }
     return lateMs;
   }

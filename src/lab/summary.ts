@@ -106,18 +106,22 @@ function hasIdeal({ fault, clients, contention }: Cell): boolean {
 }
 
 /** The closed form's own: where the timeout adapts, with the one that a leader needs whose answers are never late. */
-export function idealInput({ fault, logs, cluster }: Cell, costs: Costs): IdealInput {
+export function idealInput({ engine, fault, linkDelay, logs, cluster }: Cell, costs: Costs): IdealInput {
   const { voters, rules, adaptiveTimeout, electionJitterMs, heartbeatMs, retryJitterMs, successorSlotMs } =
     cluster;
   const delayMs = medianOrZero(costs.message);
-  const electionTimeoutMs =
+  const timeoutMs =
     adaptiveTimeout === null
       ? cluster.electionTimeoutMs
       : Math.min(
           adaptiveTimeout.maxMs,
           Math.max(adaptiveTimeout.minMs, timeoutFor(heartbeatMs + 2 * delayMs, heartbeatMs)),
         );
-  const isNoticed = rules.exitNotice && fault !== null && faults[fault].leader === 'ended';
+  const hasEnded = fault !== null && faults[fault].leader === 'ended';
+  // A real node that ends takes along the heartbeats that a slow link still holds back: the silence begins one delay sooner.
+  const heldMs = hasEnded && engine !== 'simulation' && linkDelay !== null ? delayMs : 0;
+  const electionTimeoutMs = timeoutMs - heldMs;
+  const isNoticed = rules.exitNotice && hasEnded;
   const detection = isNoticed
     ? // The silence starts with the notice; its own way stands in for the last heartbeat's.
       {

@@ -253,7 +253,7 @@ test.serial('a page says at its end how many requests it has refused, and why th
   for (const path of ['/', '/favicon.ico', '/guess/']) await ask(new URL(path, served.address).href);
   const { write } = process.stderr;
   const said: unknown[] = [];
-  process.stderr.write = (text: unknown) => said.push(text) > 0;
+  process.stderr.write = (line: unknown) => said.push(line) > 0;
   t.teardown(() => void (process.stderr.write = write));
   await served[Symbol.asyncDispose]();
   t.deepEqual(said, ['Requests that the page has refused: 2. The last: This page has another address.\n']);

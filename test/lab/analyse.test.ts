@@ -65,6 +65,11 @@ test('a slow disk is the machine; what somebody has ordered is not', (t) => {
   t.deepEqual(lateWith(held, burdened), { timer: 0, survivor: 2, clocks: 7 });
 });
 
+test('the burdens of several nodes hide no more of the machine than the longest of them', (t) => {
+  const stalled = { type: 'stalled', durationMs: 50, gcMs: 0, burdenMs: 50, omitted: 0 } as const;
+  t.like(lateWith(at(1100, n2, stalled), at(1100, n3, stalled)), { survivor: 40 });
+});
+
 test('an election is not over before the winner is ready and every survivor knows it', (t) => {
   t.true(analyse(loss, straight).isOver);
   for (const missing of ['ready', 'leaderKnown'] as const) {
