@@ -16,13 +16,15 @@ export interface Hello {
   readonly store: string;
   /** The entry that gave the newest configuration it knows; (0, 0): it knows of none. */
   readonly configured: LogPosition;
+  /** It takes the bytes of a long text as signs of life. Left out: it hangs up unless whole texts come in time. */
+  readonly countsBytes?: true;
 }
 
 /** The header of the request and of the answer in which it travels. */
 export const helloHeader = 'electorate-hello';
 
 export function writeHello(hello: Hello): string {
-  return encodeURIComponent(JSON.stringify(hello));
+  return encodeURIComponent(JSON.stringify({ ...hello, countsBytes: true }));
 }
 
 /** Null: it is none. */

@@ -176,8 +176,11 @@ export class Lane {
     let refused = false;
     socket.once('upgrade', (response) => {
       wire = response.socket;
-      this.#mayBeSlow = !isLoopback({ host: wire.remoteAddress ?? '', port: 0 });
       hello = readHello(response.headers[helloHeader]);
+      // A paced text takes many round trips: the first release would hang up in the middle of it, each time.
+      const mayPace = hello?.countsBytes === true;
+      if (!mayPace) this.#pacer = null;
+      this.#mayBeSlow = mayPace && !isLoopback({ host: wire.remoteAddress ?? '', port: 0 });
     });
     socket.once('open', () => {
       const refusal = hello === null ? notOurs : this.#listener.judge(hello);
