@@ -109,9 +109,8 @@ export class Authority<M extends AnyMessage = FlatMessage> {
     if (promises.get(from) !== before) this.#look();
   }
 
-  /** Takes the events that say whether the node leads. They may come later than its messages. */
+  /** Takes the events that say whether the node leads. They have a port of their own, and may come before or after its messages and members. */
   observe(event: Extract<CoreEvent, { type: 'ready' | 'steppedDown' }>): void {
-    if (this.#configuration === null) return;
     if (event.type === 'ready') {
       this.#lead(event.term);
       if (this.#led?.term === event.term) this.#led.isReady = true;

@@ -24,8 +24,8 @@ export class Leading {
   #ends = 0;
   #closed = false;
 
-  /** The ways in which the service has asked for the right to lead. Work that throws takes `lead` back. */
-  readonly #asked = new Set<'lead' | 'leadership'>();
+  /** How often the service has asked for the right to lead, less the calls of `lead` whose work has thrown. */
+  #askers = 0;
   readonly #tellWill: (will: Service['will']) => void;
   #will: Service['will'] = 'unwilling';
 
@@ -34,8 +34,8 @@ export class Leading {
     this.#tellWill = tellWill;
   }
 
-  ask(by: 'lead' | 'leadership'): void {
-    this.#asked.add(by);
+  ask(): void {
+    this.#askers += 1;
     this.#updateWill();
   }
 
@@ -44,7 +44,9 @@ export class Leading {
     return await this.#until(() => {
       if (this.#closed) return null;
       const { current } = this.#mandates;
-      return current !== null && current.term > term && this.#ends === 0 ? current : undefined;
+      return current !== null && current.term > term && this.#ends === 0 && current.isCurrent()
+        ? current
+        : undefined;
     }, signal);
   }
 
@@ -57,7 +59,9 @@ export class Leading {
       await this.#within.run(running, async () => await work(mandate));
     } catch (error) {
       if (isEndedBy(mandate.signal, error)) return;
-      this.#asked.delete('lead');
+      // A service that calls `lead` again at once would otherwise never let a timer run, nor hear that its term is over.
+      await new Promise((resolve) => setImmediate(resolve));
+      this.#askers -= 1;
       throw error;
     } finally {
       forget();
@@ -109,7 +113,7 @@ export class Leading {
 
   #updateWill(): void {
     const isLate = [...this.#running].some(({ signal }) => signal.aborted);
-    const wish = this.#asked.size > 0 && !isLate ? 'willing' : 'unwilling';
+    const wish = this.#askers > 0 && !isLate ? 'willing' : 'unwilling';
     const will = this.#ends > 0 ? 'windsUp' : wish;
     if (will === this.#will || this.#closed) return;
     this.#will = will;
@@ -135,8 +139,13 @@ export class Leading {
   }
 }
 
-/** Whatever is given a signal throws its reason when it ends, or an `AbortError`. */
+/** Whatever is given a signal throws its reason when it ends, an error that this has caused, or an `AbortError`. */
 function isEndedBy(signal: AbortSignal, error: unknown): boolean {
   if (!signal.aborted) return false;
-  return error === signal.reason || (error instanceof Error && error.name === 'AbortError');
+  const seen = new Set<unknown>();
+  for (let cause = error; cause instanceof Error && !seen.has(cause); cause = cause.cause) {
+    if (cause === signal.reason || cause.name === 'AbortError') return true;
+    seen.add(cause);
+  }
+  return false;
 }

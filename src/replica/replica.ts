@@ -133,23 +133,34 @@ export class Replica<M = undefined> implements AsyncDisposable {
    */
   async lead(work: Work): Promise<void> {
     checkListener('work', work);
-    this.#leading.ask('lead');
-    for await (const mandate of this.#terms(undefined)) await this.#leading.work(mandate, work);
+    for await (const mandate of this.leadership()) await this.#leading.work(mandate, work);
+    // Nobody has stopped it: its supervisor has failed.
+    if (this.#stopped === null) this.#nodes.checkRunning();
   }
 
   /** The terms in which this replica leads, each once, for a loop that nothing waits for. It ends when the replica is stopped. */
-  async *leadership({ signal }: CallOptions = {}): AsyncGenerator<Mandate, void, undefined> {
-    this.#leading.ask('leadership');
-    yield* this.#terms(signal);
+  leadership({ signal }: CallOptions = {}): AsyncGenerator<Mandate, void, undefined> {
+    // A script that only waits for one term, with `next()`, runs no body, and ends by itself.
+    let isLoop = false;
+    const terms = this.#terms(signal, () => isLoop);
+    terms[Symbol.asyncIterator] = () => {
+      isLoop = true;
+      return terms;
+    };
+    return terms;
   }
 
-  async *#terms(signal: AbortSignal | undefined): AsyncGenerator<Mandate, void, undefined> {
+  async *#terms(
+    signal: AbortSignal | undefined,
+    isLoop: () => boolean,
+  ): AsyncGenerator<Mandate, void, undefined> {
+    this.#leading.ask();
     for (let term = 0; ;) {
       const mandate = await this.#thread.keepAlive.during(this.#leading.after(term, signal));
       if (mandate === null) return;
       ({ term } = mandate);
       // Work that only waits for the signal would not keep the process alive.
-      const release = this.#thread.keepAlive.acquire();
+      const release = isLoop() ? this.#thread.keepAlive.acquire() : () => {};
       const forget = onAbort(mandate.signal, release);
       try {
         yield mandate;
@@ -174,6 +185,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     const wanted = to === undefined ? null : asNodeId(to);
     if (!heirs.some(({ id }) => wanted === null || id === wanted))
       throw transferFailed(this.id, 'it is connected to no such voter that could take over');
+    options.signal?.throwIfAborted();
     await this.#leading.excuseCaller(() => this.#nodes.race(() => this.#endTerm(wanted), options));
     const next = await this.waitForLeader(options);
     if (next.id === (wanted ?? next.id) && next.id !== this.id) return next;

@@ -52,8 +52,6 @@ export class ReplicaSupervisor {
   readonly #stopping = new AbortController();
   /** The newest life of the node that has taken part. */
   #life: NodeLife | null = null;
-  /** The events of a life that has yet to tell its members, which come over another port; null: it has. */
-  #early: NodeEvents | null = null;
   #founding: Configuration | null;
   #waitsFor: string | null = null;
   #lives: number;
@@ -132,7 +130,6 @@ export class ReplicaSupervisor {
       router: {
         connect: (thread) => {
           this.#life = thread;
-          this.#early = [];
           this.#router.connect(thread);
           this.#network.join(thread.incarnation);
         },
@@ -152,9 +149,6 @@ export class ReplicaSupervisor {
       learnMembers: (known) => {
         this.#authority.learnMembers(known.configuration);
         this.#learnMembers(known);
-        const early = this.#early ?? [];
-        this.#early = null;
-        this.#showAuthority(early);
       },
       isStoreLost: () => !hasStore(storePathOf(dataDir, id)),
       emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
@@ -362,14 +356,7 @@ export class ReplicaSupervisor {
 
   #observe(batch: NodeEvents): void {
     this.#monitor?.observe(batch);
-    const news = batch.filter(({ type }) => type === 'ready' || type === 'steppedDown');
-    // Without members the authority would ignore them, and a sole voter is ready only once.
-    if (this.#early === null) this.#showAuthority(news);
-    else this.#early = [...this.#early, ...news];
-  }
-
-  #showAuthority(events: NodeEvents): void {
-    for (const event of events) {
+    for (const event of batch) {
       if (event.type === 'ready' || event.type === 'steppedDown') this.#authority.observe(event);
     }
   }

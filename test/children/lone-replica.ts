@@ -16,5 +16,6 @@ async function wait({ signal }: Mandate): Promise<void> {
 
 if (work === 'lead') await replica.lead(wait);
 if (work === 'leadership') for await (const mandate of replica.leadership()) await wait(mandate);
+if (work === 'next') await replica.leadership().next();
 if (work === 'propose') await replica.propose(1);
 if (work === 'fail') await replica.lead(() => Promise.reject(new Error('the work has failed')));

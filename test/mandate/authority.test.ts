@@ -239,3 +239,12 @@ test('a service is given no term while it winds up', (t) => {
   scene.authority.setWill('willing');
   t.deepEqual(scene.begun, [3]);
 });
+
+test('an only voter acts when the news that it is ready have overtaken its members', (t) => {
+  using scene = new Scene([a]);
+  scene.authority.ended();
+  scene.ready(2);
+  t.deepEqual(scene.begun, []);
+  scene.authority.learnMembers({ voters: [a], oldVoters: null, learners: [] });
+  t.deepEqual(scene.begun, [2]);
+});

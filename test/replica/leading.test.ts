@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import type { Replica } from '../../src/replica/replica.js';
-import { temporaryFolder } from '../cluster/support.js';
+import { eventually, temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { Group, nextMandate } from './group.js';
 
@@ -56,9 +56,17 @@ test.serial('leadership goes where it is sent, and nowhere without a voter to ta
   const replicas = await group.startAll(patient);
   const { replica: first, mandate } = await nextMandate(replicas);
   const [second, third] = replicas.filter((replica) => replica !== first) as [Replica, Replica];
+  await eventually(async () => {
+    const { links, node } = await first.status();
+    return (
+      links.every(({ connected }) => connected) &&
+      node?.peers.every(({ matchIndex }) => matchIndex > 0) === true
+    );
+  });
   await t.throwsAsync(second.transferLeadership(first.id), { code: 'notLeader' });
   for (const id of ['x', first.id])
     await t.throwsAsync(first.transferLeadership(id), { code: 'transferFailed' });
+  await t.throwsAsync(first.transferLeadership(undefined, { signal: AbortSignal.abort(new Error('No')) }));
   t.false(mandate.signal.aborted);
   t.is((await first.transferLeadership(third.id)).id, third.id);
   t.true(mandate.signal.aborted);
@@ -104,6 +112,29 @@ test.serial('work that goes on after its signal is waited for no longer than win
   t.not(next?.id, first?.id);
 });
 
+test.serial('a proposal that the signal ends is no failure of the work', async (t) => {
+  await using group = await Group.create();
+  const replica = await group.start('a', { members: { a: group.members['a'] ?? '' } });
+  const leading = replica.lead(async ({ signal }) => {
+    await replica.propose({ set: 'a', to: 1 });
+    setImmediate(() => void replica.stop());
+    for (;;) await replica.propose({ set: 'a', to: 2 }, { signal });
+  });
+  await t.notThrowsAsync(leading);
+});
+
+test.serial('work that throws at once, and is begun again and again, lets the event loop run', async (t) => {
+  await using group = await Group.create();
+  const replica = await group.start('a', { members: { a: group.members['a'] ?? '' } });
+  let turns = 0;
+  const fail = (): never => {
+    setImmediate(() => (turns += 1));
+    throw new Error('No database');
+  };
+  for (let run = 0; run < 3; run += 1) await t.throwsAsync(replica.lead(fail), { message: 'No database' });
+  t.is(turns, 3);
+});
+
 const program = fileURLToPath(new URL('../children/lone-replica.js', import.meta.url));
 
 async function optionsIn(path: string): Promise<string> {
@@ -132,12 +163,13 @@ for (const work of ['lead', 'leadership']) {
 }
 
 test.serial(
-  'a process that has only proposed ends by itself, and one whose work fails with its error',
+  'a process that has only proposed, or waited for a term, ends by itself, and one whose work fails with its error',
   async (t) => {
     const run = promisify(execFile);
     await using folder = await temporaryFolder();
     const options = await optionsIn(folder.path);
-    await t.notThrowsAsync(run(process.execPath, [program, 'propose', options]));
+    for (const work of ['propose', 'next'])
+      await t.notThrowsAsync(run(process.execPath, [program, work, options]));
     const failed = await t.throwsAsync(run(process.execPath, [program, 'fail', options]));
     t.regex(failed?.message ?? '', /the work has failed/u);
   },
