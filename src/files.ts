@@ -9,6 +9,7 @@ import {
   renameSync,
   rmSync,
   statSync,
+  unlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
@@ -60,13 +61,19 @@ export function putFile(
 /**
  * Does what {@link putFile} and {@link flushFolder} do, while the thread goes on: a disk may take its time. When it resolves, all is on
  * disk.
+ * @param signal once it is aborted, the file is not replaced any more; this rejects unless it was replaced before
  */
-export async function putFileAside(path: string, text: string): Promise<void> {
+export async function putFileAside(path: string, text: string, signal: AbortSignal): Promise<void> {
   const draft = `${path}.${crypto.randomUUID()}.part`;
+  // A rename that waits for its thread can't be called back, but it fails without the draft.
+  const withdraw = (): void => tolerate(['ENOENT', 'EROFS', 'EACCES', 'EIO'], () => unlinkSync(draft));
   try {
     await writeFile(draft, text, { flag: 'wx', flush: true });
+    signal.throwIfAborted();
+    signal.addEventListener('abort', withdraw);
     await rename(draft, path);
   } finally {
+    signal.removeEventListener('abort', withdraw);
     await rm(draft, { force: true });
   }
   if (process.platform === 'win32') return;

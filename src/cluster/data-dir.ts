@@ -107,14 +107,16 @@ export async function noteNodes(path: string, nodes: readonly string[]): Promise
  * @throws ElectorateError `dataDirUnusable`
  */
 export function noteReplica(path: string, change: Partial<ReplicaRecord>): ReplicaRecord {
-  const changed = (known: Identity): ReplicaRecord => ({
-    lives: 0,
-    founding: null,
-    ...known.replica,
-    ...change,
-  });
-  const { replica } = usable(path, () => changeIdentity(path, (known) => ({ replica: changed(known) })));
-  return replica;
+  return usable(path, () => changeIdentity(path, (known) => changeRecord(known, change))).replica;
+}
+
+/** Like {@link noteReplica}, while the thread goes on. One at a time. Rejects with the error of the file system. */
+export async function noteReplicaAside(path: string, change: Partial<ReplicaRecord>): Promise<void> {
+  await changeIdentityAside(path, (known) => changeRecord(known, change));
+}
+
+function changeRecord({ replica }: Identity, change: Partial<ReplicaRecord>): { replica: ReplicaRecord } {
+  return { replica: { lives: 0, founding: null, ...replica, ...change } };
 }
 
 /** Called when no thread has a file in it open any more. */

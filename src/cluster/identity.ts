@@ -1,8 +1,10 @@
 /** The small file in a data folder that says whose folder it is. There is one way to write it, so that it is always whole. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../errors.js';
 import { flushFolder, putFile, putFileAside } from '../files.js';
+import { isSighting, type Sighting } from '../network/sightings.js';
 import { isNodeId } from '../options.js';
 import { plainText } from '../plain-text.js';
 import type { Configuration } from '../raft/configuration.js';
@@ -10,6 +12,9 @@ import { isConfiguration, isCount, isRecord } from '../storage/parse-stored.js';
 
 const fileName = 'electorate.json';
 const format = 1;
+
+/** Ends the write that is under way aside, by folder. */
+const writingAside = new Map<string, AbortController>();
 
 /** The nodes that a cluster was founded with. With other voters, a quorum need not know what an earlier quorum has committed. */
 export interface Members {
@@ -36,6 +41,10 @@ export interface Identity extends Members {
 export interface ReplicaRecord {
   /** How many lives its node has had. */
   readonly lives: number;
+  /** The stores of others that it has met. */
+  readonly sightings?: readonly Sighting[];
+  /** Why another member has refused this folder as an old copy. It takes no part any more. */
+  readonly oldCopy?: string | null;
   /** The configuration to boot with, as it was when the group was formed; null: it has not joined one yet. */
   readonly founding: Configuration | null;
 }
@@ -76,19 +85,37 @@ export function changeIdentity<C extends Partial<Identity>>(
   folder: string,
   changeOf: (known: Identity) => C,
 ): Identity & C {
+  // That write has read the file before this change, and would undo it.
+  writingAside.get(folder)?.abort();
   const identity = readIdentity(folder);
   const next = { ...identity, ...changeOf(identity) };
-  write(folder, next, false);
+  // A second process that is started on the folder by mistake must not write back what it has read.
+  if (textOf(next) === textOf(identity)) flushFolder(folder);
+  else write(folder, next, false);
   return next;
 }
 
-/** Like {@link changeIdentity}, for a thread that carries messages meanwhile. One change at a time: another one could be lost. */
+/**
+ * Like {@link changeIdentity}, for a thread that carries messages meanwhile. One such change at a time: another one could be lost. It
+ * begins again when {@link changeIdentity} overtakes it.
+ */
 export async function changeIdentityAside(
   folder: string,
   changeOf: (known: Identity) => Partial<Identity>,
 ): Promise<void> {
-  const identity = readIdentity(folder);
-  await putFileAside(join(folder, fileName), textOf({ ...identity, ...changeOf(identity) }));
+  const path = join(folder, fileName);
+  for (;;) {
+    const overtaken = new AbortController();
+    writingAside.set(folder, overtaken);
+    try {
+      const identity = identityIn(folder, await readFile(path, 'utf8'));
+      return await putFileAside(path, textOf({ ...identity, ...changeOf(identity) }), overtaken.signal);
+    } catch (error) {
+      if (!overtaken.signal.aborted) throw error;
+    } finally {
+      writingAside.delete(folder);
+    }
+  }
 }
 
 function write(folder: string, identity: Identity, isNew: boolean): void {
@@ -101,8 +128,11 @@ function textOf(identity: Identity): string {
 }
 
 function readIdentity(folder: string): Identity {
+  return identityIn(folder, readFileSync(join(folder, fileName), 'utf8'));
+}
+
+function identityIn(folder: string, text: string): Identity {
   const path = join(folder, fileName);
-  const text = readFileSync(path, 'utf8');
   try {
     return parseIdentity(text);
   } catch (error) {
@@ -142,5 +172,8 @@ function parseIdentity(text: string): Identity {
 
 function isReplicaRecord(value: unknown): value is ReplicaRecord {
   if (!isRecord(value) || !isCount(value['lives'])) return false;
+  const { sightings = [], oldCopy = null } = value;
+  if (!Array.isArray(sightings) || !sightings.every(isSighting)) return false;
+  if (oldCopy !== null && typeof oldCopy !== 'string') return false;
   return value['founding'] === null || isConfiguration(value['founding']);
 }

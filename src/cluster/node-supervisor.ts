@@ -17,7 +17,10 @@ import type { Router } from './router.js';
 interface Surroundings {
   /** More than none when the node was removed, and is added again. */
   readonly livesBefore: number;
-  readonly router: Pick<Router<NodeLife>, 'connect' | 'disconnect' | 'route'>;
+  readonly router: Pick<Router<NodeLife>, 'disconnect' | 'route'> & {
+    /** @param term in its store */
+    connect(life: NodeLife, term: Term): void;
+  };
   readonly restart: RestartLimits | null;
   readonly exitNotice: boolean;
   createLife(settings: NodeSettings, listener: NodeThreadListener): NodeLife;
@@ -292,7 +295,7 @@ export class NodeSupervisor {
     this.#hasBegun = true;
     this.#failure = null;
     current.firstTerm = opened.term;
-    this.#around.router.connect(thread);
+    this.#around.router.connect(thread, opened.term);
     const restarts = thread.incarnation - 1;
     this.#emit(
       restarts === 0 ? { type: 'nodeStarted', ...opened } : { type: 'restarted', ...opened, restarts },

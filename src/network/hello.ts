@@ -1,7 +1,7 @@
 /** The first words between two processes: who they are, and what they know of the group. */
 import { isAddress } from '../address.js';
 import { isNodeId } from '../options.js';
-import type { NodeId } from '../raft/brands.js';
+import type { NodeId, Term } from '../raft/brands.js';
 import type { LogPosition } from '../raft/log.js';
 import { isCount, isPosition, isRecord } from '../storage/parse-stored.js';
 
@@ -12,6 +12,10 @@ export interface Hello {
   readonly address: string;
   /** The life of its node, counted by its store. */
   readonly incarnation: number;
+  /** Of a replica: a random name of that life, and the term in its store when it began. Earlier versions leave it out. */
+  readonly life?: { readonly name: string; readonly term: Term };
+  /** The caller takes no part yet, and hangs up when it has the answer. */
+  readonly onlyAsks?: boolean;
   /** The random name of its store. */
   readonly store: string;
   /** The entry that gave the newest configuration it knows; (0, 0): it knows of none. */
@@ -38,6 +42,10 @@ export function readHello(header: unknown): Hello | null {
   }
 }
 
+function isLife(value: unknown): boolean {
+  return isRecord(value) && typeof value['name'] === 'string' && isCount(value['term']);
+}
+
 function isHello(value: unknown): value is Hello {
   return (
     isRecord(value) &&
@@ -45,6 +53,7 @@ function isHello(value: unknown): value is Hello {
     isNodeId(value['id']) &&
     isAddress(value['address']) &&
     typeof value['store'] === 'string' &&
+    (value['life'] === undefined || isLife(value['life'])) &&
     isCount(value['incarnation']) &&
     value['incarnation'] >= 1 &&
     isPosition(value['configured'])

@@ -35,7 +35,10 @@ export interface LaneListener {
   onNonsense(why: string): void;
   /** The connection is lost, or could not be made. It calls again. */
   onLost(why: string): void;
-  onRefused(refusal: Refusal): void;
+  /** @param isByPeer the other process has refused this one, and not this one the other */
+  onRefused(refusal: Refusal, isByPeer?: boolean): void;
+  /** A call has ended without a connection, and its reason was told. */
+  onFailed(): void;
 }
 
 /** A link is slow when the other end has said so often that bytes arrive, and has answered no question in between. */
@@ -105,7 +108,12 @@ export class Lane {
   callNow(): void {
     // The call under way may have begun before a cable was mended, and be lost.
     this.#redialMs = redialMs;
-    if (this.#redial !== undefined) this.#callAgain();
+    this.skipWait();
+  }
+
+  /** Makes the next call now, unless one is under way. Later waits stay as long as they are. */
+  skipWait(): void {
+    if (this.#redial !== undefined && !this.#closed) this.#callAgain();
   }
 
   /** Ends the connection, and makes a new one. */
@@ -174,6 +182,7 @@ export class Lane {
     let hello: Hello | null = null;
     let why = 'it was closed';
     let refused = false;
+    let wasOpen = false;
     socket.once('upgrade', (response) => {
       wire = response.socket;
       hello = readHello(response.headers[helloHeader]);
@@ -206,6 +215,7 @@ export class Lane {
       for (const text of this.#waiting) this.#write(text);
       this.#waiting = [];
       this.#redialMs = redialMs;
+      wasOpen = true;
       this.#listener.onOpen(hello);
     });
     socket.once('unexpected-response', (_, response) => {
@@ -229,13 +239,14 @@ export class Lane {
       this.#redial = setTimeout(() => this.#callAgain(), refused ? refusedRedialMs : this.#redialMs);
       this.#redialMs = Math.min(4 * this.#redialMs, longestRedialMs);
       if (!refused) this.#listener.onLost(why);
+      if (!wasOpen) this.#listener.onFailed();
     });
     return socket;
   }
 
   async #hearRefusal(response: IncomingMessage, socket: WebSocket): Promise<void> {
     const refusal = await readRefusal(response);
-    if (!this.#closed) this.#listener.onRefused(refusal);
+    if (!this.#closed) this.#listener.onRefused(refusal, true);
     socket.terminate();
   }
 }

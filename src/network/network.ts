@@ -10,6 +10,7 @@ import { maxNodes } from '../limits.js';
 import { plainText } from '../plain-text.js';
 import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import type { ConfigurationInForce } from '../raft/log.js';
+import type { Sightings } from './sightings.js';
 import { Door, type Visit } from './door.js';
 import type { Frame } from './frames.js';
 import type { Hello } from './hello.js';
@@ -29,7 +30,9 @@ export interface NetworkInit {
   readonly store: string;
   /** Null: there is no TLS, and only this machine gets in. */
   readonly credentials: Credentials | null;
-  /** Whom to call for as long as the members are not known. */
+  /** Left out: other processes are remembered only while this one runs, and no old copy is found. */
+  readonly sightings?: Sightings;
+  /** The addresses given at this start. All are called for as long as the members are not known. */
   readonly addresses?: Readonly<Record<string, string>>;
   readonly versions?: readonly Version[];
 }
@@ -54,6 +57,8 @@ interface Listener {
   onAnswer(from: NodeId, frame: Extract<Frame, { type: 'port' }>): void;
   onConnected(id: NodeId, incarnation: number): void;
   onLost(id: NodeId, why: string): void;
+  /** Another process has found that the store of this one is an old copy. */
+  onOldCopy?(by: NodeId, detail: string): void;
   /** Reported at most once a second. @param by null: this process has refused somebody */
   onRefused(refusal: Refusal, by: NodeId | null, times: number): void;
   introduce(certified: CertifiedName | null): unknown;
@@ -116,8 +121,11 @@ export class Network {
     return own;
   }
 
-  /** A life of this process's node begins: it calls everybody, and others may come in. */
-  join(incarnation: number): void {
+  /**
+   * A life of this process's node begins: it calls everybody, and others may come in.
+   * @param term in the store of a replica
+   */
+  join(incarnation: number, term?: Term): void {
     const { group, id, store } = this.#init;
     this.#hangUp();
     this.#hello = {
@@ -125,6 +133,7 @@ export class Network {
       id,
       address: this.#address,
       store,
+      ...(term === undefined ? {} : { life: { name: crypto.randomUUID(), term } }),
       incarnation,
       configured: this.#members.position,
     };
@@ -141,17 +150,22 @@ export class Network {
 
   /** Calls a process, which may be no member yet, or not be known to be one. */
   call(id: NodeId, address: string): void {
+    if (this.#peers.get(id)?.address !== address) this.#search(id, address);
+  }
+
+  /** Calls a process at each address that it may have, until the right store answers. */
+  #search(id: NodeId, told?: string): void {
     const hello = this.#hello;
-    const known = this.#peers.get(id);
-    if (id === this.#init.id || hello === null || known?.address === address) return;
-    known?.close();
+    const addresses = (): string[] => this.#addressesOf(id, told);
+    if (id === this.#init.id || hello === null || addresses().length === 0) return;
+    this.#peers.get(id)?.close();
     const options = { ...this.#init, versions: this.#versions };
-    const peer = new Peer({ id, address }, () => this.#hello ?? hello, options, {
+    const peer: Peer = new Peer({ id, addresses }, () => this.#hello ?? hello, options, {
       judge: (met) => {
         if (met.id === id) return this.#judge(met, null);
         return {
           reason: 'otherName',
-          detail: `There is ${met.id} at ${address}, and not ${id}: correct the address`,
+          detail: `There is ${met.id} at ${peer.address}, and not ${id}: correct the address`,
         };
       },
       onMet: (met) => {
@@ -167,7 +181,9 @@ export class Network {
           null,
         ),
       onLost: (why) => this.#listener.onLost(id, why),
-      onRefused: (refusal) => {
+      onRefused: (refusal, isByPeer) => {
+        if (refusal.reason === 'oldCopy' && !isByPeer) return this.#reportRefusal(refusal, null);
+        if (refusal.reason === 'oldCopy') this.#listener.onOldCopy?.(id, refusal.detail);
         if (refusal.reason !== 'notUp') this.#reportRefusal(refusal, id);
       },
     });
@@ -203,18 +219,24 @@ export class Network {
     for (const visit of this.#visits) visit.end();
   }
 
+  /** Where it last introduced itself, then the addresses of this start, then the log. */
+  #addressesOf(id: NodeId, told: string | undefined): string[] {
+    const { sightings, addresses } = this.#init;
+    const logged = this.#members.configuration.places?.[id]?.address;
+    const all = [sightings?.addressOf(id) ?? told, addresses?.[id], logged].filter(
+      (each) => typeof each === 'string',
+    );
+    // This process may have taken over an earlier address of that one.
+    const elsewhere = all.filter((address) => address !== this.#address);
+    return elsewhere.length > 0 ? elsewhere : all;
+  }
+
   #callMembers(): void {
-    const { voters, oldVoters, learners, places = {} } = this.#members.configuration;
+    const { voters, oldVoters, learners } = this.#members.configuration;
     const members = new Set([...voters, ...(oldVoters ?? []), ...learners]);
-    for (const id of members) {
-      const place = places[id];
-      if (place !== undefined && !this.#peers.has(id)) this.call(id, place.address);
-    }
-    if (members.size === 0) {
-      for (const [id, address] of Object.entries(this.#init.addresses ?? {}))
-        this.call(asNodeId(id), address);
-      return;
-    }
+    const called = members.size > 0 ? members : Object.keys(this.#init.addresses ?? {}).map(asNodeId);
+    for (const id of called) if (!this.#peers.has(id)) this.#search(id);
+    if (members.size === 0) return;
     for (const [id, peer] of this.#peers) {
       if (members.has(id)) {
         clearTimeout(this.#leaving.get(id));
@@ -235,7 +257,8 @@ export class Network {
 
   #judge(hello: Hello, certified: CertifiedName | null): Refusal | null {
     const { group, id } = this.#init;
-    const refusal = refuse(hello, { group, id }, this.#members, certified);
+    const refusal =
+      refuse(hello, { group, id }, this.#members, certified) ?? this.#init.sightings?.refuse(hello) ?? null;
     if (refusal !== null) return refusal;
     // Whoever says that it knows newer members is let in and called, and may not be one.
     if (!this.#peers.has(hello.id) && this.#peers.size >= 2 * maxNodes)
@@ -251,18 +274,20 @@ export class Network {
     const { id, address } = visit.hello;
     this.#visits.add(visit);
     visit.onEnd(() => this.#visits.delete(visit));
-    this.#meet(visit.hello);
+    if (visit.hello.onlyAsks === true) return;
+    const isNewLife = this.#meet(visit.hello);
     const peer = this.#peers.get(id);
-    // It may have moved.
-    if (peer?.isConnected !== true) this.call(id, address);
+    // A new life may have moved. Further visits must not begin the search anew: the address that it tells may be a wrong one.
+    if (peer === undefined || (isNewLife && !peer.isConnected)) this.call(id, address);
     this.#peers.get(id)?.callNow();
   }
 
-  /** An earlier life that is heard late changes nothing. A new store counts its lives from the beginning. */
-  #meet(hello: Hello): void {
+  /** An earlier life that is heard late changes nothing. A new store counts its lives from the beginning. @returns whether the life is new */
+  #meet(hello: Hello): boolean {
+    this.#init.sightings?.meet(hello);
     const { id, incarnation, store } = hello;
     const known = this.#met.get(id);
-    if (known?.store === store && incarnation <= known.incarnation) return;
+    if (known?.store === store && incarnation <= known.incarnation) return false;
     this.#met.set(id, hello);
     this.#listener.onMet({
       id,
@@ -270,12 +295,14 @@ export class Network {
       ledger: null,
       deliver: (messages) => this.#peers.get(id)?.deliver(messages),
     });
+    return true;
   }
 
   #hear(visit: Visit, frame: Frame): void {
     const { id, incarnation } = visit.hello;
     switch (frame.type) {
       case 'deliver': {
+        this.#init.sightings?.hear(visit.hello, frame.messages);
         const peer = this.#peers.get(id);
         const toOwn = ({ message, sentMs }: Delivery): Delivery => {
           return { message: peer?.addBacklog(message) ?? message, sentMs: peer?.toOwnMs(sentMs) ?? sentMs };

@@ -11,6 +11,7 @@ import type { Frame } from './frames.js';
 import { helloHeader, writeHello, type Hello } from './hello.js';
 import { Lane } from './lane.js';
 import { lookup } from './lookup.js';
+import { Search } from './search.js';
 import type { Refusal } from './refusal.js';
 import type { Credentials } from './credentials.js';
 import { callingOptions } from './tls.js';
@@ -29,12 +30,14 @@ interface PeerListener {
   /** It has said something that makes no sense: the connection was ended, and is made again. */
   onNonsense(why: string): void;
   onLost(why: string): void;
-  onRefused(refusal: Refusal): void;
+  /** @param isByPeer the other process has refused this one, and not this one the other */
+  onRefused(refusal: Refusal, isByPeer: boolean): void;
 }
 
 /** The link to a peer as a status tells it. */
 export interface LinkStatus {
   readonly id: NodeId;
+  /** Where it was found, or is being looked for. */
   readonly address: string;
   readonly connected: boolean;
   /** Messages that were lost because the connection was down, or too much was waiting for the peer. */
@@ -47,14 +50,16 @@ export interface LinkStatus {
 
 export class Peer {
   readonly id: NodeId;
-  readonly address: string;
+  readonly #search: Search;
   readonly #lanes: Readonly<Record<LaneName, Lane>>;
   readonly #clock = new ClockOffset();
   #lost = 0;
-  #problem: string | null = null;
+  /** Where `bulk` has called last. */
+  #bulkAddress = '';
 
   constructor(
-    { id, address }: { readonly id: NodeId; readonly address: string },
+    /** Its addresses as they are known now, the likeliest first. */
+    { id, addresses }: { readonly id: NodeId; readonly addresses: () => readonly string[] },
     /** The introduction of this process, as it is now. */
     self: () => Hello,
     {
@@ -64,13 +69,13 @@ export class Peer {
     listener: PeerListener,
   ) {
     this.id = id;
-    this.address = address;
+    this.#search = new Search(addresses);
     const scheme = credentials === null ? 'ws' : 'wss';
     const open = (name: LaneName): Lane =>
       new Lane(
         () =>
           new WebSocket(
-            `${scheme}://${address}/${name}`,
+            `${scheme}://${this.#addressFor(name)}/${name}`,
             versions.map((version) => version.name),
             {
               headers: { [helloHeader]: writeHello(self()) },
@@ -87,7 +92,10 @@ export class Peer {
         {
           judge: listener.judge,
           onOpen: (hello) => {
-            if (name === 'control') this.#problem = null;
+            if (name === 'control') {
+              this.#search.noteFound();
+              this.#lanes.bulk.callNow();
+            }
             listener.onMet(hello);
           },
           onFrame: (frame) => {
@@ -99,14 +107,19 @@ export class Peer {
             this.#lose(name, why, listener);
           },
           onLost: (why) => this.#lose(name, why, listener),
-          onRefused: (refusal) => {
+          onFailed: () => this.#searchOn(name),
+          onRefused: (refusal, isByPeer = false) => {
             if (name === 'bulk') return;
-            this.#problem = refusal.detail;
-            listener.onRefused(refusal);
+            this.#search.noteProblem(refusal.detail);
+            listener.onRefused(refusal, isByPeer);
           },
         },
       );
     this.#lanes = { control: open('control'), bulk: open('bulk') };
+  }
+
+  get address(): string {
+    return this.#search.address;
   }
 
   get isConnected(): boolean {
@@ -115,7 +128,14 @@ export class Peer {
 
   get status(): LinkStatus {
     const { id, address, isConnected: connected } = this;
-    return { id, address, connected, lost: this.#lost, clock: this.#clock.best, problem: this.#problem };
+    return {
+      id,
+      address,
+      connected,
+      lost: this.#lost,
+      clock: this.#clock.best,
+      problem: this.#search.problem,
+    };
   }
 
   /** When something happened by this process's clock. */
@@ -164,13 +184,24 @@ export class Peer {
     for (const lane of Object.values(this.#lanes)) lane.close();
   }
 
+  #addressFor(lane: LaneName): string {
+    if (lane === 'bulk') this.#bulkAddress = this.address;
+    return this.address;
+  }
+
+  /** `control` goes from address to address, and waits only between rounds. `bulk` follows it. */
+  #searchOn(lane: LaneName): void {
+    const hasOther = lane === 'control' ? this.#search.next() : this.#bulkAddress !== this.address;
+    if (hasOther) this.#lanes[lane].skipWait();
+  }
+
   /** Its calls are answered over `bulk`, and begin anew after a loss: no late answer may be taken for one to a new call. */
   #lose(lane: LaneName, why: string, listener: PeerListener): void {
     // One report of both is enough.
     if (lane === 'bulk') return;
     this.#lanes.bulk.hangUp();
-    if (this.#problem === null) listener.onLost(why);
-    this.#problem = why;
+    if (this.#search.problem === null) listener.onLost(why);
+    this.#search.noteProblem(why);
   }
 
   #deliver(lane: LaneName, messages: readonly Delivery[]): void {

@@ -13,6 +13,8 @@ export interface Refusal {
     | 'notAMember'
     /** A member comes with another store than the one that the group knows. */
     | 'otherStore'
+    /** Its store has fewer lives, or a lower term, than it has shown before. */
+    | 'oldCopy'
     | 'otherVersion'
     /** Its introduction makes no sense. */
     | 'malformed'

@@ -85,3 +85,14 @@ export function isSameConfiguration(a: Configuration, b: Configuration): boolean
 export function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((id) => b.includes(id));
 }
+
+/** The places of the voters and learners, without those of removed members. */
+export function placesOfMembers({ voters, learners, places = {} }: Members): Map<string, Place> {
+  const members = new Set<string>([...voters, ...learners]);
+  return new Map(Object.entries(places).filter(([id]) => members.has(id)));
+}
+
+/** True when every member of `target` that has an address has the same one in `configuration`. */
+export function hasAddresses({ places }: Configuration, target: Members): boolean {
+  return [...placesOfMembers(target)].every(([id, { address }]) => places?.[id]?.address === address);
+}

@@ -5,10 +5,12 @@
 import { isQuorum } from './ballot.js';
 import { asLogIndex, type LogIndex, type NodeId } from './brands.js';
 import {
+  hasAddresses,
   isSameConfiguration,
   isSameSet,
   isVoter,
   otherMembers,
+  placesOfMembers,
   type Configuration,
 } from './configuration.js';
 import { quorumPatienceMs } from './disks.js';
@@ -43,7 +45,10 @@ export function handleChangeMembers(turn: Turn, wish: Extract<Input, { type: 'ch
   if (leadership.change !== null) return reply(turn, requestId, { type: 'changeInProgress' });
   const { configuration } = configurationInForce(state.log);
   const outcome = { type: 'membersChanged' } as const;
-  if (isSameConfiguration({ ...configuration, oldVoters: null }, { ...target, oldVoters: null })) {
+  if (
+    isSameConfiguration({ ...configuration, oldVoters: null }, { ...target, oldVoters: null }) &&
+    hasAddresses(configuration, target)
+  ) {
     // It is so already, or an earlier leader has begun it, and this one ends it.
     leadership.change = { requestId, catchUp: null, outcome };
     return;
@@ -56,10 +61,12 @@ export function handleChangeMembers(turn: Turn, wish: Extract<Input, { type: 'ch
   const missing = newVoters.filter((id) => !configuration.learners.includes(id));
   if (missing.length > 0) {
     const { places = configuration.places } = target;
+    // Nobody moves yet: the change may be given up.
+    const unmoved = Object.fromEntries(placesOfMembers(configuration));
     appendConfiguration(turn, {
       ...configuration,
       learners: [...configuration.learners, ...missing],
-      ...(places === undefined ? {} : { places }),
+      ...(places === undefined ? {} : { places: { ...places, ...unmoved } }),
     });
   }
   // An earlier leader may have added them for the same change.

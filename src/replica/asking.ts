@@ -61,7 +61,7 @@ export async function findLaterMembers(
 ): Promise<NodeId | null> {
   const { group, members, node } = options;
   const configured = { term: lastLogTerm, index: lastLogIndex };
-  const self = { group, id, address: members[id] ?? '', store, incarnation, configured };
+  const self = { group, id, address: members[id] ?? '', store, incarnation, configured, onlyAsks: true };
   const over = new AbortController();
   const timer = setTimeout(() => over.abort(), node.electionTimeoutMs);
   const forget = onAbort(signal, () => over.abort());
@@ -97,15 +97,16 @@ async function knowsLater(
       resolve(isLater);
     };
     const peer = new Peer(
-      other,
+      { id: other.id, addresses: () => [other.address] },
       () => self,
       { credentials, versions },
       {
         judge: () => null,
         // A node that has just begun has yet to tell its supervisor of the members in its log.
         onMet: ({ configured }) => end(configured.index === 0 ? null : isOlder(self.configured, configured)),
-        // Only a process whose members are no older than the caller's refuses it for these reasons.
-        onRefused: ({ reason }) => end(reason === 'notAMember' || reason === 'otherStore' ? true : null),
+        // Only a process whose members are no older than the caller's, or that has met a later life of it, refuses it for these reasons.
+        onRefused: ({ reason }) =>
+          end(['notAMember', 'otherStore', 'oldCopy'].includes(reason) ? true : null),
         onLost: () => end(null),
         onNonsense: () => end(null),
         onFrame: () => {},

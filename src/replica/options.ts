@@ -16,6 +16,7 @@ import {
   type ResolvedClusterOptions,
 } from '../options.js';
 import type { NodeId } from '../raft/brands.js';
+import { warnOfLoopback } from './loopback.js';
 
 const table = {
   id: {
@@ -145,6 +146,7 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
   const address = addresses.get(id);
   if (address === undefined)
     return refuseOption('id', id, `to be one of \`members\` (${[...addresses.keys()].join(', ')})`);
+  warnOfLoopback(addresses);
   const node = resolveClusterOptions({
     electionTimeoutMs: usualTimeoutMs,
     ...Object.fromEntries(Object.entries(given).filter(([name]) => !(name in table))),

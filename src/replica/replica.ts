@@ -18,9 +18,11 @@ import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
 import { Mandates, type Mandate } from '../mandate/mandates.js';
+import { changeMembers } from './change-members.js';
 import { atExit } from './exit.js';
 import { machineClocks } from '../mandate/suspension.js';
 import { Leading, type Work } from './leading.js';
+import { warnOfLoopback } from './loopback.js';
 import {
   checkMembers,
   resolveReplicaOptions,
@@ -211,32 +213,19 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   /**
-   * Makes these the members, each with its host and port. New ones have to run already. Rejects with `changeInProgress`,
-   * `catchUpFailed`, `newQuorumMissing` or `configurationChanged` when the members are as before.
+   * Makes these the members, each with its host and port. A member with a new address is moved. A new replica is asked until `signal`
+   * ends, without one for 10 s. Rejects with `nodeDown`, `changeInProgress`, `catchUpFailed`, `newQuorumMissing` or
+   * `configurationChanged` when the members are as before.
    */
   async changeMembers(members: Readonly<Record<string, string>>, options: CallOptions = {}): Promise<void> {
-    checkMembers(members, this.options.credentials !== null);
-    await this.#nodes.ask(async (leader) => {
-      const { configuration } = await leader.status(options);
-      const { voters, learners, places = {} } = configuration;
-      const known = new Set([...voters, ...learners]);
-      const added = Object.entries(members).filter(([id]) => !known.has(asNodeId(id)));
-      const identified = await Promise.all(
-        added.map(([id, address]) => this.#call((supervisor) => supervisor.identify(asNodeId(id), address))),
-      );
-      const target = {
-        voters: Object.keys(members).map(asNodeId),
-        learners: [],
-        places: {
-          // Those that go as well: they are told that they do.
-          ...Object.fromEntries(Object.entries(places).filter(([id]) => known.has(asNodeId(id)))),
-          ...Object.fromEntries(
-            identified.map(({ id, store }) => [id, { address: members[id] ?? '', store }] as const),
-          ),
-        },
-      };
-      await leader.changeMembers(target, configuration, options);
-    }, options);
+    warnOfLoopback(checkMembers(members, this.options.credentials !== null));
+    await changeMembers(
+      members,
+      this.#nodes,
+      (id, address) =>
+        this.#nodes.race(() => this.#thread.call((supervisor) => supervisor.identify(id, address)), options),
+      options,
+    );
   }
 
   async status(): Promise<ReplicaStatus> {

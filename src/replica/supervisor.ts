@@ -20,6 +20,7 @@ import { ElectorateError, messageOf } from '../errors.js';
 import type { FlatMessage } from '../flat.js';
 import { fullDiskRetryMs } from '../limits.js';
 import { Network, type Station } from '../network/network.js';
+import { Sightings } from '../network/sightings.js';
 import { coreOptions } from '../options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSoleVoter, type Configuration } from '../raft/configuration.js';
@@ -30,6 +31,7 @@ import { machineClocks } from '../mandate/suspension.js';
 import { awaitFounding, findLaterMembers, introductionOf } from './asking.js';
 import type { Introduction } from './founding.js';
 import type { Monitor } from './monitor.js';
+import { Notes } from './notes.js';
 import { Ports } from './ports.js';
 import type { FromReplica, Identified, ProcessStatus, ReplicaInit } from './protocol.js';
 import { Tenure } from '../mandate/tenure.js';
@@ -47,6 +49,8 @@ export class ReplicaSupervisor {
   readonly #node: NodeSupervisor;
   readonly #authority: Authority;
   readonly #ports: Ports;
+  readonly #notes: Notes;
+  #isOldCopy: boolean;
   /** The newest life of the node. */
   #thread: NodeThread | null = null;
   readonly #stopping = new AbortController();
@@ -67,6 +71,10 @@ export class ReplicaSupervisor {
     const record = noteReplica(dataDir, {});
     this.#founding = record.founding;
     this.#lives = record.lives;
+    this.#waitsFor = record.oldCopy ?? null;
+    this.#isOldCopy = this.#waitsFor !== null;
+    this.#notes = new Notes(dataDir);
+    const sightings = new Sightings(record.sightings ?? [], (all) => this.#notes.add({ sightings: all }));
     this.#router = new Router([id], deriveSeed(node.seed, 1, 0), {
       nowMs: sharedNowMs,
       setAlarm: alarmsOn(sharedNowMs),
@@ -95,7 +103,7 @@ export class ReplicaSupervisor {
     const address = members[id] ?? '';
     const { credentials } = options;
     this.#network = new Network(
-      { group, id, address, store, credentials, addresses: members },
+      { group, id, address, store, credentials, addresses: members, sightings },
       inForce(this.#founding),
       {
         onMet: (station) => this.#meet(station),
@@ -114,6 +122,7 @@ export class ReplicaSupervisor {
           this.#ports.unbridge(from);
           this.#emit({ type: 'disconnected', reason }, { node: from });
         },
+        onOldCopy: (by, detail) => this.#meanwhile(this.#endAsOldCopy(`${by}: ${detail}`)),
         onRefused: ({ reason, detail }, by, times) => {
           this.#emit({
             type: 'refused',
@@ -128,10 +137,10 @@ export class ReplicaSupervisor {
     this.#node = new NodeSupervisor(id, {
       livesBefore: this.#lives,
       router: {
-        connect: (thread) => {
+        connect: (thread, term) => {
           this.#life = thread;
           this.#router.connect(thread);
-          this.#network.join(thread.incarnation);
+          this.#network.join(thread.incarnation, term);
         },
         disconnect: (self, incarnation) => {
           this.#authority.ended();
@@ -163,6 +172,7 @@ export class ReplicaSupervisor {
   async start(): Promise<void> {
     await this.#openMonitor();
     await this.#network.listen(this.#init.options.listen);
+    if (this.#isOldCopy) return;
     if (this.#founding === null) this.#meanwhile(this.#form());
     else await this.#begin();
   }
@@ -215,6 +225,8 @@ export class ReplicaSupervisor {
   /** Safe to call twice. Afterwards only the ports to the main thread keep this thread alive. */
   async stop(): Promise<void> {
     this.#stopping.abort(new ElectorateError('clusterStopped', 'The replica was stopped'));
+    // While the lock of the store still keeps other processes out of the folder.
+    await this.#notes.close();
     if (this.#node.status.lifecycle === 'up') await this.#node.shutDown();
     await this.#node.stop();
     await this.#goodbye;
@@ -270,6 +282,8 @@ export class ReplicaSupervisor {
     this.#learnMembers(inForce(this.#founding));
     const begin = await this.#node.launch();
     markFounded(this.#init.options.dataDir);
+    // Once more under the lock of the store: the process before may have written the file until it let go of that lock.
+    noteReplica(this.#init.options.dataDir, { lives: this.#node.status.incarnation });
     const takePart = (): void => {
       this.#stopping.signal.throwIfAborted();
       this.#waitsFor = null;
@@ -296,6 +310,17 @@ export class ReplicaSupervisor {
       { node: node.id, incarnation: node.incarnation },
     );
     throw new ElectorateError('storeLost', reason);
+  }
+
+  /** For good: with each start the copy would count a life, until it had enough. Members that know less would let it in, too. */
+  async #endAsOldCopy(reason: string): Promise<void> {
+    if (this.#isOldCopy) return;
+    this.#isOldCopy = true;
+    this.#waitsFor = reason;
+    this.#notes.add({ oldCopy: reason });
+    const { id: node, incarnation } = this.#node.status;
+    this.#emit({ type: 'failed', code: 'storeLost', reason }, { node, incarnation });
+    await this.#node.retire();
   }
 
   #settingsOf(incarnation: number): NodeSettings {

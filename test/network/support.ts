@@ -20,6 +20,7 @@ export class End {
   readonly together: number[] = [];
   readonly refusals: { refusal: Refusal; by: NodeId | null }[] = [];
   readonly goodbyes: number[] = [];
+  readonly foundOldBy: Set<string> = new Set<string>();
   readonly #port: number;
   readonly #waiting = new Set<() => void>();
 
@@ -43,6 +44,7 @@ export class End {
       },
       onConnected: tell,
       onLost: tell,
+      onOldCopy: (by) => void this.foundOldBy.add(by),
       onRefused: (refusal, by) => {
         this.refusals.push({ refusal, by });
         tell();

@@ -364,3 +364,18 @@ test('a client whose leader steps down is told to ask the next one', (t) => {
   group.leader.peer('n2').answersPreVote({ term: 9 });
   t.deepEqual(group.answers(), [{ type: 'notLeader', leaderId: null }]);
 });
+
+test('a new address alone is a change, once, and a change that is given up moves nobody', (t) => {
+  const group = new Group(abc, ['n4']);
+  const move = (voters: readonly string[], address: string): string | undefined => {
+    const target = { ...members(voters), places: { n2: { address, store: 'of n2' } } };
+    group.say(group.leader.changeMembers(target, group.inForce()).sent);
+    group.wait(12);
+    return group.inForce('n3').places?.['n2']?.address;
+  };
+  t.deepEqual([move(abc, 'x:1'), move(abc, 'y:1'), move(abc, 'y:1')], ['x:1', 'y:1', 'y:1']);
+  t.is(group.history().length, 2);
+  group.silent.add('n4');
+  t.is(move([...abc, 'n4'], 'z:1'), 'y:1');
+  t.is(group.answers().at(-1)?.type, 'catchUpFailed');
+});

@@ -74,3 +74,19 @@ withRelease(`a copy from before the group grew takes no part where the others ru
   const copy = await growPastCopy(processes, { program });
   t.regex(await startWithCopy(processes, copy), /^[bc]: .* is an old copy/u);
 });
+
+withRelease(`members swap addresses beside a replica of ${commit}`, async (t) => {
+  await using processes = await Processes.create({ electionTimeoutMs: 500, counts: true });
+  const { a = '', b = '', c = '' } = processes.addressesOf(processes.ids);
+  for (const members of [
+    { a, b, c },
+    { a: b, b: c, c: a },
+  ]) {
+    await Promise.all(
+      processes.ids.map((id) => processes.start(id, id === 'c' ? { members, program } : { members })),
+    );
+    await Promise.all(processes.ids.map((id) => processes.writes(id)));
+    t.deepEqual(await processes.wrongWrites('c'), []);
+    await Promise.all(processes.ids.map((id) => processes.kill(id)));
+  }
+});

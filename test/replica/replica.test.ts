@@ -60,20 +60,6 @@ test.serial('an emptied disk is not let in until it is removed and added again',
   t.is((await empty.status()).node?.configuration.voters.length, 3);
 });
 
-test.serial('a new member that does not run is refused, and the leader is still known', async (t) => {
-  await using group = await Group.create();
-  const [a] = await Promise.all(['a', 'b', 'c'].map((id) => group.start(id)));
-  if (a === undefined) throw new Error('No replica was started');
-  const leader = await a.waitForLeader();
-  const [port] = await freePorts(1);
-  const absent = a.changeMembers({ ...group.members, d: `127.0.0.1:${port}` });
-  t.like(await t.throwsAsync(absent, { instanceOf: ElectorateError }), {
-    code: 'nodeDown',
-    details: { node: 'd' },
-  });
-  t.deepEqual((await a.status()).leader, leader);
-});
-
 test.serial('a monitor tells whether it is well and ready, and gives figures to Prometheus', async (t) => {
   await using group = await Group.create();
   const [port] = await freePorts(2);

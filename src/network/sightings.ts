@@ -1,0 +1,102 @@
+/**
+ * A replica's memory of the stores of others: where each was seen last, and how far it had come. Only facts count that a store had on
+ * disk before it showed them, so a store that shows less later has gone back in time (docs/protocol.md, "Old copies").
+ */
+import type { Delivery } from '../actor/protocol.js';
+import { isAddress } from '../address.js';
+import { maxNodes } from '../limits.js';
+import { isNodeId } from '../options.js';
+import type { NodeId } from '../raft/brands.js';
+import { isCount, isRecord } from '../storage/parse-stored.js';
+import type { Hello } from './hello.js';
+import type { Refusal } from './refusal.js';
+
+/** The newest life of a store that was met. */
+export interface Sighting extends Pick<Hello, 'id' | 'store' | 'address' | 'incarnation'> {
+  /** The random name of that life; null: its version tells none. */
+  readonly life: string | null;
+  /** The highest term that the store is known to have written. */
+  readonly term: number;
+}
+
+/** These messages leave only when their term is on disk. A candidate's requests do not wait for that. */
+const sentAfterWrite: ReadonlySet<string> = new Set(['appendEntries', 'appendEntriesReply', 'voteReply']);
+
+export class Sightings {
+  /** One for each store, the latest change last. */
+  #all: readonly Sighting[];
+  readonly #onChange: (all: readonly Sighting[]) => void;
+
+  /** @param onChange is called once for a life or a term, and must not block */
+  constructor(known: readonly Sighting[], onChange: (all: readonly Sighting[]) => void) {
+    this.#all = known;
+    this.#onChange = onChange;
+  }
+
+  addressOf(id: NodeId): string | undefined {
+    return this.#all.findLast((sighting) => sighting.id === id)?.address;
+  }
+
+  /** Null: nothing shows that the store is an old copy. */
+  refuse(hello: Hello): Refusal | null {
+    const known = this.#find(hello);
+    const proof = known === undefined ? null : findSetback(hello, known);
+    if (proof === null) return null;
+    const { id } = hello;
+    return {
+      reason: 'oldCopy',
+      detail:
+        `The \`dataDir\` of ${id} is an old copy (${proof}), and could undo what was committed. ` +
+        `Bring back the newest one; or empty it, remove ${id} with \`changeMembers\`, and add it again`,
+    };
+  }
+
+  /** Takes the hello of a process that was let in. */
+  meet(hello: Hello): void {
+    const { id, store, address, incarnation, life } = hello;
+    const known = this.#find(hello);
+    if (known !== undefined && incarnation <= known.incarnation) return;
+    this.#put({ id, store, address, incarnation, life: life?.name ?? null, term: known?.term ?? 0 });
+  }
+
+  /** Takes messages of the process with this hello. They need not have been checked. */
+  hear(hello: Hello, messages: readonly Delivery[]): void {
+    let term = 0;
+    for (const { message } of messages)
+      if (sentAfterWrite.has(message.type) && isCount(message.term)) term = Math.max(term, message.term);
+    const known = this.#find(hello);
+    if (known !== undefined && term > known.term) this.#put({ ...known, term });
+  }
+
+  #find({ store }: Hello): Sighting | undefined {
+    return this.#all.find((sighting) => sighting.store === store);
+  }
+
+  #put(sighting: Sighting): void {
+    const others = this.#all.filter(({ store }) => store !== sighting.store);
+    this.#all = [...others, sighting].slice(-2 * maxNodes);
+    this.#onChange(this.#all);
+  }
+}
+
+export function isSighting(value: unknown): value is Sighting {
+  return (
+    isRecord(value) &&
+    isNodeId(value['id']) &&
+    typeof value['store'] === 'string' &&
+    isAddress(value['address']) &&
+    isCount(value['incarnation']) &&
+    (value['life'] === null || typeof value['life'] === 'string') &&
+    isCount(value['term'])
+  );
+}
+
+/** In which way a store shows less than it has shown before; null: in none. */
+function findSetback({ incarnation, life }: Hello, known: Sighting): string | null {
+  if (incarnation < known.incarnation)
+    return `it is in life ${incarnation}, and was in life ${known.incarnation} before`;
+  // A life that calls again still tells the term in which it began.
+  if (life === undefined || life.name === known.life) return null;
+  if (incarnation === known.incarnation) return `it is in life ${incarnation} for the second time`;
+  return life.term < known.term ? `it is in term ${life.term}, and was in term ${known.term} before` : null;
+}

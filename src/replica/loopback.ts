@@ -1,0 +1,13 @@
+/** Points out `members` that only work on one machine, where they seem meant for several. */
+import { isLoopback, type Address } from '../address.js';
+
+/** Emits a warning of the process. The mix is not refused: all may run on one machine, or be reached through tunnels. */
+export function warnOfLoopback(members: ReadonlyMap<string, Address>): void {
+  const local = [...members].filter(([, address]) => isLoopback(address)).map(([id]) => id);
+  if (local.length === 0 || local.length === members.size) return;
+  process.emitWarning(
+    `\`members\` mixes loopback addresses (${local.join(', ')}) with others, and no other machine can call those. ` +
+      'Give each replica the address at which the others reach it, and use `listen` where it listens at another one',
+    'ElectorateWarning',
+  );
+}

@@ -1,0 +1,40 @@
+/** Names, with the resolver of the system, in namespaces that nothing leaves. */
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { temporaryFolder } from '../cluster/support.js';
+
+const program = fileURLToPath(new URL('../children/names.js', import.meta.url));
+const script = `
+  ip link set lo up
+  printf 'nameserver 127.0.0.1\\nsearch .\\noptions timeout:2 attempts:1\\n' > resolv; touch hosts
+  mount --bind resolv /etc/resolv.conf; mount --bind hosts /etc/hosts
+  exec "$@"`;
+
+async function runApart(...command: readonly string[]): Promise<string> {
+  await using folder = await temporaryFolder();
+  const options = { cwd: folder.path, env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' }, timeout: 60_000 };
+  const words = ['--net', '--mount', 'sh', '-ec', script, 'sh', ...command];
+  return (await promisify(execFile)('unshare', words, options)).stdout;
+}
+
+const isPossible = await runApart('true').then(
+  () => true,
+  () => false,
+);
+if (!isPossible)
+  process.stderr.write('Left out, since this machine gives no namespaces: a silent name server\n');
+
+(isPossible ? test : test.skip)(
+  'names that a silent server is asked for delay no other name, and a last known address is used at once',
+  async (t) => {
+    const [besideOne, besideTwo, moved, gone] = (await runApart(process.execPath, program, 'hosts')).split(
+      '\n',
+    );
+    t.deepEqual(
+      { besideOne, besideTwo, moved, gone },
+      { besideOne: '127.0.0.2', besideTwo: '127.0.0.3', moved: '127.0.0.2', gone: '127.0.0.3' },
+    );
+  },
+);

@@ -1,0 +1,65 @@
+/** Stores that are old copies, and stores that only look so. */
+import test from 'ava';
+import type { Hello } from '../../src/network/hello.js';
+import { Sightings } from '../../src/network/sightings.js';
+import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
+import { eventually } from '../cluster/support.js';
+import { deliveryOf, End, freePorts, membersOf } from './support.js';
+
+/** @param term left out: the hello of the first release */
+function helloOf(incarnation: number, term?: number, name = `life ${incarnation}`): Hello {
+  return {
+    group: 'g',
+    id: asNodeId('b'),
+    address: '127.0.0.1:1',
+    store: 'b',
+    incarnation,
+    configured: { term: asTerm(0), index: asLogIndex(0) },
+    ...(term === undefined ? {} : { life: { name, term: asTerm(term) } }),
+  };
+}
+
+/** b began life 3 in term 5, and has led term 7. */
+function seen(onChange = (): void => {}): Sightings {
+  const sightings = new Sightings([], onChange);
+  sightings.meet(helloOf(3, 5));
+  sightings.hear(helloOf(3, 5), [deliveryOf('b', 'a', { term: 7 })]);
+  return sightings;
+}
+
+test('a store with fewer lives, the same life again, or a lower term is an old copy', (t) => {
+  for (const hello of [helloOf(2, 7), helloOf(2), helloOf(3, 7, 'another'), helloOf(4, 6)])
+    t.is(seen().refuse(hello)?.reason, 'oldCopy');
+});
+
+test('a life that calls again, the next life, an earlier version and a new store are no old copies', (t) => {
+  for (const hello of [helloOf(3, 5), helloOf(4, 7), helloOf(4), { ...helloOf(1, 0), store: 'new' }])
+    t.is(seen().refuse(hello), null);
+});
+
+test('a candidate that crashed before it wrote its term is no old copy', (t) => {
+  const sightings = seen();
+  for (const type of ['preVoteRequest', 'voteRequest'])
+    sightings.hear(helloOf(3, 5), [deliveryOf('b', 'a', { type, term: 8 })]);
+  t.is(sightings.refuse(helloOf(4, 7)), null);
+});
+
+test('only a new life or term is written down, and no heartbeat', (t) => {
+  let changes = 0;
+  const sightings = seen(() => void (changes += 1));
+  sightings.meet(helloOf(3, 5));
+  for (const term of [7, 6, '9', 8.5]) sightings.hear(helloOf(3, 5), [deliveryOf('b', 'a', { term })]);
+  t.is(changes, 2);
+});
+
+test('a process that calls an old copy does not take itself for one', async (t) => {
+  const [one, two] = await freePorts(2);
+  const members = membersOf({ a: one, b: two });
+  const sightings = new Sightings([], () => {});
+  sightings.meet({ ...helloOf(3), address: `127.0.0.1:${two}` });
+  await using b = await new End('b', two, members).open(2);
+  await using a = await new End('a', one, members, { sightings }).open();
+  await eventually(async () => /old copy/u.test(a.network.links[0]?.problem ?? '') && b.foundOldBy.size > 0);
+  t.deepEqual([[...a.foundOldBy], [...b.foundOldBy]], [[], ['a']]);
+  t.is(a.stations.size, 0);
+});

@@ -1,0 +1,170 @@
+/** Replicas that move, come late, and come back with old copies of their folders. */
+import { once } from 'node:events';
+import { cp } from 'node:fs/promises';
+import { join } from 'node:path';
+import test from 'ava';
+import { noteReplica } from '../../src/cluster/data-dir.js';
+import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import type { Replica } from '../../src/replica/replica.js';
+import { eventually } from '../cluster/support.js';
+import { freePorts } from '../network/support.js';
+import { Group } from './group.js';
+
+type Addresses = Readonly<Record<string, string>>;
+const ids = ['a', 'b', 'c'];
+
+async function freeAddresses(): Promise<Record<'a' | 'b' | 'c', string>> {
+  const [a, b, c] = await freePorts(3);
+  return { a: `127.0.0.1:${a}`, b: `127.0.0.1:${b}`, c: `127.0.0.1:${c}` };
+}
+
+function replicaOf(group: Group, id: string): Replica {
+  const replica = group.running.get(id);
+  if (replica === undefined) throw new Error(`${id} was never started`);
+  return replica;
+}
+
+/** Resolves when each has found the two others and has written, with the addresses at which they were found. */
+async function whole(group: Group): Promise<Addresses> {
+  const found: Record<string, string> = {};
+  for (const replica of group.running.values()) {
+    await eventually(async () => {
+      const links = (await replica.status()).links.filter(({ connected }) => connected);
+      for (const { id, address } of links) found[id] = address;
+      return links.length === 2;
+    });
+    await replica.propose({ set: replica.id, to: 1 });
+  }
+  return found;
+}
+
+async function formed(): Promise<Group> {
+  const group = await Group.create();
+  await group.startAll();
+  await whole(group);
+  return group;
+}
+
+async function stopAll(group: Group): Promise<void> {
+  await Promise.all([...group.running.values()].map((replica) => replica.stop()));
+}
+
+/** Resolves with the reason when the replica takes no part. */
+async function out(replica: Replica): Promise<string> {
+  await eventually(async () => {
+    const { waitsFor, node } = await replica.status();
+    return waitsFor !== null && node === null;
+  });
+  return (await replica.status()).waitsFor ?? '';
+}
+
+test.serial(
+  'members that all come back at new addresses find each other, also when they swap them',
+  async (t) => {
+    await using group = await formed();
+    const fresh = await freeAddresses();
+    for (const members of [fresh, { a: fresh.b, b: fresh.c, c: fresh.a }]) {
+      await stopAll(group);
+      await group.startAll({ members });
+      t.deepEqual(await whole(group), members);
+    }
+  },
+);
+
+test.serial('members move one by one, though each is told only its own new address', async (t) => {
+  await using group = await formed();
+  const fresh = await freeAddresses();
+  for (const [id, address] of Object.entries(fresh)) {
+    await replicaOf(group, id).stop();
+    await group.start(id, { members: { ...group.members, [id]: address } });
+    t.is((await whole(group))[id], address);
+  }
+});
+
+test.serial('changeMembers moves a member, which keeps its store, and every log says so', async (t) => {
+  await using group = await formed();
+  const members = { ...group.members, a: (await freeAddresses()).a };
+  const placeAt = async (id: string): Promise<{ address?: string }> =>
+    (await replicaOf(group, id).status()).node?.configuration.places?.['a'] ?? {};
+  const before = await placeAt('b');
+  await replicaOf(group, 'b').changeMembers(members);
+  for (const id of ids) await eventually(async () => (await placeAt(id)).address === members.a);
+  t.deepEqual(await placeAt('b'), { ...before, address: members.a });
+  await replicaOf(group, 'a').stop();
+  // It introduces itself with its old address: only the log tells where it is.
+  await group.start('a', { listen: members.a });
+  t.deepEqual(await whole(group), members);
+});
+
+test.serial(
+  'a founder that lists itself at an address which the others do not reach is found by their `members`',
+  async (t) => {
+    await using group = await Group.create();
+    const members = { ...group.members, a: (await freeAddresses()).a };
+    await Promise.all([
+      group.start('a', { members, listen: group.members['a'] ?? '' }),
+      group.start('b'),
+      group.start('c'),
+    ]);
+    t.deepEqual(await whole(group), group.members);
+  },
+);
+
+test.serial('`members` that mix loopback with other addresses are pointed out at the start', async (t) => {
+  await using group = await Group.create();
+  const tls = await makeCredentials(await makeAuthority('g', 1), { group: 'g', id: 'a', days: 1 });
+  const warned = once(process, 'warning');
+  const members = { a: '127.0.0.1:7400', b: 'b.invalid:7400' };
+  // The start ends at its folder, before it calls anybody.
+  await t.throwsAsync(group.start('a', { tls, members, dataDir: process.execPath }), {
+    code: 'dataDirUnusable',
+  });
+  t.regex(
+    String((await warned)[0]),
+    /ElectorateWarning: `members` mixes loopback addresses \(a\).*`listen`/u,
+  );
+});
+
+test('a new replica is asked until the signal ends, without one for 10 s', async (t) => {
+  await using group = await Group.create();
+  const { a: own = '', b = '' } = group.members;
+  const a = await group.start('a', { members: { a: own } });
+  const leader = await a.waitForLeader();
+  const members = { a: own, b };
+  const patient = a.changeMembers(members, { signal: new AbortController().signal });
+  const signal = AbortSignal.timeout(200);
+  t.is(await a.changeMembers(members, { signal }).catch((error: unknown) => error), signal.reason);
+  const fromMs = performance.now();
+  t.like(await t.throwsAsync(a.changeMembers(members)), { code: 'nodeDown', details: { node: 'b' } });
+  t.true(performance.now() - fromMs >= 10_000);
+  t.deepEqual((await a.status()).leader, leader);
+  await group.start('b', { members });
+  await patient;
+  t.is((await a.status()).node?.configuration.voters.join(), 'a,b');
+});
+
+test('an old copy is refused by members that have restarted, however often it starts, and the newest folder is let in', async (t) => {
+  await using group = await formed();
+  const [copy, ofLowerTerm] = [join(group.path, 'copy'), join(group.path, 'lower')];
+  await stopAll(group);
+  for (const to of [copy, ofLowerTerm]) await cp(join(group.path, 'a'), to, { recursive: true });
+  // Both are needed for each write, so b sees a in a later term.
+  const [, b] = await Promise.all([group.start('a'), group.start('b')]);
+  await b.propose({ set: 'x', to: 1 });
+  await stopAll(group);
+  await group.start('b');
+  for (let start = 0; start < 2; start += 1) {
+    await using a = await group.start('a', { dataDir: copy });
+    t.regex(
+      await out(a),
+      /^b: .* of a is an old copy \(it is in life 2 for the second time\).*changeMembers/u,
+    );
+  }
+  {
+    noteReplica(ofLowerTerm, { lives: 9 });
+    await using a = await group.start('a', { dataDir: ofLowerTerm });
+    t.regex(await out(a), /old copy \(it is in term/u);
+  }
+  await Promise.all([group.start('a'), group.start('c')]);
+  t.deepEqual(await whole(group), group.members);
+});
