@@ -556,6 +556,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
   ],
 
   'raft/membership.ts': [
+    ['a new address is no change', 'hasAddresses(configuration, target)', 'true'],
+    ['a change that is given up moves a member', '...places, ...unmoved', '...unmoved, ...places'],
     ['slow link: a new voter behind it is given up', '?.linkPatienceMs ?? 0)', '?.linkPatienceMs ?? 0) * 0'],
     ['a group with slow disks gets no new voter', '2 * quorumPatienceMs(state)', '0'],
     ['§4.2.1: a new voter with a large state is given up', ' || isInstalling(state, time, peer)', ''],
