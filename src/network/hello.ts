@@ -42,7 +42,7 @@ export function readHello(header: unknown): Hello | null {
   }
 }
 
-function isLife(value: unknown): boolean {
+export function isLife(value: unknown): boolean {
   return isRecord(value) && typeof value['name'] === 'string' && isCount(value['term']);
 }
 

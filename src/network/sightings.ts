@@ -8,13 +8,11 @@ import { maxNodes } from '../limits.js';
 import { isNodeId } from '../options.js';
 import type { NodeId } from '../raft/brands.js';
 import { isCount, isRecord } from '../storage/parse-stored.js';
-import type { Hello } from './hello.js';
+import { isLife, type Hello } from './hello.js';
 import type { Refusal } from './refusal.js';
 
 /** The newest life of a store that was met. */
-export interface Sighting extends Pick<Hello, 'id' | 'store' | 'address' | 'incarnation'> {
-  /** The random name of that life; null: its version tells none. */
-  readonly life: string | null;
+export interface Sighting extends Pick<Hello, 'id' | 'store' | 'address' | 'incarnation' | 'life'> {
   /** The highest term that the store is known to have written. */
   readonly term: number;
 }
@@ -55,8 +53,15 @@ export class Sightings {
   meet(hello: Hello): void {
     const { id, store, address, incarnation, life } = hello;
     const known = this.#find(hello);
-    if (known !== undefined && incarnation <= known.incarnation) return;
-    this.#put({ id, store, address, incarnation, life: life?.name ?? null, term: known?.term ?? 0 });
+    if (known?.incarnation === incarnation && known.life?.name === life?.name) return;
+    this.#put({
+      id,
+      store,
+      address,
+      incarnation,
+      ...(life === undefined ? {} : { life }),
+      term: known?.term ?? 0,
+    });
   }
 
   /** Takes messages of the process with this hello. They need not have been checked. */
@@ -86,7 +91,7 @@ export function isSighting(value: unknown): value is Sighting {
     typeof value['store'] === 'string' &&
     isAddress(value['address']) &&
     isCount(value['incarnation']) &&
-    (value['life'] === null || typeof value['life'] === 'string') &&
+    (value['life'] === undefined || isLife(value['life'])) &&
     isCount(value['term'])
   );
 }
@@ -96,7 +101,9 @@ function findSetback({ incarnation, life }: Hello, known: Sighting): string | nu
   if (incarnation < known.incarnation)
     return `it is in life ${incarnation}, and was in life ${known.incarnation} before`;
   // A life that calls again still tells the term in which it began.
-  if (life === undefined || life.name === known.life) return null;
-  if (incarnation === known.incarnation) return `it is in life ${incarnation} for the second time`;
+  if (life === undefined || life.name === known.life?.name) return null;
+  // Of two lives with one number, the one that began in the later term is the original: it is brought back after a copy was refused.
+  if (incarnation === known.incarnation && life.term <= (known.life?.term ?? life.term))
+    return `it is in life ${incarnation} for the second time`;
   return life.term < known.term ? `it is in term ${life.term}, and was in term ${known.term} before` : null;
 }

@@ -320,7 +320,8 @@ export class ReplicaSupervisor {
     this.#notes.add({ oldCopy: reason });
     const { id: node, incarnation } = this.#node.status;
     this.#emit({ type: 'failed', code: 'storeLost', reason }, { node, incarnation });
-    await this.#node.retire();
+    // Without a goodbye: the newest folder may come back with the number of this life, and has to be heard.
+    await this.#node.stop();
   }
 
   #settingsOf(incarnation: number): NodeSettings {

@@ -28,13 +28,23 @@ function seen(onChange = (): void => {}): Sightings {
 }
 
 test('a store with fewer lives, the same life again, or a lower term is an old copy', (t) => {
-  for (const hello of [helloOf(2, 7), helloOf(2), helloOf(3, 7, 'another'), helloOf(4, 6)])
+  for (const hello of [helloOf(2, 7), helloOf(2), helloOf(3, 5, 'another'), helloOf(4, 6)])
     t.is(seen().refuse(hello)?.reason, 'oldCopy');
 });
 
 test('a life that calls again, the next life, an earlier version and a new store are no old copies', (t) => {
   for (const hello of [helloOf(3, 5), helloOf(4, 7), helloOf(4), { ...helloOf(1, 0), store: 'new' }])
     t.is(seen().refuse(hello), null);
+});
+
+test('the original is let in after a copy of a lower term has used the number of its next life', (t) => {
+  const sightings = new Sightings([], () => {});
+  sightings.meet(helloOf(3, 5, 'copy'));
+  const original = helloOf(3, 7);
+  t.is(sightings.refuse(original), null);
+  sightings.meet(original);
+  sightings.hear(original, [deliveryOf('b', 'a', { term: 8 })]);
+  t.is(sightings.refuse(original), null);
 });
 
 test('a candidate that crashed before it wrote its term is no old copy', (t) => {

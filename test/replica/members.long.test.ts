@@ -168,3 +168,27 @@ test('an old copy is refused by members that have restarted, however often it st
   await Promise.all([group.start('a'), group.start('c')]);
   t.deepEqual(await whole(group), group.members);
 });
+
+test('the newest folder is heard by a member that has let its old copy in', async (t) => {
+  await using group = await formed();
+  const copy = join(group.path, 'copy');
+  await stopAll(group);
+  await cp(join(group.path, 'a'), copy, { recursive: true });
+  // As if it were copied while life 2 ran, before the election.
+  noteReplica(copy, { lives: 2 });
+  const [, b] = await Promise.all([group.start('a'), group.start('b')]);
+  await b.propose({ set: 'x', to: 1 });
+  await stopAll(group);
+  // Nobody stands before the newest folder is back.
+  const patient = { electionJitterMs: 100_000_000 };
+  const [old, c] = await Promise.all([
+    group.start('a', { ...patient, dataDir: copy }),
+    group.start('c', patient),
+  ]);
+  await eventually(async () => (await c.status()).links.some(({ connected }) => connected));
+  const knowing = await group.start('b', patient);
+  t.regex(await out(old), /^b: .*old copy/u);
+  await Promise.all([old.stop(), knowing.stop()]);
+  const a = await group.start('a');
+  t.deepEqual(await a.read({ get: 'x' } as never), { x: 1 } as never);
+});
