@@ -35,6 +35,7 @@ for (const countsBytes of [true, undefined]) {
       onFrame: ignore,
       onNonsense: ignore,
       onLost: ignore,
+      onFailed: ignore,
       onRefused: ignore,
     });
     t.teardown(() => {
