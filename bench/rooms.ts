@@ -26,7 +26,7 @@ export const sharedFiles: readonly string[] = [
 
 /** By folder. `*.ts` stands for the shared files, which every room but `raft` may use. */
 export const rooms: Readonly<Record<string, Room>> = {
-  cli: { contents: 'the commands: a table of options and one call each', imports: ['report'] },
+  cli: { contents: 'the commands: a table of options and one call each', imports: ['report', 'replica'] },
   report: {
     contents: 'a result as headings, sentences, tables and charts, and two renderers: text and HTML',
     imports: ['lab'],

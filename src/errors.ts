@@ -57,6 +57,8 @@ export type ErrorCode =
    * cure: it lacks what the other nodes count on. Nothing was overwritten; found a new cluster.
    */
   | 'storeLost'
+  /** Nothing was recovered: a member of the group still answers. Stop it, or say `--force`. */
+  | 'memberAnswers'
   /** The data folder can't be made, read or written. See to its path and permissions. */
   | 'dataDirUnusable'
   /** A node did not start; `details.node` says which. Nothing is left running. */

@@ -7,6 +7,7 @@ import { checks } from '../src/cli/checks.js';
 import { createProgram } from '../src/cli/command.js';
 import { measuring } from '../src/cli/experiments.js';
 import { host } from '../src/cli/host.js';
+import { recover } from '../src/cli/recover.js';
 import { results } from '../src/cli/results.js';
 import { up } from '../src/cli/up.js';
 
@@ -38,7 +39,7 @@ function headingsOf(text: string): string[] {
 }
 
 test('every command that a page shows is accepted with its options, and every script is there', async (t) => {
-  const commands = [up, ...measuring, ...results, host, certificates, ...checks].map((spec) => ({
+  const commands = [up, ...measuring, ...results, host, certificates, recover, ...checks].map((spec) => ({
     ...spec,
     run: () => {},
   }));

@@ -5,6 +5,7 @@ import { checks } from './checks.js';
 import { createProgram } from './command.js';
 import { measuring } from './experiments.js';
 import { host } from './host.js';
+import { recover } from './recover.js';
 import { results } from './results.js';
 import { up } from './up.js';
 
@@ -12,6 +13,6 @@ export const program: Command = createProgram({
   'Commands:': [up, ...measuring.slice(0, 3)],
   'Look closer at a result:': results,
   'Look closer at the protocol:': measuring.slice(3),
-  'On several machines:': [host, certificates],
+  'On several machines:': [host, certificates, recover],
   'Check the protocol, in virtual time:': checks,
 });

@@ -7,8 +7,8 @@ import { flushFolder, putFile, putFileAside } from '../files.js';
 import { isSighting, type Sighting } from '../network/sightings.js';
 import { isNodeId } from '../options.js';
 import { plainText } from '../plain-text.js';
-import type { Configuration } from '../raft/configuration.js';
-import { isConfiguration, isCount, isRecord } from '../storage/parse-stored.js';
+import type { Configuration, Generation } from '../raft/configuration.js';
+import { isConfiguration, isCount, isGeneration, isRecord } from '../storage/parse-stored.js';
 
 const fileName = 'electorate.json';
 const format = 1;
@@ -45,6 +45,8 @@ export interface ReplicaRecord {
   readonly sightings?: readonly Sighting[];
   /** Why another member has refused this folder as an old copy. It takes no part any more. */
   readonly oldCopy?: string | null;
+  /** The generation that has made this folder an old copy. A recovery of this folder has to begin a later one. */
+  readonly leftOutBy?: Generation;
   /** The configuration to boot with, as it was when the group was formed; null: it has not joined one yet. */
   readonly founding: Configuration | null;
 }
@@ -175,5 +177,6 @@ function isReplicaRecord(value: unknown): value is ReplicaRecord {
   const { sightings = [], oldCopy = null } = value;
   if (!Array.isArray(sightings) || !sightings.every(isSighting)) return false;
   if (oldCopy !== null && typeof oldCopy !== 'string') return false;
+  if ('leftOutBy' in value && !isGeneration(value['leftOutBy'])) return false;
   return value['founding'] === null || isConfiguration(value['founding']);
 }

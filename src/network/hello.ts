@@ -2,8 +2,9 @@
 import { isAddress } from '../address.js';
 import { isNodeId } from '../options.js';
 import type { NodeId, Term } from '../raft/brands.js';
+import type { Generation } from '../raft/configuration.js';
 import type { LogPosition } from '../raft/log.js';
-import { isCount, isPosition, isRecord } from '../storage/parse-stored.js';
+import { isCount, isGeneration, isPosition, isRecord } from '../storage/parse-stored.js';
 
 export interface Hello {
   readonly group: string;
@@ -14,8 +15,10 @@ export interface Hello {
   readonly incarnation: number;
   /** Of a replica: a random name of that life, and the term in its store when it began. Earlier versions leave it out. */
   readonly life?: { readonly name: string; readonly term: Term };
-  /** The caller takes no part yet, and hangs up when it has the answer. */
+  /** The caller wants no connection, and hangs up when it has the answer. */
   readonly onlyAsks?: boolean;
+  /** Of a member of a recovered group, when it calls a process that may have been left out. */
+  readonly generation?: Generation | undefined;
   /** The random name of its store. */
   readonly store: string;
   /** The entry that gave the newest configuration it knows; (0, 0): it knows of none. */
@@ -56,6 +59,7 @@ function isHello(value: unknown): value is Hello {
     (value['life'] === undefined || isLife(value['life'])) &&
     isCount(value['incarnation']) &&
     value['incarnation'] >= 1 &&
+    (value['generation'] === undefined || isGeneration(value['generation'])) &&
     isPosition(value['configured'])
   );
 }

@@ -9,6 +9,7 @@ import { writeAddress, type Address } from '../address.js';
 import { maxNodes } from '../limits.js';
 import { plainText } from '../plain-text.js';
 import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
+import { listsStore } from '../raft/configuration.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import type { Sightings } from './sightings.js';
 import { Door, type Visit } from './door.js';
@@ -59,6 +60,8 @@ interface Listener {
   onLost(id: NodeId, why: string): void;
   /** Another process has found that the store of this one is an old copy. */
   onOldCopy?(by: NodeId, detail: string): void;
+  /** Takes each hello with the verdict of `refuse`, and may refuse it for another reason. */
+  judgeGeneration?(hello: Hello, refusal: Refusal | null): Refusal | null;
   /** Reported at most once a second. @param by null: this process has refused somebody */
   onRefused(refusal: Refusal, by: NodeId | null, times: number): void;
   introduce(certified: CertifiedName | null): unknown;
@@ -100,6 +103,11 @@ export class Network {
   /** How many connections and texts of others this process has refused. */
   get refused(): number {
     return this.#refusals.get(null)?.total ?? 0;
+  }
+
+  /** Null: the node of this process has not joined. */
+  get hello(): Hello | null {
+    return this.#hello;
   }
 
   get members(): ConfigurationInForce {
@@ -145,6 +153,9 @@ export class Network {
     this.#members = members;
     if (this.#hello === null) return;
     this.#hello = { ...this.#hello, configured: members.position };
+    // A new member lets everybody in until it has read of the recovery.
+    for (const visit of this.#visits)
+      if (listsStore(members.configuration.generation, visit.hello.store)) visit.end();
     this.#callMembers();
   }
 
@@ -257,8 +268,9 @@ export class Network {
 
   #judge(hello: Hello, certified: CertifiedName | null): Refusal | null {
     const { group, id } = this.#init;
+    const ruled = refuse(hello, { group, id }, this.#members, certified);
     const refusal =
-      refuse(hello, { group, id }, this.#members, certified) ?? this.#init.sightings?.refuse(hello) ?? null;
+      this.#listener.judgeGeneration?.(hello, ruled) ?? ruled ?? this.#init.sightings?.refuse(hello) ?? null;
     if (refusal !== null) return refusal;
     // Whoever says that it knows newer members is let in and called, and may not be one.
     if (!this.#peers.has(hello.id) && this.#peers.size >= 2 * maxNodes)

@@ -15,6 +15,8 @@ export interface Refusal {
     | 'otherStore'
     /** Its store has fewer lives, or a lower term, than it has shown before. */
     | 'oldCopy'
+    /** Its store was left out when the group was recovered. */
+    | 'oldGeneration'
     | 'otherVersion'
     /** Its introduction makes no sense. */
     | 'malformed'

@@ -44,6 +44,11 @@ export interface Configuration {
 /** The aim of a change of the members: a configuration that is not joint. */
 export type Members = Pick<Configuration, 'voters' | 'learners' | 'places'>;
 
+/** True when a recovery has left this store out. */
+export function listsStore(generation: Generation | undefined, store: string): boolean {
+  return generation?.leftOut.some((member) => member.store === store) ?? false;
+}
+
 export function isVoter(configuration: Configuration, id: NodeId): boolean {
   return configuration.voters.includes(id) || (configuration.oldVoters?.includes(id) ?? false);
 }

@@ -6,6 +6,7 @@ import { messageOf } from '../errors.js';
 import { ask } from '../network/ask.js';
 import type { Hello } from '../network/hello.js';
 import { Peer } from '../network/peer.js';
+import type { Refusal } from '../network/refusal.js';
 import { versions } from '../network/versions.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
@@ -54,14 +55,15 @@ export async function introductionOf(
  * one that says so; null: none does.
  */
 export async function findLaterMembers(
-  { id, incarnation, lastLogTerm, lastLogIndex }: NodeStatus,
+  { id, incarnation, lastLogTerm, lastLogIndex, configuration: { generation } }: NodeStatus,
   store: string,
   options: ResolvedReplicaOptions,
   signal: AbortSignal,
 ): Promise<NodeId | null> {
   const { group, members, node } = options;
   const configured = { term: lastLogTerm, index: lastLogIndex };
-  const self = { group, id, address: members[id] ?? '', store, incarnation, configured, onlyAsks: true };
+  // The generation goes along: members that were left out would take a recovered backup for an old copy.
+  const self = { group, id, address: members[id] ?? '', store, incarnation, configured, generation };
   const over = new AbortController();
   const timer = setTimeout(() => over.abort(), node.electionTimeoutMs);
   const forget = onAbort(signal, () => over.abort());
@@ -69,7 +71,7 @@ export async function findLaterMembers(
     othersIn(options).map(async ([other, address]) => {
       while (!over.signal.aborted) {
         const isLater =
-          (await knowsLater({ id: other, address }, self, options, over.signal)) &&
+          knowsLater(await greet({ id: other, address }, self, options, over.signal), self) &&
           !(await dependsOnSelf(other, address, options));
         if (isLater === true) over.abort();
         if (isLater !== null) return isLater ? other : null;
@@ -83,30 +85,42 @@ export async function findLaterMembers(
   return knowing.find((other) => other !== null) ?? null;
 }
 
-/** Calls a process and hangs up after its hello, which tells of its members in every version. Null: it has not said. */
-async function knowsLater(
+/** A hello tells of the members in every version. Null: the process has not said. */
+function knowsLater(answer: Hello | Refusal | null, self: Hello): boolean | null {
+  if (answer === null) return null;
+  // Only a process whose members are no older than the caller's, or that has met a later life of it, refuses it for these reasons.
+  if ('reason' in answer)
+    return ['notAMember', 'otherStore', 'oldCopy', 'oldGeneration'].includes(answer.reason) ? true : null;
+  // A node that has just begun has yet to tell its supervisor of the members in its log.
+  return answer.configured.index === 0 ? null : isOlder(self.configured, answer.configured);
+}
+
+/** Calls a process, and hangs up after its answer. Null: there was none. */
+export async function greet(
   other: { readonly id: NodeId; readonly address: string },
   self: Hello,
   { credentials }: ResolvedReplicaOptions,
   signal: AbortSignal,
-): Promise<boolean | null> {
+): Promise<Hello | Refusal | null> {
+  // A hello has to fit into a header, so it lists no other member that was left out.
+  const generation = self.generation && {
+    ...self.generation,
+    leftOut: self.generation.leftOut.filter(({ id }) => id === other.id),
+  };
   return await new Promise((resolve) => {
-    const end = (isLater: boolean | null): void => {
+    const end = (answer: Hello | Refusal | null): void => {
       forget();
       peer.close();
-      resolve(isLater);
+      resolve(answer);
     };
     const peer = new Peer(
       { id: other.id, addresses: () => [other.address] },
-      () => self,
+      () => ({ ...self, generation, onlyAsks: true }),
       { credentials, versions },
       {
         judge: () => null,
-        // A node that has just begun has yet to tell its supervisor of the members in its log.
-        onMet: ({ configured }) => end(configured.index === 0 ? null : isOlder(self.configured, configured)),
-        // Only a process whose members are no older than the caller's, or that has met a later life of it, refuses it for these reasons.
-        onRefused: ({ reason }) =>
-          end(['notAMember', 'otherStore', 'oldCopy'].includes(reason) ? true : null),
+        onMet: end,
+        onRefused: end,
         onLost: () => end(null),
         onNonsense: () => end(null),
         onFrame: () => {},

@@ -30,6 +30,7 @@ import { Authority } from '../mandate/authority.js';
 import { machineClocks } from '../mandate/suspension.js';
 import { awaitFounding, findLaterMembers, introductionOf } from './asking.js';
 import type { Introduction } from './founding.js';
+import { Generations } from './generations.js';
 import type { Monitor } from './monitor.js';
 import { Notes } from './notes.js';
 import { Ports } from './ports.js';
@@ -47,6 +48,7 @@ export class ReplicaSupervisor {
   readonly #router: Router<Station | NodeLife>;
   readonly #network: Network;
   readonly #node: NodeSupervisor;
+  readonly #generations: Generations;
   readonly #authority: Authority;
   readonly #ports: Ports;
   readonly #notes: Notes;
@@ -100,6 +102,15 @@ export class ReplicaSupervisor {
       post: (message, ports) => this.#post(message, ports),
       observe: (batch) => this.#observe(batch),
     });
+    this.#generations = new Generations(options, this.#stopping.signal, {
+      hello: () => (this.#isOldCopy ? null : this.#network.hello),
+      configuration: () => this.#network.members.configuration,
+      nodeStatus: () => this.#ports.nodeStatus(),
+      onLeftOut: (leftOutBy, reason) => {
+        this.#notes.add({ leftOutBy });
+        this.#meanwhile(this.#endAsOldCopy(`an empty folder: ${reason}`));
+      },
+    });
     const address = members[id] ?? '';
     const { credentials } = options;
     this.#network = new Network(
@@ -122,6 +133,7 @@ export class ReplicaSupervisor {
           this.#ports.unbridge(from);
           this.#emit({ type: 'disconnected', reason }, { node: from });
         },
+        judgeGeneration: (hello, refusal) => this.#generations.judge(hello, refusal),
         onOldCopy: (by, detail) => this.#meanwhile(this.#endAsOldCopy(`${by}: ${detail}`)),
         onRefused: ({ reason, detail }, by, times) => {
           this.#emit({
@@ -206,12 +218,14 @@ export class ReplicaSupervisor {
     this.#authority.confirm(term);
   }
 
-  /** @throws ElectorateError `nodeDown` when the process can't be reached, or is another one */
+  /** @throws ElectorateError `nodeDown` when the process can't be reached, or is another one; `storeLost` when a recovery has left it out */
   async identify(id: NodeId, address: string): Promise<Identified> {
     try {
       const { store } = await introductionOf(id, address, this.#init.options);
+      this.#generations.checkAdded(id, store);
       return { id, store };
     } catch (error) {
+      if (error instanceof ElectorateError) throw error;
       const why = `Replica ${id} does not answer at ${address}: ${messageOf(error)}. Start it first`;
       throw new ElectorateError('nodeDown', why, { details: { node: id }, cause: error });
     }
@@ -290,8 +304,14 @@ export class ReplicaSupervisor {
       begin();
     };
     const hasOthers = Object.keys(this.#init.options.members).length > 1;
-    const node = hasOthers ? await this.#ports.nodeStatus() : null;
-    if (node === null || !isSoleVoter(node.configuration, node.id)) takePart();
+    const node = await this.#ports.nodeStatus();
+    // The node tells its members only when it has begun, and founders that were left out must not get in until then. No position in
+    // this generation is earlier than this one.
+    if (node?.configuration.generation !== undefined) {
+      const position = { term: node.configuration.generation.term, index: asLogIndex(1) };
+      this.#learnMembers({ position, configuration: node.configuration });
+    }
+    if (node === null || !hasOthers || !isSoleVoter(node.configuration, node.id)) takePart();
     else this.#meanwhile(this.#refuseOldCopy(node).then(takePart));
   }
 

@@ -12,7 +12,7 @@ import { flattenEntries, unflattenEntries } from '../flat.js';
 import { asTerm } from '../raft/brands.js';
 import { followWrite, lastIndexOf, startOfLog, termAt, type Entry, type WrittenLog } from '../raft/log.js';
 import { findDamage } from './level-journal.js';
-import { continues, isBase, isEntry, isHardState } from './parse-stored.js';
+import { continues, isBase, isEntry, isHardState, isRecord } from './parse-stored.js';
 import { SnapshotFile } from './snapshot-file.js';
 import {
   isOwner,
@@ -46,18 +46,7 @@ export async function openLevelStore(
   owner: StoreOwner,
   { founded = false }: { readonly founded?: boolean } = {},
 ): Promise<Store> {
-  await inspectFolder(path, founded);
-  if (await isOpenHere(path)) throw refusal('storeLocked', path, 'this process has it open already');
-  const level: Level = new ClassicLevel(path, levelOptions);
-  try {
-    await level.open();
-  } catch (error) {
-    const refused = openError(path, error);
-    if (refused.code !== 'storeLost' || founded || !(await isEmpty(path))) throw refused;
-    // The power failed while the store was made: LevelDB does not flush its first list of files.
-    await ClassicLevel.destroy(path);
-    await level.open();
-  }
+  const level = await openLevel(path, founded);
   try {
     const { stored, starts } = await readAll(level, path, owner, founded);
     const snapshots = await SnapshotFile.open(join(path, 'snapshot'));
@@ -93,6 +82,37 @@ export async function openLevelStore(
     await level.close();
     throw error;
   }
+}
+
+/**
+ * The name of the group that an existing store belongs to.
+ * @throws ElectorateError as {@link openLevelStore} does
+ */
+export async function readGroup(path: string): Promise<string> {
+  const level = await openLevel(path, true);
+  try {
+    const owner = (await readRecords(level, path)).get(ownerKey);
+    if (isRecord(owner) && typeof owner['group'] === 'string') return owner['group'];
+    throw refusal('storeForeign', path, 'it names no group');
+  } finally {
+    await level.close();
+  }
+}
+
+async function openLevel(path: string, founded: boolean): Promise<Level> {
+  await inspectFolder(path, founded);
+  if (await isOpenHere(path)) throw refusal('storeLocked', path, 'this process has it open already');
+  const level: Level = new ClassicLevel(path, levelOptions);
+  try {
+    await level.open();
+  } catch (error) {
+    const refused = openError(path, error);
+    if (refused.code !== 'storeLost' || founded || !(await isEmpty(path))) throw refused;
+    // The power failed while the store was made: LevelDB does not flush its first list of files.
+    await ClassicLevel.destroy(path);
+    await level.open();
+  }
+  return level;
 }
 
 /**

@@ -1,0 +1,105 @@
+/** `electorate recover`: lets one replica go on alone when the majority of its group is lost. */
+import { resolve } from 'node:path';
+import { ElectorateError } from '../errors.js';
+import { refuseOption, resolveOptions } from '../option-table.js';
+import { isQuorum } from '../raft/ballot.js';
+import { configurationInForce, lastPositionOf } from '../raft/log.js';
+import { findAnswering, planRecovery, writeRecovery, type Recovery } from '../replica/recovery.js';
+import type { StoppedFolder } from '../replica/stopped-folder.js';
+import { listed } from '../wording.js';
+import type { CommandSpec } from './command.js';
+
+const table = {
+  dryRun: {
+    type: 'switch',
+    default: false,
+    flag: '--dry-run',
+    about: 'only say what would be done, and what may be lost',
+  },
+  force: { type: 'switch', default: false, flag: '--force', about: 'recover although a member answers' },
+  afterToken: {
+    type: 'count',
+    least: 0,
+    most: 2 ** 40,
+    default: 0,
+    flag: '--after-token <term>',
+    about: 'the highest fencing token that your database has seen, if the folders are old backups',
+  },
+} as const;
+
+export const recover: CommandSpec = {
+  usage: 'recover <folder...>',
+  summary: 'let one replica go on alone when the majority is lost for good',
+  description:
+    'Stop all replicas, and name every data folder that is left. The newest one becomes the only member of its group, in a later term. ' +
+    'Writes that it lacks are lost. The other members have to be emptied and added again. It takes a few seconds.',
+  examples: ['recover --dry-run ./copy-of-b ./data', 'recover ./data'],
+  options: table,
+  run: async ([given], paths) => {
+    const { dryRun, force, afterToken } = resolveOptions(table, given);
+    if (new Set(paths.map((path) => resolve(path))).size < paths.length)
+      refuseOption('folders', paths, 'to be named once each');
+    // Loaded only here: it needs LevelDB.
+    const { openStoppedFolder } = await import('../replica/stopped-folder.js');
+    const folders: StoppedFolder[] = [];
+    try {
+      for (const path of paths) folders.push(await openStoppedFolder(path));
+      const recovery = planRecovery(folders, afterToken);
+      say(...folders.map(describeFolder), '', ...describePlan(recovery, folders), '');
+      const answering = force ? [] : await findAnswering(recovery);
+      if (answering.length > 0) {
+        const remedy = 'Stop every replica first: two groups could lead. `force` overrules this';
+        throw new ElectorateError(
+          'memberAnswers',
+          `Nothing was changed. Still answering: ${listed(answering)}. ${remedy}`,
+        );
+      }
+      if (dryRun) return say('Nothing was changed. Run it without --dry-run to recover.');
+      await writeRecovery(recovery);
+      const { id, path } = recovery.survivor;
+      say(
+        `Recovered. Do not recover another folder of this group. Next:`,
+        `1. Start ${id} with ${path} as its dataDir. It leads alone.`,
+        '2. Move the folders of the other replicas aside, and start them with empty ones.',
+        `3. Add them with changeMembers on ${id}.`,
+      );
+    } finally {
+      await Promise.all(folders.map(({ store }) => store.close()));
+    }
+  },
+};
+
+function say(...lines: readonly string[]): void {
+  process.stdout.write(`${lines.join('\n')}\n`);
+}
+
+function describeFolder({ path, id, group, log }: StoppedFolder): string {
+  const { index, term } = lastPositionOf(log);
+  const { voters, generation } = configurationInForce(log).configuration;
+  return `${path}: ${id} of ${group}, generation ${generation?.number ?? 0}, last entry ${index} of term ${term}, voters ${voters.join(', ')}`;
+}
+
+function describePlan(
+  { survivor: { id, path, log }, generation }: Recovery,
+  folders: readonly StoppedFolder[],
+): string[] {
+  const { configuration } = configurationInForce(log);
+  const { index, term } = lastPositionOf(log);
+  const leftOut = [...new Set(generation.leftOut.map((member) => member.id))].toSorted();
+  const present = folders.filter((folder) => configuration.places?.[folder.id]?.store === folder.storeName);
+  const isMajority = isQuorum(
+    configuration,
+    present.map((folder) => folder.id),
+  );
+  return [
+    `The newest is ${path}. ${id} becomes the only member, in generation ${generation.number}, with tokens above ${generation.term}.`,
+    `Left out: ${listed(leftOut) || 'nobody'}.`,
+    `May be lost: every write after entry ${index} of term ${term}, even if it was acknowledged.`,
+    `May appear: writes that ${id} has stored, even if they were never acknowledged.`,
+    ...(isMajority
+      ? [
+          'These folders are a majority. Unless one is a backup, their replicas can go on without a recovery, and lose nothing.',
+        ]
+      : []),
+  ];
+}

@@ -1,0 +1,74 @@
+/** The data folder of a replica that does not run, opened for a recovery. */
+import { hasStore, storePathOf } from '../cluster/data-dir.js';
+import { findIdentity, type Identity, type ReplicaRecord } from '../cluster/identity.js';
+import { ElectorateError, messageOf } from '../errors.js';
+import { refuseOption } from '../option-table.js';
+import { asLogIndex, asNodeId, type NodeId } from '../raft/brands.js';
+import { createLog, emptyBase, holds, type RaftLog } from '../raft/log.js';
+import { openLevelStore, readGroup } from '../storage/level-store.js';
+import { noOlderCopy, ownerOf, type Store } from '../storage/store.js';
+
+export interface StoppedFolder {
+  readonly path: string;
+  readonly id: NodeId;
+  readonly group: string;
+  readonly record: ReplicaRecord;
+  /** The random name by which the group knows the store. */
+  readonly storeName: string;
+  /** Locked until the caller closes it, so that no replica starts meanwhile. */
+  readonly store: Store;
+  readonly log: RaftLog;
+}
+
+/** @throws ElectorateError `invalidOption`, `storeLocked`, `storeForeign`, `storeLost` or `dataDirUnusable`, with nothing left open */
+export async function openStoppedFolder(path: string): Promise<StoppedFolder> {
+  const { replica: record, voters, group: storeName } = identityOf(path);
+  if (record === null) return refuseOption('folder', path, 'to be of a replica, and not of a cluster');
+  const id = asNodeId(voters[0] ?? '');
+  const storePath = storePathOf(path, id);
+  if (record.founding === null || !hasStore(storePath))
+    return refuseOption('folder', path, 'to hold a store (leave an emptied one out)');
+  const group = await readGroup(storePath).catch(withRemedy);
+  const store = await openLevelStore(storePath, ownerOf(group, id), { founded: true }).catch(withRemedy);
+  try {
+    const { base, entries, snapshot } = store.initial;
+    let log = createLog(base ?? emptyBase(record.founding), entries);
+    if (snapshot !== null && !holds(log, snapshot.position)) {
+      // The replica ended between saving its leader's snapshot and dropping its own log. Its next start would do the same as this.
+      const truncateFrom = entries.length === 0 ? null : asLogIndex(log.base.index + 1);
+      const { position, inForce } = snapshot;
+      await store.write({ hardState: null, truncateFrom, entries: [], base: { position, inForce } });
+      log = createLog(snapshot);
+    }
+    return { path, id, group, record, storeName, store, log };
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+function identityOf(path: string): Identity {
+  let why = 'it is empty';
+  try {
+    const identity = findIdentity(path);
+    if (identity !== null) return identity;
+  } catch (error) {
+    why = messageOf(error);
+  }
+  return refuseOption(
+    'folder',
+    path,
+    `to be the \`dataDir\` of a replica, with its electorate.json (${why})`,
+  );
+}
+
+function withRemedy(error: unknown): never {
+  if (!(error instanceof ElectorateError)) throw error;
+  const { code, message, details } = error;
+  const remedy = code === 'storeLocked' ? 'Stop its replica first' : 'Mend that, or leave this folder out';
+  // Here an older copy is better than none.
+  throw new ElectorateError(code, `${message.replace(`. ${noOlderCopy}`, '')}. ${remedy}`, {
+    details,
+    cause: error,
+  });
+}

@@ -1,0 +1,40 @@
+/** Which replicas stop when they are told of a generation. */
+import test from 'ava';
+import { asNodeId, asTerm } from '../../src/raft/brands.js';
+import type { Generation } from '../../src/raft/configuration.js';
+import { isLeftOut } from '../../src/replica/generations.js';
+
+const a = asNodeId('a');
+
+function generationOf(number: number, term: number, survivor = 'c'): Generation {
+  return {
+    number,
+    term: asTerm(term),
+    survivor: asNodeId(survivor),
+    leftOut: [{ id: a, address: 'h:1', store: 'listed' }],
+  };
+}
+
+for (const [who, stops, store, term, known] of [
+  ['a listed store, whatever its term', true, 'listed', 500, {}],
+  ['a member that the survivor never heard of', true, 'other', 7, {}],
+  ['a member of the generation before', true, 'other', 51, { generation: generationOf(1, 50) }],
+  ['an emptied store', false, 'other', 0, { voters: [] }],
+  [
+    'a new member that reads old entries, or whose leader has dropped the generation',
+    false,
+    'other',
+    101,
+    {},
+  ],
+  ['a listed store that was recovered later', false, 'listed', 90, { generation: generationOf(3, 90) }],
+  ['a second recovery with lower tokens', true, 'listed', 101, { generation: generationOf(2, 99) }],
+  ['a second recovery with higher tokens', false, 'listed', 101, { generation: generationOf(2, 101) }],
+  ['an equal recovery with a later name', true, 'listed', 101, { generation: generationOf(2, 100, 'd') }],
+  ['an equal recovery with an earlier name', false, 'listed', 101, { generation: generationOf(2, 100, 'a') }],
+] as const) {
+  test(`${who}: ${stops ? 'stops' : 'goes on'}`, (t) => {
+    const configuration = { voters: [a], oldVoters: null, learners: [], ...known };
+    t.is(isLeftOut({ term: asTerm(term), configuration }, store, generationOf(2, 100)), stops);
+  });
+}

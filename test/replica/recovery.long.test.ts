@@ -1,0 +1,134 @@
+/** Real groups that lose their majority, and `electorate recover`. */
+import { cp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import test from 'ava';
+import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import type { ReplicaOptions } from '../../src/replica/options.js';
+import type { Replica } from '../../src/replica/replica.js';
+import { electorate } from '../cli/electorate.js';
+import { eventually } from '../cluster/support.js';
+import { freePorts } from '../network/support.js';
+import { Group, nextMandate } from './group.js';
+
+/** Resolves with the term of a write that all have applied. */
+async function writeToAll(replicas: readonly Replica[]): Promise<number> {
+  const { replica } = await nextMandate(replicas);
+  const { index, term } = await replica.propose({ set: 'x', to: 1 });
+  for (const each of replicas)
+    await eventually(async () => ((await each.status()).node?.appliedIndex ?? 0) >= index);
+  return term;
+}
+
+async function stopAll({ running }: Group): Promise<void> {
+  await Promise.all([...running.values()].map((replica) => replica.stop()));
+}
+
+async function isStopped(replica: Replica): Promise<boolean> {
+  const { waitsFor, node } = await replica.status();
+  return node === null && /has to be emptied/u.test(waitsFor ?? '');
+}
+
+test.serial(
+  'two of three disks are lost: the third goes on with its values and higher tokens, and the others are added again',
+  async (t) => {
+    await using group = await Group.create();
+    const token = await writeToAll(await group.startAll());
+    const folder = join(group.path, 'c');
+    t.regex((await electorate(['recover', '--force', folder])).stderr, /Stop its replica first/u);
+    await stopAll(group);
+    for (const id of ['a', 'b']) await rm(join(group.path, id), { recursive: true });
+    // The emptied ones meet a later life of c than the copy knows of.
+    const dataDir = join(group.path, 'copy');
+    await cp(folder, dataDir, { recursive: true });
+    const [, , stuck] = await Promise.all([group.start('a'), group.start('b'), group.start('c')]);
+    await eventually(async () =>
+      (await stuck.status()).links.some(({ problem }) => /another store/u.test(problem ?? '')),
+    );
+    await stopAll(group);
+    const { stdout, code } = await electorate(['recover', dataDir]);
+    t.is(code, 0);
+    t.regex(stdout, /Left out: a and b\.\nMay be lost: every write after entry \d+.*Recovered/su);
+    const [a, b, c] = await Promise.all([group.start('a'), group.start('b'), group.start('c', { dataDir })]);
+    const { term } = await c.waitForLeader();
+    t.true(term > token + 1_000_000);
+    await c.changeMembers(group.members);
+    await c.stop();
+    t.true((await nextMandate([a, b])).mandate.term > term);
+    t.deepEqual<unknown, object>(await a.read({ get: 'x' } as never), { x: 1 });
+    t.is((await b.status()).node?.configuration.generation?.number, 1);
+  },
+);
+
+test.serial(
+  'with TLS, an old majority that leads on is stopped by a survivor that has moved, and stays stopped',
+  async (t) => {
+    await using group = await Group.create();
+    const authority = await makeAuthority('g', 1);
+    const start = async (id: string, more: Partial<ReplicaOptions> = {}): Promise<Replica> =>
+      await group.start(id, { tls: await makeCredentials(authority, { group: 'g', id, days: 1 }), ...more });
+    const [a, b, c] = await Promise.all([start('a'), start('b'), start('c')]);
+    await writeToAll([a, b, c]);
+    // The others know a later life of c than its backup does.
+    const folder = join(group.path, 'backup');
+    await c.stop();
+    await cp(join(group.path, 'c'), folder, { recursive: true });
+    for (let life = 0; life < 2; life += 1) {
+      await using again = await start('c');
+      await again.propose({ set: 'life', to: life });
+    }
+    await a.propose({ set: 'x', to: 2 });
+    const refused = await electorate(['recover', folder]);
+    t.is(refused.code, 1);
+    t.regex(refused.stderr, /Still answering: a at .* and b at .*--force/u);
+    t.regex((await electorate(['recover', '--force', folder])).stdout, /in generation 1,/u);
+
+    const { mandate } = await nextMandate([a, b]);
+    const members = { ...group.members, c: `127.0.0.1:${(await freePorts(1))[0]}` };
+    const survivor = await start('c', { dataDir: folder, members });
+    await eventually(async () => (await isStopped(a)) && (await isStopped(b)));
+    t.true(mandate.signal.aborted);
+    t.deepEqual<unknown, object>(await survivor.read({ get: 'x' } as never), { x: 1 });
+    await t.throwsAsync(survivor.changeMembers(members), { message: /has to be emptied/u });
+    await stopAll(group);
+    const restarted = await start('a');
+    await eventually(() => isStopped(restarted));
+
+    // The folders are kept, with the write that the survivor lacks.
+    await restarted.stop();
+    const { stdout } = await electorate(['recover', join(group.path, 'a'), join(group.path, 'b')]);
+    const [, id = ''] = /(\w) becomes the only member, in generation 2,/u.exec(stdout) ?? [];
+    t.deepEqual<unknown, object>(await (await start(id)).read({ get: 'x' } as never), { x: 2 });
+  },
+);
+
+test.serial('a member that was added after the recovered backup is stopped when it calls', async (t) => {
+  await using group = await Group.create();
+  const { a = '', b = '' } = group.members;
+  await writeToAll([await group.start('a', { members: { a } })]);
+  await stopAll(group);
+  const dataDir = join(group.path, 'backup');
+  await cp(join(group.path, 'a'), dataDir, { recursive: true });
+  const [first, added] = await Promise.all([group.start('a', { members: { a } }), group.start('b')]);
+  await first.changeMembers({ a, b });
+  await first.stop();
+  t.regex((await electorate(['recover', dataDir])).stdout, /Left out: nobody/u);
+  const survivor = await group.start('a', { dataDir, members: { a } });
+  await eventually(() => isStopped(added));
+  t.deepEqual<unknown, object>(await survivor.read({ get: 'x' } as never), { x: 1 });
+});
+
+test.serial(
+  'of two folders that were recovered one by one, the one with the higher tokens goes on',
+  async (t) => {
+    await using group = await Group.create();
+    const token = await writeToAll(await group.startAll());
+    await stopAll(group);
+    await electorate(['recover', join(group.path, 'a')]);
+    await electorate(['recover', '--after-token', String(token + 500), join(group.path, 'b')]);
+    const a = await group.start('a');
+    await a.waitForLeader();
+    const b = await group.start('b');
+    await eventually(() => isStopped(a));
+    t.true((await b.propose({ set: 'x', to: 2 })).term > token + 1_000_500);
+  },
+);

@@ -1,0 +1,120 @@
+/** Recoveries of folders as a release, a crash or a mistake leaves them. */
+import { cp, readdir, stat, truncate } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { asLogIndex, asTerm } from '../../src/raft/brands.js';
+import { configurationInForce, lastPositionOf } from '../../src/raft/log.js';
+import { firstTermAt } from '../../src/replica/first-term.js';
+import { planRecovery, writeRecovery, type Recovery } from '../../src/replica/recovery.js';
+import { openStoppedFolder, type StoppedFolder } from '../../src/replica/stopped-folder.js';
+import { electorate } from '../cli/electorate.js';
+import { Group } from './group.js';
+
+async function copyReleased(group: Group, to: string, from = 'replica'): Promise<string> {
+  const path = join(group.path, to);
+  await cp(fileURLToPath(new URL(`../../../test/released/data/${from}`, import.meta.url)), path, {
+    recursive: true,
+  });
+  return path;
+}
+
+async function read(path: string): Promise<StoppedFolder> {
+  const folder = await openStoppedFolder(path);
+  await folder.store.close();
+  return folder;
+}
+
+async function recover(path: string): Promise<Recovery> {
+  const folder = await openStoppedFolder(path);
+  const recovery = planRecovery([folder], 0);
+  await writeRecovery(recovery);
+  await folder.store.close();
+  return recovery;
+}
+
+test('a folder of cc8e636 keeps its values, and its tokens go on at the calendar', async (t) => {
+  await using group = await Group.create();
+  const before = firstTermAt(Date.now());
+  await recover(await copyReleased(group, 'a'));
+  const replica = await group.start('a', { group: 'billing' });
+  t.true((await replica.waitForLeader()).term > before);
+  t.deepEqual<unknown, object>(await replica.read({ get: '2/15' } as never), { '2/15': 15 });
+});
+
+test('a dry run and a torn write leave the folder as it was, and a second recovery does no harm', async (t) => {
+  await using group = await Group.create();
+  const path = await copyReleased(group, 'a');
+  const { initial } = (await read(path)).store;
+  t.regex(
+    (await electorate(['recover', '--dry-run', '--force', path])).stdout,
+    /May be lost.*Nothing was changed/su,
+  );
+  await recover(path);
+  const journal = join(
+    path,
+    'a',
+    (await readdir(join(path, 'a'))).find((name) => name.endsWith('.log')) ?? '',
+  );
+  await truncate(journal, (await stat(journal)).size - 1);
+  t.deepEqual((await read(path)).store.initial, initial);
+  const { term } = (await recover(path)).generation;
+  t.like((await recover(path)).generation, { number: 2, term: term + 1_000_000 });
+});
+
+test('the newest log is chosen, the highest term counts wherever it is, and a promise is kept', async (t) => {
+  await using group = await Group.create();
+  const older = await openStoppedFolder(await copyReleased(group, 'older'));
+  const hardState = { currentTerm: asTerm(2 ** 32), votedFor: null, promiseMs: 4_000 };
+  await older.store.write({ hardState, truncateFrom: null, entries: [], base: null });
+  await older.store.close();
+  const { path } = (await recover(await copyReleased(group, 'newer'))).survivor;
+  const folders = [await read(older.path), await read(path)];
+  for (const given of [folders, folders.toReversed()])
+    t.like(planRecovery(given, 0), { survivor: { path }, generation: { term: 2 ** 32 + 1_000_000 } });
+  await recover(older.path);
+  t.is((await read(older.path)).store.initial.hardState.promiseMs, 4_000);
+});
+
+test('a recovery follows a snapshot that is ahead of the log', async (t) => {
+  await using group = await Group.create();
+  const { path, store, log } = await openStoppedFolder(await copyReleased(group, 'a'));
+  const position = { ...lastPositionOf(log), index: asLogIndex(900) };
+  await store.saveSnapshot({ position, inForce: configurationInForce(log), bytes: 1 }, [new Uint8Array(1)]);
+  await store.close();
+  await recover(path);
+  t.like(configurationInForce((await read(path)).log), {
+    position: { index: 901 },
+    configuration: { generation: { number: 1 } },
+  });
+});
+
+test('folders of different groups are refused, also when the groups have the same name', async (t) => {
+  await using group = await Group.create();
+  const released = await read(await copyReleased(group, 'released'));
+  for (const [name, message] of [
+    ['g', /g, and not billing/u],
+    ['billing', /no member in common/u],
+  ] as const) {
+    const dataDir = join(group.path, name);
+    const replica = await group.start('a', {
+      group: name,
+      dataDir,
+      members: { a: group.members['a'] ?? '' },
+    });
+    await replica.waitForLeader();
+    await replica.stop();
+    const other = await read(dataDir);
+    t.throws(() => planRecovery([released, other], 0), { code: 'invalidOption', message });
+  }
+});
+
+test('a folder that is missing, empty, of a cluster or damaged is refused', async (t) => {
+  await using group = await Group.create();
+  await t.throwsAsync(read(join(group.path, 'none')), { code: 'invalidOption', message: /ENOENT/u });
+  await t.throwsAsync(read(group.path), { message: /it is empty/u });
+  await t.throwsAsync(read(await copyReleased(group, 'nodes', 'cluster')), { message: /not of a cluster/u });
+  const path = await copyReleased(group, 'a');
+  await truncate(join(path, 'a', 'snapshot'), 10);
+  await t.throwsAsync(read(path), { code: 'storeLost', message: /leave this folder out/u });
+});
