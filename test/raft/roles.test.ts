@@ -2,9 +2,10 @@
 import test from 'ava';
 import { asTerm } from '../../src/raft/brands.js';
 import { InvariantError } from '../../src/raft/invariant.js';
+import { emptyBase } from '../../src/raft/log.js';
 import { adoptTerm, becomeCandidate, becomeLeader } from '../../src/raft/roles.js';
 import type { Turn } from '../../src/raft/turn.js';
-import { at, candidate, follower, followerOf, T, type TestNode } from './harness.js';
+import { at, candidate, follower, followerOf, members, T, type TestNode } from './harness.js';
 
 function turnOf(node: TestNode): Turn {
   return { state: node.state, time: node.time, cause: 99, effects: [] };
@@ -55,4 +56,10 @@ test('pitfall 2: a round is named by the life that opened it, and counts up with
     incarnation: 6,
     counter: 2,
   });
+});
+
+test('a node stands for the term after `firstTerm`, or after its own if that is higher', (t) => {
+  const base = emptyBase({ ...members(['n1', 'n2', 'n3']), firstTerm: asTerm(100) });
+  const asked = [0, 1, 200].map((term) => follower({ term, base }).fire('election').sent[0]?.term);
+  t.deepEqual(asked, [101, 101, 201]);
 });
