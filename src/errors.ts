@@ -46,6 +46,8 @@ export type ErrorCode =
   | 'stateMachineFailed'
   /** The state machine threw on this command, on every node alike. The command is committed and counts as applied. */
   | 'commandFailed'
+  /** Nothing was replicated or read: the state machine has halted before a command that it does not know. Start a newer class. */
+  | 'unknownCommand'
   /** The state machine threw on this query, or has no method `query`. */
   | 'queryFailed'
   /** Somebody else has the store open. Stop the other cluster, or choose another `dataDir`. */

@@ -1633,7 +1633,18 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     ['§6.3 sessions never expire', 'this.#sessions.size <= limit', 'true'],
   ],
+  'raft/halt.ts': [
+    ['a halted leader leads on', 'heir !== undefined', 'false'],
+    ['leadership is handed round where all halt', 'time.nowMs - haltedMs < timeoutMs', 'false'],
+  ],
+
+  'machine/outcomes.ts': [
+    ['different outcomes are not noticed', 'checksum === this.#checksum(firstIndex, lastIndex)', 'true'],
+    ['outcomes are compared across a snapshot', 'index === this.#lastIndex + 1', 'true'],
+  ],
+
   'machine/keeper.ts': [
+    ['an unknown command is skipped', "error.code === 'unknownCommand'", 'false'],
     ['§6.3 a snapshot forgets the sessions', 'JSON.stringify(this.#sessions.write())', "'[]'"],
   ],
 

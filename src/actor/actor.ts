@@ -9,11 +9,14 @@ import { noteWrite } from '../raft/disks.js';
 import type { Effect } from '../raft/effects.js';
 import { unreachable } from '../raft/invariant.js';
 import { configurationInForce, type ConfigurationInForce } from '../raft/log.js';
+import type { Message } from '../raft/messages.js';
 import { createState, type RaftState } from '../raft/state.js';
 import { step, stepWhileWriting } from '../raft/step.js';
+import { mayTakeOver } from '../raft/succession.js';
 import { createLogOnly } from '../machine/local-machine.js';
 import { MachineThread } from '../machine/machine-thread.js';
-import type { Machine } from '../machine/state-machine.js';
+import { Outcomes, type Difference } from '../machine/outcomes.js';
+import type { Halt, Machine } from '../machine/state-machine.js';
 import { openMemoryStore } from '../storage/memory-store.js';
 import { ownerOf, type Store } from '../storage/store.js';
 import { Applier, restoreSnapshot } from './applier.js';
@@ -29,7 +32,7 @@ import { hearsMailFirst, laneOf, type Mail } from './mail.js';
 import { Mailbox } from './mailbox.js';
 import { osThreadId } from './os-thread.js';
 import { parseMessage } from './parse-message.js';
-import type { ActorEvent, Delivery, NodeInit, Strain, ToNode } from './protocol.js';
+import type { ActorEvent, Delivery, NodeInit, Reply, Strain, ToNode } from './protocol.js';
 import { Reporter } from './reporter.js';
 import { StallWatch } from './stall-watch.js';
 import { lastTurnOf, statusAt, type LastTurn } from './status.js';
@@ -88,6 +91,8 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
 interface Opened {
   readonly store: Store;
   readonly machine: Machine;
+  /** The machine does not know the snapshot in the store. */
+  readonly halt: Halt | null;
   readonly voteLog: VoteLog;
 }
 
@@ -97,7 +102,7 @@ async function open(init: NodeInit, runtime: Runtime): Promise<Opened | Electora
   try {
     voteLog = runtime.openVoteLog(init);
     store = await runtime.openStore(init);
-    return { voteLog, store, machine: await openMachine(init, store) };
+    return { voteLog, store, ...(await openMachine(init, store)) };
   } catch (error) {
     await store?.close();
     voteLog?.close();
@@ -107,11 +112,13 @@ async function open(init: NodeInit, runtime: Runtime): Promise<Opened | Electora
 }
 
 /** @throws ElectorateError `stateMachineFailed` when its module can't be loaded, or does not take its snapshot back */
-async function openMachine({ id, stateMachine }: NodeInit, store: Store): Promise<Machine> {
+async function openMachine(
+  { id, stateMachine }: NodeInit,
+  store: Store,
+): Promise<Pick<Opened, 'machine' | 'halt'>> {
   const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id);
   try {
-    await restoreSnapshot(machine, store);
-    return machine;
+    return { machine, halt: await restoreSnapshot(machine, store) };
   } catch (error) {
     await machine.close();
     const what = stateMachine === null ? 'The snapshot' : `The state machine ${stateMachine}`;
@@ -139,6 +146,8 @@ class Actor {
   readonly #interpreter: Interpreter;
   readonly #state: RaftState;
   readonly #applier: Applier;
+  readonly #outcomes: Outcomes | null;
+  readonly #differences = new Map<NodeId, Difference>();
   #lastTurn: LastTurn;
   readonly #gaps = new HeartbeatGaps();
   /** The burdens of this node; null: it never had any, and their code is not loaded. */
@@ -191,9 +200,20 @@ class Actor {
     this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#state = createState({ ...init, ...holdings.store.initial });
     this.#lastTurn = lastTurnOf(this.#state, this.#clock.read());
+    const outcomes = init.stateMachine === null ? null : new Outcomes();
+    this.#outcomes = outcomes;
     this.#applier = new Applier({
       ...holdings,
       snapshotAfter: init.snapshotAfter,
+      outcomes,
+      halted: (index, waitsFor) => {
+        this.#report({ type: 'machineHalted', index, waitsFor });
+        this.#offer({ type: 'halted', arrived: this.#clock.read() });
+        this.#run();
+      },
+      hasHeir: () =>
+        this.#state.leadership?.peers.some((peer) => mayTakeOver(this.#state, this.#clock.read(), peer)) ??
+        false,
       answer: (requestId, reply) => this.#control.answer(requestId, reply),
       send: (part) => holdings.transport.send([part], loop.nowMs()),
       saved: (type, snapshot) => {
@@ -205,6 +225,13 @@ class Actor {
     this.#interpreter = new Interpreter({
       ...holdings,
       loop,
+      transport: {
+        send: (messages, sentMs) =>
+          holdings.transport.send(
+            outcomes === null ? messages : messages.map((each) => outcomes.addTo(each)),
+            sentMs,
+          ),
+      },
       beforeWrite: (isLight) => this.#loading?.then(({ disk }) => disk.passed(isLight)) ?? null,
       timers: this.#timers,
       snapshots: this.#applier,
@@ -217,6 +244,8 @@ class Actor {
       status: () =>
         statusAt(loop.nowMs(), this.#lastTurn, {
           appliedIndex: this.#applier.appliedIndex,
+          ...(this.#applier.waitsFor === null ? {} : { waitsFor: this.#applier.waitsFor }),
+          ...(this.#differences.size === 0 ? {} : { differences: [...this.#differences.values()] }),
           mailbox: { ...this.#mailbox.counts, rejected: this.#rejected.total },
           lostMs: this.#clock.lostMs,
           strain: this.#takeStrain(loop.nowMs()),
@@ -227,12 +256,12 @@ class Actor {
       }),
       query: (requestId, json, index) => this.#applier.query(requestId, json, index),
       enqueue: (request) => {
-        // The state machine is too far behind.
-        if (request.type === 'propose' && this.#applier.behind > maxBehind) return false;
+        const refusal = this.#refusalOf(request);
+        if (refusal !== null) return refusal;
         const waits = this.#offer({ ...request, arrived: this.#clock.read() });
         // Once for all proposals that arrive together: a flood of them fills its lane, and delays nothing else.
         this.#cancelRun ??= loop.soon(() => this.#run());
-        return waits;
+        return waits ? null : { type: 'mailboxFull' };
       },
     });
   }
@@ -274,11 +303,22 @@ class Actor {
     }
   }
 
+  /** Why the state machine can't serve such a request; null: it can, or is not needed for it. */
+  #refusalOf({ type }: Pick<Mail, 'type'>): Reply | null {
+    if (type !== 'propose' && type !== 'read') return null;
+    const { refusal } = this.#applier;
+    // The core of any other node names the leader.
+    if (refusal !== null) return this.#state.role === 'leader' ? refusal : null;
+    return type === 'propose' && this.#applier.behind > maxBehind ? { type: 'mailboxFull' } : null;
+  }
+
   #take(input: ToNode): void {
     switch (input.type) {
       case 'begin':
         this.#begun = true;
         this.#offer({ type: 'start', arrived: this.#clock.read() });
+        if (this.#holdings.halt !== null)
+          this.#applier.halt(this.#holdings.halt, 'snapshot', this.#applier.appliedIndex);
         break;
       case 'deliver':
         // A node that has not begun takes no part: messages to it are lost.
@@ -327,11 +367,19 @@ class Actor {
     for (const { message: untrusted, sentMs } of deliveries) {
       const parsed = parseMessage(untrusted, senders, incarnation);
       if ('message' in parsed) {
+        this.#compareOutcomes(parsed.message);
         this.#offer({ type: 'message', message: parsed.message, sentMs, arrived });
       } else if (this.#rejected.count(arrived.nowMs) > 0) {
         this.#report({ type: 'messageRejected', ...parsed });
       }
     }
+  }
+
+  #compareOutcomes(message: Message): void {
+    const difference = this.#outcomes?.compare(message) ?? null;
+    if (difference === null) return;
+    this.#differences.set(difference.peer, difference);
+    this.#report({ type: 'outcomesDiffer', ...difference });
   }
 
   /** Blocks the thread until `resume`, like a thread that gets no processor time. */

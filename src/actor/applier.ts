@@ -3,7 +3,8 @@
  * its followers. All of it runs beside the turns of the core.
  */
 import { entryBytes, maxKeptBytes, snapshotBytes, snapshotPartBytes } from '../limits.js';
-import type { Machine } from '../machine/state-machine.js';
+import type { Outcomes } from '../machine/outcomes.js';
+import { isHalt, type Halt, type Machine } from '../machine/state-machine.js';
 import { asLogIndex, type LogIndex } from '../raft/brands.js';
 import type { KeepPartEffect, Outcome, SendPartEffect } from '../raft/effects.js';
 import { baseAt, bytesOf, entriesFrom, type Entry, type Snapshot } from '../raft/log.js';
@@ -20,6 +21,12 @@ interface Surroundings {
   readonly machine: Machine;
   readonly store: Pick<Store, 'initial' | 'saveSnapshot' | 'readSnapshot'>;
   readonly snapshotAfter: number;
+  /** Null: there is no state machine, and so nothing to compare. */
+  readonly outcomes: Outcomes | null;
+  /** The machine has halted before the entry or snapshot at `index`. */
+  halted(index: LogIndex, waitsFor: string): void;
+  /** Whether this node leads, and can hand over. */
+  hasHeir(): boolean;
   answer(requestId: number, reply: Reply): void;
   send(part: SnapshotPart): void;
   /** A snapshot is durable: the machine's own, or a leader's that it has taken over. */
@@ -28,18 +35,21 @@ interface Surroundings {
   failed(error: unknown): void;
 }
 
-/** Gives a new machine the snapshot in the store. Resolves when the machine is ready, also where there is no snapshot. */
-export async function restoreSnapshot(machine: Machine, { initial, readSnapshot }: Store): Promise<void> {
+/** Gives a new machine the snapshot in the store. Resolves when the machine is ready or has halted, also where there is no snapshot. */
+export async function restoreSnapshot(
+  machine: Machine,
+  { initial, readSnapshot }: Store,
+): Promise<Halt | null> {
   const { snapshot } = initial;
   if (snapshot === null) {
     await machine.apply([]);
-    return;
+    return null;
   }
   const parts: Uint8Array[] = [];
   for (let offset = 0; offset < snapshot.bytes; offset += snapshotPartBytes) {
     parts.push((await readSnapshot(snapshot, offset, snapshotPartBytes)) ?? new Uint8Array());
   }
-  await machine.restore(parts);
+  return (await machine.restore(parts)) ?? null;
 }
 
 export class Applier {
@@ -58,6 +68,7 @@ export class Applier {
   /** A snapshot is being written. The next waits for it. */
   #saving: Promise<void> | null = null;
   #received: Uint8Array[] = [];
+  #waitsFor: string | null = null;
 
   constructor(around: Surroundings) {
     this.#around = around;
@@ -67,6 +78,19 @@ export class Applier {
 
   get appliedIndex(): LogIndex {
     return this.#appliedIndex;
+  }
+
+  /** The class that a halted machine waits for, in words; null: it has not halted. */
+  get waitsFor(): string | null {
+    return this.#waitsFor;
+  }
+
+  /** The answer to clients once the machine has halted; null before. They ask again for as long as another node may take over. */
+  get refusal(): Reply | null {
+    if (this.#waitsFor === null) return null;
+    return this.#around.hasHeir()
+      ? { type: 'leaderUnconfirmed' }
+      : { type: 'mailboxFull', waitsFor: this.#waitsFor };
   }
 
   /** How many entries the machine is behind. */
@@ -79,10 +103,15 @@ export class Applier {
     // A sole voter commits with its own copy. When that was not written, nothing was committed.
     if (!state.participating) return this.#giveUp();
     const { commitIndex, log } = state;
+    if (this.#waitsFor !== null) {
+      // Nothing is handed over, but a leader's snapshot is measured against this.
+      if (this.#handedIndex < commitIndex) this.#handedIndex = commitIndex;
+      return;
+    }
     if (commitIndex > this.#handedIndex) {
       const entries = entriesFrom(log, this.#handedIndex + 1, commitIndex - this.#handedIndex);
       this.#handedIndex = commitIndex;
-      this.#run(this.#apply(entries, commitIndex));
+      this.#run(this.#apply(entries));
       this.#wakeReaders();
     }
     const { entries, bytes } = this.#since;
@@ -97,11 +126,25 @@ export class Applier {
 
   /** Answers a committed proposal as soon as the machine has taken it in. */
   answer(requestId: number, outcome: Committed): void {
-    this.#proposals.set(outcome.index, { requestId, outcome });
+    if (this.#waitsFor === null) this.#proposals.set(outcome.index, { requestId, outcome });
+    // The client proposes it again, and gets the result from the session at the next leader.
+    else this.#around.answer(requestId, { type: 'outcomeUnknown', waitsFor: this.#waitsFor });
+  }
+
+  /** The machine takes nothing more in this life. Answers all clients that wait for it. */
+  halt({ unknown }: Halt, before: 'command' | 'snapshot', index: LogIndex): void {
+    if (this.#waitsFor !== null) return;
+    this.#waitsFor = `a \`stateMachine\` that knows the ${before} at index ${index} (${unknown}): start it with a newer class`;
+    this.#around.halted(index, this.#waitsFor);
+    for (const { requestId, outcome } of this.#proposals.values()) this.answer(requestId, outcome);
+    this.#proposals.clear();
+    this.#wakeReaders();
   }
 
   /** Answers a query with the machine behind the entry at `index`, which may not be committed here yet. */
   query(requestId: number, json: string, index: number): void {
+    const { refusal } = this;
+    if (refusal !== null) return this.#around.answer(requestId, refusal);
     if (index > this.#handedIndex) {
       if (this.#participating) this.#readers.push({ requestId, json, index });
       else this.#around.answer(requestId, { type: 'storeFailed' });
@@ -111,7 +154,10 @@ export class Applier {
     const answered = this.#around.machine.query(json);
     this.#run(
       answered.then((reaction) =>
-        this.#around.answer(requestId, { type: 'answered', index: readIndex, reaction }),
+        // The machine answers in order: the halt is known here by now, and the query is refused.
+        isHalt(reaction)
+          ? this.query(requestId, json, index)
+          : this.#around.answer(requestId, { type: 'answered', index: readIndex, reaction }),
       ),
     );
   }
@@ -132,18 +178,20 @@ export class Applier {
     this.#save((this.#saving ?? Promise.resolve()).then(() => this.#install(snapshot, parts)));
   }
 
-  async #apply(entries: readonly Entry[], lastIndex: LogIndex): Promise<void> {
+  async #apply(entries: readonly Entry[]): Promise<void> {
     this.#since.entries += entries.length;
     for (const entry of entries) this.#since.bytes += bytesOf(entry);
     const reactions = await this.#around.machine.apply(entries);
-    this.#appliedIndex = lastIndex;
-    if (this.#proposals.size === 0) return;
     for (const [at, { index }] of entries.entries()) {
+      const reaction = reactions[at] ?? null;
+      if (isHalt(reaction)) return this.halt(reaction, 'command', index);
+      this.#appliedIndex = index;
+      this.#around.outcomes?.note(index, reaction);
       const proposal = this.#proposals.get(index);
       if (proposal === undefined) continue;
       this.#proposals.delete(index);
       const { type, term } = proposal.outcome;
-      this.#around.answer(proposal.requestId, { type, index, term, reaction: reactions[at] ?? null });
+      this.#around.answer(proposal.requestId, { type, index, term, reaction });
     }
   }
 
@@ -152,6 +200,8 @@ export class Applier {
     this.#since = { entries: 0, bytes: 0 };
     const { machine, store, saved } = this.#around;
     const parts = await machine.snapshot();
+    // It has halted before `base`. The log has to keep the entries from there on.
+    if (this.#waitsFor !== null) return;
     const snapshot = { ...base, bytes: parts.reduce((sum, { length }) => sum + length, 0) };
     await store.saveSnapshot(snapshot, parts);
     saved('snapshotTaken', snapshot);
@@ -166,8 +216,9 @@ export class Applier {
     if (index <= this.#handedIndex) return saved('snapshotTaken', snapshot);
     this.#handedIndex = index;
     this.#since = { entries: 0, bytes: 0 };
-    await machine.restore(parts);
-    this.#appliedIndex = index;
+    const halt = await machine.restore(parts);
+    if (isHalt(halt)) this.halt(halt, 'snapshot', index);
+    else this.#appliedIndex = index;
     this.#wakeReaders();
     saved('snapshotInstalled', snapshot);
   }

@@ -23,8 +23,8 @@ type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 
   Type extends Type ? Omit<Extract<Mail, { readonly type: Type }>, 'arrived'> : never;
 
 interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
-  /** @returns false: too much is waiting, and the request was dropped */
-  enqueue(request: Request): boolean;
+  /** @returns why the request was dropped; null: it waits for its turn */
+  enqueue(request: Request): Reply | null;
   /** Asks the state machine, once it has taken in the log up to `index`. */
   query(requestId: number, json: string, index: LogIndex): void;
 }
@@ -120,8 +120,9 @@ export class Control {
   }
 
   #enqueue(request: Request): void {
-    if (this.#controlled.enqueue(request)) return;
-    for (const requestId of requestIdsOf(request)) this.answer(requestId, { type: 'mailboxFull' });
+    const refusal = this.#controlled.enqueue(request);
+    if (refusal === null) return;
+    for (const requestId of requestIdsOf(request)) this.answer(requestId, refusal);
   }
 
   #query(rows: Flat): void {

@@ -24,6 +24,7 @@ export type Mail = { readonly arrived: Time } & (
   | { readonly type: 'snapshotTaken' | 'snapshotInstalled'; readonly snapshot: Snapshot }
   | { readonly type: 'transfer'; readonly requestId: number; readonly to: NodeId | null }
   | { readonly type: 'service'; readonly service: Service }
+  | { readonly type: 'halted' }
   | { readonly type: 'storeFailed'; readonly error: string }
   | { readonly type: 'peerExited'; readonly node: NodeId; readonly incarnation: number; readonly term: Term }
 );

@@ -128,6 +128,8 @@ export class Mailbox {
         return { type: 'transfer', id, requestId: mail.requestId, to: mail.to };
       case 'service':
         return { type: 'service', id, service: mail.service };
+      case 'halted':
+        return { type: 'halted', id };
       case 'storeFailed':
         return { type: 'storeFailed', id, error: mail.error };
       case 'peerExited':

@@ -76,6 +76,9 @@ const envelope: Shape = {
   to: isString,
   incarnation: isAtLeastOne,
   writeMs: (writeMs) => writeMs === undefined || isTimeout(writeMs),
+  outcomes: (outcomes) =>
+    outcomes === undefined ||
+    (isRecord(outcomes) && isRange(outcomes['asked'], 2) && isRange(outcomes['told'], 3)),
 };
 
 const request: Shape = { ...envelope, term: isAtLeastOne, round: isRound, lastLog: isPosition };
@@ -137,6 +140,7 @@ const shapesByType: Readonly<Record<Message['type'], Shape>> = {
     backlogMs: (backlogMs) => backlogMs === undefined || isTimeout(backlogMs),
     promiseMs: (promiseMs) => promiseMs === undefined || isPromiseMs(promiseMs),
     isWilling: (isWilling) => isWilling === undefined || isBoolean(isWilling),
+    isHalted: (isHalted) => isHalted === undefined || isBoolean(isHalted),
   },
   snapshotPart: {
     ...envelope,
@@ -157,6 +161,17 @@ const shapesByType: Readonly<Record<Message['type'], Shape>> = {
 
 /** Lists, since they are faster to go through, and messages are checked in the middle of an election. */
 const shapes = new Map(Object.entries(shapesByType).map(([type, shape]) => [type, Object.entries(shape)]));
+
+/** Null, or so many counts, of which the first two are a first and a last index. */
+function isRange(field: unknown, length: number): boolean {
+  return (
+    field === null ||
+    (Array.isArray(field) &&
+      field.length === length &&
+      field.every(isCount) &&
+      Number(field[0]) <= Number(field[1]))
+  );
+}
 
 function isRound(field: unknown): field is Round {
   return isRecord(field) && isAtLeastOne(field['incarnation']) && isCount(field['counter']);

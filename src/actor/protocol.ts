@@ -9,6 +9,7 @@ import type { CoreEvent, Role } from '../raft/events.js';
 import type { Service, TimerName } from '../raft/inputs.js';
 import type { ConfigurationInForce, Entry } from '../raft/log.js';
 import type { CoreOptions } from '../raft/options.js';
+import type { Difference } from '../machine/outcomes.js';
 import type { Reaction } from '../machine/state-machine.js';
 import type { Burden, WriteDelay } from './burden.js';
 import type { Cause } from './cause.js';
@@ -137,6 +138,10 @@ export type ActorEvent =
     }
   /** Messages or proposals were dropped: a lane of the mailbox, or a sender's share of it, was full. */
   | { readonly type: 'mailboxFull'; readonly lane: 'control' | 'data'; readonly dropped: number }
+  /** The state machine does not know the command or snapshot at `index`, and has halted before it. Start the node with a newer class. */
+  | { readonly type: 'machineHalted'; readonly index: LogIndex; readonly waitsFor: string }
+  /** A command had another outcome at `peer` than here, so their states may differ. Replace the member that is wrong. */
+  | ({ readonly type: 'outcomesDiffer' } & Difference)
   /** Something arrived that is no message, or not from a node of the cluster. */
   | {
       readonly type: 'messageRejected';
@@ -180,6 +185,10 @@ export interface NodeStatus {
   readonly commitIndex: LogIndex;
   /** The state machine has taken in the log up to here. */
   readonly appliedIndex: LogIndex;
+  /** The state machine has halted, and waits for this; left out: it runs. */
+  readonly waitsFor?: string;
+  /** The last `outcomesDiffer` of this life for each other node; left out: there was none. */
+  readonly differences?: readonly Difference[];
   /** The last entry that the newest snapshot stands for; 0: there is none. */
   readonly snapshotIndex: LogIndex;
   /** The election timeout in force: a fixed one, or the one that the leader has announced last. */
@@ -234,7 +243,17 @@ export type Reply =
   | (Extract<Outcome, { type: 'committed' }> & { readonly reaction: Reaction })
   /** The state machine has answered a query, when it had taken in the log up to `index`. */
   | { readonly type: 'answered'; readonly index: LogIndex; readonly reaction: Reaction }
-  | Dropped;
+  | Dropped
+  | Halted;
+
+/**
+ * The state machine has halted. `mailboxFull`: the request was dropped; `outcomeUnknown`: it is committed, and has no result here.
+ * It has no type of its own, since replicas of the first release would close the connection.
+ */
+export interface Halted {
+  readonly type: 'mailboxFull' | 'outcomeUnknown';
+  readonly waitsFor: string;
+}
 
 /** Too much was waiting at the node. */
 interface Dropped {

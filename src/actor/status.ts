@@ -60,7 +60,7 @@ function confirmedUntilMs(state: RaftState, time: Time): number {
 export function statusAt(
   nowMs: number,
   lastTurn: LastTurn,
-  actor: Pick<NodeStatus, 'appliedIndex' | 'mailbox' | 'lostMs' | 'strain'>,
+  actor: Pick<NodeStatus, 'appliedIndex' | 'waitsFor' | 'differences' | 'mailbox' | 'lostMs' | 'strain'>,
 ): NodeStatus {
   const { confirmedUntilMs: confirmedMs, contactMs, restartWaitUntilMs, ...rest } = lastTurn;
   return {

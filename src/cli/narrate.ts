@@ -103,6 +103,9 @@ const words: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) => str
     by === null ? `refused a process: ${detail}` : `refused this process: ${detail}`,
   clusterFailed: ({ reason }) => `the cluster has failed: ${reason}`,
   mailboxFull: ({ dropped }) => `dropped ${counted(dropped, 'message')}: its mailbox is full`,
+  machineHalted: ({ waitsFor }) => `waits for ${waitsFor}`,
+  outcomesDiffer: ({ peer, firstIndex, lastIndex }) =>
+    `had another outcome than ${peer} for a command from index ${firstIndex} to ${lastIndex}`,
   suspected: describeEvent,
   exitNoticed: describeEvent,
   handedOver: describeEvent,

@@ -1,7 +1,7 @@
 /** One life of a node, as the thread that holds the cluster reaches it: calls to it, and its events. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Remote } from 'comlink';
-import type { NodeControl, NodeEvent, NodeStatus } from '../actor/protocol.js';
+import type { Halted, NodeControl, NodeEvent, NodeStatus } from '../actor/protocol.js';
 import { callsTo } from '../actor/remote-calls.js';
 import { ElectorateError } from '../errors.js';
 import type { JsonValue } from '../json.js';
@@ -226,6 +226,7 @@ function refusalOf(
   id: NodeId,
   reply: Exclude<Answer | MembershipOutcome, { type: 'done' | 'membersChanged' }>,
 ): ElectorateError {
+  if ('waitsFor' in reply) return halted(id, reply);
   switch (reply.type) {
     case 'notLeader':
       return notLeader(id, reply.leaderId);
@@ -261,6 +262,14 @@ function refusalOf(
   }
 }
 
+function halted(id: NodeId, { type, waitsFor }: Halted): ElectorateError {
+  const why = `Node ${id} waits for ${waitsFor}`;
+  const context = { details: { node: id } };
+  return type === 'outcomeUnknown'
+    ? new ElectorateError(type, `The proposal is committed, but has no result yet. ${why}`, context)
+    : new ElectorateError('unknownCommand', why, context);
+}
+
 export function notLeader(id: NodeId, leaderId: NodeId | null): ElectorateError {
   const hint = leaderId === null ? 'it knows of none' : `it follows ${leaderId}`;
   const why = `Node ${id} is not the leader: ${hint}`;
@@ -276,6 +285,7 @@ const transferWords: Readonly<Record<TransferFailure, string>> = {
   noSuchVoter: 'there is no such voter beside it to hand over to',
   inProgress: 'it is handing over already',
   notAnswering: 'the other node has not answered for an election timeout',
+  halted: 'the state machine of the other node has halted',
   notCaughtUp: 'the other node did not get the whole log within an election timeout',
 };
 

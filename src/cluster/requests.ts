@@ -3,7 +3,7 @@
  * own, and so do the answers.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { answerWidth, type Answers, type Requests as Batch } from '../actor/protocol.js';
+import { answerWidth, type Answers, type Halted, type Requests as Batch } from '../actor/protocol.js';
 import { Outbox } from '../actor/outbox.js';
 import { nodeEventLoop } from '../actor/clock.js';
 import { pushPayload } from '../flat.js';
@@ -20,7 +20,8 @@ import { onAbort } from '../actor/lifeline.js';
 export type Answer =
   | { readonly type: 'done'; readonly index: LogIndex; readonly term: Term; readonly reaction: Reaction }
   | Exclude<ProposalOutcome | ReadOutcome, { type: 'committed' | 'readable' }>
-  | { readonly type: 'mailboxFull' };
+  | { readonly type: 'mailboxFull' }
+  | Halted;
 
 interface Waiting {
   readonly bytes: number;

@@ -3,30 +3,35 @@ import { messageOf } from '../errors.js';
 import { toJson, type JsonValue } from '../json.js';
 import type { Entry } from '../raft/log.js';
 import { Sessions } from './sessions.js';
-import type { Reaction, StateMachine } from './state-machine.js';
+import type { Halt, Reaction, StateMachine } from './state-machine.js';
 
 type AnyMachine = StateMachine<unknown, unknown, unknown, unknown>;
 
 export class Keeper {
   readonly #machine: AnyMachine | null;
   #sessions = new Sessions();
+  /** Once it is set, neither the state nor the sessions are used again: the next life begins at the last snapshot. */
+  #halt: Halt | null = null;
 
   /** @param machine null: commands are kept in the log, and nowhere else */
   constructor(machine: AnyMachine | null) {
     this.#machine = machine;
   }
 
-  apply(entries: readonly Entry[]): Reaction[] {
+  apply(entries: readonly Entry[]): (Reaction | Halt)[] {
     return entries.map(({ index, payload }) => {
+      if (this.#halt !== null) return this.#halt;
       if (payload.type === 'session') this.#sessions.open(index, payload.limit);
       if (payload.type !== 'command') return null;
       const { json, ticket } = payload;
-      const apply = (): Reaction => this.#react((machine) => machine.apply(JSON.parse(json)));
-      return ticket === undefined ? apply() : this.#sessions.applyOnce(ticket, apply);
+      const apply = (): Reaction => this.#react((machine) => this.#applyCommand(machine, json));
+      const reaction = ticket === undefined ? apply() : this.#sessions.applyOnce(ticket, apply);
+      return this.#halt ?? reaction;
     });
   }
 
-  query(json: string): Reaction {
+  query(json: string): Reaction | Halt {
+    if (this.#halt !== null) return this.#halt;
     return this.#react((machine) => {
       if (machine.query === undefined) throw new Error('This state machine has no method `query`');
       return machine.query(JSON.parse(json));
@@ -34,6 +39,7 @@ export class Keeper {
   }
 
   snapshot(): Uint8Array[] {
+    if (this.#halt !== null) return [];
     const encoder = new TextEncoder();
     const state = this.#machine?.snapshot() ?? null;
     const isBytes = state instanceof Uint8Array;
@@ -51,7 +57,9 @@ export class Keeper {
   }
 
   /** @throws when it was taken with a state machine and there is none, or the other way round: the state would be lost */
-  restore(parts: readonly Uint8Array[]): void {
+  restore(parts: readonly Uint8Array[]): Halt | undefined {
+    // A leader's snapshot holds the effect of the unknown command, which this class might drop.
+    if (this.#halt !== null) return this.#halt;
     const snapshot = joined(parts);
     if (this.#machine === null && snapshot[0] !== noKind)
       throw new Error('It holds the state of a state machine, and `stateMachine` names none');
@@ -63,7 +71,22 @@ export class Keeper {
     // A copy: a machine may read the buffer below it.
     const state = snapshot.slice(sessionsEnd);
     this.#sessions = new Sessions(parse(snapshot.subarray(headerBytes, sessionsEnd)));
-    this.#machine?.restore(snapshot[0] === bytesKind ? state : parse(state));
+    try {
+      this.#machine?.restore(snapshot[0] === bytesKind ? state : parse(state));
+    } catch (error) {
+      this.#halt = haltOf(error);
+      if (this.#halt === null) throw error;
+    }
+    return this.#halt ?? undefined;
+  }
+
+  #applyCommand(machine: AnyMachine, json: string): unknown {
+    try {
+      return machine.apply(JSON.parse(json));
+    } catch (error) {
+      this.#halt = haltOf(error);
+      throw error;
+    }
   }
 
   /** A thrown error is the answer to its call, and nothing else: every node has the same one, and goes on. */
@@ -84,6 +107,12 @@ const jsonKind = 0;
 const bytesKind = 1;
 /** There was no state machine. */
 const noKind = 2;
+
+function haltOf(error: unknown): Halt | null {
+  const isUnknown =
+    typeof error === 'object' && error !== null && 'code' in error && error.code === 'unknownCommand';
+  return isUnknown ? { unknown: messageOf(error) } : null;
+}
 
 function parse(text: Uint8Array): JsonValue {
   return JSON.parse(new TextDecoder().decode(text)) as JsonValue;

@@ -5,7 +5,7 @@
 import { Worker } from 'node:worker_threads';
 import { flattenEntries, type Flat } from '../flat.js';
 import type { Entry } from '../raft/log.js';
-import type { Machine, Reaction } from './state-machine.js';
+import type { Halt, Machine, Reaction } from './state-machine.js';
 
 /** From the node to the thread; each is answered, in order. */
 export type ToMachine =
@@ -44,11 +44,11 @@ export class MachineThread implements Machine {
     this.#worker.once('exit', (code) => this.#end(new Error(`its thread ended with code ${code}`)));
   }
 
-  apply(entries: readonly Entry[]): Promise<readonly Reaction[]> {
+  apply(entries: readonly Entry[]): Promise<readonly (Reaction | Halt)[]> {
     return this.#call({ type: 'apply', entries: flattenEntries(entries) });
   }
 
-  query(json: string): Promise<Reaction> {
+  query(json: string): Promise<Reaction | Halt> {
     if (this.#queries.length === 0) setImmediate(() => void this.#ask());
     return new Promise((resolve, reject) =>
       this.#queries.push({ json, resolve: resolve as Waiting['resolve'], reject }),
@@ -59,7 +59,7 @@ export class MachineThread implements Machine {
     return this.#call({ type: 'snapshot' });
   }
 
-  restore(parts: readonly Uint8Array[]): Promise<void> {
+  restore(parts: readonly Uint8Array[]): Promise<Halt | void> {
     return this.#call({ type: 'restore', parts }, parts);
   }
 
@@ -73,7 +73,7 @@ export class MachineThread implements Machine {
     this.#queries = [];
     try {
       const asked = { type: 'query', queries: queries.map(({ json }) => json) } as const;
-      const reactions = await this.#call<readonly Reaction[]>(asked);
+      const reactions = await this.#call<readonly (Reaction | Halt)[]>(asked);
       for (const [at, { resolve }] of queries.entries()) resolve(reactions[at]);
     } catch (error) {
       for (const { reject } of queries) reject(error as Error);

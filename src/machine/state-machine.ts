@@ -7,12 +7,16 @@ import type { Entry } from '../raft/log.js';
  * same order. So `apply` must depend on nothing but the state and the command: no time, no chance, no file.
  */
 export interface StateMachine<Command, Result = void, Query = never, Answer = never> {
-  /** Takes a command in. What it returns is the answer to `propose`, on every node the same. */
+  /**
+   * Takes a command in. Its result or error is the answer to `propose`, on every node the same. An error with the `code`
+   * `'unknownCommand'` is no answer: the machine halts before the command, until its node is started with a newer class.
+   */
   apply(command: Command): Result;
   /** Answers `read`, and changes nothing. */
   query?(query: Query): Answer;
   /** All of the state, from which `restore` makes an equal one. */
   snapshot(): JsonValue | Uint8Array;
+  /** An error with the `code` `'unknownCommand'` halts the machine here too: for the snapshot of a newer class. */
   restore(snapshot: JsonValue | Uint8Array): void;
 }
 
@@ -32,13 +36,23 @@ export type Reaction =
   /** The session of the command has expired: it was not applied now, and may have been before. */
   | { readonly expired: true };
 
+/** The machine has halted, and gives this answer to all further calls. */
+export interface Halt {
+  /** The message of the error with the code `unknownCommand`. */
+  readonly unknown: string;
+}
+
+export function isHalt(answer: unknown): answer is Halt {
+  return typeof answer === 'object' && answer !== null && 'unknown' in answer;
+}
+
 /** A node's state machine. It takes its calls in their order, beside the turns of the core. */
 export interface Machine {
   /** A reaction to each of the entries. */
-  apply(entries: readonly Entry[]): Promise<readonly Reaction[]>;
-  query(json: string): Promise<Reaction>;
-  /** The whole state, in parts. */
+  apply(entries: readonly Entry[]): Promise<readonly (Reaction | Halt)[]>;
+  query(json: string): Promise<Reaction | Halt>;
+  /** The whole state, in parts; none when it has halted. */
   snapshot(): Promise<readonly Uint8Array[]>;
-  restore(parts: readonly Uint8Array[]): Promise<void>;
+  restore(parts: readonly Uint8Array[]): Promise<Halt | void>;
   close(): Promise<void>;
 }

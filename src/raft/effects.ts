@@ -132,6 +132,8 @@ export type TransferFailure =
   | 'noSuchVoter'
   /** The voter has not answered for T. */
   | 'notAnswering'
+  /** The state machine of the other node has halted. */
+  | 'halted'
   /** Another transfer is under way. */
   | 'inProgress'
   /** The other node did not get the whole log within T. */

@@ -53,6 +53,8 @@ export type TransferReason =
   | 'priority'
   /** The service of this replica does not want to lead, and that of the other one does. */
   | 'unwilling'
+  /** The state machine of this node has halted, and that of the other one runs. */
+  | 'halted'
   /** This node was removed. */
   | 'removed';
 

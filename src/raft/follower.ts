@@ -233,7 +233,8 @@ function answer(turn: Turn, message: AppendEntries, success: boolean, hint: Conf
     hint,
     report: reportGaps(state, time),
   };
-  if (promise === null) return send(turn, reply);
+  const told = state.haltedMs === null ? reply : { isHalted: true, isWilling: false, ...reply };
+  if (promise === null) return send(turn, told);
   const promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, promise.durableMs) : 0;
-  send(turn, { promiseMs, isWilling: service.will === 'willing', ...reply });
+  send(turn, { promiseMs, isWilling: service.will === 'willing', ...told });
 }

@@ -56,6 +56,8 @@ export type Input =
   | { readonly type: 'transfer'; readonly id: number; readonly requestId: number; readonly to: NodeId | null }
   /** At a replica: its service has changed. */
   | { readonly type: 'service'; readonly id: number; readonly service: Service }
+  /** The state machine has halted for the rest of this life. */
+  | { readonly type: 'halted'; readonly id: number }
   /** A write failed: this life takes no further part. */
   | { readonly type: 'storeFailed'; readonly id: number; readonly error: string }
   /** The supervisor is certain that a peer's thread is gone. */

@@ -189,6 +189,7 @@ function noteContact({ options }: RaftState, peer: Progress, answer: AppendEntri
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;
   peer.contact = peer.contact === null ? sent : laterOf(peer.contact, sent);
   peer.isWilling = isWilling;
+  peer.isHalted = answer.isHalted ?? false;
   peer.toldMs = promiseMs ?? 0;
   if (promiseMs !== undefined) return;
   peer.promisedMs =

@@ -14,6 +14,8 @@ export interface Envelope {
   readonly incarnation: number;
   /** How long the sender's last write has taken, or the one under way until now; left out: less than half of T. */
   readonly writeMs?: number;
+  /** The actor adds it to heartbeats and their answers, and reads it there. Left out: there is nothing to compare. */
+  readonly outcomes?: Comparison;
 }
 
 /** Tells the answers of one round from another's, across restarts too. */
@@ -136,6 +138,14 @@ export interface AppendEntriesReply extends Envelope {
   readonly promiseMs?: number;
   /** Of a replica: whether its service wants to lead. Left out: it does. */
   readonly isWilling?: boolean;
+  /** Its state machine has halted. Left out: it runs. */
+  readonly isHalted?: boolean;
+}
+
+/** The entries for which the sender wants a checksum of the addressee's outcomes, and its own answer to such a question. */
+export interface Comparison {
+  readonly asked: readonly [firstIndex: number, lastIndex: number] | null;
+  readonly told: readonly [firstIndex: number, lastIndex: number, checksum: number] | null;
 }
 
 /** A gap, and how long ago it was seen. A length of 0: there is none to report. */

@@ -40,6 +40,8 @@ export interface Progress {
   toldMs: number;
   /** Its service wants to lead. */
   isWilling: boolean;
+  /** Its state machine has halted. */
+  isHalted: boolean;
   /** Since when it has been willing, up to date and able to take over, on the `now` clock; null: it is not. */
   fitSinceMs: number | null;
   /** The worst gap that it has reported; only where T adapts. */
@@ -65,6 +67,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex): Progress {
     promisedMs: 0,
     toldMs: 0,
     isWilling: true,
+    isHalted: false,
     fitSinceMs: null,
     heard: noPeak,
     heartbeatsAnswered: 0,

@@ -199,6 +199,8 @@ export interface RaftState {
     durableMs: number;
   } | null;
   service: Service;
+  /** When its state machine has halted, on the `now` clock; null: it runs. */
+  haltedMs: number | null;
   /** How often it has handed over because its service was unwilling, and when the last time, on the `now` clock. */
   gaveWay: { readonly times: number; readonly lastMs: number };
   /** The leader of `currentTerm`, if it was announced dead: its last messages put off no election. */
@@ -259,6 +261,7 @@ export function createState(init: StateInit): RaftState {
     leaseUntilMs: Number.NEGATIVE_INFINITY,
     promise: init.isReplica === true ? { writtenMs: promiseMs, durableMs: 0 } : null,
     service: { will: 'willing', endedTerm: 0 },
+    haltedMs: null,
     gaveWay: { times: 0, lastMs: 0 },
     noticedLeader: null,
     round: null,

@@ -11,6 +11,7 @@ import {
   handleVoteTimeout,
 } from './election.js';
 import { answerWhileWriting, handleAppendEntries } from './follower.js';
+import { heedHalt } from './halt.js';
 import type { Input } from './inputs.js';
 import { invariant, unreachable } from './invariant.js';
 import {
@@ -133,6 +134,9 @@ function takeInput(turn: Turn, input: Input): void {
     case 'service':
       state.service = input.service;
       return;
+    case 'halted':
+      state.haltedMs = turn.time.nowMs;
+      return;
     case 'peerExited':
       return handlePeerExited(turn, input);
     case 'snapshotTaken':
@@ -207,6 +211,7 @@ function takeTimer(turn: Turn, input: Extract<Input, { type: 'timer' }>): void {
       return handleVoteTimeout(turn);
     case 'heartbeat':
       handleHeartbeatTimeout(turn);
+      heedHalt(turn);
       heedWill(turn);
       return heedPriorities(turn);
     case 'quorumCheck':

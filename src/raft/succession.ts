@@ -25,8 +25,8 @@ export function rankSuccessors(state: RaftState, time: Time): void {
 }
 
 /**
- * The other voters, the best successor first: those that answered within T before the silent ones; of those that are up
- * to date, the willing ones, and then the higher priority; then the longer log, then the order of the configuration.
+ * The other voters, the best successor first: those that answered within T before the silent ones; halted state machines last;
+ * of those that are up to date, the willing ones, and then the higher priority; then the longer log, then the order of the configuration.
  */
 export function successorsOf(state: RaftState, time: Time): Progress[] {
   const { configuration } = configurationInForce(state.log);
@@ -43,6 +43,7 @@ export function successorsOf(state: RaftState, time: Time): Progress[] {
 function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress): boolean {
   const silent = isSilent(state, time, a);
   if (silent !== isSilent(state, time, b)) return !silent;
+  if (a.isHalted !== b.isHalted) return b.isHalted;
   if (a.isWilling !== b.isWilling && isUpToDate(state, a) && isUpToDate(state, b)) return a.isWilling;
   const preference = preferenceOf(state, a) - preferenceOf(state, b);
   return preference === 0 ? a.matchIndex > b.matchIndex : preference > 0;
@@ -65,9 +66,10 @@ export function priorityOf({ options: { priorities } }: RaftState, id: NodeId): 
 
 /**
  * Whether leadership may be handed to a peer: it stays a voter, and has answered within T. A new leader may not have heard all yet.
- * Any other peer would leave the group without a leader.
+ * Any other peer would leave the group without a leader, and one whose state machine has halted without answers.
  */
-export function mayTakeOver(state: RaftState, time: Time, { contact, id }: Progress): boolean {
+export function mayTakeOver(state: RaftState, time: Time, { contact, id, isHalted }: Progress): boolean {
+  if (isHalted) return false;
   const heard = contact ?? state.leadership?.since ?? null;
   return (
     configurationInForce(state.log).configuration.voters.includes(id) &&

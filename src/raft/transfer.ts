@@ -38,6 +38,7 @@ export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { t
   const { voters } = configurationInForce(state.log).configuration;
   const peer = successorsOf(state, time).find(({ id }) => voters.includes(id) && (to === null || id === to));
   if (peer === undefined) reply(turn, requestId, { type: 'transferFailed', reason: 'noSuchVoter' });
+  else if (peer.isHalted) reply(turn, requestId, { type: 'transferFailed', reason: 'halted' });
   // The service of a replica has stopped, and waits. In a cluster, a node that a script has just started is given T to answer.
   else if (state.promise !== null && !mayTakeOver(state, time, peer))
     reply(turn, requestId, { type: 'transferFailed', reason: 'notAnswering' });

@@ -114,6 +114,7 @@ function isReaction(value: unknown): boolean {
 
 function isRefusal(value: unknown): boolean {
   if (!isRecord(value) || !refusals.has(value['type'])) return false;
-  const { leaderId = null, nodes = [] } = value;
+  const { leaderId = null, nodes = [], waitsFor = '' } = value;
+  if (typeof waitsFor !== 'string') return false;
   return (leaderId === null || isNodeId(leaderId)) && Array.isArray(nodes) && nodes.every(isNodeId);
 }

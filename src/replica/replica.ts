@@ -42,7 +42,7 @@ export interface ReplicaStatus {
   readonly leader: Leader | null;
   /** The service here may act as leader. */
   readonly isLeading: boolean;
-  /** Why this replica takes no part yet: what it waits for, or what is wrong; null: it does. */
+  /** Why this replica takes no part yet, or applies no commands: what it waits for, or what is wrong; null: nothing. */
   readonly waitsFor: string | null;
   /** Its node; null: it is not running. */
   readonly node: NodeStatus | null;

@@ -60,6 +60,8 @@ export class ReplicaSupervisor {
   #life: NodeLife | null = null;
   #founding: Configuration | null;
   #waitsFor: string | null = null;
+  /** The last life whose state machine has halted. */
+  #halted: { readonly incarnation: number; readonly waitsFor: string } | null = null;
   #lives: number;
   #lastEventId = 0;
   #monitor: Monitor | null = null;
@@ -204,8 +206,9 @@ export class ReplicaSupervisor {
   }
 
   status(): ProcessStatus {
+    const halted = this.#halted?.incarnation === this.#node.status.incarnation ? this.#halted.waitsFor : null;
     const { links, refused } = this.#network;
-    return { node: this.#node.status, waitsFor: this.#waitsFor, links, refused };
+    return { node: this.#node.status, waitsFor: this.#waitsFor ?? halted, links, refused };
   }
 
   /** Whether the service wants to lead. */
@@ -403,6 +406,7 @@ export class ReplicaSupervisor {
   #observe(batch: NodeEvents): void {
     this.#monitor?.observe(batch);
     for (const event of batch) {
+      if (event.type === 'machineHalted') this.#halted = event;
       if (event.type === 'ready' || event.type === 'steppedDown') this.#authority.observe(event);
     }
   }

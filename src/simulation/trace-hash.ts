@@ -17,6 +17,7 @@ const kinds: Readonly<Record<Input['type'], number>> = {
   snapshotInstalled: 9,
   changeMembers: 10,
   service: 11,
+  halted: 12,
 };
 const roles: Readonly<Record<Role, number>> = { follower: 0, candidate: 1, leader: 2 };
 

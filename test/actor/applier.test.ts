@@ -18,6 +18,9 @@ function applierOf({ state, time }: TestNode): {
   const taken: Snapshot[] = [];
   const answers: [number, Reply['type']][] = [];
   const applier = new Applier({
+    outcomes: null,
+    halted: () => {},
+    hasHeir: () => false,
     machine: {
       apply: async () => [],
       query: async () => null,
@@ -185,6 +188,9 @@ test('a slow state machine takes every entry in once, in order, whatever snapsho
       applier.advance(node.state, node.time);
     };
     const applier = new Applier({
+      outcomes: null,
+      halted: () => {},
+      hasHeir: () => false,
       machine: slow.machine,
       store: {
         initial: { hardState: node.state, base: null, entries: [], snapshot: null },

@@ -1,0 +1,75 @@
+/** A state machine that meets a command which it does not know, and the calls that are under way then. */
+import test from 'ava';
+import { Applier } from '../../src/actor/applier.js';
+import { Keeper } from '../../src/machine/keeper.js';
+import { MachineThread } from '../../src/machine/machine-thread.js';
+import ReplicatedMap from '../../src/machine/map.js';
+import { isHalt } from '../../src/machine/state-machine.js';
+import { asLogIndex } from '../../src/raft/brands.js';
+import Stock from '../children/stock.js';
+import { at, command, follower } from '../raft/harness.js';
+
+const entries = ['add', 'remove', 'add'].map((value, place) => command(1, place + 1, value));
+
+test('a halted machine takes no later command, no query and no snapshot of a leader', (t) => {
+  const stock = new Stock();
+  const keeper = new Keeper(stock);
+  const snapshot = keeper.snapshot();
+  const halt = { unknown: 'no remove here' };
+  t.deepEqual(keeper.apply(entries), ['1', halt, halt]);
+  t.deepEqual([keeper.query('null'), keeper.restore(snapshot)], [halt, halt]);
+  t.is(stock.query(), 1);
+});
+
+test('an unknown query halts nothing', (t) => {
+  const stock = new Stock();
+  stock.query = () => stock.apply('count');
+  t.deepEqual(new Keeper(stock).query('null'), { error: 'no count here' });
+});
+
+test('no mistyped command halts electorate/map', (t) => {
+  const slips = [{ sett: 'a', to: 1 }, { set: 'a' }, { code: 'unknownCommand' }, 'set', null, []];
+  const reactions = new Keeper(new ReplicatedMap()).apply(
+    [...slips, { set: 'a', to: 1 }].map((value, place) => command(1, place + 1, value)),
+  );
+  t.false(reactions.some(isHalt));
+  t.is(reactions.at(-1), 'true');
+});
+
+test('a snapshot that was asked for behind the command is not saved, and every client that waits is answered', async (t) => {
+  const machine = new MachineThread(new URL('../children/stock.js', import.meta.url).href, 'n1');
+  t.teardown(() => machine.close());
+  const { state, time } = follower({ term: 1, entries });
+  state.commitIndex = asLogIndex(3);
+  const answers: Record<number, string> = {};
+  const applier = new Applier({
+    machine,
+    store: {
+      initial: { hardState: state, base: null, entries: [], snapshot: null },
+      saveSnapshot: async () => t.fail('saved'),
+      readSnapshot: async () => null,
+    },
+    snapshotAfter: 1,
+    outcomes: null,
+    halted: (index) => t.is(index, asLogIndex(2)),
+    hasHeir: () => false,
+    answer: (requestId, { type }) => void (answers[requestId] = type),
+    send: () => {},
+    saved: () => {},
+    failed: (error) => t.fail(String(error)),
+  });
+  for (const index of [1, 2, 3]) applier.answer(index, { type: 'committed', ...at(1, index) });
+  applier.advance(state, time);
+  applier.query(4, 'null', 3);
+  applier.query(5, 'null', 9);
+  await machine.apply([]);
+  await new Promise(setImmediate);
+  t.deepEqual(answers, {
+    1: 'committed',
+    2: 'outcomeUnknown',
+    3: 'outcomeUnknown',
+    4: 'mailboxFull',
+    5: 'mailboxFull',
+  });
+  t.is(applier.appliedIndex, asLogIndex(1));
+});

@@ -1,0 +1,97 @@
+/** Two nodes compare the outcomes of their commands. */
+import test from 'ava';
+import { parseMessage } from '../../src/actor/parse-message.js';
+import { Outcomes, type Difference } from '../../src/machine/outcomes.js';
+import type { Reaction } from '../../src/machine/state-machine.js';
+import type { Message } from '../../src/raft/messages.js';
+import { createRandom, drawUint32 } from '../../src/raft/random.js';
+import { follower } from '../raft/harness.js';
+
+const heartbeat = follower({ id: 'n2', term: 1 }).peer('n1').appendEntries();
+const answer = follower().peer('n2').appendReply(heartbeat);
+
+/** The differences that a leader and a follower report within a few heartbeats. */
+function talk(leader: Outcomes, other: Outcomes): Difference[] {
+  return [1, 2, 3]
+    .flatMap(() => [other.compare(leader.addTo(heartbeat)), leader.compare(other.addTo(answer))])
+    .filter((each) => each !== null);
+}
+
+function having(reactions: readonly Reaction[]): Outcomes {
+  const outcomes = new Outcomes();
+  for (const [at, reaction] of reactions.entries()) outcomes.note(at + 1, reaction);
+  return outcomes;
+}
+
+test('results, their order, and whether a command has thrown count; the words of an error do not', (t) => {
+  const long = 'x'.repeat(10_000);
+  for (const [ours, theirs] of [
+    [['1'], ['2']],
+    [[null], [{ error: '' }]],
+    [
+      ['1', '2'],
+      ['2', '1'],
+    ],
+    [[long], [`${long}x`]],
+  ] as const)
+    t.is(talk(having(ours), having(theirs)).length, 2);
+  t.deepEqual(talk(having([{ error: 'no' }]), having([{ error: 'No.' }])), []);
+});
+
+test('after more entries than are kept, both name the entry that differs, once; until then idle heartbeats carry nothing', (t) => {
+  const many = Array.from({ length: 300_000 }, (_, at) => String(at));
+  const [a, b] = [having(many), having(many)];
+  t.deepEqual(talk(a, b), []);
+  t.is(a.addTo(heartbeat), heartbeat);
+  const found = [300_001, 300_002].flatMap((index) => {
+    a.note(index, 'true');
+    b.note(index, 'false');
+    return talk(a, b);
+  });
+  t.deepEqual(
+    found,
+    ['n2', 'n1'].map((peer) => ({ peer, firstIndex: 300_001, lastIndex: 300_001 })),
+  );
+});
+
+test('snapshots, restarts, and lost, late or repeated messages cause no false alarm', (t) => {
+  const random = createRandom(1);
+  const draw = (below: number): number => drawUint32(random) % below;
+  const [a, b] = [heartbeat, answer].map((message) => ({
+    message,
+    outcomes: new Outcomes(),
+    index: 0,
+    incarnation: 1,
+    sent: [] as Message[],
+  }));
+  if (a === undefined || b === undefined) return t.fail();
+  let checksums = 0;
+  for (let step = 0; step < 50_000; step += 1) {
+    const [own, other] = draw(2) === 0 ? [a, b] : [b, a];
+    if (draw(300) === 0)
+      Object.assign(own, {
+        outcomes: new Outcomes(),
+        index: Math.max(0, own.index - draw(30)),
+        incarnation: own.incarnation + 1,
+      });
+    if (draw(30) === 0) own.index = Math.max(own.index, other.index);
+    own.index += 1;
+    own.outcomes.note(own.index, String(own.index % 7));
+    own.sent.push(own.outcomes.addTo({ ...own.message, incarnation: own.incarnation }));
+    const message = other.sent.at(-1 - draw(8)) ?? other.message;
+    if (message.outcomes?.told) checksums += 1;
+    if (own.outcomes.compare(message) !== null) return t.fail(`at step ${step}`);
+  }
+  t.true(checksums > 10_000);
+});
+
+test('a message with a comparison that makes no sense is rejected', (t) => {
+  for (const outcomes of [
+    null,
+    {},
+    { asked: [2, 1], told: null },
+    { asked: null, told: [1, 2] },
+    { asked: ['1', 2], told: null },
+  ])
+    t.like(parseMessage({ ...heartbeat, outcomes }, new Set(['n1'])), { reason: 'malformed' });
+});

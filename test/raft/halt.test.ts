@@ -1,0 +1,62 @@
+/** Nodes whose state machines have halted lead only where no other node can. */
+import test from 'ava';
+import { successorsOf } from '../../src/raft/succession.js';
+import { exchange, follower, h, Outcome, T, type Setup, type TestNode } from './harness.js';
+
+/** n1 leads n2 and n3. */
+function group(setup: Setup = {}): { nodes: [TestNode, TestNode, TestNode]; run(ms: number): void } {
+  const make = (id: string): TestNode => follower({ ...setup, id });
+  const nodes: [TestNode, TestNode, TestNode] = [make('n1'), make('n2'), make('n3')];
+  exchange(nodes, nodes[0].fire('election').sent);
+  const run = (ms: number): void => {
+    for (let pastMs = 0; pastMs < ms; pastMs += h) {
+      for (const node of nodes) node.advance(h);
+      exchange(nodes, nodes.find(({ state }) => state.role === 'leader')?.fire('heartbeat').sent ?? []);
+    }
+  };
+  run(2 * h);
+  return { nodes, run };
+}
+
+function halt(...nodes: readonly TestNode[]): void {
+  for (const node of nodes) node.step({ type: 'halted', id: 0 });
+}
+
+test('a halted leader hands over to the voter that runs, and no priority brings leadership back', (t) => {
+  const {
+    nodes: [n1, n2, n3],
+    run,
+  } = group({ options: { priorities: { n1: 2, n2: 1 } } });
+  halt(n1, n2);
+  run(T + h);
+  t.like(new Outcome(n1.effects).event('transferBegun'), { to: 'n3', reason: 'halted' });
+  run(20 * T);
+  t.is(n3.state.role, 'leader');
+  t.false(new Outcome(n3.effects).has('transferBegun'));
+});
+
+test('where all halt, the followers a little later, the leader stays', (t) => {
+  const {
+    nodes: [n1, n2, n3],
+    run,
+  } = group();
+  halt(n1);
+  run(2 * h);
+  halt(n2, n3);
+  run(20 * T);
+  t.false(new Outcome(n1.effects).has('transferBegun'));
+});
+
+test('a halted follower is the last successor, and is not handed leadership on request', (t) => {
+  const {
+    nodes: [n1, n2],
+    run,
+  } = group();
+  halt(n2);
+  run(h);
+  t.deepEqual(
+    successorsOf(n1.state, n1.time).map(({ id }) => id),
+    ['n3', 'n2'],
+  );
+  t.deepEqual(n1.transfer('n2').replies, [{ type: 'transferFailed', reason: 'halted' }]);
+});

@@ -1,0 +1,158 @@
+/** Replicas whose state machines are of different releases. */
+import test from 'ava';
+import { Cluster } from '../../src/cluster/cluster.js';
+import type { ReplicaOptions } from '../../src/replica/options.js';
+import type { Replica } from '../../src/replica/replica.js';
+import { eventually, followersOf, quick, Watch } from '../cluster/support.js';
+import { Group } from './group.js';
+
+type Release = 'old' | 'new' | 'careless';
+
+const stock = (release: Release): URL => new URL(`../children/stock.js?${release}`, import.meta.url);
+const read = (replica: Replica): Promise<unknown> => replica.read(null as never);
+const resultOf = async (replica: Replica, command: string): Promise<unknown> =>
+  (await replica.propose(command)).result;
+
+/** Starts a replica with this release, in place of the one that runs. */
+async function deploy(
+  group: Group,
+  id: string,
+  release: Release,
+  more: Partial<ReplicaOptions> = {},
+): Promise<Replica> {
+  await group.running.get(id)?.stop();
+  return await group.start(id, {
+    stateMachine: stock(release),
+    snapshotAfter: 10,
+    electionTimeoutMs: 300,
+    ...more,
+  });
+}
+
+async function makeLeader(group: Group, replica: Replica): Promise<void> {
+  await eventually(async () => {
+    const { id } = await replica.waitForLeader();
+    if (id !== replica.id)
+      await group.running
+        .get(id)
+        ?.transferLeadership(replica.id)
+        .catch(() => {});
+    return id === replica.id;
+  });
+}
+
+test.serial(
+  'an old class halts before a new command, hands over, votes and stores on, and goes on when it is upgraded',
+  async (t) => {
+    await using group = await Group.create();
+    const [a, b, c] = await Promise.all([
+      deploy(group, 'a', 'new'),
+      deploy(group, 'b', 'new'),
+      deploy(group, 'c', 'old'),
+    ]);
+    const watch = new Watch(c);
+    await c.propose('add');
+    await makeLeader(group, c);
+    // No service is willing. The next leader answers, and applies each command once.
+    t.deepEqual(await Promise.all([resultOf(b, 'remove'), resultOf(b, 'add')]), [0, 1]);
+    const { index, waitsFor } = await watch.until('machineHalted');
+    t.regex(waitsFor, /knows the command at index \d+ \(no remove here\)/u);
+
+    await a.stop();
+    for (let count = 2; count <= 16; count += 1) t.is(await resultOf(c, 'add'), count);
+    t.like(await c.status(), { waitsFor, node: { waitsFor, appliedIndex: index - 1 } });
+    t.deepEqual(watch.all('outcomesDiffer'), []);
+
+    const upgraded = await deploy(group, 'c', 'new');
+    await makeLeader(group, upgraded);
+    t.is(await read(upgraded), 16);
+    for (const each of [b, upgraded])
+      t.like(await each.status(), { waitsFor: null, node: { differences: undefined } });
+  },
+);
+
+test.serial(
+  'where no class knows a command every client is told, and one upgrade is enough to go on',
+  async (t) => {
+    await using group = await Group.create();
+    const replicas = await Promise.all([
+      deploy(group, 'a', 'old'),
+      deploy(group, 'b', 'old'),
+      deploy(group, 'c', 'old'),
+    ]);
+    const [a] = replicas;
+    await a.propose('add');
+    const message = /waits for a `stateMachine` .*no remove here/u;
+    await t.throwsAsync(a.propose('remove'), { code: 'outcomeUnknown', message });
+    for (const each of replicas) {
+      await t.throwsAsync(each.propose('add'), { code: 'unknownCommand', message });
+      await t.throwsAsync(read(each), { code: 'unknownCommand', message });
+    }
+    await deploy(group, 'c', 'new');
+    await eventually(async () => (await a.waitForLeader()).id === 'c');
+    t.is(await read(a), 0);
+  },
+);
+
+test.serial(
+  'an old class halts before a snapshot that it does not know, from its leader or from its own disk',
+  async (t) => {
+    await using group = await Group.create();
+    const [a, , first] = await Promise.all([
+      deploy(group, 'a', 'new'),
+      deploy(group, 'b', 'new'),
+      deploy(group, 'c', 'old'),
+    ]);
+    await first.propose('add');
+    await first.stop();
+    for (let count = 0; count < 25; count += 1) await a.propose(count === 0 ? 'remove' : 'add');
+    for (const count of [25, 26]) {
+      const c = await deploy(group, 'c', 'old');
+      await eventually(async () => /knows the snapshot/u.test((await c.status()).waitsFor ?? ''));
+      const { index, result } = await c.propose('add');
+      t.is<unknown, number>(result, count);
+      await eventually(async () => ((await c.status()).node?.commitIndex ?? 0) >= index);
+    }
+    const upgraded = await deploy(group, 'c', 'new');
+    await makeLeader(group, upgraded);
+    t.is(await read(upgraded), 26);
+  },
+);
+
+test.serial(
+  'a class that skips a command with an ordinary error is noticed, by its replica and by the leader',
+  async (t) => {
+    await using group = await Group.create();
+    const [a, c] = await Promise.all([
+      deploy(group, 'a', 'new'),
+      deploy(group, 'c', 'careless'),
+      deploy(group, 'b', 'new'),
+    ]);
+    const [atA, atC] = [new Watch(a), new Watch(c)];
+    await c.propose('add');
+    await makeLeader(group, a);
+    const { index } = await a.propose('remove');
+    const { peer, firstIndex, lastIndex } = await atA.until('outcomesDiffer');
+    t.true(peer === 'c' && firstIndex <= index && index <= lastIndex);
+    await atC.until('outcomesDiffer', { peer: 'a' });
+    t.deepEqual((await a.status()).node?.differences, [{ peer, firstIndex, lastIndex }]);
+  },
+);
+
+test.serial(
+  'a cluster halts as well, and answers a proposal that is not repeated, and a read of a follower',
+  async (t) => {
+    await using cluster = await Cluster.start({ ...quick, stateMachine: stock('old') });
+    const watch = new Watch(cluster);
+    await t.throwsAsync(cluster.propose('remove', { retry: false }), {
+      code: 'outcomeUnknown',
+      message: /is committed.*no remove here/u,
+    });
+    await t.throwsAsync(cluster.read(null as never), { code: 'unknownCommand' });
+    const [id] = await followersOf(cluster, (await cluster.waitForLeader()).id);
+    await watch.until('machineHalted', { node: id });
+    await t.throwsAsync(cluster.node(id).read(null as never, { consistency: 'local' }), {
+      code: 'unknownCommand',
+    });
+  },
+);
