@@ -80,7 +80,7 @@ const table = {
   stopOnSigterm: {
     type: 'switch',
     default: true,
-    about: 'SIGTERM stops the replica, which hands leadership over',
+    about: 'SIGTERM and SIGINT stop the replica, which hands leadership over',
   },
 } as const;
 

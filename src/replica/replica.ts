@@ -30,6 +30,7 @@ import {
   type ResolvedReplicaOptions,
 } from './options.js';
 import type { FromReplica, ReplicaInit } from './protocol.js';
+import { stopOnSignal } from './signals.js';
 import type { ReplicaSupervisor } from './supervisor.js';
 import { Tenure } from '../mandate/tenure.js';
 
@@ -70,8 +71,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
   readonly #mandates: Mandates;
   readonly #leading: Leading;
   readonly #nodes: Nodes;
-  readonly #onSigterm = (): void => void this.#endBySigterm();
   readonly #forgetExit: () => void;
+  #forgetSignals: (() => void) | null = null;
   #stopped: Promise<void> | null = null;
 
   private constructor(options: ResolvedReplicaOptions, store: string) {
@@ -109,11 +110,13 @@ export class Replica<M = undefined> implements AsyncDisposable {
    */
   static async start<M = undefined>(given: ReplicaOptions): Promise<Replica<M>> {
     const options = resolveReplicaOptions(given);
+    // There is nothing to stop yet, but process 1 would miss a signal for which nobody listens.
+    using _ = options.stopOnSigterm ? { [Symbol.dispose]: stopOnSignal(() => {}) } : null;
     const { path, identity } = await openDataDir(options.dataDir, { voters: [options.id], learners: [] });
     const replica = new Replica<M>({ ...options, dataDir: path }, identity.group);
     try {
       await replica.#thread.call((supervisor) => supervisor.start());
-      if (options.stopOnSigterm) process.on('SIGTERM', replica.#onSigterm);
+      if (options.stopOnSigterm) replica.#forgetSignals = stopOnSignal(() => replica.stop());
       return replica;
     } catch (error) {
       await replica.stop();
@@ -257,7 +260,6 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   async #stop(): Promise<void> {
-    process.off('SIGTERM', this.#onSigterm);
     try {
       await this.#endTerm(null, longestTimeout(this.options.node));
     } catch {
@@ -268,6 +270,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     this.#forgetExit();
     await this.#thread.stop();
     this.#nodes.close();
+    this.#forgetSignals?.();
   }
 
   /**
@@ -304,12 +307,6 @@ export class Replica<M = undefined> implements AsyncDisposable {
       // It is not running.
       return null;
     }
-  }
-
-  async #endBySigterm(): Promise<void> {
-    await this.stop();
-    // As if nobody had listened.
-    if (process.listenerCount('SIGTERM') === 0) process.kill(process.pid, 'SIGTERM');
   }
 
   /** The signal first: this thread takes no message any more, so it gets no further mandate, and the others may elect at once. */

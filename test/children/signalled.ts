@@ -1,0 +1,31 @@
+/** A service with sole voters, for signals: `signalled.js KIND OPTIONS…`. The work of a replica winds up until its id comes on stdin. */
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { onExit } from 'signal-exit';
+import { Replica, type ReplicaOptions } from '../../src/index.js';
+
+const [kind, ...options] = process.argv.slice(2);
+// The open input keeps the process alive, as a server would.
+const input = createInterface({ input: process.stdin });
+input.on('line', (line) => input.emit(line)).on('exit', () => process.exit(7));
+
+if (kind === 'on' || kind === 'once') process[kind]('SIGTERM', () => {});
+if (kind === 'signal-exit') onExit(() => console.log('cleans up'));
+if (kind === 'repeats') process.once('SIGTERM', () => process.emit('SIGTERM', 'SIGTERM'));
+
+async function serve(json: string): Promise<void> {
+  const starting = Replica.start(JSON.parse(json) as ReplicaOptions);
+  if (kind === 'early') process.kill(process.pid, 'SIGTERM');
+  const replica = await starting;
+  await replica.lead(async ({ signal }) => {
+    console.log(`${replica.id} works`);
+    await once(signal, 'abort');
+    console.log(`${replica.id} winds up`);
+    await once(input, replica.id);
+    console.log(`${replica.id} is done`);
+  });
+  await replica.stop();
+  setImmediate(() => console.log(`outlives ${replica.id}`));
+}
+
+await Promise.all(options.map(serve));

@@ -1,0 +1,96 @@
+/** SIGTERM and SIGINT stop the replicas of a process, and then the process. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import test, { type ExecutionContext } from 'ava';
+import { temporaryFolder } from '../cluster/support.js';
+import { freePorts } from '../network/support.js';
+import { asProcessOne, startProgram, type Program } from './program.js';
+
+const script = fileURLToPath(new URL('../children/signalled.js', import.meta.url));
+
+async function start(
+  t: ExecutionContext,
+  kind: string,
+  before: readonly string[] = [],
+  ids = ['a'],
+): Promise<Program> {
+  const folder = await temporaryFolder();
+  t.teardown(async () => await folder[Symbol.asyncDispose]());
+  const ports = await freePorts(ids.length);
+  const options = ids.map((id, at) => {
+    const members = { [id]: `127.0.0.1:${ports[at]}` };
+    return JSON.stringify({ id, group: 'g', members, dataDir: join(folder.path, id), windUpMs: 600_000 });
+  });
+  return startProgram([...before, process.execPath, script, kind, ...options]);
+}
+
+/** Resolves when the work of a has ended in order. */
+async function interrupt(service: Program, signal: NodeJS.Signals): Promise<void> {
+  await service.says('a works');
+  service.signal(signal);
+  await service.says('a winds up');
+  service.tell('a');
+  await service.says('a is done');
+}
+
+if (spawnSync('unshare', [...asProcessOne.slice(1), 'true']).status === 0) {
+  for (const [signal, code] of [
+    ['SIGTERM', 143],
+    ['SIGINT', 130],
+  ] as const)
+    test.serial(`${signal} ends process 1 of a container, after its work`, async (t) => {
+      await using service = await start(t, 'plain', asProcessOne);
+      await interrupt(service, signal);
+      t.is(await service.ends(), code);
+    });
+
+  test.serial('SIGTERM ends process 1 while its replica starts', async (t) => {
+    await using service = await start(t, 'early', asProcessOne);
+    t.is(await service.ends(), 143);
+  });
+} else {
+  process.stderr.write('Left out, since this machine makes no process namespaces: signals to process 1\n');
+}
+
+test.serial('a process with two replicas ends by the signal when the slower one has stopped', async (t) => {
+  await using service = await start(t, 'plain', [], ['a', 'b']);
+  await service.says('b works');
+  await interrupt(service, 'SIGINT');
+  await service.says('outlives a');
+  service.tell('b');
+  t.is(await service.ends(), 'SIGINT');
+  t.is(service.lines.at(-1), 'b is done');
+});
+
+test.serial('a second Ctrl-C does not wait for the work', async (t) => {
+  await using service = await start(t, 'plain');
+  await service.says('a works');
+  const pressing = setInterval(() => service.signal('SIGINT'), 100);
+  t.teardown(() => clearInterval(pressing));
+  // A further one may hit the process while it exits.
+  t.regex(`${await service.ends()}`, /^(130|SIGINT)$/u);
+  t.deepEqual(service.lines, ['a works', 'a winds up']);
+});
+
+test.serial('a signal that is passed on at once, as npm does it, waits for the work', async (t) => {
+  await using service = await start(t, 'repeats');
+  await interrupt(service, 'SIGTERM');
+  t.is(await service.ends(), 'SIGTERM');
+});
+
+for (const kind of ['on', 'once'])
+  test.serial(`a service that handles the signal with \`${kind}\` ends its process itself`, async (t) => {
+    await using service = await start(t, kind);
+    await interrupt(service, 'SIGTERM');
+    await service.says('outlives a');
+    service.tell('exit');
+    t.is(await service.ends(), 7);
+  });
+
+test.serial('a process that has loaded signal-exit ends, and cleans up', async (t) => {
+  await using service = await start(t, 'signal-exit');
+  await interrupt(service, 'SIGINT');
+  t.is(await service.ends(), 130);
+  t.is(service.lines.at(-1), 'cleans up');
+});
