@@ -1,54 +1,62 @@
 // @ts-check
 /** A lock service with fencing tokens. Run `node examples/lock.js` after `npm install && npm run build`. */
+import { realpathSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { isMainThread } from 'node:worker_threads';
 import { Cluster } from 'electorate';
 
-/** Each grant has a higher token than all before it, and ends by itself: its holder may never come back. */
+/** Each grant has a higher token than all before it. The lock knows no time of day, since its clients' clocks differ. */
 export default class Lock {
-  #state = { token: 0, endMs: 0 };
+  #state = { token: 0, isHeld: false };
 
-  /** @param {{ nowMs: number, forMs: number } | { unlock: number }} command */
+  /** @param {{ lock: true } | { unlock: number }} command */
   apply(command) {
     const state = this.#state;
-    if ('unlock' in command) {
-      if (command.unlock === state.token) state.endMs = 0;
-    } else if (command.nowMs >= state.endMs) {
-      // The time comes with the command: a clock in here would tell each node something else.
-      state.endMs = command.nowMs + command.forMs;
-      state.token += 1;
-      return state.token;
-    }
+    const isGranted = 'lock' in command && !state.isHeld;
+    if (isGranted) this.#state = { token: state.token + 1, isHeld: true };
+    // An unlock that comes late must not end the next holder's grant.
+    if ('unlock' in command && command.unlock === state.token) this.#state = { ...state, isHeld: false };
+    return { isGranted, token: this.#state.token };
   }
 
   snapshot = () => this.#state;
   restore = (/** @type {any} */ snapshot) => void (this.#state = snapshot);
 }
 
-if (isMainThread) {
+/**
+ * Resolves with a token. A holder may have died, so a client that has seen the same grant for `patienceMs` ends it. The client measures
+ * that with its own stopwatch. Choose a time that is longer than any work under the lock.
+ * @param {Cluster<Lock>} cluster
+ */
+export async function lock(cluster, patienceMs = 1_000) {
+  let seen = { token: 0, sinceMs: 0 };
+  for (;;) {
+    const { isGranted, token } = (await cluster.propose({ lock: true })).result;
+    if (isGranted) return token;
+    if (token !== seen.token) seen = { token, sinceMs: performance.now() };
+    if (performance.now() - seen.sinceMs >= patienceMs) await cluster.propose({ unlock: token });
+    else await setTimeout(20);
+  }
+}
+
+// Only as a program: the nodes import this file, too.
+if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) {
   /** @type {Cluster<Lock>} */
   const cluster = await Cluster.start({ nodes: 3, stateMachine: import.meta.url });
-  // The leader may crash before it answers. If it has locked by then, that ends by itself.
-  const ask = async (command) => {
-    const proposal = cluster.propose(command).then(({ result }) => result);
-    return await proposal.catch((error) => (error.code === 'outcomeUnknown' ? null : Promise.reject(error)));
-  };
-  const lock = async () => (await ask({ nowMs: Date.now(), forMs: 500 })) ?? (await setTimeout(5).then(lock));
   // The resource behind the lock lets nobody in whose token is older than one that was there.
   const account = { balance: 0, token: 0 };
   const enter = (token) => token === (account.token = Math.max(account.token, token));
   const deposit = async () => {
-    const token = await lock();
+    const token = await lock(cluster);
     if (!enter(token)) return await deposit();
     const { balance } = account;
     await setTimeout(2);
     if (!enter(token)) return await deposit();
     account.balance = balance + 1;
     if (account.balance === 10) await cluster.crash(id);
-    await ask({ unlock: token });
+    await cluster.propose({ unlock: token });
   };
 
-  const anna = await lock();
+  const anna = await lock(cluster);
   const { id } = await cluster.waitForLeader();
   console.log(`Anna has the lock, with token ${anna}, and falls asleep`);
   console.log(`Twenty others pay in 1 each. Halfway ${id}, the leader, crashes`);

@@ -1,58 +1,83 @@
 // @ts-check
-/** A job queue whose workers may crash. Run `node examples/queue.js` after `npm install && npm run build`. */
-import { isMainThread } from 'node:worker_threads';
+/** A job queue whose workers may die. Run `node examples/queue.js` after `npm install && npm run build`. */
+import { realpathSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { Cluster } from 'electorate';
 
-/** Every command may be repeated: a worker that asks again gets the job that it has. */
+/**
+ * Each job is done at least once: a worker that seems dead may be slow, or may have died just before it said `done`. So a job has to be
+ * safe to repeat. The queue knows no time of day, since its workers' clocks differ.
+ */
 export default class Queue {
-  /** The jobs that are not done, in order, and who has them. @type {Map<string, string | null>} */
-  #jobs = new Map();
+  /** The jobs that are not done, in order. A job gets a new ticket each time it is taken; 0: it waits. */
+  #jobs = /** @type {{ id: number, name: string, ticket: number }[]} */ ([]);
+  #lastNumber = 0;
 
-  /** @param {{ add: string } | { take: string } | { done: string }} command */
+  /** @param {{ add: string } | { take: { overdue: number[] } } | { done: number }} command */
   apply(command) {
     if ('add' in command) {
-      if (!this.#jobs.has(command.add)) this.#jobs.set(command.add, null);
+      this.#jobs.push({ id: ++this.#lastNumber, name: command.add, ticket: 0 });
     } else if ('done' in command) {
-      this.#jobs.delete(command.done);
+      this.#jobs = this.#jobs.filter(({ id }) => id !== command.done);
     } else {
-      const jobs = [...this.#jobs];
-      const [job] =
-        jobs.find(([, worker]) => worker === command.take) ?? jobs.find(([, worker]) => !worker) ?? [];
-      if (job !== undefined) this.#jobs.set(job, command.take);
-      return job;
+      const job = this.#jobs.find(({ ticket }) => ticket === 0 || command.take.overdue.includes(ticket));
+      if (job === undefined) return;
+      job.ticket = ++this.#lastNumber;
+      return { ...job };
     }
   }
 
-  query = () => this.#jobs.size;
-  snapshot = () => [...this.#jobs];
-  restore = (/** @type {any} */ snapshot) => void (this.#jobs = new Map(snapshot));
+  query = () => ({
+    left: this.#jobs.length,
+    tickets: this.#jobs.map(({ ticket }) => ticket).filter(Boolean),
+  });
+  snapshot = () => [this.#lastNumber, this.#jobs];
+  restore = (/** @type {any} */ snapshot) => void ([this.#lastNumber, this.#jobs] = snapshot);
 }
 
-if (isMainThread) {
+/**
+ * Does jobs until none is left. A worker that has seen the same ticket for `patienceMs` takes that job over. The worker measures that
+ * with its own stopwatch. Choose a time that is longer than any job.
+ * @param {Cluster<Queue>} cluster
+ * @param {(name: string) => unknown} run
+ */
+export async function work(cluster, run, patienceMs = 1_000) {
+  let seenSinceMs = new Map();
+  for (;;) {
+    const { left, tickets } = await cluster.read(null);
+    if (left === 0) return;
+    const nowMs = performance.now();
+    seenSinceMs = new Map(tickets.map((ticket) => [ticket, seenSinceMs.get(ticket) ?? nowMs]));
+    const overdue = tickets.filter((ticket) => nowMs - seenSinceMs.get(ticket) >= patienceMs);
+    const { result: job } = await cluster.propose({ take: { overdue } });
+    if (job === undefined) {
+      await setTimeout(20);
+    } else {
+      await run(job.name);
+      await cluster.propose({ done: job.id });
+    }
+  }
+}
+
+// Only as a program: the nodes import this file, too.
+if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) {
   /** @type {Cluster<Queue>} */
   const cluster = await Cluster.start({ nodes: 3, stateMachine: import.meta.url });
-  // The leader may crash before it answers. Then the next one is asked the same.
-  const ask = async (command) => {
-    const proposal = cluster.propose(command).then(({ result }) => result);
-    return await proposal.catch((error) =>
-      error.code === 'outcomeUnknown' ? ask(command) : Promise.reject(error),
-    );
-  };
   const done = new Map();
-  const work = async (worker) => {
-    for (let job = await ask({ take: worker }); job !== undefined; job = await ask({ take: worker })) {
-      done.set(job, worker);
+  const workAs = (worker) =>
+    work(cluster, async (name) => {
+      if (done.has(name)) return;
+      done.set(name, worker);
       if (done.size === 100) await cluster.crash(id);
-      await ask({ done: job });
-    }
-  };
+    });
 
-  await Promise.all(Array.from({ length: 200 }, (_, at) => ask({ add: `job ${at + 1}` })));
+  await Promise.all(Array.from({ length: 200 }, (_, at) => cluster.propose({ add: `job ${at + 1}` })));
   const { id } = await cluster.waitForLeader();
   console.log(`200 jobs wait for three workers. Halfway ${id}, the leader, crashes`);
-  await Promise.all(['Anna', 'Ben', 'Cleo'].map(work));
-  for (const worker of ['Anna', 'Ben', 'Cleo'])
-    console.log(`${worker} did ${[...done.values()].filter((each) => each === worker).length}`);
-  console.log(`${done.size} are done, ${await cluster.read(null)} are left`);
+  const { result: lost } = await cluster.propose({ take: { overdue: [] } });
+  console.log(`Anna takes ${lost?.name}, and dies`);
+  await Promise.all(['Ben', 'Cleo'].map(workAs));
+  console.log(`${done.get(lost?.name)} did it in her place`);
+  console.log(`${done.size} are done, ${(await cluster.read(null)).left} are left`);
   await cluster.stop();
 }

@@ -35,7 +35,7 @@ const lastJob = () => {
 
 const replica = await Replica.start({ id, group: 'scheduler', members, tls, dataDir: join(folder, id) });
 console.log(`${id} is ready`);
-for await (const { term, signal } of replica.leadership()) {
+await replica.lead(async ({ term, signal }) => {
   console.log(`${id} leads, with token ${term}`);
   for (let job = lastJob() + 1; !signal.aborted; job += 1) {
     const counts = write(term, job);
@@ -43,4 +43,4 @@ for await (const { term, signal } of replica.leadership()) {
     await setTimeout(200, undefined, { signal }).catch(() => {});
   }
   console.log(`${id} stops: ${signal.reason.message}`);
-}
+});

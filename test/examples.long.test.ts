@@ -7,10 +7,28 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { Cluster, ElectorateError, type StateMachine } from '../src/index.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
+
+type Lock = StateMachine<{ lock: true } | { unlock: number }, { isGranted: boolean; token: number }>;
+type Queue = Required<
+  StateMachine<
+    { add: string } | { take: { overdue: number[] } } | { done: number },
+    { id: number; name: string; ticket: number } | undefined,
+    null,
+    { left: number }
+  >
+>;
+const lockFile = pathToFileURL(`${root}examples/lock.js`);
+const queueFile = pathToFileURL(`${root}examples/queue.js`);
+const locks = (await import(lockFile.href)) as {
+  lock(cluster: Cluster<Lock>, patienceMs: number): Promise<number>;
+};
+const queues = (await import(queueFile.href)) as {
+  work(cluster: Cluster<Queue>, run: (name: string) => unknown, patienceMs: number): Promise<void>;
+};
 
 /** The output of an example, and the numbers in it that `pattern` catches. */
 async function run(example: string, pattern: RegExp): Promise<number[]> {
@@ -34,8 +52,9 @@ test.serial('the lock lets in one at a time, and nobody who has overslept', asyn
   t.true(last >= first + 20);
 });
 
-test.serial('the queue loses no job', async (t) => {
-  const pattern = /n\d, the leader, crashes[^]*\n(\d+) are done, (\d+) are left\n$/u;
+test.serial('the queue loses no job, though a worker dies', async (t) => {
+  const pattern =
+    /n\d, the leader, crashes\n.* dies\n(?:Ben|Cleo) did it .*\n(\d+) are done, (\d+) are left\n$/u;
   t.deepEqual(await run('queue.js', pattern), [200, 0]);
 });
 
@@ -129,53 +148,98 @@ test.serial('the counter outlives every node: what was acknowledged is counted o
 });
 
 test.serial('the lock outlives every node: no token is given twice', async (t) => {
-  type Lock = StateMachine<{ nowMs: number; forMs: number } | { unlock: number }, number | undefined>;
   const tokens: number[] = [];
-  const lock = async (cluster: Cluster<Lock>): Promise<void> => {
-    const { result: token } = await cluster.propose({ nowMs: Date.now(), forMs: 50 });
-    if (token === undefined) return;
+  await using cluster = await outlive<Lock>('lock.js', async (each) => {
+    const token = await locks.lock(each, 50);
     tokens.push(token);
-    await cluster.propose({ unlock: token });
-  };
-  await using cluster = await outlive('lock.js', lock);
+    await each.propose({ unlock: token });
+  });
   t.true(tokens.length > 0);
   t.is(new Set(tokens).size, tokens.length);
-  const { result: last } = await cluster.propose({ nowMs: Date.now() + 50, forMs: 50 });
-  t.true(Number(last) > Math.max(...tokens));
+  t.true((await locks.lock(cluster, 50)) > Math.max(...tokens));
 });
 
+test.serial('the queue outlives every node: each job that it took is handed out once', async (t) => {
+  const added: string[] = [];
+  const taken: string[] = [];
+  let lastJob = 0;
+  await using cluster = await outlive<Queue>('queue.js', async (each) => {
+    lastJob += 1;
+    const name = `${lastJob}`;
+    await each.propose({ add: name });
+    added.push(name);
+    const { result: job } = await each.propose({ take: { overdue: [] } });
+    if (job === undefined) return;
+    await each.propose({ done: job.id });
+    taken.push(job.name);
+  });
+  await queues.work(cluster, (name) => taken.push(name), 0);
+  t.true(added.length > 0);
+  t.is(new Set(taken).size, taken.length);
+  t.deepEqual(
+    added.filter((name) => !taken.includes(name)),
+    [],
+  );
+});
+
+/** Until the test ends, the time of day is off by one more step each time somebody asks for it. */
+function upsetCalendar(t: ExecutionContext, stepMs: number): void {
+  const { now } = Date;
+  let shownMs = now();
+  Date.now = () => (shownMs += stepMs);
+  t.teardown(() => void (Date.now = now));
+}
+
+for (const [clocks, stepMs] of [
+  ['ahead', 3_600_000],
+  ['behind', -3_600_000],
+] as const) {
+  test.serial(
+    `a dead holder loses the lock, and not early, to a client whose clock is ${clocks}`,
+    async (t) => {
+      await using cluster = await Cluster.start<Lock>({ nodes: 1, stateMachine: lockFile });
+      const dead = await locks.lock(cluster, 300);
+      upsetCalendar(t, stepMs);
+      const beganMs = performance.now();
+      const token = await locks.lock(cluster, 300);
+      t.true(performance.now() - beganMs >= 300);
+      t.true(token > dead);
+      await cluster.propose({ unlock: dead });
+      t.deepEqual((await cluster.propose({ lock: true })).result, { isGranted: false, token });
+    },
+  );
+
+  test.serial(
+    `a dead worker loses its job, and not early, to a worker whose clock is ${clocks}`,
+    async (t) => {
+      await using cluster = await Cluster.start<Queue>({ nodes: 1, stateMachine: queueFile });
+      await cluster.propose({ add: 'job' });
+      await t.throwsAsync(
+        queues.work(cluster, () => Promise.reject(new Error('dies')), 300),
+        { message: 'dies' },
+      );
+      upsetCalendar(t, stepMs);
+      const beganMs = performance.now();
+      const done: unknown[] = [];
+      await queues.work(
+        cluster,
+        (name) => done.push({ name, isEarly: performance.now() - beganMs < 300 }),
+        300,
+      );
+      t.deepEqual(done, [{ name: 'job', isEarly: false }]);
+    },
+  );
+}
+
 test.serial(
-  'the queue outlives every node: each job that it took is handed out, and none that is done again',
+  'one worker takes an overdue job over, and a late `done` ends no later job of that name',
   async (t) => {
-    type Queue = Required<
-      StateMachine<{ add: string } | { take: string } | { done: string }, string | undefined, null, number>
-    >;
-    const [added, taken, done] = [new Set<string>(), new Set<string>(), new Set<string>()];
-    const again: string[] = [];
-    let lastJob = 0;
-    const take = async (cluster: Cluster<Queue>, worker: string): Promise<void> => {
-      const { result: job } = await cluster.propose({ take: worker });
-      if (job === undefined) return;
-      taken.add(job);
-      if (done.has(job)) again.push(job);
-      await cluster.propose({ done: job });
-      done.add(job);
-    };
-    const work = async (cluster: Cluster<Queue>, worker: string): Promise<void> => {
-      lastJob += 1;
-      const job = `${lastJob}`;
-      await cluster.propose({ add: job });
-      added.add(job);
-      await take(cluster, worker);
-    };
-    await using cluster = await outlive('queue.js', work);
-    while ((await cluster.read(null)) > 0)
-      for (const worker of ['Anna', 'Ben', 'Cleo']) await take(cluster, worker);
-    t.true(added.size > 0);
-    t.deepEqual(again, []);
-    t.deepEqual(
-      [...added].filter((job) => !taken.has(job)),
-      [],
-    );
+    await using cluster = await Cluster.start<Queue>({ nodes: 1, stateMachine: queueFile });
+    await cluster.propose({ add: 'job' });
+    const { id = 0, ticket = 0 } = (await cluster.propose({ take: { overdue: [] } })).result ?? {};
+    t.is((await cluster.propose({ take: { overdue: [ticket] } })).result?.id, id);
+    t.is((await cluster.propose({ take: { overdue: [ticket] } })).result, undefined);
+    for (const command of [{ done: id }, { add: 'job' }, { done: id }]) await cluster.propose(command);
+    t.like(await cluster.read(null), { left: 1 });
   },
 );
