@@ -1,0 +1,130 @@
+/** The job of docs/jobs.md runs from its text as docs/deploying.md has it: each pod is process 1, with a network and a name of its own. */
+import { execFile } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { eventually, temporaryFolder } from '../cluster/support.js';
+import { Hosts, hindrance } from './hosts.js';
+import type { Place } from './processes.js';
+import { asProcessOne, startProgram, type Program } from './program.js';
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+const pages = ['jobs', 'deploying'].map((page) => readFileSync(`${root}docs/${page}.md`, 'utf8')).join('');
+
+/** The groups that a pattern catches in the pages. */
+function shown(pattern: string): string[] {
+  const found = new RegExp(pattern, 'u').exec(pages);
+  if (found === null) throw new Error(`No page shows ${pattern}`);
+  return found.slice(1);
+}
+
+async function install(cwd: string): Promise<void> {
+  for (const file of ['replica.mjs', 'invoices.mjs', 'job.mjs'])
+    writeFileSync(join(cwd, file), shown(`// ${file}\n([^]*?)\`\`\``).join(''));
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(root, join(cwd, 'node_modules/electorate'));
+  const [command = ''] = shown('npx electorate (certificates --out pods .*)');
+  await promisify(execFile)(process.execPath, [`${root}dist/src/cli/main.js`, ...command.split(' ')], {
+    cwd,
+  });
+  writeFileSync(join(cwd, 'nsswitch.conf'), 'hosts: files\n');
+}
+
+/** Only the names of these pods can be found. */
+function publish(cwd: string, pods: ReadonlyMap<string, Place>): void {
+  const [service] = shown('serviceName: (.*)');
+  const lines = [...pods].map(([id, { address }]) => `${address.split(':')[0]} ${id}.${service}\n`);
+  writeFileSync(join(cwd, 'hosts'), lines.join(''));
+}
+
+function startPod(cwd: string, id: string, { command = [] }: Place): Program {
+  const env = {
+    PATH: process.env['PATH'],
+    REPLICA: id,
+    MEMBERS: shown('name: MEMBERS\n +value: (.*)')[0],
+    MONITOR_AT: shown('ENV .*MONITOR_AT=(.*)')[0],
+    TLS_DIR: 'pods',
+  };
+  const withNames = 'for file in hosts nsswitch.conf; do mount -n --bind $file /etc/$file; done; exec "$@"';
+  const main = JSON.parse(shown('\nCMD (.*)').join('')) as string[];
+  return startProgram([...command, ...asProcessOne, '--mount', 'sh', '-ec', withNames, 'sh', ...main], {
+    cwd,
+    env,
+  });
+}
+
+async function passes(probe: string, { command = [] }: Place): Promise<boolean> {
+  const [path, port] = shown(String.raw`${probe}Probe:\s+httpGet: \{ path: (\S+), port: (\d+)`);
+  const ask = String.raw`exec 3<>/dev/tcp/127.0.0.1/${port}; printf 'GET ${path} HTTP/1.0\r\n\r\n' >&3; cat <&3`;
+  const [first = '', ...more] = [...command, 'bash', '-ec', ask];
+  return (await promisify(execFile)(first, more)).stdout.startsWith('HTTP/1.1 200');
+}
+
+function lastToken({ lines }: Program): number {
+  return Number(
+    lines
+      .findLast((line) => line.startsWith('sending'))
+      ?.split(' ')
+      .at(-1) ?? 0,
+  );
+}
+
+const missing = await hindrance();
+if (missing !== null) process.stderr.write(`This machine makes no network namespaces: ${missing}\n`);
+
+(missing === null ? test : test.skip)(
+  'the job of the pages outlives its pod, and all pods at once',
+  async (t) => {
+    const ids = ['billing-0', 'billing-1', 'billing-2'];
+    await using folder = await temporaryFolder();
+    await using hosts = await Hosts.create(['x', 'y', 'z']);
+    await install(folder.path);
+    const placeAt = (at: number): Place => Object.values(hosts.places)[at % 3] as Place;
+    const names = new Map<string, Place>();
+    const pods = new Map<string, Program>();
+    let token = 0;
+    publish(folder.path, names);
+
+    /** The name comes late, as it does in DNS. */
+    const start = async (id: string, place: Place): Promise<void> => {
+      const pod = startPod(folder.path, id, place);
+      t.teardown(async () => await pod[Symbol.asyncDispose]());
+      pods.set(id, pod);
+      await pod.says(`${id} has started`);
+      publish(folder.path, names.set(id, place));
+    };
+    const stop = async ([id, pod]: [string, Program]): Promise<void> => {
+      pod.signal('SIGTERM');
+      t.is(await pod.ends(), 143);
+      t.notRegex(pod.lines.at(-1) ?? '', /^sending/u, 'a run that has begun is finished');
+      token = Math.max(token, lastToken(pod));
+      pods.delete(id);
+      names.delete(id);
+      publish(folder.path, names);
+    };
+    const find = (): [string, Program] | undefined => [...pods].find(([, pod]) => lastToken(pod) > token);
+    const nextWorker = async (): Promise<[string, Program]> => {
+      await eventually(async () => find() !== undefined);
+      return find() as [string, Program];
+    };
+
+    for (const [at, id] of ids.entries()) {
+      await start(id, placeAt(at));
+      t.true(await passes('startup', placeAt(at)));
+      t.true(await passes('liveness', placeAt(at)));
+      if (at === 0) t.false(await passes('readiness', placeAt(at)), 'the reason for Parallel');
+    }
+    for (const place of names.values()) await eventually(() => passes('readiness', place));
+    await stop(await nextWorker());
+    await nextWorker();
+    await Promise.all([...pods].map(stop));
+
+    // Each pod comes back at the address that another one had.
+    await Promise.all(ids.map((id, at) => start(id, placeAt(at + 1))));
+    await nextWorker();
+    for (const place of names.values()) await eventually(() => passes('readiness', place));
+    await Promise.all([...pods].map(stop));
+  },
+);
