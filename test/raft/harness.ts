@@ -406,7 +406,8 @@ export class TestNode {
       ['group', state.id, state.incarnation],
     );
     assert.notEqual(message.to, state.id);
-    if (message.type === 'preVoteRequest') assert.equal(message.term, currentTerm + 1);
+    const { firstTerm = 0 } = configurationInForce(state.log).configuration;
+    if (message.type === 'preVoteRequest') assert.equal(message.term, Math.max(currentTerm, firstTerm) + 1);
     // Votes may be asked for while the candidate writes its own.
     else if (message.type === 'voteRequest') assert.equal(message.term, state.currentTerm);
     else assert.equal(message.term, currentTerm);
