@@ -71,7 +71,7 @@ export function refuse(
     reason: 'otherStore',
     detail:
       `${id} came with another store than the one that ${group} knows, and without its votes it could undo what was committed: ` +
-      `remove it with \`changeMembers\`, then add it again, or bring back its \`dataDir\``,
+      `remove it with \`changeMembers\`, then add it again, or bring back its \`dataDir\`. Where no majority is left, see \`electorate recover\``,
   };
 }
 
