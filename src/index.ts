@@ -45,7 +45,8 @@ export type { ClusterOptions, Profile, ResolvedClusterOptions, RestartLimits } f
 export type { LogIndex, NodeId, Term } from './raft/brands.js';
 export type { JsonValue } from './json.js';
 export type { Mandate } from './mandate/mandates.js';
-export type { ReplicaOptions, TlsOptions } from './replica/options.js';
+export type { ReplicaOptions, TlsOptions, TlsSource } from './replica/options.js';
+export type { CertificateStatus } from './replica/renewal.js';
 export { Replica, type ReplicaStatus } from './replica/replica.js';
 export type { StateMachine } from './machine/state-machine.js';
 export type { Ticket } from './raft/log.js';

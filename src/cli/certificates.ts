@@ -1,4 +1,5 @@
 /** `electorate certificates`: what replicas on several machines need to trust each other. */
+import { X509Certificate } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../errors.js';
@@ -7,6 +8,7 @@ import type { Authority } from '../network/certificates.js';
 import { checkCredentials } from '../network/credentials.js';
 import { refuseOption, resolveOptions } from '../option-table.js';
 import { resolveMembers } from '../options.js';
+import { certificateStatus } from '../replica/renewal.js';
 import type { CommandSpec } from './command.js';
 
 const table = {
@@ -38,8 +40,6 @@ export const certificates: CommandSpec = {
   options: table,
   run: async ([given], replicas) => {
     const { out, group, days } = resolveOptions(table, given);
-    if (!/^[^\\\p{Cc}]+$/u.test(group) || group.trim() === '')
-      refuseOption('group', group, 'to be a name without backslashes and control codes');
     const { voters } = resolveMembers({ voters: replicas, learners: [] }, 'replicas');
     const fileOf = (name: string): string => join(out, `${name}.pem`);
     const found = readAuthority(out, fileOf('ca'), fileOf('ca-key'));
@@ -53,7 +53,8 @@ export const certificates: CommandSpec = {
 
     // Loaded only here: it is larger than all the rest.
     const { makeAuthority, makeCredentials } = await import('../network/certificates.js');
-    const authority = found ?? (await makeAuthority(group, days));
+    // It has to outlast certificates that are renewed.
+    const authority = found ?? (await makeAuthority(group, Math.max(days, table.days.default)));
     const texts = new Map<string, string>();
     if (found === null) texts.set('ca-key', authority.key).set('ca', authority.cert);
     for (const id of voters) {
@@ -68,6 +69,9 @@ export const certificates: CommandSpec = {
     writeAll([...texts].map(([name, text]) => [fileOf(name), text]));
     for (const id of voters) process.stdout.write(`${id}: ${fileOf(id)}, ${fileOf(`${id}-key`)}\n`);
     process.stdout.write(`For all of them: ${fileOf('ca')}. Keep ${fileOf('ca-key')} to yourself\n`);
+    const { endsAt, daysLeft } = certificateStatus(Date.parse(new X509Certificate(authority.cert).validTo));
+    if (daysLeft < days - 1)
+      process.stdout.write(`They end early, with their authority: on ${endsAt.slice(0, 10)}\n`);
   },
 };
 

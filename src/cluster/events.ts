@@ -9,6 +9,15 @@ import type { RejectionReason } from './router.js';
 /** The links to a node (`in`), from it (`out`), or both. */
 export type Direction = 'in' | 'out' | 'both';
 
+/** The certificate of a replica. `endsAt` is an ISO date, and `daysLeft` has a fraction. */
+export type CertificateObservation =
+  /** Less than four weeks are left. Once a day, and when it has ended. */
+  | { readonly type: 'certificateEnding'; readonly endsAt: string; readonly daysLeft: number }
+  /** The function `tls` has returned something new, which new connections use. */
+  | { readonly type: 'certificateRenewed'; readonly endsAt: string; readonly daysLeft: number }
+  /** The function `tls` has failed, or returned a bad certificate. The one before stays in use. */
+  | { readonly type: 'renewalFailed'; readonly reason: string };
+
 /** Actions and observations of the supervisor; {@link SupervisorEvent} adds the node and the time. */
 export type SupervisorObservation =
   /** A node of a new cluster has opened its store and takes part. */
@@ -68,6 +77,7 @@ export type SupervisorObservation =
       readonly reason: RejectionReason;
       readonly detail: string;
     }
+  | CertificateObservation
   /** This process and that of another replica can talk. */
   | { readonly type: 'connected' }
   | { readonly type: 'disconnected'; readonly reason: string }

@@ -128,6 +128,11 @@ export class Authority<M extends AnyMessage = FlatMessage> {
     else this.#held.push(tell);
   }
 
+  /** Whether the service may act as leader. */
+  get isActing(): boolean {
+    return this.#acting !== null && this.#around.tenure.untilMs > this.#around.loop.nowMs();
+  }
+
   /** Whether the service wants to lead. While it winds up, it is given no mandate. */
   setWill(will: Service['will']): void {
     this.#will = will;

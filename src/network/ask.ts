@@ -10,19 +10,21 @@ import type { Credentials } from './credentials.js';
 import { callingOptions } from './tls.js';
 
 /**
- * The introduction of a process. Rejects when it can't be reached, or is not who it should be.
+ * The introduction of a process, or its answer at another path. Rejects when it can't be reached, or is not who it should be; with
+ * null for `id`, any member of the group will do.
  */
 export async function ask(
-  { id, group, address }: { readonly id: string; readonly group: string; readonly address: string },
+  { id, group, address }: { readonly id: string | null; readonly group: string; readonly address: string },
   credentials: Credentials | null,
+  { path = '/', patienceMs = handshakeMs }: { readonly path?: string; readonly patienceMs?: number } = {},
 ): Promise<unknown> {
-  const options = { lookup, agent: false as const, signal: AbortSignal.timeout(handshakeMs) };
+  const options = { lookup, agent: false as const, signal: AbortSignal.timeout(patienceMs) };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const request =
       credentials === null
-        ? get(`http://${address}/`, options, resolve)
+        ? get(`http://${address}${path}`, options, resolve)
         : getOverTls(
-            `https://${address}/`,
+            `https://${address}${path}`,
             { ...options, ...callingOptions(credentials, group, id) },
             resolve,
           );

@@ -1,7 +1,9 @@
 /** A certificate with its key, and the authority that all members trust. */
+import type { X509Certificate as Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { PeerCertificate } from 'node:tls';
+import { checkAddress, isAddress } from '../address.js';
 import { ElectorateError, messageOf } from '../errors.js';
 import { refuseOption } from '../option-table.js';
 import type { CertifiedName } from './refusal.js';
@@ -44,7 +46,7 @@ export function checkCredentials(
     refuseOption(ofKey, 'the key of another one', rule);
   }
   if (Date.parse(certificate.validTo) < Date.now())
-    refuseOption(optionOf('cert'), certificate.validTo, 'to be valid: it has expired');
+    refuseOption(optionOf('cert'), certificate.validTo, 'to be valid: it has expired, renew it');
   return nameIn(certificate.toLegacyObject());
 }
 
@@ -52,15 +54,28 @@ export function nameIn({ subject }: PeerCertificate): CertifiedName {
   return { id: String(subject?.CN ?? ''), group: String(subject?.O ?? '') };
 }
 
+/** Whether the host of this address is among the certificate's alternative names (SAN). */
+export function certifiesHost(certificate: Certificate, address: string | undefined): boolean {
+  if (!isAddress(address)) return false;
+  const { host } = checkAddress('address', address, null);
+  if (process.getBuiltinModule('node:net').isIP(host) !== 0) return certificate.checkIP(host) !== undefined;
+  const rules = { subject: 'never', partialWildcards: false } as const;
+  return certificate.checkHost(host.replace(/(?<=.)\.$/u, ''), rules) !== undefined;
+}
+
 /**
  * A certificate as `electorate certificates` writes it: its key and its authority lie beside it.
+ * @param elsewhere their files, where they don't
  * @throws ElectorateError `invalidOption`
  */
-export function readCertificate(path: string): Credentials {
+export function readCertificate(
+  path: string,
+  elsewhere: { readonly ca?: string | null; readonly key?: string | null } = {},
+): Credentials {
   const files = {
-    ca: join(dirname(path), 'ca.pem'),
+    ca: elsewhere.ca ?? join(dirname(path), 'ca.pem'),
     cert: path,
-    key: path.replace(/(?:\.pem)?$/u, '-key.pem'),
+    key: elsewhere.key ?? path.replace(/(?:\.pem)?$/u, '-key.pem'),
   };
   const read = (file: string): string => {
     try {

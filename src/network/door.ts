@@ -12,7 +12,7 @@ import { helloHeader, readHello, writeHello, type Hello } from './hello.js';
 import type { CertifiedName, Refusal } from './refusal.js';
 import { listen, makeServer, refusePage } from './server.js';
 import type { Credentials } from './credentials.js';
-import { certifiedName } from './tls.js';
+import { certifiedName, comesFromHostOf } from './tls.js';
 import type { Version } from './versions.js';
 
 /** A connection that another process has made. */
@@ -23,6 +23,12 @@ export interface Visit {
   /** Calls `then` when it has ended. */
   onEnd(then: () => void): void;
   end(): void;
+}
+
+/** The part of a replica's standing that says who may read it. */
+export interface GroupStanding {
+  readonly group: string;
+  readonly members: readonly { readonly id: string }[];
 }
 
 interface Host {
@@ -37,16 +43,20 @@ interface Host {
   onRefused(refusal: Refusal): void;
   /** Answers `GET /` of whoever has the right certificate. */
   introduce(certified: CertifiedName | null): unknown;
+  /** Answers `GET /status` of a caller of the group. Without it that is answered like `GET /`. */
+  readonly standing?: (() => Promise<GroupStanding>) | undefined;
 }
 
 export class Door {
   readonly #host: Host;
+  readonly #credentials: Credentials | null;
   readonly #server: Server;
   /** By the path of their requests. */
   readonly #lanes: ReadonlyMap<string | undefined, WebSocketServer>;
 
   constructor(credentials: Credentials | null, host: Host) {
     this.#host = host;
+    this.#credentials = credentials;
     this.#server = makeServer(
       credentials,
       (refusal) => host.onRefused(refusal),
@@ -75,8 +85,10 @@ export class Door {
       ['/control', lane(maxControlFrameBytes)],
       ['/bulk', lane(maxFrameBytes)],
     ]);
-    this.#server.on('request', (request: IncomingMessage, response: ServerResponse) =>
-      this.#introduce(request, response),
+    this.#server.on(
+      'request',
+      (request: IncomingMessage, response: ServerResponse) =>
+        void this.#answer(request, response).catch(() => response.destroy()),
     );
   }
 
@@ -131,7 +143,7 @@ export class Door {
       const detail = `${hello.id} speaks ${offered.join(', ')}, and here are ${own}: install a version in between on all members first`;
       return { reason: 'otherVersion', detail };
     }
-    return this.#host.judge(hello, certified);
+    return this.#host.judge(hello, comesFromHostOf(hello.id, request, this.#credentials) ? hello : certified);
   }
 
   #welcome(socket: WebSocket, wire: Socket, hello: Hello): void {
@@ -159,13 +171,29 @@ export class Door {
     this.#host.onVisit(visit);
   }
 
-  #introduce(request: IncomingMessage, response: ServerResponse): void {
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const send = (code: number, body: unknown): void => {
+      response.writeHead(code, { 'content-type': 'application/json', connection: 'close' });
+      response.end(JSON.stringify(body));
+    };
+    const refuse = (refusal: Refusal): void => {
+      this.#host.onRefused(refusal);
+      send(403, refusal);
+    };
     const certified = refusePage(request) ?? certifiedName(request);
-    const isRefused = certified !== null && 'reason' in certified;
-    if (isRefused) this.#host.onRefused(certified);
-    const body = isRefused ? certified : this.#host.introduce(certified);
-    response.writeHead(isRefused ? 403 : 200, { 'content-type': 'application/json', connection: 'close' });
-    response.end(JSON.stringify(body));
+    if (certified !== null && 'reason' in certified) return refuse(certified);
+    if (request.url !== '/status' || this.#host.standing === undefined)
+      return send(200, this.#host.introduce(certified));
+    const standing = await this.#host.standing();
+    const isOfGroup =
+      certified === null ||
+      certified.group === standing.group ||
+      standing.members.some(({ id }) => comesFromHostOf(id, request, this.#credentials));
+    if (isOfGroup) return send(200, standing);
+    refuse({
+      reason: 'otherGroup',
+      detail: 'The status was asked for with a certificate of another group: use that of a member',
+    });
   }
 }
 

@@ -22,7 +22,7 @@ import { hear } from './hearing.js';
 import { helloHeader, readHello, type Hello } from './hello.js';
 import { Pacer } from './pacer.js';
 import type { Refusal } from './refusal.js';
-import { isUntrusted, otherName } from './tls.js';
+import { isUntrusted, otherName, remedyFor } from './tls.js';
 import type { Version } from './versions.js';
 
 export interface LaneListener {
@@ -229,8 +229,8 @@ export class Lane {
         why += ' (is `tls` set on both sides, or on none?)';
       if (!isUntrusted(error)) return;
       refused = true;
-      const isOther = 'code' in error && error.code === otherName;
-      const remedy = isOther ? '' : ': all members need certificates of one `tls.ca`';
+      const code = 'code' in error ? error.code : null;
+      const remedy = code === otherName ? '' : `: ${remedyFor(code)}`;
       const detail = `It was not called: ${why}${remedy}`;
       this.#listener.onRefused({ reason: 'untrusted', detail });
     });

@@ -12,7 +12,7 @@ import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { listsStore } from '../raft/configuration.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import type { Sightings } from './sightings.js';
-import { Door, type Visit } from './door.js';
+import { Door, type GroupStanding, type Visit } from './door.js';
 import type { Frame } from './frames.js';
 import type { Hello } from './hello.js';
 import { Peer, type LinkStatus } from './peer.js';
@@ -65,6 +65,7 @@ interface Listener {
   /** Reported at most once a second. @param by null: this process has refused somebody */
   onRefused(refusal: Refusal, by: NodeId | null, times: number): void;
   introduce(certified: CertifiedName | null): unknown;
+  readonly standing?: () => Promise<GroupStanding>;
 }
 
 export class Network {
@@ -97,6 +98,7 @@ export class Network {
       onFrame: (visit, frame) => this.#hear(visit, frame),
       onRefused: (refusal) => this.#reportRefusal(refusal, null),
       introduce: listener.introduce,
+      standing: listener.standing,
     });
   }
 

@@ -46,7 +46,7 @@ export function refuse(
     const { id: name, group: theirs } = certified;
     return {
       reason: 'otherName',
-      detail: `${id} of ${group} came with the certificate of ${name} of ${theirs}: give it its own (\`electorate certificates\`)`,
+      detail: `${id} of ${group} came with the certificate of ${name} of ${theirs}: give it its own (\`electorate certificates\`), or list it in \`members\` here under a host of that certificate`,
     };
   }
   if (group !== self.group) {

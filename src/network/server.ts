@@ -1,5 +1,5 @@
 /** HTTP servers that others can reach. What holds for each of them stands here: nobody may say nothing for long, and no error ends a process. */
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerOptions } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -7,6 +7,7 @@ import { writeAddress, type Address } from '../address.js';
 import { ElectorateError, messageOf } from '../errors.js';
 import { introductionMs, maxStrangers } from '../limits.js';
 import type { Credentials } from './credentials.js';
+import { currentOf } from './keyring.js';
 import type { Refusal } from './refusal.js';
 import { answeringOptions } from './tls.js';
 
@@ -30,10 +31,7 @@ export function makeServer(
     requestTimeout: introductionMs,
     connectionsCheckingInterval: introductionMs / 5,
   };
-  const server =
-    credentials === null
-      ? createServer(patience)
-      : createTlsServer({ ...patience, ...answeringOptions(credentials), handshakeTimeout: introductionMs });
+  const server = credentials === null ? createServer(patience) : makeTlsServer(credentials, patience);
   const strangers = new Map<string, Socket>();
   const greet = ({ socket }: IncomingMessage): void => void strangers.delete(portOf(socket));
   server.on('connection', (socket: Socket) => {
@@ -77,6 +75,21 @@ export function makeServer(
     },
   );
   return server;
+}
+
+/** Each connection gets the certificate of its moment. */
+function makeTlsServer(credentials: Credentials, options: ServerOptions): Server {
+  let shown = currentOf(credentials);
+  const server = createTlsServer({
+    ...options,
+    ...answeringOptions(shown),
+    handshakeTimeout: introductionMs,
+  });
+  return server.prependListener('connection', () => {
+    if (shown === currentOf(credentials)) return;
+    shown = currentOf(credentials);
+    server.setSecureContext(answeringOptions(shown));
+  });
 }
 
 /**

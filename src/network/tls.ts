@@ -1,4 +1,5 @@
-/** Mutual TLS: every process shows a certificate whose name is its node's id, and whose organization is its group. */
+/** Mutual TLS: every process shows a certificate with its node's id (CN) and its group (O), or with its host (SAN). */
+import { X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import {
   createSecureContext,
@@ -8,6 +9,7 @@ import {
   type SecureContextOptions,
 } from 'node:tls';
 import { nameIn, type Credentials } from './credentials.js';
+import { currentOf, Keyring } from './keyring.js';
 import type { CertifiedName, Refusal } from './refusal.js';
 
 /** One for each certificate: to make it takes 4 ms of the thread, and a peer that is down is called again and again. */
@@ -20,7 +22,7 @@ export const otherName = 'ERR_TLS_CERT_ALTNAME_INVALID';
 export function answeringOptions(
   credentials: Credentials,
 ): SecureContextOptions & { requestCert: true; rejectUnauthorized: false } {
-  return { ...credentials, minVersion: 'TLSv1.3', requestCert: true, rejectUnauthorized: false };
+  return { ...currentOf(credentials), minVersion: 'TLSv1.3', requestCert: true, rejectUnauthorized: false };
 }
 
 /** For the process that calls `id`; null: whoever is of its group. */
@@ -29,16 +31,25 @@ export function callingOptions(
   group: string,
   id: string | null,
 ): ConnectionOptions {
-  const secureContext =
-    contexts.get(credentials) ?? createSecureContext({ ...credentials, minVersion: 'TLSv1.3' });
-  contexts.set(credentials, secureContext);
+  const current = currentOf(credentials);
+  const secureContext = contexts.get(current) ?? createSecureContext({ ...current, minVersion: 'TLSv1.3' });
+  contexts.set(current, secureContext);
   return {
     secureContext,
     // The name in the certificate is that of the node, wherever it runs.
     checkServerIdentity: (_, certificate) => {
       const named = nameIn(certificate);
       if ((id === null || named.id === id) && named.group === group) return undefined;
-      const why = `it has the certificate of ${named.id} of ${named.group}, and not of ${id ?? 'somebody'} of ${group}`;
+      if (
+        credentials instanceof Keyring &&
+        credentials.knowsByHost(id ?? '', new X509Certificate(certificate.raw))
+      )
+        return undefined;
+      const hosts =
+        certificate.subjectaltname === undefined
+          ? ''
+          : `, nor is it listed under ${certificate.subjectaltname}`;
+      const why = `it has the certificate of ${named.id} of ${named.group}, and not of ${id ?? 'somebody'} of ${group}${hosts}`;
       return Object.assign(new Error(why), { code: otherName });
     },
   };
@@ -56,6 +67,24 @@ export function certifiedName({ socket }: IncomingMessage): CertifiedName | Refu
   const why = String(socket.authorizationError ?? 'there is none');
   return {
     reason: 'untrusted',
-    detail: `The certificate was not accepted (${why}): all members need certificates of one \`tls.ca\``,
+    detail: `The certificate was not accepted (${why}): ${remedyFor(why)}`,
   };
+}
+
+/** Whether the caller, whose certificate was accepted, has that of a host under which this member is listed. */
+export function comesFromHostOf(
+  id: string,
+  { socket }: IncomingMessage,
+  credentials: Credentials | null,
+): boolean {
+  if (!(socket instanceof TLSSocket && credentials instanceof Keyring)) return false;
+  return credentials.knowsByHost(id, new X509Certificate(socket.getPeerCertificate().raw));
+}
+
+/** @param code why OpenSSL has not accepted a certificate */
+export function remedyFor(code: unknown): string {
+  if (code === 'CERT_HAS_EXPIRED') return 'renew it, or its authority';
+  if (code === 'CERT_NOT_YET_VALID') return 'correct the clock that is wrong';
+  if (code === 'INVALID_PURPOSE') return 'have it issued with the usages serverAuth and clientAuth';
+  return 'all members need certificates of one `tls.ca`';
 }

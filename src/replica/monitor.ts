@@ -5,22 +5,23 @@
 import type { Server } from 'node:http';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { sharedNowMs } from '../actor/clock.js';
-import type { NodeEvents, NodeStatus } from '../actor/protocol.js';
+import type { NodeEvents } from '../actor/protocol.js';
 import type { Address } from '../address.js';
 import { messageOf } from '../errors.js';
 import { listen, makeServer } from '../network/server.js';
 import type { ProcessStatus } from './protocol.js';
+import type { Standing } from './standing.js';
 
 interface Monitored {
   status(): ProcessStatus;
-  /** Null: the node is not running. */
-  nodeStatus(): Promise<NodeStatus | null>;
+  standing(): Promise<Standing>;
   /** The service has not answered for too long. */
   isHostSilent(): boolean;
 }
 
 /** Why an election was held that this replica has won. */
-type Cause = 'start' | 'silence' | 'goodbye' | 'handedOver';
+const causes = ['start', 'silence', 'goodbye', 'handedOver'] as const;
+type Cause = (typeof causes)[number];
 
 /** In seconds: from a fast disk or network to a timeout. */
 const buckets = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2];
@@ -30,6 +31,7 @@ export class Monitor {
   readonly #server: Server;
   readonly #registry = new Registry();
   readonly #won: Counter<'cause'>;
+  readonly #refused: Counter;
   readonly #written: Histogram;
   readonly #heartbeats: Histogram;
   #cause: Cause = 'start';
@@ -49,29 +51,16 @@ export class Monitor {
       ),
       labelNames: ['cause'],
     });
+    // Prometheus sees no increase in a series that begins at 1.
+    for (const cause of causes) this.#won.inc({ cause }, 0);
+    this.#refused = new Counter(
+      common('monitor_refused_total', 'Requests and connections that the monitor has refused'),
+    );
     this.#written = new Histogram({ ...common('write_seconds', 'How long a flushed write took'), buckets });
     this.#heartbeats = new Histogram({
       ...common('heartbeat_gap_seconds', 'The time between two messages of the leader, at a follower'),
       buckets,
     });
-    const now = (name: string, help: string, of: (node: NodeStatus) => number): void => {
-      const gauge = new Gauge({
-        ...common(name, help),
-        collect: async () => {
-          const node = await this.#monitored.nodeStatus();
-          if (node === null) gauge.reset();
-          else gauge.set(of(node));
-        },
-      });
-    };
-    now('leading', '1 at the leader, 0 elsewhere', ({ role }) => (role === 'leader' ? 1 : 0));
-    now('term', 'The current term', ({ term }) => term);
-    now('commit_index', 'The last entry that is known to be committed', ({ commitIndex }) => commitIndex);
-    now(
-      'applied_index',
-      'The last entry that the state machine has taken in',
-      ({ appliedIndex }) => appliedIndex,
-    );
     const without = new Counter({
       ...common('without_leader_seconds_total', 'For how long this replica knew of no leader'),
       collect: () => {
@@ -79,9 +68,7 @@ export class Monitor {
         without.inc((this.#withoutMs + this.#openMs()) / 1_000);
       },
     });
-    this.#gaugeLinks(common);
-    // A connection without a request is ended, and nobody has to know.
-    this.#server = makeServer(null, () => {}).on('request', (request, response) => {
+    this.#server = makeServer(null, () => this.#refused.inc()).on('request', (request, response) => {
       const send = ([code, type, body]: Answer): void =>
         void response.writeHead(code, { 'content-type': type }).end(body);
       this.#answer(request.url ?? '').then(send, (error: unknown) =>
@@ -155,35 +142,9 @@ export class Monitor {
     return this.#withoutSinceMs === null ? 0 : sharedNowMs() - this.#withoutSinceMs;
   }
 
-  #gaugeLinks(
-    common: (name: string, help: string) => { name: string; help: string; registers: Registry[] },
-  ): void {
-    const up = new Gauge({
-      ...common('link_up', '1 while there is a connection to that replica'),
-      labelNames: ['peer'],
-      collect: () => {
-        up.reset();
-        for (const { id, connected } of this.#monitored.status().links)
-          up.set({ peer: id }, connected ? 1 : 0);
-      },
-    });
-    const lost = new Gauge({
-      ...common(
-        'link_lost_messages',
-        'Messages that could not be sent to that replica since it was called first',
-      ),
-      labelNames: ['peer'],
-      collect: () => {
-        lost.reset();
-        for (const link of this.#monitored.status().links) lost.set({ peer: link.id }, link.lost);
-      },
-    });
-    const refused: Gauge = new Gauge({
-      ...common('refused', 'Connections and texts of others that were refused'),
-      collect: () => {
-        refused.set(this.#monitored.status().refused);
-      },
-    });
+  async #metrics(): Promise<string> {
+    const moment = momentOf(await this.#monitored.standing(), this.#monitored.status());
+    return await Registry.merge([this.#registry, moment]).metrics();
   }
 
   async #answer(path: string): Promise<Answer> {
@@ -196,11 +157,64 @@ export class Monitor {
         if (waitsFor !== null) return tell(`it waits for ${waitsFor}`);
         return tell(this.#withoutSinceMs === null ? null : 'it knows of no leader');
       case '/metrics':
-        return [200, this.#registry.contentType, await this.#registry.metrics()];
+        return [200, this.#registry.contentType, await this.#metrics()];
       default:
+        this.#refused.inc();
         return [404, 'text/plain', 'There are /health, /ready and /metrics\n'];
     }
   }
+}
+
+/** The figures that are read at a scrape, all at one moment. */
+function momentOf(standing: Standing, { links, refused }: ProcessStatus): Registry {
+  const { id, group, version, node, isLeading, problem, certificate, members } = standing;
+  const registry = new Registry();
+  const named = (name: string, help: string, ...labelNames: string[]) => ({
+    name: `electorate_${name}`,
+    help,
+    labelNames,
+    registers: [registry],
+  });
+  const gauge = (name: string, help: string, value: number | boolean = 0): void =>
+    new Gauge(named(name, help)).set(Number(value));
+  // Not `group`: many give their targets a label of that name, which would push this one aside.
+  const names = { replica_group: group, replica: id, version };
+  new Gauge(named('info', 'The group, the id, and the version of electorate', ...Object.keys(names))).set(
+    names,
+    1,
+  );
+  gauge('leading', '1 at the leader, 0 elsewhere', node?.role === 'leader');
+  gauge('may_act', '1 while the service may act as leader', isLeading);
+  gauge('leader_known', '1 while this replica knows a leader', node !== null && node.leaderId !== null);
+  gauge('taking_part', '1 while its node runs and waits for nothing', problem === null);
+  gauge('term', 'The current term', node?.term);
+  gauge('commit_index', 'The last entry that is known to be committed', node?.commitIndex);
+  gauge('applied_index', 'The last entry that the state machine has taken in', node?.appliedIndex);
+  const voters = members.filter(({ votes }) => votes);
+  gauge('voters', 'The members that vote', voters.length);
+  gauge(
+    'voters_connected',
+    'The voters that it reaches, itself among them',
+    voters.filter(({ connected }) => connected).length,
+  );
+  if (certificate !== null)
+    gauge(
+      'certificate_left_seconds',
+      'Until its certificate ends, or an authority above it',
+      Math.round(certificate.daysLeft * 86_400),
+    );
+  new Counter(named('refused_total', 'Connections and texts of others that were refused')).inc(refused);
+  gauge('refused', 'The earlier name of electorate_refused_total', refused);
+  const up = new Gauge(named('link_up', '1 while there is a connection to that replica', 'peer'));
+  const lost = [
+    new Counter(named('link_lost_messages_total', 'Messages that could not be sent to that replica', 'peer')),
+    new Gauge(named('link_lost_messages', 'The earlier name of electorate_link_lost_messages_total', 'peer')),
+  ];
+  for (const link of links) {
+    up.set({ peer: link.id }, Number(link.connected));
+    for (const metric of lost) metric.inc({ peer: link.id }, link.lost);
+  }
+  return registry;
 }
 
 type Answer = readonly [code: number, type: string, body: string];

@@ -1,5 +1,5 @@
 /** The options of a replica: where it is and who belongs to its group, and those of a cluster that concern a single node. */
-import { checkCredentials, type Credentials } from '../network/credentials.js';
+import { certifiesHost, checkCredentials, type Credentials } from '../network/credentials.js';
 import { checkAddress, isLoopback, type Address } from '../address.js';
 import {
   checkNames,
@@ -37,12 +37,13 @@ const table = {
     usual: 'none: they have to be given',
     about: "host and port of every replica that the group begins with, e.g. `{ a: 'a.internal:7400' }`",
   },
-  /** PEM texts or buffers, as for `node:tls`. The certificate's name is the `id`, its organization the `group`. */
+  /** PEM texts or buffers, as for `node:tls`. The certificate has the `id` (CN) and the `group` (O), or the host in `members` (SAN). */
   tls: {
     type: 'custom',
-    default: null as TlsOptions | null,
+    default: null as TlsOptions | TlsSource | null,
     usual: 'none: only replicas on this machine',
-    about: '`{ ca, cert, key }`, as `electorate certificates` makes them',
+    about:
+      '`{ ca, cert, key }`, as `electorate certificates` makes them, or a function that returns the newest ones',
   },
   listen: {
     type: 'text',
@@ -108,6 +109,9 @@ export interface TlsOptions {
   readonly key: string | Uint8Array;
 }
 
+/** Called at the start, every minute, and more often when the certificate is about to end. It has 10 s to answer. */
+export type TlsSource = () => TlsOptions | Promise<TlsOptions>;
+
 /** Times are in milliseconds. `electionTimeoutMs` is 500 here: services share their machines, and stand still now and then. */
 export interface ReplicaOptions
   extends OptionsOf<typeof table>, Omit<ClusterOptions, (typeof others)[number]> {
@@ -154,7 +158,7 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
   });
   for (const rule of ['lease', 'quorumCheck', 'restartWait'] as const)
     if (!node.rules[rule]) refuseOption(`rules.${rule}`, false, 'to be true: the right to lead rests on it');
-  const credentials = tls === null ? null : readCredentials(tls, id, group);
+  const credentials = tls === null ? null : readCredentials(tls, { id, group, members });
   return {
     id: node.voters.find((voter) => voter === id) as NodeId,
     group,
@@ -205,22 +209,26 @@ function listenAt(address: Address, credentials: Credentials | null): Address {
   return credentials === null || isLoopback(address) ? address : { host: '::', port: address.port };
 }
 
-/** Finds now what every other replica would refuse later. */
-function readCredentials(tls: TlsOptions, id: string, group: string): Credentials {
-  checkNames('tls', tls, ['ca', 'cert', 'key']);
+/** Finds now what every other replica would refuse later. @throws ElectorateError `invalidOption` */
+export function readCredentials(
+  tls: unknown,
+  { id, group, members }: Pick<ReplicaOptions, 'id' | 'group' | 'members'>,
+): Credentials {
+  const given = checkNames('tls', tls, ['ca', 'cert', 'key']);
   const textOf = (name: keyof TlsOptions): string => {
-    const value: unknown = tls[name];
+    const value: unknown = given[name];
     if (typeof value !== 'string' && !(value instanceof Uint8Array))
       return refuseOption(`tls.${name}`, value, 'to be a PEM text or buffer');
     return typeof value === 'string' ? value : Buffer.from(value).toString();
   };
   const credentials = { ca: textOf('ca'), cert: textOf('cert'), key: textOf('key') };
   const named = checkCredentials(credentials, (part) => `tls.${part}`);
-  if (named.id !== id || named.group !== group)
+  const certificate = new (process.getBuiltinModule('node:crypto').X509Certificate)(credentials.cert);
+  if ((named.id !== id || named.group !== group) && !certifiesHost(certificate, members[id]))
     refuseOption(
       'tls.cert',
-      `that of ${named.id} of ${named.group}`,
-      `to be the certificate of ${id} (CN) of ${group} (O)`,
+      `that of ${named.id} of ${named.group}, for ${certificate.subjectAltName ?? 'no host'}`,
+      `to be the certificate of ${id} (CN) of ${group} (O), or of the host of ${members[id]} (SAN): give it its own`,
     );
   return credentials;
 }

@@ -5,6 +5,7 @@ import type { SupervisedNode } from '../cluster/protocol.js';
 import type { LinkStatus } from '../network/peer.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
+import type { CertificateStatus } from './renewal.js';
 import type { ClockOffsets } from '../mandate/suspension.js';
 import type { EndReason } from '../mandate/tenure.js';
 
@@ -36,6 +37,8 @@ export interface ProcessStatus {
   readonly links: readonly LinkStatus[];
   /** Connections and texts of others that were refused. */
   readonly refused: number;
+  readonly version: string;
+  readonly certificate: CertificateStatus | null;
 }
 
 /** A member that was asked who it is. */

@@ -31,6 +31,7 @@ import {
 } from './options.js';
 import type { FromReplica, ReplicaInit } from './protocol.js';
 import { stopOnSignal } from './signals.js';
+import { checkCertificate, Renewal, withFirstCertificate, type CertificateStatus } from './renewal.js';
 import type { ReplicaSupervisor } from './supervisor.js';
 import { Tenure } from '../mandate/tenure.js';
 
@@ -51,6 +52,10 @@ export interface ReplicaStatus {
   readonly links: readonly LinkStatus[];
   /** Connections and texts of others that were refused here. */
   readonly refused: number;
+  /** Of electorate. */
+  readonly version: string;
+  /** Null: there is no `tls`. */
+  readonly certificate: CertificateStatus | null;
 }
 
 /**
@@ -73,6 +78,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   readonly #nodes: Nodes;
   readonly #forgetExit: () => void;
   #forgetSignals: (() => void) | null = null;
+  #renewal: Renewal | null = null;
   #stopped: Promise<void> | null = null;
 
   private constructor(options: ResolvedReplicaOptions, store: string) {
@@ -109,13 +115,20 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * `storeLost` or `startFailed` with nothing left running
    */
   static async start<M = undefined>(given: ReplicaOptions): Promise<Replica<M>> {
-    const options = resolveReplicaOptions(given);
     // There is nothing to stop yet, but process 1 would miss a signal for which nobody listens.
-    using _ = options.stopOnSigterm ? { [Symbol.dispose]: stopOnSignal(() => {}) } : null;
+    using _ = given?.stopOnSigterm === false ? null : { [Symbol.dispose]: stopOnSignal(() => {}) };
+    const options = resolveReplicaOptions(await withFirstCertificate(given));
+    const certificate = options.credentials && (await checkCertificate(options.credentials));
     const { path, identity } = await openDataDir(options.dataDir, { voters: [options.id], learners: [] });
     const replica = new Replica<M>({ ...options, dataDir: path }, identity.group);
     try {
-      await replica.#thread.call((supervisor) => supervisor.start());
+      await replica.#thread.call((supervisor) => supervisor.start(certificate?.endMs ?? null));
+      replica.#renewal =
+        certificate &&
+        new Renewal(certificate, given.tls, options, {
+          onRenewed: (renewed) => replica.#tell((supervisor) => supervisor.renew(renewed)),
+          onEvent: (observation) => replica.#tell((supervisor) => supervisor.announce(observation)),
+        });
       if (options.stopOnSigterm) replica.#forgetSignals = stopOnSignal(() => replica.stop());
       return replica;
     } catch (error) {
@@ -357,6 +370,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   #end(error: ElectorateError): void {
+    this.#renewal?.close();
     this.#leading.close();
     this.#nodes.end(error);
   }

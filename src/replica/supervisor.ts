@@ -9,7 +9,7 @@ import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
 import { answerCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, noteReplica, storePathOf } from '../cluster/data-dir.js';
 import { alarmsOn } from '../cluster/delay-line.js';
-import type { SupervisorEvent, SupervisorObservation } from '../cluster/events.js';
+import type { CertificateObservation, SupervisorEvent, SupervisorObservation } from '../cluster/events.js';
 import { resolveLinkPolicy, type LinkPolicy } from '../cluster/link.js';
 import { NodeThread, type NodeLife, type NodeSettings } from '../cluster/node-thread.js';
 import { NodeSupervisor } from '../cluster/node-supervisor.js';
@@ -19,6 +19,7 @@ import { deriveSeed } from '../cluster/seeds.js';
 import { ElectorateError, messageOf } from '../errors.js';
 import type { FlatMessage } from '../flat.js';
 import { fullDiskRetryMs } from '../limits.js';
+import { Keyring, trustingHost } from '../network/keyring.js';
 import { Network, type Station } from '../network/network.js';
 import { Sightings } from '../network/sightings.js';
 import { coreOptions } from '../options.js';
@@ -35,6 +36,9 @@ import type { Monitor } from './monitor.js';
 import { Notes } from './notes.js';
 import { Ports } from './ports.js';
 import type { FromReplica, Identified, ProcessStatus, ReplicaInit } from './protocol.js';
+import { certificateStatus, type Certificate } from './renewal.js';
+import { gatherStanding, type Standing } from './standing.js';
+import { manifest } from '../version.js';
 import { Tenure } from '../mandate/tenure.js';
 
 /** Called once, by the entry point of the thread. It ends when its ports are closed from the other side. */
@@ -53,6 +57,8 @@ export class ReplicaSupervisor {
   readonly #ports: Ports;
   readonly #notes: Notes;
   #isOldCopy: boolean;
+  readonly #keyring: Keyring | null;
+  #certificateEndMs: number | null = null;
   /** The newest life of the node. */
   #thread: NodeThread | null = null;
   readonly #stopping = new AbortController();
@@ -69,9 +75,16 @@ export class ReplicaSupervisor {
   #goodbye: Promise<void> = Promise.resolve();
 
   constructor(init: ReplicaInit) {
-    const { options, store, tenure } = init;
+    const { store, tenure } = init;
+    this.#keyring =
+      init.options.credentials &&
+      new Keyring(init.options.credentials, (member) => [
+        init.options.members[member],
+        this.#network.members.configuration.places?.[member]?.address,
+      ]);
+    const options = { ...init.options, credentials: this.#keyring };
     const { id, group, members, node, dataDir } = options;
-    this.#init = init;
+    this.#init = { ...init, options };
     const record = noteReplica(dataDir, {});
     this.#founding = record.founding;
     this.#lives = record.lives;
@@ -146,6 +159,7 @@ export class ReplicaSupervisor {
           });
         },
         introduce: () => this.#introduction,
+        standing: () => this.#standing(),
       },
     );
     this.#node = new NodeSupervisor(id, {
@@ -183,7 +197,8 @@ export class ReplicaSupervisor {
   }
 
   /** Resolves when others can reach this process. Its node takes part as soon as the group is formed. */
-  async start(): Promise<void> {
+  async start(certificateEndMs: number | null): Promise<void> {
+    this.#certificateEndMs = certificateEndMs;
     await this.#openMonitor();
     await this.#network.listen(this.#init.options.listen);
     if (this.#isOldCopy) return;
@@ -199,7 +214,7 @@ export class ReplicaSupervisor {
     const tenure = new Tenure(this.#init.tenure);
     this.#monitor = new Monitor({
       status: () => this.status(),
-      nodeStatus: () => this.#ports.nodeStatus(),
+      standing: () => this.#standing(),
       isHostSilent: () => sharedNowMs() - tenure.hostHeardMs > hostPatienceMs,
     });
     await this.#monitor.open(monitorAt);
@@ -208,7 +223,37 @@ export class ReplicaSupervisor {
   status(): ProcessStatus {
     const halted = this.#halted?.incarnation === this.#node.status.incarnation ? this.#halted.waitsFor : null;
     const { links, refused } = this.#network;
-    return { node: this.#node.status, waitsFor: this.#waitsFor ?? halted, links, refused };
+    const certificate = this.#certificateEndMs === null ? null : certificateStatus(this.#certificateEndMs);
+    return {
+      node: this.#node.status,
+      waitsFor: this.#waitsFor ?? halted,
+      links,
+      refused,
+      version: manifest.version,
+      certificate,
+    };
+  }
+
+  async #standing(): Promise<Standing> {
+    return await gatherStanding({
+      options: this.#init.options,
+      configuration: this.#network.members.configuration,
+      status: () => this.status(),
+      nodeStatus: () => this.#ports.nodeStatus(),
+      isLeading: () => this.#authority.isActing,
+    });
+  }
+
+  /** New connections use this certificate, and standing ones stay. */
+  renew({ credentials, endMs }: Certificate): void {
+    if (this.#keyring !== null) this.#keyring.current = credentials;
+    this.#certificateEndMs = endMs;
+    this.announce({ type: 'certificateRenewed', ...certificateStatus(endMs) });
+  }
+
+  /** Makes an event of it. */
+  announce(observation: CertificateObservation): void {
+    this.#emit(observation, { node: this.#init.options.id });
   }
 
   /** Whether the service wants to lead. */
@@ -224,7 +269,10 @@ export class ReplicaSupervisor {
   /** @throws ElectorateError `nodeDown` when the process can't be reached, or is another one; `storeLost` when a recovery has left it out */
   async identify(id: NodeId, address: string): Promise<Identified> {
     try {
-      const { store } = await introductionOf(id, address, this.#init.options);
+      const { store } = await introductionOf(id, address, {
+        ...this.#init.options,
+        credentials: trustingHost(this.#keyring, address),
+      });
       this.#generations.checkAdded(id, store);
       return { id, store };
     } catch (error) {

@@ -134,7 +134,6 @@ for (const [line, message] of [
   ['bench --json package.json/x.json', 'Expected `--json <file>` to be a file in a folder'],
   ['certificates a/b', 'Expected `replicas[0]` to be 1 to 64 letters'],
   ['certificates a A', "Expected `replicas` to be distinct, whatever their case, got [ 'a', 'A' ]"],
-  ['certificates --group a\\b a', 'Expected `--group <name>` to be a name without backslashes'],
   ['certificates --out package.json a', 'Expected `--out <folder>` to be a folder that can be written to'],
   ['bench --nodes 3,5 --report /no/such/x.html', 'Expected `--report <file>` to be a file in a folder'],
   ['bench --svg /no/such/x', 'Expected `--svg <folder>` to be a folder that can be written to'],

@@ -22,10 +22,12 @@ const authority = await makeAuthority('billing', 1);
 const real = await makeCredentials(authority, { group: 'billing', id: 'a', days: 1 });
 
 test('whatever a group is called, its certificates have that name, and count as those of its authority', async (t) => {
-  const signs = constantFrom(...'ab ,+="#;<>/日');
-  const named = oneof(string({ unit: 'grapheme' }), string({ unit: signs })).filter(
-    (group) => group.trim() !== '' && !/[\\\p{Cc}]/u.test(group),
-  );
+  const signs = constantFrom(...'ab ,+="#;<>/日\\\n\t');
+  const named = oneof(
+    string({ unit: 'grapheme' }),
+    string({ unit: signs }),
+    constantFrom(' ', 'x'.repeat(128), '日'.repeat(100)),
+  ).filter((group) => group !== '');
   await assert(
     asyncProperty(named, async (group) => {
       const credentials = await makeCredentials(await makeAuthority(group, 1), { group, id: 'a', days: 1 });
@@ -34,7 +36,8 @@ test('whatever a group is called, its certificates have that name, and count as 
         { id: 'a', group },
       );
       const [cert, ca] = [credentials.cert, credentials.ca].map((pem) => new X509Certificate(pem));
-      t.true(ca !== undefined && cert?.checkIssued(ca));
+      t.true(ca !== undefined && cert?.checkIssued(ca) && cert.verify(ca.publicKey));
+      for (const made of [cert, ca]) t.true(Date.parse(made?.validFrom ?? '') <= Date.now() - 3_600_000);
     }),
     seeded(200),
   );

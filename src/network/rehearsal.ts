@@ -1,0 +1,76 @@
+/** Tries a certificate in a handshake with itself, in memory: so it is judged by the very rules by which the others will judge it. */
+import { X509Certificate } from 'node:crypto';
+import { duplexPair } from 'node:stream';
+import { connect, createServer, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
+import { messageOf } from '../errors.js';
+import { refuseOption } from '../option-table.js';
+import type { Credentials } from './credentials.js';
+import { answeringOptions } from './tls.js';
+
+/**
+ * Resolves with the time by the calendar at which the certificate ends, or an authority above it, if that is earlier.
+ * @throws ElectorateError `invalidOption` for its purpose, its time or its authority
+ */
+export async function rehearse(credentials: Credentials): Promise<number> {
+  const [near, far] = duplexPair();
+  try {
+    const [caller, called] = await new Promise<[TLSSocket, TLSSocket]>((resolve, reject) => {
+      const options = answeringOptions(credentials);
+      const server = createServer(options, (socket) => resolve([calling, socket.on('error', reject)]));
+      server.on('tlsClientError', reject).emit('connection', far);
+      const calling = connect({ ...options, socket: near, checkServerIdentity: () => undefined });
+      calling.on('error', reject);
+    }).catch((error: unknown) =>
+      refuseOption(
+        'tls.cert',
+        messageOf(error),
+        'to be fit for TLS 1.3: make one with `electorate certificates`',
+      ),
+    );
+    for (const { authorized, authorizationError } of [caller, called])
+      if (!authorized) refuseFor(String(authorizationError), new X509Certificate(credentials.cert));
+    return endOf(caller.getPeerCertificate(true));
+  } finally {
+    near.destroy();
+    far.destroy();
+  }
+}
+
+/** @param code that of OpenSSL */
+function refuseFor(code: string, { validFrom, issuer }: X509Certificate): never {
+  switch (code) {
+    case 'INVALID_PURPOSE':
+      return refuseOption(
+        'tls.cert',
+        'one for another purpose',
+        'to be for servers and clients, as replicas call each other: have it issued with the usages serverAuth, clientAuth and digitalSignature',
+      );
+    case 'CERT_NOT_YET_VALID':
+      return refuseOption(
+        'tls.cert',
+        `one from ${validFrom}`,
+        `and its authority to be valid already, at ${new Date().toISOString()}: correct the clock here or where they were made, or wait`,
+      );
+    case 'CERT_HAS_EXPIRED':
+      return refuseOption(
+        'tls.ca',
+        issuer,
+        'to be valid: an authority of `tls.cert` has expired, replace it',
+      );
+    default:
+      return refuseOption(
+        'tls.ca',
+        code,
+        `to hold the authority of \`tls.cert\` (${issuer?.replaceAll('\n', ', ')}): put its root there, and intermediate ones behind \`tls.cert\``,
+      );
+  }
+}
+
+function endOf(certificate: DetailedPeerCertificate): number {
+  // A root is its own issuer.
+  const chain = new Set([certificate]);
+  for (const { issuerCertificate } of chain) if (issuerCertificate) chain.add(issuerCertificate);
+  // An authority that has ended already was not needed: a chain may go on beyond the one that is trusted.
+  const ends = [...chain].map((link) => Date.parse(link.valid_to)).filter((endMs) => endMs > Date.now());
+  return Math.min(Date.parse(certificate.valid_to), ...ends);
+}

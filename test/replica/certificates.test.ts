@@ -1,0 +1,116 @@
+/** Certificates of replicas are checked at the start, renewed while they run, and may name a host. */
+import { readdir } from 'node:fs/promises';
+import test from 'ava';
+import type { ClusterEvent } from '../../src/cluster/events.js';
+import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import type { Credentials } from '../../src/network/credentials.js';
+import type { Replica } from '../../src/replica/replica.js';
+import { eventually } from '../cluster/support.js';
+import { issue } from '../network/issuer.js';
+import { End, freePorts, membersOf } from '../network/support.js';
+import { Group } from './group.js';
+
+const authority = await makeAuthority('g', 100);
+const host = '127.0.0.1';
+const own = (id: string, days = 90): Promise<Credentials> =>
+  makeCredentials(authority, { group: 'g', id, days });
+const daysLeft = async (replica: Replica): Promise<number> =>
+  (await replica.status()).certificate?.daysLeft ?? Number.NaN;
+
+async function isConnected(replica: Replica): Promise<boolean> {
+  const { links } = await replica.status();
+  return links.length > 0 && links.every(({ connected }) => connected);
+}
+
+test.serial('a bad certificate is named with its remedy before anything is touched', async (t) => {
+  await using group = await Group.create();
+  const stranger = await makeAuthority('g', 1);
+  for (const [tls, message] of [
+    [await issue(authority, { host, usages: { serverAuth: true } }), /`tls.cert`.*clientAuth/u],
+    [await issue(authority, { host, usages: { clientAuth: true } }), /`tls.cert`.*serverAuth/u],
+    [await issue(authority, { host, fromMs: 600_000 }), /valid already.*correct the clock/u],
+    [await issue(authority, { host, forMs: -5_000 }), /`tls.cert`.*expired, renew/u],
+    [await issue(await makeAuthority('g', -0.01), { host }), /`tls.ca`.*expired, replace/u],
+    [await issue(authority, { name: host }), /\(SAN\).*DNS:nowhere.invalid/u],
+    [{ ...(await own('a')), ca: stranger.cert }, /`tls.ca` to hold the authority/u],
+    [() => Promise.reject(new Error('no such file')), /`tls` to return.*no such file/u],
+    [() => undefined as never, /`tls` to return.*got undefined/u],
+    [() => own('b'), /certificate of a \(CN\)/u],
+  ] as const)
+    await t.throwsAsync(group.start('a', { tls }), { code: 'invalidOption', message });
+  t.deepEqual(await readdir(group.path), []);
+});
+
+test.serial(
+  'the end is that of an authority which ends earlier, and is announced weeks before',
+  async (t) => {
+    await using group = await Group.create();
+    const between = await issue(authority, { name: 'between', isAuthority: true, forMs: 20 * 86_400_000 });
+    const { cert, key } = await makeCredentials(between, { group: 'g', id: 'a', days: 90 });
+    const a = await group.start('a', { tls: { ca: authority.cert, cert: `${cert}\n${between.cert}`, key } });
+    const told = new Promise<number>((resolve) => {
+      a.subscribe((event) => event.type === 'certificateEnding' && resolve(event.daysLeft));
+    });
+    t.is(Math.round(await daysLeft(await group.start('b', { tls: await own('b', 500) }))), 100);
+    t.is(Math.round(await told), 20);
+  },
+);
+
+test.serial(
+  'a certificate is renewed while its replica runs: connections that are made after its end stand',
+  async (t) => {
+    await using group = await Group.create();
+    const patient = { electionTimeoutMs: 1_000 };
+    const b = await group.start('b', { ...patient, tls: await own('b') });
+    await group.start('c', { ...patient, tls: await own('c') });
+    const next = await own('a');
+    let files = await own('a', 6 / 86_400);
+    const a = await group.start('a', { ...patient, tls: () => files });
+    const events: ClusterEvent[] = [];
+    a.subscribe((event) => events.push(event));
+    const heard = (type: ClusterEvent['type']): Promise<void> =>
+      eventually(async () => events.some((event) => event.type === type));
+    const endMs = Date.parse((await a.status()).certificate?.endsAt ?? '');
+    await heard('certificateEnding');
+
+    // Between the writes of the two files.
+    files = { ...files, cert: next.cert };
+    await heard('renewalFailed');
+    t.true((await daysLeft(a)) < 1);
+    files = next;
+    await heard('certificateRenewed');
+    t.is(Math.round(await daysLeft(a)), 90);
+    await a.propose({ set: 'x', to: 1 });
+
+    await eventually(async () => Date.now() > endMs + 1_000);
+    await Promise.all([b.stop(), group.running.get('c')?.stop()]);
+    const again = await group.start('b', { tls: await own('b') });
+    // That takes a new connection in each direction.
+    await t.notThrowsAsync(again.propose({ set: 'x', to: 2 }, { signal: AbortSignal.timeout(30_000) }));
+  },
+);
+
+test.serial(
+  'a host in a certificate counts where `members`, `changeMembers` or the log list it, and not where a caller does',
+  async (t) => {
+    await using group = await Group.create();
+    const [port, other] = await freePorts(2);
+    const first = { a: group.members['a'] ?? '' };
+    const members = { ...first, d: `localhost:${port}` };
+    const a = await group.start('a', { members: first, tls: await issue(authority, { host }) });
+    const d = await group.start('d', { members, tls: await issue(authority, { host: 'localhost' }) });
+    await a.changeMembers(members);
+    await d.propose({ set: 'x', to: 1 });
+    await eventually(async () => (await isConnected(a)) && (await isConnected(d)));
+
+    // It introduces itself with the host of its certificate, and d is listed under another one.
+    await a.stop();
+    await group.start('a', { members: first, tls: await own('a') });
+    const known = membersOf({ a: Number(first.a.split(':')[1]), d: other });
+    await using caller = await new End('d', other, known, {
+      credentials: await issue(authority, { host }),
+    }).open();
+    await caller.until(() => caller.refusals.length > 0 || caller.isConnectedTo('a'));
+    t.like(caller.refusals[0], { by: 'a', refusal: { reason: 'otherName' } });
+  },
+);
