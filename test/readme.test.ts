@@ -9,6 +9,7 @@ import { measuring } from '../src/cli/experiments.js';
 import { host } from '../src/cli/host.js';
 import { recover } from '../src/cli/recover.js';
 import { results } from '../src/cli/results.js';
+import { status } from '../src/cli/status.js';
 import { up } from '../src/cli/up.js';
 
 const root = new URL('../../', import.meta.url);
@@ -39,10 +40,12 @@ function headingsOf(text: string): string[] {
 }
 
 test('every command that a page shows is accepted with its options, and every script is there', async (t) => {
-  const commands = [up, ...measuring, ...results, host, certificates, recover, ...checks].map((spec) => ({
-    ...spec,
-    run: () => {},
-  }));
+  const commands = [up, ...measuring, ...results, host, certificates, status, recover, ...checks].map(
+    (spec) => ({
+      ...spec,
+      run: () => {},
+    }),
+  );
   const shown = [...texts.values()].flatMap((text) => [
     ...text.matchAll(/(?<=^(?:\$ )?(?:npx )?|`)electorate [a-z][^\n`|>#]*/gmu),
   ]);

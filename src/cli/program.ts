@@ -7,12 +7,13 @@ import { measuring } from './experiments.js';
 import { host } from './host.js';
 import { recover } from './recover.js';
 import { results } from './results.js';
+import { status } from './status.js';
 import { up } from './up.js';
 
 export const program: Command = createProgram({
   'Commands:': [up, ...measuring.slice(0, 3)],
   'Look closer at a result:': results,
   'Look closer at the protocol:': measuring.slice(3),
-  'On several machines:': [host, certificates, recover],
+  'On several machines:': [host, certificates, status, recover],
   'Check the protocol, in virtual time:': checks,
 });

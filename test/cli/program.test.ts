@@ -10,6 +10,7 @@ import { certificates } from '../../src/cli/certificates.js';
 import { measuring } from '../../src/cli/experiments.js';
 import { host } from '../../src/cli/host.js';
 import { results } from '../../src/cli/results.js';
+import { status } from '../../src/cli/status.js';
 import { up } from '../../src/cli/up.js';
 import { resolveClusterOptions } from '../../src/options.js';
 
@@ -18,7 +19,9 @@ process.setMaxListeners(0);
 process.stdout.setMaxListeners(0);
 
 function programOf(): Command {
-  return createProgram({ 'Commands:': [up, ...measuring, ...results, host, certificates, ...checks] });
+  return createProgram({
+    'Commands:': [up, ...measuring, ...results, host, certificates, status, ...checks],
+  });
 }
 
 test('every help fits 80 columns, and shows the default of every option, an example and no letters', (t) => {

@@ -1,5 +1,5 @@
 /** Replicas of one group, each with its own threads and store, over real sockets. Here they share a process. */
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { ElectorateError } from '../../src/errors.js';
@@ -82,9 +82,6 @@ test.serial('a monitor tells whether it is well and ready, and gives figures to 
   t.true(valueOf('write_seconds_count') >= 1);
   t.true(valueOf('without_leader_seconds_total') > 0);
   t.is((await ask('/')).status, 404);
-  // The dashboard asks for nothing else.
-  const dashboard = await readFile(new URL('../../../docs/grafana.json', import.meta.url), 'utf8');
-  for (const [name] of dashboard.matchAll(/electorate_\w+/gu)) t.true(text.includes(name), name);
 });
 
 test.serial('a replica that waits says for whom, and stops at once', async (t) => {

@@ -1,0 +1,104 @@
+/** `electorate status`: how a running group of replicas stands. */
+import { checkAddress } from '../address.js';
+import { readCertificate } from '../network/credentials.js';
+import { refuseOption, resolveOptions } from '../option-table.js';
+import { warningDays } from '../replica/renewal.js';
+import { survey, type Member, type Survey } from '../replica/survey.js';
+import { say, type Block } from '../report/blocks.js';
+import { renderText } from '../report/text.js';
+import type { CommandSpec } from './command.js';
+
+const table = {
+  certificate: {
+    type: 'path',
+    default: null,
+    usual: 'none: replicas without TLS',
+    flag: '--certificate <file>',
+    about: 'of a member, or another one of the group',
+  },
+  key: {
+    type: 'path',
+    default: null,
+    usual: 'NAME-key.pem beside it',
+    flag: '--key <file>',
+    about: 'the key of that certificate',
+  },
+  ca: {
+    type: 'path',
+    default: null,
+    usual: 'ca.pem beside it',
+    flag: '--ca <file>',
+    about: 'the authority of the group',
+  },
+  json: { type: 'switch', default: false, flag: '--json', about: 'print JSON in place of the table' },
+} as const;
+
+export const status: CommandSpec = {
+  usage: 'status <address>',
+  summary: 'ask running replicas who leads, and how each of them is',
+  description:
+    'Asks the replica at this address of `members`, and then all others: who leads, who is connected, how far each is, which version ' +
+    'runs, and when its certificate ends. Each has 3 s to answer. Ends with 0 when all is well, with 3 when there is a leader but a ' +
+    'member has a problem, and with 1 when no leader is known.',
+  examples: ['status 127.0.0.1:7400', 'status a.internal:7400 --certificate tls/a.pem --json'],
+  options: table,
+  run: async ([given], [address = '']) => {
+    const { certificate, key, ca, json } = resolveOptions(table, given);
+    if (certificate === null && (key ?? ca) !== null)
+      refuseOption(key === null ? 'ca' : 'key', key ?? ca, 'to come with `certificate`');
+    checkAddress('address', address, certificate === null ? '`certificate` to be set' : null);
+    const found = await survey(
+      address,
+      certificate === null ? null : readCertificate(certificate, { key, ca }),
+    );
+    const { columns } = process.stdout;
+    process.stdout.write(
+      `${json ? JSON.stringify(found, null, 2) : renderText({ blocks: blocksOf(found) }, { columns })}\n`,
+    );
+    if (found.leader === null) process.exitCode = 1;
+    else if (found.members.some(({ problems }) => problems.length > 0)) process.exitCode = 3;
+  },
+};
+
+function blocksOf(found: Survey): Block[] {
+  const { members, leader } = found;
+  const rows = members.map(
+    ({ id, answers, role, connectedTo, lastLogIndex, appliedIndex, version, certificate }) =>
+      [
+        id,
+        answers ? (role ?? (id === leader?.id ? 'leader' : null)) : 'no answer',
+        connectedTo && `${connectedTo.length} of ${members.length - 1}`,
+        lastLogIndex,
+        appliedIndex,
+        version ?? (answers ? 'earlier' : null),
+        certificate?.endsAt.slice(0, 10),
+      ].map((cell) => String(cell ?? '–')),
+  );
+  return [
+    say(headlineOf(found)),
+    {
+      type: 'table',
+      head: ['replica', 'role', 'connected', 'log', 'applied', 'version', 'certificate ends'],
+      rows,
+    },
+    ...members.flatMap((member) =>
+      notesOn(member).map((note) =>
+        say(`${member.id}${member.address === null ? '' : ` at ${member.address}`}: ${note}`),
+      ),
+    ),
+  ];
+}
+
+function headlineOf({ group, leader, members }: Survey): string {
+  if (members.every(({ version }) => version === null)) return `No replica of ${group} tells who leads.`;
+  if (leader === null) return `No leader of ${group} is known.`;
+  const isIdle = members.some(({ id, isLeading }) => id === leader.id && isLeading === false);
+  return `${leader.id} leads ${group} in term ${leader.term}${isIdle ? ', but its service may not act' : ''}.`;
+}
+
+function notesOn({ problems, answers, version, certificate }: Member): readonly string[] {
+  if (answers && version === null) return ['it runs the first release, which tells only who it is'];
+  const daysLeft = certificate?.daysLeft ?? warningDays;
+  const isEnding = daysLeft >= 0 && daysLeft < warningDays;
+  return isEnding ? [...problems, `its certificate ends in ${daysLeft.toFixed(1)} days`] : problems;
+}

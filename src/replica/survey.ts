@@ -1,0 +1,205 @@
+/** Asks one replica who the members are, and each of them how it stands. It joins nobody and changes nothing. */
+import { checkAddress, isLoopback } from '../address.js';
+import { ElectorateError, messageOf } from '../errors.js';
+import { maxNodes } from '../limits.js';
+import { ask } from '../network/ask.js';
+import { checkCredentials, type Credentials } from '../network/credentials.js';
+import { trustingHost } from '../network/keyring.js';
+import { isUntrusted, otherName, remedyFor } from '../network/tls.js';
+import { isNodeId } from '../options.js';
+import { plainText } from '../plain-text.js';
+import { isRecord } from '../storage/parse-stored.js';
+import { readIntroduction } from './founding.js';
+import type { CertificateStatus } from './renewal.js';
+import { isStanding, type Standing } from './standing.js';
+
+/** For how long a member is waited for, in ms. */
+const patienceMs = 3_000;
+const maxTextLength = 600;
+
+/** Its texts can be shown as they are. */
+export interface Survey {
+  readonly group: string;
+  /** Null: no member that has answered knows one. */
+  readonly leader: { readonly id: string; readonly term: number } | null;
+  readonly members: readonly Member[];
+}
+
+/** Null stands for whatever nobody has told. */
+export interface Member {
+  readonly id: string;
+  readonly address: string | null;
+  readonly answers: boolean;
+  /** Null at a member that answers: the first release, which tells only who it is. */
+  readonly version: string | null;
+  readonly role: string | null;
+  /** Its service may act as leader. */
+  readonly isLeading: boolean | null;
+  readonly term: number | null;
+  /** As the leader knows it, where the member does not tell. */
+  readonly lastLogIndex: number | null;
+  readonly commitIndex: number | null;
+  readonly appliedIndex: number | null;
+  readonly connectedTo: readonly string[] | null;
+  readonly certificate: CertificateStatus | null;
+  /** Empty: it is well. */
+  readonly problems: readonly string[];
+}
+
+interface Listed {
+  readonly id: string;
+  readonly address: string | null;
+}
+
+interface Answer extends Listed {
+  readonly group: string;
+  readonly members: readonly Listed[];
+  /** Null: it runs the first release. */
+  readonly standing: Standing | null;
+}
+
+/** @throws ElectorateError `nodeDown` when no replica answers at that address */
+export async function survey(address: string, credentials: Credentials | null): Promise<Survey> {
+  const certified = credentials === null ? '' : checkCredentials(credentials, () => 'certificate').group;
+  const first = await askMember({ id: null, group: certified, address }, credentials).catch(
+    (error: unknown) => {
+      throw new ElectorateError('nodeDown', `No status from ${address}: ${explain(error)}`, { cause: error });
+    },
+  );
+  const { group } = first;
+  const answers = new Map([[first.id, first]]);
+  const failures = new Map<string, string>();
+  const askAll = async (members: readonly Listed[]): Promise<void> => {
+    const open = members.filter((member) => !answers.has(member.id) && !failures.has(keyOf(member)));
+    await Promise.all(
+      open.map((member) =>
+        askMember({ ...member, group }, credentials).then(
+          (answer) => answers.set(member.id, answer),
+          (error: unknown) => failures.set(keyOf(member), explain(error)),
+        ),
+      ),
+    );
+  };
+  await askAll(first.members);
+  // The first one may be behind, or know only the founders.
+  const { members } = [...answers.values()].reduce((best, next) =>
+    progressOf(next) > progressOf(best) ? next : best,
+  );
+  await askAll(members);
+  const leader = leaderIn(answers);
+  const atLeader = answers.get(leader?.id ?? '')?.standing?.members;
+  return {
+    group: shown(group),
+    leader,
+    members: members.map((member) => {
+      const answer = answers.get(member.id);
+      const problems =
+        answer === undefined ? [`no answer: ${failures.get(keyOf(member))}`] : problemsOf(answer, answers);
+      const matchIndex = atLeader?.find(({ id }) => id === member.id)?.matchIndex;
+      // A leader begins with 0 for a member that it has not heard.
+      return { ...describe(member, answer, matchIndex || null), problems };
+    }),
+  };
+}
+
+async function askMember(
+  {
+    id,
+    group,
+    address,
+  }: { readonly id: string | null; readonly group: string; readonly address: string | null },
+  credentials: Credentials | null,
+): Promise<Answer> {
+  if (address === null) throw new Error('its address is not known');
+  if (credentials === null && !isLoopback(checkAddress('address', address, null)))
+    throw new Error('without a certificate only this machine is asked');
+  const told = await ask({ id, group, address }, trustingHost(credentials, address), {
+    path: '/status',
+    patienceMs,
+  });
+  const answer = { ...readAnswer(told), address };
+  if (id !== null && (answer.id !== id || answer.group !== group))
+    throw new Error(`there is ${answer.id} of ${answer.group}`);
+  return answer;
+}
+
+/** The first release answers every path with its introduction. */
+function readAnswer(told: unknown): Omit<Answer, 'address'> {
+  if (isStanding(told)) return { id: told.id, group: told.group, members: told.members, standing: told };
+  if (!isRecord(told) || !isNodeId(told['id']) || typeof told['group'] !== 'string' || 'node' in told)
+    throw new Error('its answer is not that of a replica');
+  const { id, group, members, founding } = readIntroduction(told, told['id'], told['group']);
+  const listed = members
+    .slice(0, maxNodes)
+    .map((other) => ({ id: other, address: founding?.places?.[other]?.address ?? null }));
+  return { id, group, members: listed, standing: null };
+}
+
+function explain(error: unknown): string {
+  const code = error instanceof Error && 'code' in error ? error.code : null;
+  if (code === 'ABORT_ERR') return `silent for ${patienceMs / 1_000} s`;
+  if (code === 'ECONNREFUSED') return 'nothing listens there';
+  if (code === 'ECONNRESET' || code === 'EPROTO')
+    return 'it hung up. Replicas with TLS need --certificate, and others take none';
+  const isCertificate = error instanceof Error && isUntrusted(error) && code !== otherName;
+  return shown(isCertificate ? `${error.message}: ${remedyFor(code)}` : messageOf(error));
+}
+
+function keyOf({ id, address }: Listed): string {
+  return `${id} ${address}`;
+}
+
+function progressOf({ standing }: Answer): number {
+  return standing?.node?.commitIndex ?? -1;
+}
+
+/** That of the newest term. Its own word counts before that of its followers. */
+function leaderIn(answers: ReadonlyMap<string, Answer>): Survey['leader'] {
+  const named = [...answers.values()].flatMap(({ standing }) => {
+    const { leaderId: id = null, term = 0 } = standing?.node ?? {};
+    if (id === null) return [];
+    const own = answers.get(id)?.standing ?? null;
+    return own === null || own.node?.role === 'leader' ? [{ id, term }] : [];
+  });
+  return named.toSorted((a, b) => b.term - a.term)[0] ?? null;
+}
+
+function problemsOf({ standing }: Answer, answers: ReadonlyMap<string, Answer>): string[] {
+  if (standing === null) return [];
+  const { problem, members, certificate } = standing;
+  // A member that is down is named once, and not by each of the others.
+  const cut = members.filter(({ id, connected }) => !connected && answers.has(id)).map(({ id }) => id);
+  const problems = problem === null ? [] : [shown(problem)];
+  if (problem === null && cut.length > 0) problems.push(`it is not connected to ${cut.join(', ')}`);
+  if (certificate !== null && certificate.daysLeft < 0) problems.push('its certificate has ended: renew it');
+  return problems;
+}
+
+/** Field by field: an answer may hold more than was checked. */
+function describe(
+  { id, address }: Listed,
+  answer: Answer | undefined,
+  matchIndex: number | null,
+): Omit<Member, 'problems'> {
+  const { version = null, isLeading = null, certificate = null, node, members } = answer?.standing ?? {};
+  return {
+    id,
+    address: address ?? answer?.address ?? null,
+    answers: answer !== undefined,
+    version,
+    role: node?.role ?? null,
+    isLeading,
+    term: node?.term ?? null,
+    lastLogIndex: node?.lastLogIndex ?? matchIndex,
+    commitIndex: node?.commitIndex ?? null,
+    appliedIndex: node?.appliedIndex ?? null,
+    connectedTo:
+      members?.filter((other) => other.connected && other.id !== id).map((other) => other.id) ?? null,
+    certificate: certificate && { endsAt: certificate.endsAt, daysLeft: certificate.daysLeft },
+  };
+}
+
+/** On one line, so that it can't pass for a line of the command. */
+function shown(text: string): string {
+  return plainText(text.slice(0, maxTextLength)).replaceAll(/\s/gu, ' ');
+}

@@ -1,0 +1,159 @@
+/** `electorate status`, beside real replicas and beside servers that answer as others would. */
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import test from 'ava';
+import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import type { Standing } from '../../src/replica/standing.js';
+import { survey, type Survey } from '../../src/replica/survey.js';
+import { manifest } from '../../src/version.js';
+import { eventually } from '../cluster/support.js';
+import { issue } from '../network/issuer.js';
+import { Group } from '../replica/group.js';
+import { electorate } from './electorate.js';
+
+/** Answers with `told`; while that is undefined, not at all. */
+async function standIn(): Promise<Disposable & { readonly address: string; told: unknown }> {
+  const server = createServer((_, response) => {
+    if (made.told !== undefined) response.end(JSON.stringify(made.told));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const made = {
+    address,
+    told: undefined as unknown,
+    [Symbol.dispose]: () => server.close().closeAllConnections(),
+  };
+  return made;
+}
+
+function followerOf(leaderId: string, id: string, addresses: Record<string, string>): Standing {
+  return {
+    id,
+    group: 'g',
+    version: '1.2.3',
+    isLeading: false,
+    problem: null,
+    certificate: null,
+    node: { role: 'follower', term: 7, leaderId, lastLogIndex: 5, commitIndex: 5, appliedIndex: 5 },
+    members: Object.entries(addresses).map(([other, address]) => ({
+      id: other,
+      address,
+      votes: true,
+      connected: true,
+      matchIndex: null,
+    })),
+  };
+}
+
+test.serial('three replicas: 0 while all are well, 3 without one, 1 without two', async (t) => {
+  await using group = await Group.create();
+  const [a, b, c] = await group.startAll({ electionTimeoutMs: 1_000 });
+  const address = group.members['a'] ?? '';
+  const until = (holds: (found: Survey) => boolean): Promise<void> =>
+    eventually(async () => holds(await survey(address, null)));
+  await a?.propose({ set: 'x', to: 1 });
+  await until(({ members }) =>
+    members.every(({ problems, appliedIndex }) => problems.length === 0 && Number(appliedIndex) >= 2),
+  );
+  const well = await electorate(['status', address, '--json']);
+  const { leader, members } = JSON.parse(well.stdout) as Survey;
+  t.is(well.code, 0);
+  t.like(await a?.waitForLeader(), { ...leader });
+  t.deepEqual(
+    members.filter(({ isLeading }) => isLeading).map(({ id }) => id),
+    [leader?.id],
+  );
+  t.like(members[1], { id: 'b', connectedTo: ['a', 'c'], version: manifest.version, certificate: null });
+
+  await c?.stop();
+  await a?.propose({ set: 'x', to: 2 });
+  const { code, stdout } = await electorate(['status', address]);
+  t.is(code, 3);
+  t.regex(stdout, /^[ab] leads g in term \d+\.$.*^a +\w+ +1 of 2 .*^c +no answer.*nothing listens there/msu);
+
+  await b?.stop();
+  await until((found) => found.leader === null);
+  t.like(await electorate(['status', address]), { code: 1, stderr: '' });
+  await t.throwsAsync(survey(group.members['b'] ?? '', null), {
+    code: 'nodeDown',
+    message: /nothing listens/u,
+  });
+});
+
+test.serial(
+  'with TLS it takes a certificate of the group or of a host of it, and tells the end',
+  async (t) => {
+    await using group = await Group.create();
+    const authority = await makeAuthority('g', 100);
+    const address = group.members['a'] ?? '';
+    const tls = await issue(authority, { host: '127.0.0.1' });
+    const a = await group.start('a', { members: { a: address }, tls });
+    await a.waitForLeader();
+    const file = (part: string): string => join(group.path, part);
+    for (const [part, text] of Object.entries(tls)) await writeFile(file(part), text);
+    const { code, stdout } = await electorate([
+      'status',
+      address,
+      '--certificate',
+      file('cert'),
+      '--key',
+      file('key'),
+      '--ca',
+      file('ca'),
+    ]);
+    t.is(code, 0);
+    t.regex(
+      stdout,
+      new RegExp(`${(await a.status()).certificate?.endsAt.slice(0, 10)}.*ends in 1.0 days`, 'su'),
+    );
+    const of = (name: string) => makeCredentials(authority, { group: name, id: 'operator', days: 1 });
+    t.like(await survey(address, await of('g')), { leader: { id: 'a' } });
+    await t.throwsAsync(survey(address, await of('h')), { message: /certificate of another group/u });
+    await t.throwsAsync(survey(address, null), { message: /need --certificate/u });
+  },
+);
+
+test.serial('a member of the first release names the founders, and they tell the rest', async (t) => {
+  using a = await standIn();
+  using b = await standIn();
+  using silent = await standIn();
+  const places = { a: { address: a.address, store: 'x' }, b: { address: b.address, store: 'y' } };
+  a.told = {
+    id: 'a',
+    group: 'g',
+    store: 'x',
+    members: ['a', 'b'],
+    founding: { voters: ['a', 'b'], oldVoters: null, learners: [], places },
+  };
+  b.told = followerOf('a', 'b', { a: a.address, b: b.address, c: silent.address, d: b.address });
+  const { stdout } = await electorate(['status', a.address]);
+  t.regex(
+    stdout,
+    /^a leads g in term 7.*^a +leader[ –]+earlier.*first release.*^c at .*silent for 3 s.*^d at .*there is b of g/msu,
+  );
+});
+
+test.serial('answers are checked, stay text, and fit 80 columns', async (t) => {
+  using other = await standIn();
+  const id = 'n'.repeat(64);
+  const good = followerOf(id, id, { [id]: other.address });
+  other.told = { ...good, group: '\u001B[2J', problem: `\u009B\u202E\n${'long '.repeat(1_000)}` };
+  const { stdout } = await electorate(['status', other.address]);
+  t.regex(stdout, /^No leader of ␛\[2J is known/u);
+  t.notRegex(stdout, /[^\P{Cc}\n]|\u202E|.{81}/u);
+  for (const wrong of [
+    { id: '\u001B' },
+    { version: '\u001B' },
+    { problem: 1 },
+    { certificate: { endsAt: 1, daysLeft: 1 } },
+    { node: { ...good.node, term: '\u001B' } },
+    { members: [null] },
+    { members: [{ ...good.members[0], address: `${other.address}/path` }] },
+  ]) {
+    other.told = { ...good, ...wrong };
+    await t.throwsAsync(survey(other.address, null), { message: /not that of a replica/u });
+  }
+});
