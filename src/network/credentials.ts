@@ -47,6 +47,8 @@ export function checkCredentials(
   }
   if (Date.parse(certificate.validTo) < Date.now())
     refuseOption(optionOf('cert'), certificate.validTo, 'to be valid: it has expired, renew it');
+  // In Node.js 20, `toLegacyObject` before the first use of `node:tls` breaks TLS for the whole thread, the service's own as well.
+  process.getBuiltinModule('node:tls');
   return nameIn(certificate.toLegacyObject());
 }
 

@@ -1,4 +1,5 @@
 /** Certificates say whose they are, and whatever else is given for one is refused in words. */
+import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import test from 'ava';
 import {
@@ -41,6 +42,14 @@ test('whatever a group is called, its certificates have that name, and count as 
     }),
     seeded(200),
   );
+});
+
+test('a process that has checked a certificate before it loads `node:tls` can still use TLS', (t) => {
+  const input = `
+    import { checkCredentials } from '${import.meta.resolve('../../src/network/credentials.js')}';
+    checkCredentials(${JSON.stringify(real)}, String);
+    (await import('node:tls')).createSecureContext();`;
+  t.notThrows(() => execFileSync(process.execPath, ['--input-type=module'], { input }));
 });
 
 function fileOf(part: keyof Credentials): Arbitrary<string> {
