@@ -308,7 +308,8 @@ export class ReplicaSupervisor {
    */
   async leave(told: Int32Array): Promise<void> {
     this.#router.close();
-    if (this.#life !== null) this.#network.sayGoodbye(this.#life.incarnation, this.#life.ledger.shownTerm);
+    if (this.#life !== null && !this.#isOldCopy)
+      this.#network.sayGoodbye(this.#life.incarnation, this.#life.ledger.shownTerm);
     // TLS keeps a text back until the write before it is reported as done, which takes a turn of the event loop.
     await setImmediate();
     Atomics.store(told, 0, 1);
@@ -391,8 +392,7 @@ export class ReplicaSupervisor {
     this.#notes.add({ oldCopy: reason });
     const { id: node, incarnation } = this.#node.status;
     this.#emit({ type: 'failed', code: 'storeLost', reason }, { node, incarnation });
-    // Without a goodbye: the newest folder may come back with the number of this life, and has to be heard.
-    await this.#node.stop();
+    await this.#node.retire();
   }
 
   #settingsOf(incarnation: number): NodeSettings {
@@ -448,7 +448,8 @@ export class ReplicaSupervisor {
   /** The others may elect at once, as soon as nobody acts for this node any more. */
   async #sayGoodbye(incarnation: number, term: Term): Promise<void> {
     await new Promise<void>((resolve) => this.#authority.ended(resolve));
-    this.#network.sayGoodbye(incarnation, term);
+    // The newest folder may come back with the number of an old copy's life, and has to be heard.
+    if (!this.#isOldCopy) this.#network.sayGoodbye(incarnation, term);
   }
 
   #observe(batch: NodeEvents): void {
