@@ -11,6 +11,7 @@ import { faults } from '../src/lab/faults.js';
 import { optionLines, type OptionTable } from '../src/option-table.js';
 import { clusterOptionTable } from '../src/options.js';
 import { replicaOptionTable } from '../src/replica/options.js';
+import { ordinaryEvents, remedyTables } from './remedies.js';
 import { rooms } from './rooms.js';
 
 const root = new URL('../../', import.meta.url);
@@ -37,6 +38,10 @@ export const tables: Readonly<Record<string, string>> = {
     ['`--contention`', 'what is done'],
     Object.values(contentions).map(({ forms, about }) => [forms.map(code).join(', '), about]),
   ),
+  ...Object.fromEntries(
+    Object.entries(remedyTables).map(([name, [head = [], ...rows]]) => [name, markdownTable(head, rows)]),
+  ),
+  'ordinary-events': `${ordinaryEvents.map(code).join(', ')}.`,
   rooms: markdownTable(
     ['room', 'contents', 'imports'],
     Object.entries(rooms).map(([name, { contents, imports }]) => [

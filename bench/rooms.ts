@@ -21,6 +21,7 @@ export const sharedFiles: readonly string[] = [
   'options.ts',
   'plain-text.ts',
   'version.ts',
+  'waits.ts',
   'wording.ts',
 ];
 

@@ -13,6 +13,7 @@ import { mayTakeSnapshot } from '../raft/snapshots.js';
 import type { RaftState } from '../raft/state.js';
 import type { Time } from '../raft/time.js';
 import type { Store } from '../storage/store.js';
+import { waits } from '../waits.js';
 import type { Reply } from './protocol.js';
 
 type Committed = Extract<Outcome, { type: 'committed' }>;
@@ -134,7 +135,7 @@ export class Applier {
   /** The machine takes nothing more in this life. Answers all clients that wait for it. */
   halt({ unknown }: Halt, before: 'command' | 'snapshot', index: LogIndex): void {
     if (this.#waitsFor !== null) return;
-    this.#waitsFor = `a \`stateMachine\` that knows the ${before} at index ${index} (${unknown}): start it with a newer class`;
+    this.#waitsFor = waits.newerClass(before, index, unknown);
     this.#around.halted(index, this.#waitsFor);
     for (const { requestId, outcome } of this.#proposals.values()) this.answer(requestId, outcome);
     this.#proposals.clear();

@@ -72,7 +72,10 @@ export async function findLaterMembers(
       while (!over.signal.aborted) {
         const isLater =
           knowsLater(await greet({ id: other, address }, self, options, over.signal), self) &&
-          !(await dependsOnSelf(other, address, options));
+          (await dependsOnSelf(other, address, options).then(
+            (depends) => !depends,
+            () => null,
+          ));
         if (isLater === true) over.abort();
         if (isLater !== null) return isLater ? other : null;
         await sleep(askAgainMs, undefined, { signal: over.signal }).catch(() => {});
@@ -135,8 +138,8 @@ export async function greet(
  * copy then: a leader sends an entry while it writes it, and may have been killed in between. Nobody could lead if it stayed away.
  */
 async function dependsOnSelf(id: NodeId, address: string, options: ResolvedReplicaOptions): Promise<boolean> {
-  const introduction = await introductionOf(id, address, options).catch(() => null);
-  const { voters = [], oldVoters = null } = introduction?.configuration ?? {};
+  const introduction = await introductionOf(id, address, options);
+  const { voters = [], oldVoters = null } = introduction.configuration ?? {};
   return (oldVoters ?? voters).join() === options.id;
 }
 

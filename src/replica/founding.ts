@@ -9,6 +9,7 @@ import { plainText } from '../plain-text.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
 import { isConfiguration, isRecord } from '../storage/parse-stored.js';
+import { waits } from '../waits.js';
 import { firstTermAt } from './first-term.js';
 
 /** The introduction of a process, for anybody who asks. */
@@ -51,13 +52,13 @@ export function found(
 
   const members = self.members.toSorted();
   for (const [id, answer] of answers) {
-    if (typeof answer === 'string') return { waitsFor: `${id}: ${answer}` };
+    if (typeof answer === 'string') return { waitsFor: waits.answer(id, answer) };
     if (answer.members.toSorted().join() !== members.join()) {
       const theirs = answer.members.join(', ');
-      return { waitsFor: `${id}: it was started with other \`members\` (${theirs}); give all the same` };
+      return { waitsFor: waits.sameMembers(id, theirs) };
     }
   }
-  if (members[0] !== self.id) return { waitsFor: `${members[0]}: it has yet to form the group` };
+  if (members[0] !== self.id) return { waitsFor: waits.founder(String(members[0])) };
   const places = introductions.map(({ id, store }) => [id, { address: addresses[id] ?? '', store }] as const);
   const configuration = {
     voters: self.members,

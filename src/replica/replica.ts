@@ -202,7 +202,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     );
     const wanted = to === undefined ? null : asNodeId(to);
     if (!heirs.some(({ id }) => wanted === null || id === wanted))
-      throw transferFailed(this.id, 'it is connected to no such voter that could take over');
+      throw transferFailed(this.id, `no other voter${to === undefined ? '' : ` named '${to}'`} answers it`);
     options.signal?.throwIfAborted();
     await this.#leading.excuseCaller(() => this.#nodes.race(() => this.#endTerm(wanted), options));
     const next = await this.waitForLeader(options);

@@ -40,6 +40,7 @@ import { certificateStatus, type Certificate } from './renewal.js';
 import { gatherStanding, type Standing } from './standing.js';
 import { manifest } from '../version.js';
 import { Tenure } from '../mandate/tenure.js';
+import { waits } from '../waits.js';
 
 /** Called once, by the entry point of the thread. It ends when its ports are closed from the other side. */
 export function runReplicaSupervisor(init: ReplicaInit): void {
@@ -123,7 +124,7 @@ export class ReplicaSupervisor {
       nodeStatus: () => this.#ports.nodeStatus(),
       onLeftOut: (leftOutBy, reason) => {
         this.#notes.add({ leftOutBy });
-        this.#meanwhile(this.#endAsOldCopy(`an empty folder: ${reason}`));
+        this.#meanwhile(this.#endAsOldCopy(waits.emptyFolder(reason)));
       },
     });
     const address = members[id] ?? '';
@@ -149,7 +150,7 @@ export class ReplicaSupervisor {
           this.#emit({ type: 'disconnected', reason }, { node: from });
         },
         judgeGeneration: (hello, refusal) => this.#generations.judge(hello, refusal),
-        onOldCopy: (by, detail) => this.#meanwhile(this.#endAsOldCopy(`${by}: ${detail}`)),
+        onOldCopy: (by, detail) => this.#meanwhile(this.#endAsOldCopy(waits.newestFolder(by, detail))),
         onRefused: ({ reason, detail }, by, times) => {
           this.#emit({
             type: 'refused',
@@ -329,7 +330,7 @@ export class ReplicaSupervisor {
       const why = messageOf(error);
       // Otherwise the store was refused: that was reported, and it stays so.
       const needsRoom = this.#founding === null && isDiskFull(why);
-      this.#waitsFor = needsRoom ? `room on its disk: ${why}` : why;
+      this.#waitsFor = needsRoom ? waits.room(why) : why;
       if (needsRoom) setTimeout(() => this.#meanwhile(this.#form()), fullDiskRetryMs).unref();
     });
   }
@@ -370,13 +371,11 @@ export class ReplicaSupervisor {
   /** A sole voter needs nobody to be elected: a copy of its store from before the group grew would lead beside the real leader. */
   async #refuseOldCopy(node: NodeStatus): Promise<void> {
     const { store, options } = this.#init;
-    this.#waitsFor = 'the other `members`: it is the only voter, and asks whether that has changed';
+    this.#waitsFor = waits.others();
     const other = await findLaterMembers(node, store, options, this.#stopping.signal);
     if (other === null) return;
     await this.#node.stop();
-    const reason =
-      `${other}: it knows later members than ${node.id}, whose \`dataDir\` is an old copy. Bring back the newest one; ` +
-      `or empty it, remove ${node.id} with \`changeMembers\`, and add it again`;
+    const reason = waits.laterMembers(other, node.id);
     this.#emit(
       { type: 'failed', code: 'storeLost', reason },
       { node: node.id, incarnation: node.incarnation },

@@ -167,7 +167,7 @@ for (const [line, message] of [
     'compare x y z',
     'Expected `results` to be two files, or as many of the first side as of the second, got 3',
   ],
-  ['simulate --nodes 1,3', "Expected `--nodes <list>` to hold nothing but '2', '3'"],
+  ['simulate --nodes 1,3', 'Expected `--nodes <list>` to be 2 or more, unless'],
   ['simulate --seeds 0', 'Expected `--seeds <count>` to be a whole number from 1'],
   ['simulate --replay 5 --json x', 'Expected `--json <file>` to be left out beside `--replay <seed>`'],
   ['simulate --threads 0.5', 'Expected `--threads <count>` to be a whole number from 1 to 256, got 0.5'],

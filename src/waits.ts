@@ -1,0 +1,16 @@
+/** The texts of `waitsFor`. Each follows the words "it waits for"; docs/troubleshooting.md lists them. */
+export const waits = {
+  answer: (id: string, why: string): string => `${id}: ${why}`,
+  sameMembers: (id: string, theirs: string): string =>
+    `${id}: it was started with other \`members\` (${theirs}); give all the same`,
+  founder: (id: string): string => `${id}: it has yet to form the group`,
+  room: (why: string): string => `room on its disk: ${why}`,
+  others: (): string => 'the other `members`: it is the only voter, and asks whether that has changed',
+  laterMembers: (other: string, id: string): string =>
+    `${other}: it knows later members than ${id}, whose \`dataDir\` is an old copy. Bring back the newest one; ` +
+    `or empty it, remove ${id} with \`changeMembers\`, and add it again`,
+  newestFolder: (by: string, refusal: string): string => `${by}: ${refusal}`,
+  emptyFolder: (why: string): string => `an empty folder: ${why}`,
+  newerClass: (before: string, index: number, why: string): string =>
+    `a \`stateMachine\` that knows the ${before} at index ${index} (${why}): start it with a newer class`,
+} as const;
