@@ -24,7 +24,7 @@ export async function rehearse(credentials: Credentials): Promise<number> {
       refuseOption(
         'tls.cert',
         messageOf(error),
-        'to be fit for TLS 1.3: make one with `electorate certificates`',
+        'to be signed by the key of `tls.ca`, not only under its name, and to be fit for TLS 1.3: have it issued anew',
       ),
     );
     for (const { authorized, authorizationError } of [caller, called])

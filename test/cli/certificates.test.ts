@@ -44,6 +44,14 @@ test('replicas are added to a folder, one authority signs them all, and keys are
   }
 });
 
+test('the authority outlasts short certificates, and longer ones are said to end with it', async (t) => {
+  await using folder = await temporaryFolder();
+  await make(folder.path, '--days', '1', 'a');
+  const { stdout } = await electorate(['certificates', '--out', folder.path, '--days', '5000', 'b']);
+  const [, end = ''] = /with their authority: on (.*)/u.exec(stdout) ?? [];
+  t.true(Date.parse(end) > Date.now() + 3_600 * 86_400_000, stdout);
+});
+
 for (const [replicas, message] of [
   [['a', 'a-key'], /`replicas` to need a-key\.pem for one thing only, got \[ 'a', 'a-key' \]/u],
   [['a-KEY', 'a'], /a-key\.pem/u],

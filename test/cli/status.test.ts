@@ -157,3 +157,17 @@ test.serial('answers are checked, stay text, and fit 80 columns', async (t) => {
     await t.throwsAsync(survey(other.address, null), { message: /not that of a replica/u });
   }
 });
+
+test.serial('while its work winds up, a node leads and its service may not act', async (t) => {
+  await using group = await Group.create();
+  const address = group.members['a'] ?? '';
+  const a = await group.start('a', { members: { a: address }, windUpMs: 60_000 });
+  const finish = await new Promise<() => void>((begun) => {
+    void a.lead(() => new Promise<void>((resolve) => begun(resolve)));
+  });
+  const stopped = a.stop();
+  const { stdout } = await electorate(['status', address]);
+  finish();
+  await stopped;
+  t.regex(stdout, /^a leads g in term \d+, but its service may not act/u);
+});

@@ -25,7 +25,12 @@ async function isConnected(replica: Replica): Promise<boolean> {
 test.serial('a bad certificate is named with its remedy before anything is touched', async (t) => {
   await using group = await Group.create();
   const stranger = await makeAuthority('g', 1);
+  const namesake = () => issue(authority, { name: 'between', isAuthority: true });
   for (const [tls, message] of [
+    [
+      { ...(await issue(await namesake(), { host })), ca: `${(await namesake()).cert}\n${authority.cert}` },
+      /`tls.ca`/u,
+    ],
     [await issue(authority, { host, usages: { serverAuth: true } }), /`tls.cert`.*clientAuth/u],
     [await issue(authority, { host, usages: { clientAuth: true } }), /`tls.cert`.*serverAuth/u],
     [await issue(authority, { host, fromMs: 600_000 }), /valid already.*correct the clock/u],
