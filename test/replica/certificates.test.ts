@@ -12,6 +12,7 @@ import { Group } from './group.js';
 
 const authority = await makeAuthority('g', 100);
 const host = '127.0.0.1';
+const namesake = (): Promise<Credentials> => issue(authority, { name: 'between', isAuthority: true });
 const own = (id: string, days = 90): Promise<Credentials> =>
   makeCredentials(authority, { group: 'g', id, days });
 const daysLeft = async (replica: Replica): Promise<number> =>
@@ -25,7 +26,6 @@ async function isConnected(replica: Replica): Promise<boolean> {
 test.serial('a bad certificate is named with its remedy before anything is touched', async (t) => {
   await using group = await Group.create();
   const stranger = await makeAuthority('g', 1);
-  const namesake = () => issue(authority, { name: 'between', isAuthority: true });
   for (const [tls, message] of [
     [
       { ...(await issue(await namesake(), { host })), ca: `${(await namesake()).cert}\n${authority.cert}` },
