@@ -183,7 +183,9 @@ function noteContact({ options }: RaftState, peer: Progress, answer: AppendEntri
   if (promiseMs !== undefined) {
     // The latest end of any single answer. The newest contact with the longest promise would be more than was ever promised.
     const newestMs = Math.max(beforeMs, sent.nowMs);
-    peer.promisedMs = Math.max(peer.promisedMs - (newestMs - beforeMs), promiseMs - (newestMs - sent.nowMs));
+    // A lease that the first release gave has not outlived the upgrade of the peer.
+    const keptMs = peer.toldMs > 0 ? peer.promisedMs : 0;
+    peer.promisedMs = Math.max(keptMs - (newestMs - beforeMs), promiseMs - (newestMs - sent.nowMs));
   }
   // It was overtaken.
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;

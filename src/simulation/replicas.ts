@@ -34,6 +34,8 @@ export class Replicas implements Gate {
   readonly #isUpgrade: boolean;
   readonly #upgraded = new Set<NodeId>();
   readonly #processes: SimulatedProcess[] = [];
+  /** Each configuration that has counted while nobody acted, and when the last time. */
+  readonly #countedMs = new Map<Configuration, number>();
   #lastTerm = 0;
   #lastActedMs = 0;
   #longestPromiseMs = 0;
@@ -174,6 +176,8 @@ export class Replicas implements Gate {
     const { nowMs, nodes, options } = this.#world;
     this.#checkAlone();
     if (this.#processes.some((process) => process.acts || isWaitedFor(process))) this.#lastActedMs = nowMs;
+    else
+      for (const configuration of configurationsThatCount(nodes)) this.#countedMs.set(configuration, nowMs);
     for (const node of nodes) {
       this.#longestPromiseMs = Math.max(
         this.#longestPromiseMs,
@@ -201,10 +205,10 @@ export class Replicas implements Gate {
     return stalledUntilNs === 0 && diskStalledUntilNs <= this.#world.nowNs;
   }
 
-  /** Nodes that have been well since then, have reached each other, and are a quorum of every configuration that may count. */
+  /** Nodes that have been well since then, have reached each other, and are a quorum of every configuration that has counted since. */
   #quorumWellSince(sinceMs: number): readonly NodeId[] | null {
     const { nodes } = this.#world;
-    const configurations = configurationsThatCount(nodes);
+    const configurations = [...this.#countedMs].flatMap(([each, atMs]) => (atMs >= sinceMs ? [each] : []));
     for (let set = 1; set < 2 ** nodes.length; set += 1) {
       const members = nodes.filter(({ index }) => ((set >> index) & 1) === 1);
       const isConnected = members.every(({ index }) =>

@@ -258,3 +258,12 @@ test('a hand-over waits for entries on a slow link', (t) => {
   group.run(10 * T);
   t.is(group.acting, 'n2@2');
 });
+
+for (const [seed, rule] of [
+  [1_032_474, 'a leader counts no adaptive lease of the first release beyond the upgrade of its giver'],
+  [1_038_661, 'nodes that have only just become a quorum are given their time'],
+] as const) {
+  test(rule, (t) => {
+    t.is(runHistory(planHistory(seed, { profile: 'replicas', nodes: [1, 2, 3, 4, 5] })).violation, null);
+  });
+}
