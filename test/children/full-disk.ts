@@ -29,6 +29,8 @@ const all =
 const [client] = all;
 if (client === undefined) throw new Error('Nothing was started');
 await client.propose({ set: 'kept/before', to: 1 });
+// Two have committed that. The third may still be making its store, and a first start on a full disk fails.
+for (const each of all) await each.read({ list: 'kept/' } as never);
 
 const tried = new Promise<void>((resolve) => {
   let tries = 0;
