@@ -29,7 +29,7 @@ const waited: Record<keyof typeof waits, Row> = {
   others: [waits.others(), 'Nothing: it lasts one election timeout at most'],
   laterMembers: [
     waits.laterMembers('b', 'a'),
-    `${newestFolder}. If nobody leads, and \`a\` was killed while it added members of the first release, its folder is sound: start it with only itself in \`members\``,
+    `${newestFolder}. If nobody leads, and \`a\` was killed while it added members of the first release, its folder is sound: [recover](recovery.md) from it`,
   ],
   newestFolder: [waits.newestFolder('b', 'The `dataDir` of a is an old copy …'), newestFolder],
   emptyFolder: [waits.emptyFolder('a was left out when the group was recovered …'), moveAside],

@@ -7,6 +7,7 @@ import { ElectorateError } from '../errors.js';
 import { refusedRedialMs } from '../limits.js';
 import type { Hello } from '../network/hello.js';
 import type { Refusal } from '../network/refusal.js';
+import { plainText } from '../plain-text.js';
 import type { NodeId } from '../raft/brands.js';
 import {
   listsStore,
@@ -18,31 +19,35 @@ import {
 import { greet } from './asking.js';
 import type { ResolvedReplicaOptions } from './options.js';
 
-/** Whether a node with this store has to stop when it is told of that generation. */
+/** Whether a node with this store has to stop when it is told of that generation, by the member with the store `caller`. */
 export function isLeftOut(
   { term, configuration }: Pick<NodeStatus, 'term' | 'configuration'>,
   store: string,
   told: Generation,
+  caller: string,
 ): boolean {
   if (!isLater(told, configuration.generation)) return false;
   if (listsStore(told, store)) return true;
   // The configuration alone does not show it: a new member reads the old ones first, and a leader of the first release drops the
   // generation. But each member of a generation has taken on the term of one of its leaders.
-  return configuration.voters.length > 0 && term < told.term;
+  if (term >= told.term) return false;
+  // A group that was formed anew has the same name and addresses, and no store in common.
+  return Object.values(configuration.places ?? {}).some(
+    (place) => place.store === caller || listsStore(told, place.store),
+  );
 }
 
-/** Two folders that were recovered one by one have the same number. The one with the higher tokens goes on. */
+/** The one with the higher tokens goes on. The numbers don't decide: a backup knows nothing of later recoveries. */
 function isLater(a: Generation, b: Generation | undefined): boolean {
   if (b === undefined) return true;
-  if (a.number !== b.number) return a.number > b.number;
   return a.term === b.term ? a.survivor < b.survivor : a.term > b.term;
 }
 
 /** The reason and the remedy, for a member that was left out. */
 function leftOutText(id: NodeId, { number, survivor }: Generation): string {
-  return (
+  return plainText(
     `${id} was left out when the group was recovered from the folder of ${survivor} (generation ${number}). Its \`dataDir\` has to be ` +
-    `emptied: stop ${id}, move the folder aside, start ${id} again, and add it with \`changeMembers\``
+      `emptied: stop ${id}, move the folder aside, start ${id} again, and add it with \`changeMembers\``,
   );
 }
 
@@ -93,7 +98,7 @@ export class Generations {
     const { generation } = this.#around.configuration();
     if (hello.generation !== undefined && isLater(hello.generation, generation)) {
       // A node that ends meanwhile is told again in its next life.
-      this.#obey(hello.generation).catch(() => {});
+      this.#obey(hello.generation, hello.store).catch(() => {});
       // The caller wants no connection, and this is the one refusal that is not reported.
       return { reason: 'notUp', detail: `${this.#options.id} has heard of the recovery` };
     }
@@ -112,11 +117,11 @@ export class Generations {
       throw new ElectorateError('storeLost', leftOutText(id, generation), { details: { node: id } });
   }
 
-  async #obey(told: Generation): Promise<void> {
+  async #obey(told: Generation, caller: string): Promise<void> {
     const hello = this.#around.hello();
     if (hello === null) return;
     const node = await this.#around.nodeStatus();
-    if (node !== null && !this.#signal.aborted && isLeftOut(node, hello.store, told))
+    if (node !== null && !this.#signal.aborted && isLeftOut(node, hello.store, told, caller))
       this.#around.onLeftOut(told, leftOutText(node.id, told));
   }
 

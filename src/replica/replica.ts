@@ -116,7 +116,9 @@ export class Replica<M = undefined> implements AsyncDisposable {
    */
   static async start<M = undefined>(given: ReplicaOptions): Promise<Replica<M>> {
     // There is nothing to stop yet, but process 1 would miss a signal for which nobody listens.
-    using _ = given?.stopOnSigterm === false ? null : { [Symbol.dispose]: stopOnSignal(() => {}) };
+    let isSignalled = false;
+    using _ =
+      given?.stopOnSigterm === false ? null : { [Symbol.dispose]: stopOnSignal(() => (isSignalled = true)) };
     const options = resolveReplicaOptions(await withFirstCertificate(given));
     const certificate = options.credentials && (await checkCertificate(options.credentials));
     const { path, identity } = await openDataDir(options.dataDir, { voters: [options.id], learners: [] });
@@ -130,6 +132,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
           onEvent: (observation) => replica.#tell((supervisor) => supervisor.announce(observation)),
         });
       if (options.stopOnSigterm) replica.#forgetSignals = stopOnSignal(() => replica.stop());
+      // The process is still there only because the service handles that signal itself.
+      if (isSignalled) await replica.stop();
       return replica;
     } catch (error) {
       await replica.stop();

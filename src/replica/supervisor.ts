@@ -374,8 +374,10 @@ export class ReplicaSupervisor {
     this.#waitsFor = waits.others();
     const other = await findLaterMembers(node, store, options, this.#stopping.signal);
     if (other === null) return;
-    await this.#node.stop();
     const reason = waits.laterMembers(other, node.id);
+    // At the next start the others may be out of reach.
+    noteReplica(options.dataDir, { oldCopy: reason });
+    await this.#node.stop();
     this.#emit(
       { type: 'failed', code: 'storeLost', reason },
       { node: node.id, incarnation: node.incarnation },

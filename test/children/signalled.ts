@@ -15,7 +15,8 @@ if (kind === 'repeats') process.once('SIGTERM', () => process.emit('SIGTERM', 'S
 
 async function serve(json: string): Promise<void> {
   const starting = Replica.start(JSON.parse(json) as ReplicaOptions);
-  if (kind === 'early') process.kill(process.pid, 'SIGTERM');
+  if (kind === 'early, handled') process.on('SIGTERM', () => {});
+  if (kind?.startsWith('early')) process.kill(process.pid, 'SIGTERM');
   const replica = await starting;
   await replica.lead(async ({ signal }) => {
     console.log(`${replica.id} works`);

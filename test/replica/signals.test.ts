@@ -94,3 +94,9 @@ test.serial('a process that has loaded signal-exit ends, and cleans up', async (
   t.is(await service.ends(), 130);
   t.is(service.lines.at(-1), 'cleans up');
 });
+
+test.serial('a signal during the start stops the replica of a service that handles it itself', async (t) => {
+  await using service = await start(t, 'early, handled');
+  await service.says('outlives a');
+  t.deepEqual(service.lines, ['outlives a']);
+});

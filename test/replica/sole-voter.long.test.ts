@@ -1,4 +1,6 @@
 /** Groups that grow from one voter, and shrink to one. */
+import { cp } from 'node:fs/promises';
+import { join } from 'node:path';
 import test from 'ava';
 import { supervisorStopMs } from '../../src/limits.js';
 import { Network } from '../../src/network/network.js';
@@ -19,6 +21,24 @@ test.serial(
     t.deepEqual(processes.overlaps, []);
   },
 );
+
+test.serial('a copy that was found out takes no part at a later start, when nobody answers', async (t) => {
+  await using group = await Group.create();
+  const { a = '', b = '' } = group.members;
+  const dataDir = join(group.path, 'copy');
+  const first = await group.start('a', { members: { a } });
+  await first.waitForLeader();
+  await first.stop();
+  await cp(join(group.path, 'a'), dataDir, { recursive: true });
+  const grown = await group.start('a', { members: { a } });
+  const other = await group.start('b', { members: { a, b } });
+  await grown.changeMembers({ a, b });
+  await grown.stop();
+  const copy = await group.start('a', { dataDir, electionTimeoutMs: 60_000 });
+  await eventually(async () => /old copy/u.test((await copy.status()).waitsFor ?? ''));
+  await Promise.all([copy.stop(), other.stop()]);
+  t.regex((await (await group.start('a', { dataDir })).status()).waitsFor ?? '', /old copy/u);
+});
 
 function ignore(): void {}
 
