@@ -6,6 +6,7 @@ import type { NodeStatus } from '../actor/protocol.js';
 import { ElectorateError } from '../errors.js';
 import { refusedRedialMs } from '../limits.js';
 import type { Hello } from '../network/hello.js';
+import { trustingHost } from '../network/keyring.js';
 import type { Refusal } from '../network/refusal.js';
 import { plainText } from '../plain-text.js';
 import type { NodeId } from '../raft/brands.js';
@@ -130,6 +131,9 @@ export class Generations {
     const key = `${id} ${address}`;
     if (hello === null || this.#signal.aborted || this.#called.has(key)) return;
     this.#called.add(key);
-    void greet({ id, address }, { ...hello, generation }, this.#options, this.#signal);
+    // No configuration lists this host any more. It is trusted for this call alone, whose answer is dropped: in the keyring it could
+    // pass for the member that has the same id now.
+    const credentials = trustingHost(this.#options.credentials, address);
+    void greet({ id, address }, { ...hello, generation }, { ...this.#options, credentials }, this.#signal);
   }
 }

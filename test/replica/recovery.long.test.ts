@@ -7,6 +7,7 @@ import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { electorate } from '../cli/electorate.js';
 import { eventually } from '../cluster/support.js';
+import { issue } from '../network/issuer.js';
 import { freePorts } from '../network/support.js';
 import { Group, nextMandate } from './group.js';
 
@@ -130,5 +131,26 @@ test.serial(
     const b = await group.start('b');
     await eventually(() => isStopped(a));
     t.true((await b.propose({ set: 'x', to: 2 })).term > token + 1_000_500);
+  },
+);
+
+test.serial(
+  'with certificates by host, an old majority is stopped although `members` no longer lists it',
+  async (t) => {
+    await using group = await Group.create();
+    const tls = await issue(await makeAuthority('g', 1), { host: '127.0.0.1' });
+    await writeToAll(await group.startAll({ tls }));
+    await stopAll(group);
+    t.is((await electorate(['recover', join(group.path, 'c')])).code, 0);
+    const [a, b] = await Promise.all([group.start('a', { tls }), group.start('b', { tls })]);
+    const { mandate } = await nextMandate([a, b]);
+    const survivor = await group.start('c', { tls, members: { c: group.members['c'] ?? '' } });
+    await eventually(async () => (await isStopped(a)) && (await isStopped(b)));
+    t.true(mandate.signal.aborted);
+
+    await a.stop();
+    const emptied = await group.start('a', { tls, dataDir: join(group.path, 'empty') });
+    await survivor.changeMembers({ a: group.members['a'] ?? '', c: group.members['c'] ?? '' });
+    t.deepEqual<unknown, object>(await emptied.read({ get: 'x' } as never), { x: 1 });
   },
 );
