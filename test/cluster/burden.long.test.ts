@@ -153,11 +153,16 @@ test.serial(
 );
 
 test.serial('neither a hogged nor a flooding node keeps the cluster from stopping', async (t) => {
-  const cluster = await Cluster.start(quick);
+  await using cluster = await Cluster.start(quick);
   const watch = new Watch(cluster);
-  await cluster.burden('n1', { type: 'hog', forMs: 400, everyMs: 401, random: false });
-  await cluster.burden('n2', { type: 'flood', fill: 1 });
+  await cluster.burden('n1', { type: 'hog', forMs: 400, everyMs: 410, random: false });
   await watch.when(() => stallsOf(watch, cluster.nodeIds[0] as NodeId, 1)[0], 'a stall');
+  // Only now: a node that is hogged and flooded may not get round to its events on a busy machine.
+  await cluster.burden('n2', { type: 'flood', fill: 2 });
+  await watch.when(
+    () => watch.all('mailboxFull')[0] ?? stallsOf(watch, cluster.nodeIds[1] as NodeId, 1)[0],
+    'the flood',
+  );
   const startMs = performance.now();
   await cluster.stop();
   t.true(performance.now() - startMs < 5000);
