@@ -76,7 +76,7 @@ function say(...lines: readonly string[]): void {
 function describeFolder({ path, id, group, log }: StoppedFolder): string {
   const { index, term } = lastPositionOf(log);
   const { voters, generation } = configurationInForce(log).configuration;
-  return `${path}: ${id} of ${group}, generation ${generation?.number ?? 0}, last entry ${index} of term ${term}, voters ${voters.join(', ')}`;
+  return `${path}: ${id} of ${group}, generation ${generation?.number ?? 0},\n  last entry ${index} of term ${term}, voters ${voters.join(', ')}`;
 }
 
 function describePlan(
@@ -92,13 +92,13 @@ function describePlan(
     present.map((folder) => folder.id),
   );
   return [
-    `The newest is ${path}. ${id} becomes the only member, in generation ${generation.number}, with tokens above ${generation.term}.`,
+    `The newest is ${path}.\n${id} becomes the only member, in generation ${generation.number}, with tokens above ${generation.term}.`,
     `Left out: ${listed(leftOut) || 'nobody'}.`,
-    `May be lost: every write after entry ${index} of term ${term}, even if it was acknowledged.`,
+    `May be lost: every write after entry ${index} of term ${term},\n  even if it was acknowledged.`,
     `May appear: writes that ${id} has stored, even if they were never acknowledged.`,
     ...(isMajority
       ? [
-          'These folders are a majority. Unless one is a backup, their replicas can go on without a recovery, and lose nothing.',
+          'These folders are a majority. Unless one is a backup, their replicas can go on\nwithout a recovery, and lose nothing.',
         ]
       : []),
   ];
