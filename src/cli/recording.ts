@@ -86,7 +86,7 @@ export function record(told: Telling, file: string, page: string): Disposable & 
   return {
     file,
     [Symbol.dispose]() {
-      told.handOver();
+      told.flush();
       if (told.readers.has(read)) end('');
       say();
     },

@@ -29,7 +29,7 @@ interface ServedPage extends AsyncDisposable {
  */
 export async function servePage(
   cluster: Pick<Cluster, 'nodeIds'>,
-  told: Omit<Telling, 'handOver' | typeof Symbol.dispose>,
+  told: Omit<Telling, 'flush' | typeof Symbol.dispose>,
   page: string,
 ): Promise<ServedPage> {
   const token = randomBytes(16).toString('base64url');

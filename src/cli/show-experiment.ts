@@ -35,7 +35,7 @@ export async function showExperiment(): Promise<ShownExperiment> {
       ({ nodeIds } = cluster);
     },
     async [Symbol.asyncDispose]() {
-      told?.handOver();
+      told?.flush();
       told?.[Symbol.dispose]();
       await served[Symbol.asyncDispose]();
     },

@@ -46,7 +46,7 @@ export interface Telling extends Disposable {
   /** Adds something that the cluster does not tell itself; without a time it happens now. */
   readonly say: (moment: Partial<Moment>) => void;
   /** Gives readers what is new before its time: the last ones would miss it. */
-  readonly handOver: () => void;
+  readonly flush: () => void;
 }
 
 /**
@@ -162,7 +162,7 @@ export function tellStory(
       void ask(id);
     }
   };
-  const handOver = (): void => {
+  const flush = (): void => {
     const told = news;
     news = [];
     if (told.length > 0) for (const read of readers) read(told);
@@ -175,7 +175,7 @@ export function tellStory(
       news.push({ atMs: nowMs(), node: id, change: null });
     }
     askAll();
-    answered = setTimeout(handOver, answerMs);
+    answered = setTimeout(flush, answerMs);
   };
 
   let answered: NodeJS.Timeout | null = null;
@@ -196,7 +196,7 @@ export function tellStory(
     readers,
     nowMs,
     say: (moment) => void news.push({ atMs: nowMs(), ...moment }),
-    handOver,
+    flush,
     [Symbol.dispose]() {
       clearInterval(timer);
       if (answered !== null) clearTimeout(answered);

@@ -237,7 +237,7 @@ test.serial('a recording shows all that it holds, from its first moment', async 
   t.teardown(() => rm(folder, { recursive: true, force: true }));
   const file = join(folder, 'cluster.html');
   const readers: Telling['readers'] = new Set();
-  const told = { readers, nowMs: () => 0, say: () => {}, handOver: () => {}, [Symbol.dispose]: () => {} };
+  const told = { readers, nowMs: () => 0, say: () => {}, flush: () => {}, [Symbol.dispose]: () => {} };
   const recording = record(told, file, html);
   const minutes = 210;
   for (let minute = 0; minute < minutes; minute += 1) {

@@ -114,7 +114,7 @@ for (const [cause, end] of [
       readers,
       nowMs: () => 5,
       say: ({ text }: Partial<Moment>) => void onPage.push(text),
-      handOver: () => {},
+      flush: () => {},
       [Symbol.dispose]: () => {},
     };
     const { write } = process.stdout;

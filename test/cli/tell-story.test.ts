@@ -43,7 +43,7 @@ async function storyOf(
     happen({ ...event, cause: null });
     await setImmediate();
   }
-  told.handOver();
+  told.flush();
   return moments;
 }
 
