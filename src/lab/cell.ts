@@ -11,7 +11,7 @@ import {
   type ResolvedOptions,
 } from '../option-table.js';
 import { resolveClusterOptions, type ClusterOptions, type ResolvedClusterOptions } from '../options.js';
-import { faultNames, faults } from './faults.js';
+import { faultNames, faults, usualFault } from './faults.js';
 import type { Cell } from './result.js';
 
 const table = {
@@ -151,7 +151,7 @@ export function resolveCell(options: CellOptions): Cell {
         ...(given.rate === undefined ? {} : { perSecond: given.rate }),
       }
     : null;
-  const fault = given.fault ?? (contention === null && writes === null ? 'crash' : null);
+  const fault = given.fault ?? (contention === null && writes === null ? usualFault : null);
   if ((fault !== null || recovery) && cluster.voters.length < 3) {
     refuseOption('nodes', cluster.voters.length, 'to be at least 3, so that a quorum outlives a crash');
   }
@@ -244,6 +244,7 @@ function uselessOption(
 ): { readonly option: keyof typeof table; readonly where: string } | null {
   const { fault, isSimulated, isContended } = cell;
   const isStart = fault !== null && faults[fault].leader === 'none';
+  const preparing = faultNames.filter((name) => faults[name].takesPreparedLogs);
   const rules: readonly (readonly [
     applies: boolean,
     where: string,
@@ -262,7 +263,11 @@ function uselessOption(
     [isStart, "with the fault 'start'", ['clients']],
     // A cluster that starts is new, and nothing can be put in its way before.
     [isStart && !isSimulated, "with the fault 'start' on threads", ['linkDelay', 'storeDelay']],
-    [fault !== 'crash' && given.logs === 'different', "with a fault other than 'crash'", ['logs']],
+    [
+      !preparing.some((name) => name === fault) && given.logs === 'different',
+      `with a fault other than '${preparing.join("' or '")}'`,
+      ['logs'],
+    ],
   ];
   for (const [applies, where, options] of rules) {
     const option = applies ? options.find((name) => isGiven(given[name])) : undefined;

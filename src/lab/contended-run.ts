@@ -9,6 +9,7 @@ import { PressureWatch } from '../contention/watch-pressure.js';
 import type { NodeId } from '../raft/brands.js';
 import { Clients } from './clients.js';
 import { toMicrosecond, type Election } from './election.js';
+import { usualFault } from './faults.js';
 import { findElections, withTimeline } from './find-elections.js';
 import { withoutLeaderMs } from './leading.js';
 import { outagesOf } from './outages.js';
@@ -89,7 +90,7 @@ export async function runUnderContention(
   const outside = await holder.relieve();
   const relievedMs = sharedNowMs();
   const recovered = cell.recovery
-    ? await strikeLeaders(cluster, fault ?? 'crash', { forMs: recoveryMs, seed, signal })
+    ? await strikeLeaders(cluster, fault ?? usualFault, { forMs: recoveryMs, seed, signal })
     : [];
 
   const shown = [...exerted.shown({ ...system, ...counted }), ...outside];

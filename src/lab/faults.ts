@@ -29,6 +29,9 @@ export const faultNames = [
 
 export type FaultName = (typeof faultNames)[number];
 
+/** Strikes where no fault is named. */
+export const usualFault: FaultName = 'crash';
+
 interface WayToLose {
   /** For the list of faults in `--help`. */
   readonly about: string;
@@ -47,6 +50,8 @@ interface WayToLose {
   readonly refusal?: (cluster: ResolvedClusterOptions) => string | false;
   /** Brings nodes that did not exist before: no delay is on their links and disks, and no contention reaches them. */
   readonly bringsNodes?: true;
+  /** The survivors may begin with logs that were made for them: different ones, or in a simulation without a first election. */
+  readonly takesPreparedLogs?: true;
 }
 
 interface Victim {
@@ -74,7 +79,7 @@ const crash: WayToLose = {
 };
 
 export const faults: Readonly<Record<FaultName, WayToLose>> = {
-  crash,
+  crash: { ...crash, takesPreparedLogs: true },
   // Where nodes are processes, a crash is that.
   kill: {
     ...crash,

@@ -71,10 +71,12 @@ interface ObservedElection {
 
 function simulationOf(cell: Cell): (seed: number, log: WorldLog) => ObservedElection {
   const { fault, clients, cluster, logs } = cell;
-  if (fault !== null && faults[fault].simulate === null) return (seed, log) => simulateStart(cell, seed, log);
+  const way = fault === null ? null : faults[fault];
+  if (way?.simulate === null) return (seed, log) => simulateStart(cell, seed, log);
   // Only a leader that has led knows to which timeout its links have made it adapt.
   const adapts = cluster.adaptiveTimeout !== null && logs === 'equal';
-  if (fault !== 'crash' || clients !== null || adapts) return (seed, log) => simulateLoss(cell, seed, log);
+  if (!way?.takesPreparedLogs || clients !== null || adapts)
+    return (seed, log) => simulateLoss(cell, seed, log);
   const lost = new LostLeader({
     voters: cluster.voters.length,
     logs,
@@ -88,7 +90,7 @@ function simulationOf(cell: Cell): (seed: number, log: WorldLog) => ObservedElec
   const { id: leader, term, survivors } = lost;
   return (seed, log) => {
     const world = lost.crash(seed, log.observer);
-    return log.finish(world, cell, { fault: 'crash', leader, term, atMs: world.nowMs, survivors });
+    return log.finish(world, cell, { fault, leader, term, atMs: world.nowMs, survivors });
   };
 }
 
@@ -96,7 +98,7 @@ function simulateStart(cell: Cell, seed: number, log: WorldLog): ObservedElectio
   const { voters } = cell.cluster;
   const world = createWorld(cell, seed, log.observer);
   return log.finish(world, cell, {
-    fault: 'start',
+    fault: cell.fault,
     leader: null,
     term: asTerm(0),
     atMs: 0,

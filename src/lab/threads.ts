@@ -16,7 +16,7 @@ import { analyse, type ElectionAnalysis, type Loss, type Measured } from './anal
 import { Clients } from './clients.js';
 import { isStruck, toMicrosecond } from './election.js';
 import type { Task } from './cell-log.js';
-import { faults } from './faults.js';
+import { faults, usualFault } from './faults.js';
 import { findElections, withTimeline } from './find-elections.js';
 import { nextMoment, waitForMoment } from './moments.js';
 import { partLogs } from './part-logs.js';
@@ -30,7 +30,7 @@ import type { WatchedRun } from './watched-run.js';
 /** Hands over so many elections of one cluster, or the first ones of as many clusters. @throws the signal's reason */
 export async function measureElections(cell: Cell, turn: Task): Promise<void> {
   await using monitor = await StallMonitor.start();
-  if (faults[cell.fault ?? 'crash'].strike === null) {
+  if (faults[cell.fault ?? usualFault].strike === null) {
     for (let at = 0; at < turn.elections && (at === 0 || !turn.isOver()); at += 1) {
       const seed = deriveSeed(turn.seed, at + 1, 0);
       await measureStart(cell, { ...turn, run: turn.run + at, seed }, monitor);
@@ -176,7 +176,7 @@ async function loseLeader(
   const before = await cluster.status();
   await monitor.longestMs();
   const ownLateness = watchThisThread();
-  const { strike, bringsNodes } = faults[cell.fault ?? 'crash'];
+  const { strike, bringsNodes } = faults[cell.fault ?? usualFault];
   invariant(strike !== null, 'a running cluster loses its leader');
   const { atMs, end } = await strike({ cluster, leader, linkDelay: cell.linkDelay });
   const loss: Loss = { fault: cell.fault, leader, term, atMs, survivors };
