@@ -159,10 +159,12 @@ function compareElections(a: CellResult, b: CellResult, maxRegression: number): 
   const drifts = [a, b].some(({ cell }) => cell.engine !== 'simulation');
   if (ofA.length === 0 || ofB.length === 0) return [];
   const disturbed = [ofA, ofB].map((elections) => elections.filter(isStalled).length);
-  const [quietA = [], quietB = []] = [ofA, ofB].map((elections) =>
+  const touched = disturbed.some((count) => count > 0) ? [ofA, ofB] : [];
+  const [quietA = [], quietB = []] = touched.map((elections) =>
     elections.filter((election) => !isStalled(election)).flatMap(({ electedMs }) => electedMs ?? []),
   );
-  const isTouched = disturbed.some((count) => count > 0) && quietA.length > 0 && quietB.length > 0;
+  const isTouched = quietA.length > 0 && quietB.length > 0;
+  const [samplesA, samplesB] = [samplesByFigure(ofA), samplesByFigure(ofB)];
   const distance = kolmogorovSmirnov(ofA.map(timeOf), ofB.map(timeOf));
   return [
     {
@@ -171,11 +173,15 @@ function compareElections(a: CellResult, b: CellResult, maxRegression: number): 
       sampled: 'election',
       turns: 1,
       figures: compared.flatMap(([figure, statistic]) => {
-        const samplesOf = (elections: readonly Election[]): number[] =>
-          elections.map((election) => valueOf(election, figure)).filter((value) => value !== null);
         // That nobody is elected is no matter of a little more or less time.
         const isTimed = drifts && figure !== 'unelected';
-        return compareFigure(samplesOf(ofA), samplesOf(ofB), [figure, statistic], maxRegression, isTimed);
+        return compareFigure(
+          samplesA.get(figure) ?? [],
+          samplesB.get(figure) ?? [],
+          [figure, statistic],
+          maxRegression,
+          isTimed,
+        );
       }),
       distanceP: kolmogorovSmirnovP(distance, ofA.length, ofB.length),
       undisturbed: isTouched ? differenceOf(quietA, quietB, 'mean', comparisonLevel, drifts) : null,
@@ -299,6 +305,19 @@ const compared = [
     (figure) => [figure, 'mean'] as const,
   ),
 ];
+
+/** In one pass: a million elections fit into no cache of a processor. */
+function samplesByFigure(elections: readonly Election[]): ReadonlyMap<string, readonly number[]> {
+  const samples = new Map(compared.map(([figure]) => [figure, [] as number[]]));
+  const columns = [...samples].map(([figure, values]) => ({ figure, values }));
+  for (const election of elections) {
+    for (const { figure, values } of columns) {
+      const value = valueOf(election, figure);
+      if (value !== null) values.push(value);
+    }
+  }
+  return samples;
+}
 
 /** Null where nobody was elected: then there is nothing but that. */
 function valueOf(election: Election, figure: (typeof compared)[number][0]): number | null {

@@ -10,6 +10,8 @@ const opening = '"elections":[';
 /** A result of so many elections, in all its cells together, is still one line. */
 const maxInLine = 100_000;
 const pieceLength = 2 ** 20;
+/** Parsed at once: one call of `JSON.parse` for many elections is faster than one for each. */
+const parsedLength = 2 ** 16;
 
 /** JSON, in pieces. */
 export function* textOf(result: Pick<Result, 'cells'>): Generator<string> {
@@ -42,13 +44,17 @@ export async function readLines(file: string): Promise<unknown> {
   let around = '';
   let isInList = false;
   const lists: unknown[][] = [];
+  let piece = '';
   for await (const line of createInterface({ input: createReadStream(file) })) {
-    if (isInList && !line.startsWith(']')) lists.at(-1)?.push(JSON.parse(line.replace(/,$/u, '')));
-    else {
-      around += line;
-      isInList = line.endsWith(opening);
-      if (isInList) lists.push([]);
-    }
+    const isElection: boolean = isInList && !line.startsWith(']');
+    if (isElection) piece += line;
+    if (isElection && piece.length < parsedLength) continue;
+    if (isInList) lists.at(-1)?.push(...(JSON.parse(`[${piece.replace(/,$/u, '')}]`) as unknown[]));
+    piece = '';
+    if (isElection) continue;
+    around += line;
+    isInList = line.endsWith(opening);
+    if (isInList) lists.push([]);
   }
   const result = JSON.parse(around) as Pick<Result, 'cells'>;
   if (lists.length === 0) return result;

@@ -81,7 +81,8 @@ export const multiline: Shape<string> = (value) => {
 };
 
 /** The same on one line: a name with a line break could pass for a line of this program. */
-export const string: Shape<string> = (value) => multiline(value).replaceAll('\n', '␊');
+export const string: Shape<string> = (value) =>
+  typeof value === 'string' && /^\w*$/u.test(value) ? value : multiline(value).replaceAll('\n', '␊');
 
 export const boolean: Shape<boolean> = (value) => {
   if (typeof value !== 'boolean') throw new Misfit('true or false');
@@ -125,18 +126,33 @@ const nothing = Object.freeze({});
 export function object<T extends object>(parts: { readonly [K in keyof T]-?: Shape<T[K]> }): Shape<T> {
   const shapes = Object.entries(parts) as [string, Shape<unknown>][];
   const names = new Set(Object.keys(parts));
+  /** An empty object has passed already. */
+  let mayBeEmpty = false;
   return (value) => {
     if (!isRecord(value)) throw new Misfit('an object');
     const read = value as Record<string, unknown>;
-    for (const [name, shape] of shapes) {
-      const part = readPart(shape, read[name], name);
-      if (part !== read[name]) read[name] = part;
+    // This program writes the parts in the order of their shapes, and `for…in` reads those without a look-up.
+    let [count, checked] = [0, 0];
+    for (const name in read) {
+      count += 1;
+      const next = shapes[checked];
+      if (next?.[0] !== name) break;
+      checkPart(read, name, next[1], read[name]);
+      checked += 1;
     }
+    if (count === 0 && mayBeEmpty) return nothing as T;
+    if (count === checked && checked === shapes.length) return read as T;
+    for (const [name, shape] of shapes.slice(checked)) checkPart(read, name, shape, read[name]);
     const own = Object.keys(read);
-    if (own.length === 0) return nothing as T;
+    mayBeEmpty ||= own.length === 0;
     if (own.every((name) => names.has(name))) return read as T;
     return Object.fromEntries(Object.entries(read).filter(([name]) => names.has(name))) as T;
   };
+}
+
+function checkPart(whole: Record<string, unknown>, name: string, shape: Shape<unknown>, part: unknown): void {
+  const read = readPart(shape, part, name);
+  if (read !== part) whole[name] = read;
 }
 
 /** Checks these parts, and takes all others over as plain data of any type: a report may show them. */

@@ -33,6 +33,23 @@ test('what was written is read as it was', (t) => {
   t.deepEqual(parseResult(JSON.stringify(result), 'a.json'), result);
 });
 
+test('parts are checked in any order, and an unknown one is left out wherever it stands', (t) => {
+  const phases = cell?.elections[0]?.phases;
+  const parts = Object.entries<unknown>({ ...phases });
+  for (const order of [parts, parts.toReversed()]) {
+    for (let at = 0; at <= order.length; at += 1) {
+      const text = changed({}, { phases: Object.fromEntries(order.toSpliced(at, 0, ['unknown', 1])) });
+      t.deepEqual(parseResult(text, 'a.json').cells[0]?.elections[0]?.phases, phases);
+    }
+    for (const [name] of order) {
+      for (const wrong of ['1', undefined]) {
+        const text = changed({}, { phases: { ...Object.fromEntries(order), [name]: wrong } });
+        t.true(messageOf(text).endsWith(`.phases.${name}\` in a.json to be a number`));
+      }
+    }
+  }
+});
+
 test('a file that is no result says what is wrong with it', (t) => {
   const text = JSON.stringify(result);
   for (const [source, message] of [
