@@ -20,7 +20,7 @@ export interface Answer {
 }
 
 /** T = R = 150 ms, five nodes, and a network and disks that take no time. */
-export default function simulateElections({ elections, seed, checked }: Task): Answer {
+export default function simulateElections(task: Task): Answer {
   const leader = new LostLeader({
     voters: 5,
     core: coreOptions({
@@ -31,6 +31,11 @@ export default function simulateElections({ elections, seed, checked }: Task): A
     linkDelay: fixedDelay(0),
     storeDelay: fixedDelay(0),
   });
+  return timeElections(leader, task);
+}
+
+/** Crashes that leader so many times, each time until the next one is ready. */
+export function timeElections(leader: LostLeader, { elections, seed, checked }: Task): Answer {
   let sumMs = 0;
   let steps = 0;
   const start = performance.now();

@@ -126,7 +126,7 @@ const simulate: CommandSpec = {
         onProgress: ({ seeds: done, failedSeeds }, elapsedMs) => {
           progress.update(
             Math.max(done / seeds, elapsedMs / forMs),
-            `${done} histories, ${failedSeeds.length} broken`,
+            () => `${done} histories, ${failedSeeds.length} broken`,
           );
         },
       },

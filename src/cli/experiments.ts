@@ -189,8 +189,10 @@ async function tellExperiment(
     signal,
     onCluster: page?.see,
     onTurn: ({ cell, share }) =>
-      progress.update(share, cell.contention === null ? cell.name || 'measuring' : `under ${cell.name}`),
-    onElection: (election, { share }) => progress.update(share, electionWords(election)),
+      progress.update(share, () =>
+        cell.contention === null ? cell.name || 'measuring' : `under ${cell.name}`,
+      ),
+    onElection: (election, { share }) => progress.update(share, () => electionWords(election)),
     // Whatever ends the process later, this much is kept. A disk that is full now may have room at the end.
     onResult: async (soFar, { cell }) => {
       if (json === null || json === '-' || cell.engine === 'simulation') return;

@@ -20,8 +20,8 @@ export function repeatAnswer(report: Report, stream: NodeJS.WriteStream = proces
 }
 
 interface ProgressLine {
-  /** `share`: from 0 to 1. */
-  readonly update: (share: number, latest: string) => void;
+  /** `share`: from 0 to 1. `latest` is called only when it is shown. */
+  readonly update: (share: number, latest: () => string) => void;
   readonly stop: () => void;
 }
 
@@ -35,7 +35,7 @@ export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
       update: (share, latest) => {
         if (Math.floor(10 * share) <= tenths || performance.now() < startMs + 1000) return;
         tenths = Math.floor(10 * share);
-        stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} to go: ${latest}\n`);
+        stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} to go: ${latest()}\n`);
       },
       stop: () => {},
     };
@@ -43,10 +43,10 @@ export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
   const bar = new SingleBar({
     stream,
     clearOnComplete: true,
-    format: (_, { progress }, { endMs, latest = '' }: { endMs?: number; latest?: string }) => {
+    format: (_, { progress }, { endMs, latest }: { endMs?: number; latest?: () => string }) => {
       const done = '█'.repeat(Math.round(20 * progress)).padEnd(20, '░');
       const rest = endMs === undefined ? '' : `, ${timeUntil(endMs)} to go`;
-      return `${done} ${Math.floor(100 * progress)} %${rest}${latest === '' ? '' : `: ${latest}`}`;
+      return `${done} ${Math.floor(100 * progress)} %${rest}${latest === undefined ? '' : `: ${latest()}`}`;
     },
   });
   bar.start(1, 0);

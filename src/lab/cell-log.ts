@@ -49,6 +49,8 @@ export class CellLog {
   #spentMs = 0;
   #beganMs: number | null = null;
   #slowest: { readonly at: number; readonly ms: number; readonly timeline: Found['timeline'] }[] = [];
+  /** An election that takes no longer than this would be dropped from the slowest. */
+  #droppedMs = -Infinity;
 
   /** @param cells of the experiment, which share the timelines */
   constructor(cell: Cell, cells: number) {
@@ -91,7 +93,7 @@ export class CellLog {
     const every = Math.ceil((this.cell.elections ?? 0) / mostSampled) || 1;
     if (at % every === 0 && this.#sampled.length < mostSampled) this.#sampled.push(costs());
     const ms = election.outcome === 'saved' ? 0 : (election.electedMs ?? Number.POSITIVE_INFINITY);
-    this.#slowest.push({ at, ms, timeline });
+    if (ms > this.#droppedMs) this.#slowest.push({ at, ms, timeline });
     // Twice as many before any is dropped: to look for the slowest each time would take the square of the time.
     if (this.#slowest.length > 2 * this.#timelines) this.#dropFastest();
   }
@@ -118,5 +120,6 @@ export class CellLog {
 
   #dropFastest(): void {
     this.#slowest = this.#slowest.toSorted((a, b) => b.ms - a.ms).slice(0, this.#timelines);
+    this.#droppedMs = this.#slowest[this.#timelines - 1]?.ms ?? -Infinity;
   }
 }

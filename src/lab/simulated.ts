@@ -226,11 +226,11 @@ class WorldLog {
   constructor(isFull: boolean) {
     this.isFull = isFull;
     this.observer = {
+      sent: (_node, _message, nowMs) => void this.#sentMs.push(nowMs),
       ...observerOf(isFull, (event, stamp) => {
         if (isFull || this.#analysis === null) this.#seen.push([event, stamp]);
         this.#analysis?.see(event, stamp);
       }),
-      sent: (_node, _message, nowMs) => void this.#sentMs.push(nowMs),
     };
   }
 

@@ -187,8 +187,11 @@ function drawGamma(random: RandomState, shape: number): number {
 }
 
 /** A typed array needs no function to compare by, which is five times as fast. */
-function inOrder(samples: readonly number[]): number[] {
-  return [...Float64Array.from(samples).toSorted()];
+function inOrder(samples: readonly number[]): readonly number[] {
+  // Most figures of a simulation are the same in each election.
+  if (samples.every((sample) => sample === samples[0])) return samples;
+  const sorted = new Float64Array(samples).toSorted();
+  return samples.map((_, at) => sorted[at] ?? Number.NaN);
 }
 
 /** By hand, because the library's quantile averages two samples where p·n is whole. */

@@ -1,5 +1,5 @@
 /** One cell of elections: how long there was no leader, and where the time went. */
-import { isStruck, type Election, type Mark, type Phases } from '../lab/election.js';
+import { isStruck, type Election, type Mark, type Phases, type WonElection } from '../lab/election.js';
 import { explain } from '../lab/explain.js';
 import { faults } from '../lab/faults.js';
 import { idealCdf } from '../lab/ideal.js';
@@ -14,7 +14,8 @@ import { counted, digits, markWords, percent, phaseWords } from './words.js';
 export function benchReport(result: Result, measured: CellResult): Report {
   const { cell, elections, summary } = measured;
   const { phases, ideal } = summary;
-  const slowest = byTime(elections).slice(-10).toReversed();
+  const won = byTime(elections);
+  const slowest = won.slice(-10).toReversed();
   const [worst] = slowest;
   return {
     title: titleOf(cell.fault),
@@ -57,7 +58,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
           y: 'ms without a leader',
           strips: [{ label: '', marks: marksOf(elections) }],
         },
-        phasesChart(measured),
+        phasesChart(won),
         {
           type: 'table',
           head: ['The slowest', 'ms', 'why'],
@@ -134,8 +135,8 @@ function expectedCurve({ cell, costs, summary: { ideal } }: CellResult): Line[] 
 }
 
 /** Bars of single elections, from the fastest to the slowest: means of several would hide the slowest. */
-function phasesChart({ elections }: CellResult): Block {
-  const sorted = byTime(elections).toSorted((a, b) => a.readyMs - b.readyMs);
+function phasesChart(won: readonly WonElection[]): Block {
+  const sorted = won.toSorted((a, b) => a.readyMs - b.readyMs);
   const shares = [0, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 1];
   const ranks = new Set(shares.map((share) => Math.round(share * (sorted.length - 1))));
   const shown = sorted.filter((_, rank) => ranks.has(rank));

@@ -67,7 +67,7 @@ export function warnings({ cells, machine }: Result): Block[] {
 
 /** How many leaders were lost on purpose. */
 function lossesIn(cells: readonly CellResult[]): number {
-  return cells.flatMap(({ elections }) => elections.filter(isStruck)).length;
+  return cells.reduce((sum, { elections }) => sum + elections.filter(isStruck).length, 0);
 }
 
 /** The question, for a title. */

@@ -15,11 +15,7 @@ type Value = string | number | Markup | readonly Markup[];
 
 /** `` markup`<p>${anything}</p>` ``: safe in elements and in quoted attributes; lists of markup are joined. */
 export function markup(strings: TemplateStringsArray, ...values: readonly Value[]): Markup {
-  const parts = strings.flatMap((part, i) => {
-    const value = values[i];
-    return value === undefined ? [part] : [part, textOf(value)];
-  });
-  return new Markup(parts.join(''));
+  return new Markup(strings.reduce((text, part, i) => text + textOf(values[i - 1] ?? '') + part));
 }
 
 /** Markup from text that this program made itself: SVG, style sheets, scripts. Never from a result. */

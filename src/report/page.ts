@@ -22,9 +22,12 @@ const mostOpening = 1000;
 /** The whole file. It is complete but for the single elections where scripts do not run. */
 export async function renderPage({ title, blocks, cells }: Report): Promise<string> {
   const { draw } = await import('./draw/draw.js');
-  const opening = cells
-    .flatMap((cell) => cell.elections.map((election) => ({ cell, election })))
-    .filter(({ election }, _, all) => all.length <= mostOpening || election.timeline !== null);
+  const areFew = cells.reduce((sum, { elections }) => sum + elections.length, 0) <= mostOpening;
+  const opening = cells.flatMap((cell) =>
+    cell.elections
+      .filter(({ timeline }) => areFew || timeline !== null)
+      .map((election) => ({ cell, election })),
+  );
   const context: Context = {
     drawn: new Map(blocks.filter(isChart).map((chart) => [chart, draw(chart)])),
     numbers: new Map(opening.map(({ election }, number) => [election, number])),

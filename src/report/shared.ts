@@ -50,10 +50,10 @@ export function unstruckWords(cells: readonly CellResult[]): string {
 
 /** Elections after a fault that somebody won, the shortest time without a leader first. */
 export function byTime(elections: readonly Election[]): WonElection[] {
-  return elections
-    .filter(isStruck)
-    .filter(isWon)
-    .toSorted((a, b) => a.electedMs - b.electedMs);
+  const won = elections.filter(isStruck).filter(isWon);
+  // The times lie side by side in memory, and the elections don't.
+  const ms = new Float64Array(won.map(({ electedMs }) => electedMs));
+  return [...won.keys()].toSorted((a, b) => (ms[a] ?? 0) - (ms[b] ?? 0)).map((at) => won[at] as WonElection);
 }
 
 /** The most points of a curve: in a picture, more show nothing. */

@@ -64,7 +64,7 @@ export function decodeMachine(bytes: Uint8Array): Machine {
   return { index, digest, registers: new Map(registers), sessions: new Sessions(sessions), reaction: null };
 }
 
-/** Entries are shared by all nodes of a world, so that each is read once. */
+/** Entries are shared by all nodes of a world, so that each command is read once. */
 const effects = new WeakMap<Entry, { readonly hash: number; readonly write: Write | null }>();
 
 function effectOf(entry: Entry): { readonly hash: number; readonly write: Write | null } {
@@ -76,6 +76,6 @@ function effectOf(entry: Entry): { readonly hash: number; readonly write: Write 
   for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x0100_0193);
   const write = text.startsWith('{"write"') ? (JSON.parse(text) as Write) : null;
   const effect = { hash, write };
-  effects.set(entry, effect);
+  if (text !== '') effects.set(entry, effect);
   return effect;
 }

@@ -666,7 +666,7 @@ export class World {
     this.#indexOf.set(id, index);
     const quality = goodQuality(linkDelay);
     for (const links of this.#links) links.push(createLink(quality));
-    this.#links.push(Array.from({ length: index + 1 }, () => createLink(quality)));
+    this.#links.push([...this.nodes.map(() => createLink(quality)), createLink(quality)]);
     const found = disks?.get(id);
     const disk: Disk = {
       hardState: found?.hardState ?? emptyHardState,

@@ -1,0 +1,52 @@
+/**
+ * How much of the simulator's speed is left to `electorate bench --engine simulation`? Both have one thread and the
+ * command's defaults. The simulator is warm and keeps nothing; the command's time includes its start, result file and report.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { resolveCell } from '../src/lab/cell.js';
+import { median } from '../src/lab/statistics.js';
+import { invariant } from '../src/raft/invariant.js';
+import { LostLeader } from '../src/simulation/lost-leader.js';
+import { aim, ask, figure, size } from './harness.js';
+import { timeElections } from './simulated-elections-thread.js';
+
+ask('Simulated elections per second: the command beside its simulator, one thread each');
+const { cluster, linkDelay, storeDelay } = resolveCell({ engine: 'simulation' });
+invariant(linkDelay !== null && storeDelay !== null, 'a simulation has delays');
+const leader = new LostLeader({ voters: cluster.voters.length, core: cluster, linkDelay, storeDelay });
+
+function simulatorRate(seed: number): number {
+  const elections = size(20_000, 500);
+  return elections / timeElections(leader, { elections, seed, checked: true }).seconds;
+}
+
+function commandRate(seed: number): number {
+  const elections = size(100_000, 500);
+  const main = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
+  const words = `bench --engine simulation --elections ${elections} --seed ${seed}`.split(' ');
+  const folder = mkdtempSync(join(tmpdir(), 'electorate-bench-'));
+  try {
+    const startMs = performance.now();
+    execFileSync(process.execPath, [main, ...words], {
+      env: { ...process.env, TMPDIR: folder },
+      stdio: 'pipe',
+    });
+    return (1000 * elections) / (performance.now() - startMs);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+// Once for the compiler.
+simulatorRate(0);
+const shares: number[] = [];
+for (let round = 1; round <= size(5, 1); round += 1) {
+  const [simulator, command] = [simulatorRate(round), commandRate(round)];
+  console.log(`simulator, checked ${figure(simulator)} /s, command ${figure(command)} /s`);
+  shares.push(command / simulator);
+}
+aim('the command as a share of the checked simulator', 100 * median(shares), '≥', 50, '%');
