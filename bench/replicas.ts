@@ -155,7 +155,8 @@ async function withService(
   use: (service: Service) => Promise<void>,
 ): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'electorate-bench-'));
-  const firstPort = 20_000 + (process.pid % 20_000);
+  // Below the ports that the system gives to connections.
+  const firstPort = 20_000 + (process.pid % 12_000);
   const members = Object.fromEntries(ids.map((id, at) => [id, `127.0.0.1:${firstPort + at}`]));
   const authority = await makeAuthority('bench', 1);
   const children = new Map<string, ChildProcess>();

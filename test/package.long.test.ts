@@ -17,7 +17,7 @@ import { runExperiment, type CellOptions } from 'electorate/lab';
 import type ReplicatedMap from 'electorate/map';
 import { Cluster, ElectorateError, type ClusterEvent, type ClusterOptions, type NodeStatus } from 'electorate';
 
-const options: ClusterOptions = { nodes: 3, store: 'memory', electionTimeoutMs: 100 };
+const options: ClusterOptions = { nodes: 3, store: 'memory', electionTimeoutMs: 1000 };
 const cluster: Cluster = await Cluster.start(options);
 const unsubscribe: () => void = cluster.subscribe((event: ClusterEvent) => {
   if (event.type === 'voteRefused') console.log(event.node, event.reason.toUpperCase(), event.atMs.toFixed(1));

@@ -9,7 +9,11 @@ import type { ResolvedClusterOptions } from '../options.js';
 
 /** At least `ms`, with the event loop's own grain. @throws the signal's reason, not an error around it */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  if (!(await passed(ms, signal))) throw signal.reason;
+  const endMs = performance.now() + ms;
+  // A timer counts whole milliseconds, and may fire up to two early.
+  do {
+    if (!(await passed(Math.max(0, Math.ceil(endMs - performance.now())), signal))) throw signal.reason;
+  } while (performance.now() < endMs);
 }
 
 /** `setTimeout` drops fractions; this does not, and keeps the event loop busy for its last 2 ms. */

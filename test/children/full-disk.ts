@@ -2,6 +2,7 @@
  * Three nodes on a small disk, which is filled, and emptied when each has tried more often than `restart` allows. Prints what it saw.
  * Arguments: `cluster` or `replicas`, and a folder on that disk.
  */
+import { throws } from 'node:assert/strict';
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, ElectorateError, Replica } from '../../src/index.js';
@@ -38,8 +39,9 @@ const tried = new Promise<void>((resolve) => {
     each.subscribe(({ type }) => void (type === 'restarting' && (tries += 1) === 9 && resolve()));
 });
 const ballast = join(folder, 'ballast');
-const { bavail, bsize } = statfsSync(folder);
-writeFileSync(ballast, Buffer.alloc(bavail * bsize));
+const { blocks, bsize } = statfsSync(folder);
+// More than fits: the nodes may take or free room meanwhile.
+throws(() => writeFileSync(ballast, Buffer.alloc(blocks * bsize)), { code: 'ENOSPC' });
 const end = new AbortController();
 const refused = client
   .propose({ set: 'long', to: 'x'.repeat(200_000) }, { signal: end.signal })

@@ -31,16 +31,21 @@ test.serial('bench measures a real cluster, and explain tells its elections', as
   // A busy machine may cost leaders that nobody has struck.
   const struck = cells[0]?.elections.filter(isStruck) ?? [];
   t.is(struck.length, 2);
-  for (const { leader, winner, electedMs } of struck) {
+  for (const { leader, winner, electedMs, timeline } of struck) {
     t.not(leader, winner);
-    // Without a notice nobody gives a leader up before its timeout, of which a heartbeat may have taken some.
-    t.true((electedMs ?? 0) > 60 - 12 - 1, `${electedMs}`);
+    // Without a notice nobody gives a leader up before its timeout, counted from the last heartbeat, however late that was.
+    const heardMs = timeline?.heard.map(({ atMs }) => atMs) ?? [];
+    t.true((electedMs ?? 0) > Math.min(...heardMs) + 60 - 1, `${electedMs} after ${heardMs.join(', ')}`);
   }
+  const count = cells[0]?.elections.length ?? 0;
   const told = await electorate(['explain', json, '--election', '2']);
-  t.regex(told.stdout, /^Election 2 of 2\n/u, told.stderr);
-  const beyond = await electorate(['explain', json, '--election', '3']);
+  t.regex(told.stdout, new RegExp(`^Election 2 of ${count}\n`, 'u'), told.stderr);
+  const beyond = await electorate(['explain', json, '--election', '99']);
   t.is(beyond.code, 2);
-  t.is(beyond.stderr, 'error: Expected `--election <number>` to be a whole number from 1 to 2, got 3\n');
+  t.is(
+    beyond.stderr,
+    `error: Expected \`--election <number>\` to be a whole number from 1 to ${count}, got 99\n`,
+  );
 });
 
 test.serial(
@@ -53,7 +58,7 @@ test.serial(
     const { complete, cells } = await readResult(json);
     t.true(complete);
     t.like(cells[0]?.cell, { elections: null, runs: null, durationMs: 1500 });
-    const held = cells[0]?.elections ?? [];
+    const held = cells[0]?.elections.filter(isStruck) ?? [];
     t.true(held.length > 0 && held.length < 60, `${held.length}`);
     t.true(held.every(({ outcome }) => outcome === 'elected'));
   },

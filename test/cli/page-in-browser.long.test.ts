@@ -99,7 +99,7 @@ test.serial('a link is cut by dragging from node to node, and some are parted by
     await page.mouse.move(...to, { steps: 5 });
     await page.mouse.up();
     await page.waitForSelector('#scene .broken');
-    t.regex((await page.textContent('#script')) ?? '', /cut\('n1', 'n3'\)/u);
+    await page.locator('#script', { hasText: "cut('n1', 'n3')" }).waitFor();
     await cluster.heal();
     await page.waitForSelector('#scene .broken', { state: 'detached' });
     const [x, y] = await middleOf(page, 'n4');
@@ -109,7 +109,7 @@ test.serial('a link is cut by dragging from node to node, and some are parted by
     for (const [dx, dy] of loop) await page.mouse.move(x + dx, y + dy);
     await page.mouse.up();
     await page.locator('#scene .broken').nth(3).waitFor();
-    t.regex((await page.textContent('#script')) ?? '', /partition\(\[ \[ 'n4' \] \]\)/u);
+    await page.locator('#script', { hasText: "partition([ [ 'n4' ] ])" }).waitFor();
   }),
 );
 
@@ -126,9 +126,11 @@ test.serial('everything by keyboard: a node is chosen, crashed and started, time
     while ((await page.locator(`.node.down[data-node=${follower}]`).count()) > 0) {
       await page.keyboard.press('ArrowLeft');
     }
+    t.true(await page.locator('#present').isVisible());
     await page.keyboard.press('s');
+    // The node follows in the past as well, so the page has to show the present first.
+    await page.waitForSelector('#present', { state: 'hidden' });
     await page.waitForSelector(`.node.follower[data-node=${follower}]`);
-    t.is(await page.locator('#present').isHidden(), true);
   }),
 );
 
@@ -146,7 +148,7 @@ test.serial(
       const { page: other } = second;
       await other.waitForSelector(`.node.down[data-node=${first}]`);
       await other.keyboard.press('p');
-      await page.locator('#script', { hasText: 'propose' }).waitFor();
+      for (const each of [page, other]) await each.locator('#script', { hasText: 'propose' }).waitFor();
       t.is(await page.textContent('#script'), await other.textContent('#script'));
       await cluster.stop();
       await goBackUntilUp(page, first);
@@ -284,7 +286,9 @@ test.serial('an hour of twenty-five nodes: frames stay short, and memory bounded
   for (let minute = 0; minute < 60; minute += 1) {
     const moments = minuteOf(25, minute);
     for (const read of readers) read(moments);
-    await page.locator('#told li', { hasText: `Minute ${minute + 1} is over` }).waitFor();
+    // Each wait costs frames. Five minutes are less than the server lets wait for a page.
+    if (minute % 5 !== 4) continue;
+    await page.locator('#told li', { hasText: `Minute ${minute + 1} is over` }).waitFor({ timeout: 150_000 });
     if (minute % 10 !== 9) continue;
     await devtools.send('HeapProfiler.collectGarbage');
     heapBytes.push(await measure('JSHeapUsedSize'));

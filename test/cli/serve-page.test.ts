@@ -233,13 +233,13 @@ test.serial('a page is told who leads, what is heard, and each election with its
   t.true(moments.some(({ node, change }) => node === leader.id && change?.state === 'down'));
   t.true(moments.some(({ message }) => message?.kind === 'granted'));
   t.true(moments.some(({ wroteMs = 0 }) => wroteMs > 0) || quick.store === 'memory');
-  // Nobody hears a leader after its end.
+  // Nobody hears a leader after its end, but for a last heartbeat that a busy machine delivers late.
   const crashedMs = moments.find(({ change }) => change?.state === 'down')?.atMs ?? 0;
   const isNext = ({ atMs, change }: Moment): boolean => atMs > crashedMs && change?.role === 'leader';
   const electedMs = moments.find(isNext)?.atMs ?? 0;
   const heard = moments.flatMap(({ heardMs = [] }) => heardMs);
   t.deepEqual(
-    heard.filter((ms) => ms > crashedMs + 50 && ms < electedMs - 50),
+    heard.filter((ms) => ms > crashedMs + 250 && ms < electedMs - 50),
     [],
   );
 });

@@ -41,7 +41,7 @@ test.serial(
 
     await cluster.heal();
     await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
-    t.is(watch.all('timeoutChanged').at(-1)?.toMs, floorMs);
+    await t.notThrowsAsync(eventually(async () => watch.all('timeoutChanged').at(-1)?.toMs === floorMs));
   },
 );
 
@@ -55,5 +55,5 @@ test.serial('slow links raise T for as long as they are slow', async (t) => {
   await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs >= 50 + 3 * 120));
   await cluster.heal();
   await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
-  t.is(watch.all('timeoutChanged').at(-1)?.toMs, floorMs);
+  await t.notThrowsAsync(eventually(async () => watch.all('timeoutChanged').at(-1)?.toMs === floorMs));
 });

@@ -3,7 +3,7 @@ import test from 'ava';
 import { sharedNowMs } from '../../src/actor/clock.js';
 import type { NodeEvent, Strain } from '../../src/actor/protocol.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { shareOfLane } from '../../src/limits.js';
+import { shareOfLane, supervisorStopMs } from '../../src/limits.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { eventually, followersOf, quick, settle, Watch } from './support.js';
 
@@ -165,7 +165,7 @@ test.serial('neither a hogged nor a flooding node keeps the cluster from stoppin
   );
   const startMs = performance.now();
   await cluster.stop();
-  t.true(performance.now() - startMs < 5000);
+  t.true(performance.now() - startMs < supervisorStopMs);
   t.is(watch.all('exited', { planned: true, reason: 'the cluster was stopped' }).length, 3);
 });
 

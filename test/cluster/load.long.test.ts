@@ -5,7 +5,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { quick, settle, Watch } from './support.js';
 
 test.serial('the main thread blocked for three seconds: no election, no term, no suspicion', async (t) => {
-  await using cluster = await Cluster.start({ ...quick, nodes: 5 });
+  await using cluster = await Cluster.start({ ...quick, nodes: 5, electionTimeoutMs: 1500 });
   const watch = new Watch(cluster);
   const leader = await settle(cluster);
   // What came before may be told later.

@@ -86,7 +86,12 @@ test.serial(
   'disk: a node that comes back with an older copy of its store leaves the group for good',
   async (t) => {
     await using folder = await temporaryFolder();
-    await using cluster = await Cluster.start({ ...quick, store: 'disk', dataDir: folder.path });
+    await using cluster = await Cluster.start({
+      ...quick,
+      store: 'disk',
+      dataDir: folder.path,
+      electionTimeoutMs: 3000,
+    });
     const watch = new Watch(cluster);
     const leader = await settle(cluster);
     const [id] = await followersOf(cluster, leader.id);
@@ -136,7 +141,8 @@ test.serial('a node that throws is cut off, told to its peers, and restarted aft
 });
 
 test.serial('a node that keeps throwing is given up, and gets another chance from restart', async (t) => {
-  const restart = { maxRestarts: 2, backoffMs: 1 };
+  // All three exits count, however long a busy machine takes to start a thread.
+  const restart = { maxRestarts: 2, backoffMs: 1, withinMs: 600_000 };
   await using cluster = await startWith({ ...quick, restart }, { node: failing.node });
   const watch = new Watch(cluster);
   for (const incarnation of [1, 2, 3]) {

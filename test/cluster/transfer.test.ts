@@ -66,7 +66,7 @@ test.serial('the node with the highest priority leads in the end', async (t) => 
   const priorities = { n1: 1, n2: 1, n3: 2 };
   const seen = new Set<string>();
   await using cluster = await Cluster.start(
-    { ...quick, electionTimeoutMs: 200, heartbeatMs: 40, priorities },
+    { ...quick, priorities },
     { onEvent: ({ type }) => seen.add(type) },
   );
   await eventually(async () => (await cluster.waitForLeader()).id === 'n3');

@@ -7,7 +7,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { resolveLinkPolicy } from '../../src/cluster/link.js';
 import { Router } from '../../src/cluster/router.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
-import { quick, settle, Watch } from './support.js';
+import { eventually, quick, settle, Watch } from './support.js';
 
 const ids = ['a', 'b', 'c'].map(asNodeId);
 const [a, b] = ids as [NodeId, NodeId, NodeId];
@@ -131,15 +131,20 @@ test('what is under way on a line that is taken away is counted by what took it,
   t.like(lost(), { cut: 2, line: 2, dead: 3, direct: 0 });
 });
 
+/** Messages are routed until both nodes have their ends of a line, which takes longer on a busy machine. */
+async function untilMostGoDirect(cluster: Cluster): Promise<void> {
+  await eventually(async () => {
+    const { routed, direct } = (await cluster.status()).router;
+    return routed < direct;
+  });
+}
+
 test.serial('elections and entries go past the supervisor; cut off, a leader is replaced', async (t) => {
   await using cluster = await Cluster.start(quick);
   const watch = new Watch(cluster);
   const old = await settle(cluster);
   const { index } = await cluster.propose('over lines');
-  const { router } = await cluster.status();
-  t.true(router.direct > 0);
-  // Before both have their ends of a line, what they say is routed.
-  t.true(router.routed < router.direct, `${router.routed} routed`);
+  await untilMostGoDirect(cluster);
 
   await cluster.isolate(old.id);
   await watch.until('steppedDown', { node: old.id, reason: 'quorumLost' });
@@ -162,7 +167,5 @@ test.serial('a crashed leader’s term is known for its exit notice, and its nex
   const next = await cluster.waitForLeader();
   await cluster.restart(old.id);
   await watch.until('leaderKnown', { node: old.id, leaderId: next.id });
-  // What the leader says before it has its end of the new line is routed.
-  const { routed, direct } = (await cluster.status()).router;
-  t.true(routed < direct, `${routed} routed, ${direct} direct`);
+  await untilMostGoDirect(cluster);
 });

@@ -59,6 +59,8 @@ if (tracer !== null) {
       const strace = [
         '-f',
         '-y',
+        // Stopped at every other system call too, nodes are slower than their timeout.
+        '--seccomp-bpf',
         '-s',
         '4096',
         '-e',

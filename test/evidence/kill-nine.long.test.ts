@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, watch } from 'node:fs';
 import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -109,9 +109,18 @@ class Life {
   /** Whether it is at that moment, or about to be. */
   isIn(moment: Moment, line: string): boolean {
     if (moment === 'changing the members') return this.#isChanging;
-    if (moment === 'forgetting entries') return line.startsWith('event snapshotTaken');
+    if (moment === 'forgetting entries') return line.startsWith('acknowledged');
     if (moment === 'installing a snapshot') return this.#behind !== null && this.#isWriting(this.#behind);
     return readdirSync(this.#dataDir).some((node) => !this.#down.has(node) && this.#isWriting(node));
+  }
+
+  /** Calls back when a node has put a snapshot in place, and forgets entries next. Its event comes too late to aim by. */
+  onSnapshot(listener: () => void, signal: AbortSignal): void {
+    for (const node of readdirSync(this.#dataDir).filter((name) => /^n\d+$/u.test(name))) {
+      watch(join(this.#dataDir, node), { signal }, (_, file) => {
+        if (file === 'snapshot') listener();
+      });
+    }
   }
 
   /** In what the kill has hit it, as the disks show it. */
@@ -161,6 +170,7 @@ test.serial(
       if (aim === undefined) break;
       const life = new Life(dataDir);
       let isAimed = false;
+      const ended = new AbortController();
       const args = [busy, dataDir, aim === 'changing the members' ? 'change' : ''];
       await liveAndDie(process.execPath, args, (line, kill) => {
         t.deepEqual(clients.take(line), []);
@@ -168,8 +178,9 @@ test.serial(
         if (isAimed || !life.isIn(aim, line)) return;
         isAimed = true;
         const withinMs = aim === 'changing the members' ? 500 : 5;
-        setTimeout(kill, drawUint32(random) % withinMs);
-      });
+        if (aim === 'forgetting entries') life.onSnapshot(kill, ended.signal);
+        else setTimeout(kill, drawUint32(random) % withinMs);
+      }).finally(() => ended.abort());
       const found = await life.endedIn();
       for (const moment of found) hits.set(moment, (hits.get(moment) ?? 0) + 1);
       const counts = [...hits].map(([moment, count]) => `${moment} ${count}`);

@@ -1,16 +1,17 @@
 /** Runs under contention in this process, with a holder that does nothing from outside. */
 import { existsSync } from 'node:fs';
-import { setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import { resolveCell } from '../../src/lab/cell.js';
 import { runUnderContention, type ContendedReport } from '../../src/lab/contended-run.js';
+import { pause } from '../../src/lab/waiting.js';
 import { quick } from '../cluster/support.js';
 
 async function run(contention: string, durationMs: number, beginningMs = 0): Promise<ContendedReport> {
   const clients = { clients: 2, clientIntervalMs: 20 };
   const cell = resolveCell({ contention, durationMs, ...clients, cluster: quick });
-  const holder = { exert: () => setTimeout(beginningMs), relieve: () => Promise.resolve([]) };
-  return await runUnderContention({ cell, run: 1, seed: 7 }, holder, new AbortController().signal);
+  const { signal } = new AbortController();
+  const holder = { exert: () => pause(beginningMs, signal), relieve: () => Promise.resolve([]) };
+  return await runUnderContention({ cell, run: 1, seed: 7 }, holder, signal);
 }
 
 const tellsWaiting = existsSync('/proc/self/schedstat');
@@ -33,9 +34,9 @@ for (const contention of [
 }
 
 test.serial('clients write before the contention begins, however long it takes to begin', async (t) => {
-  const { clients, durationMs, heartbeatGaps } = (await run('none', 500, 1000)).run;
-  t.true(durationMs > 1500);
-  // A hundred and fifty, were nobody else at work; in what comes behind the beginning there are fifty.
+  const { clients, durationMs, heartbeatGaps } = (await run('none', 500, 2500)).run;
+  t.true(durationMs >= 3000);
+  // Three hundred, were nobody else at work; in what comes behind the beginning there are fifty.
   t.true((clients?.sent ?? 0) > 60, `${clients?.sent} were sent`);
   t.true((clients?.acknowledged ?? 0) > 0);
   t.true((heartbeatGaps?.count ?? 0) > 0);

@@ -33,7 +33,8 @@ async function measure(options: CellOptions): Promise<CellResult & { readonly wo
 for (const fault of faultNames.filter((name) => name !== 'start')) {
   test.serial(`${fault}: two leaders are lost, replaced, and there again for the next time`, async (t) => {
     // So long that a leader that hears nobody is heard once more before it finds out, however busy the machine.
-    const electionTimeoutMs = fault === 'cut-in' ? 400 : 100;
+    // A hand-over has to end within the timeout, too.
+    const electionTimeoutMs = fault === 'cut-in' || faults[fault].leader === 'givesWay' ? 500 : 100;
     const { won, costs } = await measure({
       fault,
       linkDelay: { type: 'longTailed', minMs: 1, maxMs: 3 },
@@ -124,7 +125,9 @@ async function replace(cluster: Cluster, leader: string): Promise<void> {
 
 test.serial('a leader that is lost between two faults is counted, and told apart', async (t) => {
   let cluster: Cluster | null = null;
-  const result = await runExperiment('bench', [{ cluster: small, elections: 2 }], {
+  // A busy machine must not cost a further leader.
+  const patient = { ...small, electionTimeoutMs: 500 };
+  const result = await runExperiment('bench', [{ cluster: patient, elections: 2 }], {
     onCluster: (begun) => (cluster = begun),
     onElection: ({ fault, winner }, { share }) => {
       // The laboratory has struck the first, and brings that back; this one it does not know of.

@@ -5,6 +5,7 @@ import test from 'ava';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { helloHeader } from '../../src/network/hello.js';
 import { readRefusal } from '../../src/network/lane.js';
+import { eventually } from '../cluster/support.js';
 import { Caller, End, freePorts, helloOf, membersOf } from './support.js';
 
 test('a page of a browser is neither let in nor told anything', async (t) => {
@@ -86,6 +87,8 @@ test('a member that answers what makes no sense is hung up on, named once, and c
   });
   await using a = await new End('a', one, membersOf({ a: one, b: two })).open();
   await again;
+  // The next call may overtake the ends of the connections.
+  await eventually(async () => ended.length >= 2);
   // An answer on the other one could be taken for that to a later call.
   t.deepEqual(ended.toSorted(), ['/bulk', '/control']);
   t.like(a.refusals, [{ by: null, refusal: { reason: 'malformed' } }]);

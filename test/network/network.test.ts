@@ -8,6 +8,7 @@ import type { Refusal } from '../../src/network/refusal.js';
 import { versions, type Version } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../src/raft/log.js';
+import { eventually } from '../cluster/support.js';
 import { deliveryOf, End, freePorts, membersOf } from './support.js';
 
 const authority = makeAuthority('g', 1);
@@ -151,7 +152,9 @@ test('where only one of two has certificates, or they have two authorities, both
       [b, ofB],
     ] as const)
       await end.until(() => end.refusals.some(({ refusal }) => remedy.test(refusal.detail)));
-    if (credentials === null) await b.until(() => /`tls` set/u.test(b.network.links[0]?.problem ?? ''));
+    // No event tells that the problem of a link has changed.
+    if (credentials === null)
+      await eventually(async () => /`tls` set/u.test(b.network.links[0]?.problem ?? ''));
     t.false(a.isConnectedTo('b') || b.isConnectedTo('a'));
   }
 });
@@ -175,7 +178,7 @@ test('a process calls nobody of another group, and says whom it has reached', as
   await using a = await new End('a', one, members, { credentials: await credentialsOf('a') }).open();
   await using b = new End('b', two, members, { credentials: await credentialsOf('b'), group: 'h' });
   await b.open();
-  await b.until(() => b.network.links[0]?.problem !== null);
+  await eventually(async () => /certificate/u.test(b.network.links[0]?.problem ?? ''));
   t.regex(b.network.links[0]?.problem ?? '', /certificate of a of g, and not of a of h/u);
   t.deepEqual(a.stations.size, 0);
 });

@@ -1,5 +1,8 @@
 /** What the tests with several processes share. */
-import { createServer, type AddressInfo } from 'node:net';
+import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { WebSocket } from 'ws';
 import type { Delivery } from '../../src/actor/protocol.js';
 import { helloHeader, writeHello, type Hello } from '../../src/network/hello.js';
@@ -144,19 +147,35 @@ export function helloOf(id: string, port: number, more: object = {}): Readonly<R
   return { [helloHeader]: writeHello({ ...hello, ...more }) };
 }
 
-/** Ports of this machine that nobody has at the moment. */
+/**
+ * Ports that stay free for this process, also while its server is down. They lie below those that the system gives to connections and
+ * to `listen(0)`, and other tests keep away from them.
+ */
 export async function freePorts<const N extends number>(
   count: N,
 ): Promise<N extends 2 ? [number, number] : [number, number, number]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve) =>
-          server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port)),
-        ),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+  const ports: number[] = [];
+  while (ports.length < count) {
+    const port = randomInt(11_000, 20_000);
+    if (await reserve(port)) ports.push(port);
+  }
   return ports as never;
+}
+
+/** The UDP port of the same number is the lock on a TCP port: one process has it, until that process ends. */
+async function reserve(port: number): Promise<boolean> {
+  const lock = createSocket('udp4').unref();
+  const server = createServer();
+  try {
+    const locked = once(lock, 'listening');
+    lock.bind(port, '127.0.0.1');
+    await locked;
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+    await once(server.close(), 'close');
+    return true;
+  } catch (error) {
+    lock.close();
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return false;
+    throw error;
+  }
 }

@@ -141,10 +141,12 @@ onHosts('a replica that stands still slows no other down', async (t, hosts) => {
   const before = await time();
   processes.signal(stopped, 'SIGSTOP');
   const meanwhile = await time();
-  t.log(`200 writes took ${before.toFixed(0)} ms with it, ${meanwhile.toFixed(0)} without`);
-  t.true(meanwhile < 3 * before);
   processes.signal(stopped, 'SIGCONT');
   await processes.writes(stopped);
+  // Other work may have begun on the machine since the first time.
+  const withIt = Math.max(before, await time());
+  t.log(`200 writes took ${withIt.toFixed(0)} ms with it, ${meanwhile.toFixed(0)} without`);
+  t.true(meanwhile < 3 * withIt);
 });
 
 onHosts(

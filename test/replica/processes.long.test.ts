@@ -51,7 +51,7 @@ test.serial(
 );
 
 test.serial('a leader that is stopped is replaced, and has lost its mandate when it goes on', async (t) => {
-  await using processes = await Processes.start({ counts: true });
+  await using processes = await Processes.start({ electionTimeoutMs: 1_000, counts: true });
   const { leader } = processes;
   const next = processes.until((id, [word]) => id !== leader && word === 'leads');
   const lost = processes.until((id, [word]) => id === leader && word === 'lost');
@@ -133,7 +133,8 @@ test.serial(
     const random = createRandom(Date.now());
     for (let killed = 0; killed < kills; killed += 1) {
       const id = processes.ids[drawUint32(random) % 3] ?? 'a';
-      await processes.kill(drawUint32(random) % 2 === 0 ? id : processes.leader);
+      // Every other kill ends a reign. Those between may hit an election.
+      await processes.kill(killed % 2 === 0 ? (await processes.reigning()).id : id);
       const down = processes.ids.find((each) => !processes.isUp(each)) ?? id;
       await setTimeout(drawUint32(random) % 300);
       await processes.start(down);
@@ -147,7 +148,7 @@ test.serial(
     t.true(clients.acknowledged > kills);
     t.log(processes.summary);
     t.deepEqual(processes.overlaps, []);
-    t.true(processes.reigns.length > kills / 4);
+    t.true(processes.reigns.length >= kills / 2);
 
     const given = new Map<string, string>();
     for (const line of (await readFile(voteLog, 'utf8')).trim().split('\n')) {

@@ -92,7 +92,7 @@ async function recoverFromOneDisk(year: Year): Promise<void> {
 async function deploy(year: Year, moved: readonly string[], deployment: Deployment): Promise<void> {
   const ports = await freePorts(3);
   for (const [at, id] of moved.entries()) {
-    // At a host of its own no other test takes the port while the replica is down. Only Linux has such hosts.
+    // Only Linux has more than one loopback host.
     const host =
       process.platform === 'linux' ? `127.36.${deployment.release}.${ids.indexOf(id) + 1}` : '127.0.0.1';
     year.places[id] = { address: `${host}:${ports[at]}` };

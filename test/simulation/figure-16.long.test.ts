@@ -73,6 +73,15 @@ async function simulate(
   };
 }
 
+const simulatedRanges = new Map<string, ReturnType<typeof simulate>>();
+
+/** Each range is simulated once, and compared with both the model and the paper. */
+function simulateVanilla(T: number, R: number): ReturnType<typeof simulate> {
+  const simulated = simulatedRanges.get(`${T}+${R}`) ?? simulate(T, R, vanilla, trials);
+  simulatedRanges.set(`${T}+${R}`, simulated);
+  return simulated;
+}
+
 function ascending(a: number, b: number): number {
   return a - b;
 }
@@ -87,7 +96,7 @@ for (const [T, R, expectedMs] of referenceMeansMs) {
 
   test(`figure 16, ${range}: ours is that model with rearmed candidates, serial writes and a first entry`, async (t) => {
     const explained = oracleSamples(T, R, ours, trials);
-    const simulated = await simulate(T, R, vanilla, trials);
+    const simulated = await simulateVanilla(T, R);
     for (const moment of ['electedMs', 'knownMs'] as const) {
       // Of pairs of samples of one distribution, one in four thousand is further apart. With 60,000 trials a side all
       // fourteen distances are below 0.0075, which is chance too.
@@ -128,7 +137,7 @@ test('figure 16: a timer that starts behind the write, or adoptions that are wri
 
 for (const row of figure16.filter(({ departure }) => departure === null)) {
   test(`figure 16, ${row.range} ms: elections take as long as in the paper`, async (t) => {
-    const { electedMs } = await simulate(row.electionTimeoutMs, row.electionJitterMs, vanilla, trials);
+    const { electedMs } = await simulateVanilla(row.electionTimeoutMs, row.electionJitterMs);
     t.is(electedMs.length, trials);
     const paper = raftFigure16().get(row.range) ?? [];
     const excess = mean([...electedMs]) / mean([...paper]) - 1;
