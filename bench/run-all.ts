@@ -1,7 +1,12 @@
-/** Every bench, one after the other, each in a process of its own; `--smoke` is passed on. Fails when one fails. */
-import { spawnSync } from 'node:child_process';
+/**
+ * Every bench, each in a process of its own. Fails when one fails. They run one after the other; with `--smoke`, which is passed on,
+ * figures mean little and most run side by side.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { isSmoke } from './harness.js';
 
 const helpers = new Set([
   'run-all.js',
@@ -33,13 +38,42 @@ const slow = new Set([
   'stress.js',
   'stress-ablation.js',
 ]);
+/** Those that take every core, or whose timeouts are too short for a busy machine: they run alone at any size. */
+const alone = new Set([
+  'advice.js',
+  'election-latency.js',
+  'replicas.js',
+  'soak.js',
+  'steady.js',
+  'stress.js',
+  'stress-ablation.js',
+  'twenty-five-nodes.js',
+]);
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const benches = readdirSync(folder).filter((file) => file.endsWith('.js') && !helpers.has(file));
-for (const file of benches) {
-  console.log(`── ${file}`);
-  const { status } = spawnSync(process.execPath, [folder + file, ...process.argv.slice(2)], {
-    stdio: 'inherit',
-    timeout: slow.has(file) ? 4 * 3_600_000 : 600_000,
-  });
-  if (status !== 0) process.exitCode = 1;
+const sideBySide = isSmoke ? benches.filter((file) => !alone.has(file)) : [];
+const queue = sideBySide.values();
+await Promise.all([runEach(queue), runEach(queue)]);
+await runEach(benches.filter((file) => !sideBySide.includes(file)));
+
+async function runEach(files: Iterable<string>): Promise<void> {
+  for (const file of files) {
+    const beganMs = performance.now();
+    const bench = spawn(process.execPath, [folder + file, ...process.argv.slice(2)], {
+      stdio: isSmoke ? 'pipe' : 'inherit',
+      timeout: slow.has(file) ? 4 * 3_600_000 : 600_000,
+    });
+    // Output is held back until the bench ends, so that the lines of two benches don't mix.
+    let held = '';
+    if (isSmoke) held = `── ${file}\n`;
+    else console.log(`── ${file}`);
+    for (const stream of [bench.stdout, bench.stderr])
+      stream?.setEncoding('utf8').on('data', (text: string) => (held += text));
+    const [code, signal] = (await once(bench, 'close')) as [number | null, string | null];
+    const seconds = ((performance.now() - beganMs) / 1000).toFixed(0);
+    console.log(
+      `${held}${code === 0 ? '──' : `  ✘ failed with ${code ?? signal}:`} ${file} took ${seconds} s`,
+    );
+    if (code !== 0) process.exitCode = 1;
+  }
 }
