@@ -2,7 +2,7 @@
  * The store of a node in memory: a journal in shared memory, which outlives the node's thread, but not the process.
  *
  * It begins with one number that says from where to where the journal is valid, and one that says whether it is full. Then come records of a length (Uint32) and that
- * many bytes. The first record names the owner, each further one is a batch, or a snapshot and its bytes. When entries are
+ * many bytes. The first record names the owner, then follow batches, of three records each, and snapshots, of two. When entries are
  * forgotten, the journal is written anew beside the old one, so that it does not grow for ever. The number is written last, in one piece: a thread
  * that is terminated in the middle of a write leaves the journal as it was.
  */
@@ -17,6 +17,7 @@ import { isOwner, type Store, type StoreBatch, type StoreOwner } from './store.j
 
 const headerBytes = 2 * BigInt64Array.BYTES_PER_ELEMENT;
 const lengthBytes = Uint32Array.BYTES_PER_ELEMENT;
+const numberBytes = Float64Array.BYTES_PER_ELEMENT;
 const initialBytes = 16 * 1024;
 
 /**
@@ -34,7 +35,7 @@ export function createJournal(maxBytes: number = memoryStoreMb * 1024 * 1024): S
 export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): Store {
   const journal = new Journal(buffer);
   const [first, ...records] = journal.read();
-  if (first === undefined) journal.append([encode(owner)]);
+  if (first === undefined) journal.append([JSON.stringify(owner)]);
   else if (!isOwner(parse(first), owner)) {
     const why = `The journal of \`${owner.node}\` is another node's`;
     throw new ElectorateError('storeForeign', why, { details: { node: owner.node } });
@@ -50,7 +51,7 @@ export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): S
     // Not async: a write to shared memory needs no turn of the event loop.
     write(batch): Promise<void> {
       try {
-        if (batch.base === null) journal.append([recordOf(batch)]);
+        if (batch.base === null) journal.append(recordsOfBatch(batch));
         take(content, batch);
         if (batch.base !== null) journal.replace(recordsOf(owner, content));
         return Promise.resolve();
@@ -77,8 +78,13 @@ export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): S
   };
 }
 
+/** A text is written as UTF-8. */
+type JournalRecord = Uint8Array | string;
+
 class Journal {
   readonly #buffer: SharedArrayBuffer;
+  /** The buffer, as long as it was when it grew last. */
+  #bytes: Buffer = Buffer.alloc(0);
   /** First `from` and `to`, in bytes from the start, as one number; then 1 when a write found no room. */
   readonly #header: BigInt64Array;
 
@@ -103,13 +109,13 @@ class Journal {
   }
 
   /** @throws ElectorateError `storeFailed` when it doesn't fit: nothing was written then, and the journal counts as full */
-  append(records: readonly Uint8Array[]): void {
+  append(records: readonly JournalRecord[]): void {
     const { from, to } = this.#range();
     this.#publish(from, this.#write(to, records));
   }
 
   /** Writes all of it anew, beside what is there. */
-  replace(records: readonly Uint8Array[]): void {
+  replace(records: readonly JournalRecord[]): void {
     const { from, to } = this.#range();
     const begin = headerBytes + sizeOf(records) <= from ? headerBytes : to;
     this.#publish(begin, this.#write(begin, records));
@@ -127,27 +133,27 @@ class Journal {
   }
 
   /** Returns the end. */
-  #write(from: number, records: readonly Uint8Array[]): number {
+  #write(from: number, records: readonly JournalRecord[]): number {
     this.#grow(from + sizeOf(records));
-    const target = new Uint8Array(this.#buffer);
-    const lengths = new DataView(this.#buffer);
     let at = from;
     for (const record of records) {
-      lengths.setUint32(at, record.length, true);
-      target.set(record, at + lengthBytes);
-      at += lengthBytes + record.length;
+      let { length } = record;
+      if (typeof record === 'string') length = this.#bytes.write(record, at + lengthBytes);
+      else this.#bytes.set(record, at + lengthBytes);
+      at = this.#bytes.writeUInt32LE(length, at) + length;
     }
     return at;
   }
 
   #grow(needed: number): void {
+    if (needed <= this.#bytes.length) return;
     const { byteLength, maxByteLength } = this.#buffer;
-    if (needed <= byteLength) return;
     if (needed > maxByteLength) {
       Atomics.store(this.#header, 1, 1n);
       throw this.#full();
     }
-    this.#buffer.grow(Math.min(maxByteLength, Math.max(needed, byteLength * 2)));
+    if (needed > byteLength) this.#buffer.grow(Math.min(maxByteLength, Math.max(needed, byteLength * 2)));
+    this.#bytes = Buffer.from(this.#buffer, 0, this.#buffer.byteLength);
   }
 
   #full(): ElectorateError {
@@ -176,19 +182,19 @@ function take(content: Content, batch: StoreBatch): void {
   content.base = batch.base ?? content.base;
 }
 
-function recordsOf(owner: StoreOwner, { hardState, base, log, saved }: Content): Uint8Array[] {
+function recordsOf(owner: StoreOwner, { hardState, base, log, saved }: Content): JournalRecord[] {
   // The base comes first: the entries follow it.
   const beginning: StoreBatch = { hardState, truncateFrom: null, entries: [], base };
   return [
-    encode(owner),
+    JSON.stringify(owner),
     ...(saved === null ? [] : recordsOfSnapshot(saved)),
-    recordOf(beginning),
-    recordOf({ ...beginning, entries: log.entries, base: null }),
+    ...recordsOfBatch(beginning),
+    ...recordsOfBatch({ ...beginning, entries: log.entries, base: null }),
   ];
 }
 
-function recordsOfSnapshot({ snapshot, data }: Saved): Uint8Array[] {
-  return [encode({ snapshot }), data];
+function recordsOfSnapshot({ snapshot, data }: Saved): JournalRecord[] {
+  return [JSON.stringify({ snapshot }), data];
 }
 
 function replay(records: readonly Buffer[]): Content {
@@ -200,9 +206,11 @@ function replay(records: readonly Buffer[]): Content {
   };
   for (let at = 0; at < records.length; at += 1) {
     const record = parse(records[at] ?? new Uint8Array());
-    const batch = batchOf(record);
-    if (batch !== null) take(content, batch);
-    else if (isRecord(record) && isSnapshot(record['snapshot'])) {
+    const batch = batchOf(record, records[at + 1], records[at + 2]);
+    if (batch !== null) {
+      at += 2;
+      take(content, batch);
+    } else if (isRecord(record) && isSnapshot(record['snapshot'])) {
       at += 1;
       content.saved = { snapshot: record['snapshot'], data: new Uint8Array(records[at] ?? []) };
     } else throw corrupt('a record is neither a batch nor a snapshot');
@@ -212,18 +220,44 @@ function replay(records: readonly Buffer[]): Content {
   return content;
 }
 
-function recordOf({ hardState, truncateFrom, entries, base }: StoreBatch): Uint8Array {
-  return encode({ hardState, truncateFrom, entries: flattenEntries(entries), base });
+/**
+ * The head of a batch as JSON, a number for each place of its flat entries, and their texts in a row. A text stands among the
+ * numbers, none of which is negative, as -1 minus its length, and an object of the head's list as NaN.
+ * To escape texts and print numbers for JSON takes four times as long.
+ */
+function recordsOfBatch({ hardState, truncateFrom, entries, base }: StoreBatch): JournalRecord[] {
+  const flat = flattenEntries(entries);
+  const numbers = Buffer.allocUnsafe(flat.length * numberBytes);
+  const view = new DataView(numbers.buffer, numbers.byteOffset);
+  const objects: unknown[] = [];
+  let texts = '';
+  for (let at = 0; at < flat.length; at += 1) {
+    const place = flat[at];
+    let number = Number.NaN;
+    if (typeof place === 'number') number = place;
+    else if (typeof place === 'string') {
+      number = -1 - place.length;
+      texts += place;
+    } else objects.push(place);
+    view.setFloat64(at * numberBytes, number, true);
+  }
+  return [JSON.stringify({ hardState, truncateFrom, base, objects }), numbers, texts];
 }
 
-function encode(value: unknown): Uint8Array {
-  return Buffer.from(JSON.stringify(value));
-}
-
-/** Null: it is none. */
-function batchOf(record: unknown): StoreBatch | null {
-  if (!isRecord(record) || !Array.isArray(record['entries'])) return null;
-  const batch = { ...record, entries: unflattenEntries(record['entries']) };
+/** Null: these records are no batch. */
+function batchOf(head: unknown, numbers: Buffer | undefined, texts: Buffer | undefined): StoreBatch | null {
+  if (!isRecord(head) || !Array.isArray(head['objects']) || numbers === undefined) return null;
+  const [objects, text] = [head['objects'].values(), texts?.toString() ?? ''];
+  let end = 0;
+  const flat = Array.from({ length: numbers.length / numberBytes }, (_, at) => {
+    const number = numbers.readDoubleLE(at * numberBytes);
+    if (Number.isNaN(number)) return objects.next().value;
+    if (number >= 0) return number;
+    const length = -1 - number;
+    end += length;
+    return text.slice(end - length, end);
+  });
+  const batch = { ...head, entries: unflattenEntries(flat) };
   return isBatch(batch) ? batch : null;
 }
 
@@ -240,8 +274,8 @@ function isBatch(
   );
 }
 
-function sizeOf(records: readonly Uint8Array[]): number {
-  return records.reduce((sum, record) => sum + lengthBytes + record.length, 0);
+function sizeOf(records: readonly JournalRecord[]): number {
+  return records.reduce((sum, record) => sum + lengthBytes + Buffer.byteLength(record), 0);
 }
 
 function parse(record: Uint8Array): unknown {
