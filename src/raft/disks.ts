@@ -26,7 +26,9 @@ export function tellWrite(state: RaftState, message: Message): Message {
 
 /** 0: its disk is not slow, as far as this node knows. */
 export function writeMsOf({ slowWrites }: RaftState, id: NodeId): number {
-  return slowWrites[id] ?? 0;
+  const writeMs = slowWrites[id];
+  // A node may be called `constructor`.
+  return typeof writeMs === 'number' ? writeMs : 0;
 }
 
 /** The least time to wait for something that a quorum has to write: twice as long as that takes. 0: it is fast. */
