@@ -74,8 +74,11 @@ export const turnsPerSlice = 64;
 export const maxDrainedBatches = 1024;
 /** How many elections a node rehearses before it starts: 60 ms of its thread. More made campaigns no shorter. */
 export const rehearsedElections = 6;
-/** The most memory for young objects of a node, in MB. Without a bound V8 collects them only when all memory is used. */
-export const youngGenerationMb = 4;
+/**
+ * The most memory for young objects of a node, in MB, by its store. Without a bound V8 collects them only when all memory is used.
+ * In memory, entries come so fast that it pays to keep them young until the next snapshot; an idle node takes none of that room.
+ */
+export const youngGenerationMb = { disk: 4, memory: 48 } as const;
 /**
  * The most memory for its other objects. With a higher bound V8 leaves the garbage of a thread's start, a megabyte for each
  * node.

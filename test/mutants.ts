@@ -671,21 +671,19 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       "reportLoss(turn, lost, 'timedOut', armRetryWait(turn));",
       "reportLoss(turn, lost, 'timedOut', 0);",
     ],
-    [
-      'rule earlyLoss is not read in a pre-vote',
-      '!turn.state.options.rules.earlyLoss || !isLost(round.ballot)',
-      '!isLost(round.ballot)',
-    ],
-    ['a lost pre-vote stays open', '!turn.state.options.rules.earlyLoss || !isLost(round.ballot)', 'true'],
+    ['rule earlyLoss is not read in a pre-vote', '  if (!turn.state.options.rules.earlyLoss) return;\n', ''],
+    ['a lost pre-vote stays open', 'isImpossible = isLost(round.ballot)', 'isImpossible = false'],
+    ['a late lease makes a pre-vote wait for the lost leader', "reason !== 'leaseLive'", 'true'],
+    ['any refusal ends a pre-vote that only the lost leader could win', "reason !== 'leaseLive'", 'false'],
     [
       'pitfall 26: a lost pre-vote is closed without a retry',
-      "reportLoss(turn, round, 'quorumImpossible', armRetryWait(turn));",
-      "reportLoss(turn, round, 'quorumImpossible', 0);",
+      "'onlySilentLeft', armRetryWait(turn));",
+      "'onlySilentLeft', 0);",
     ],
     [
       'a lost pre-vote is not closed',
-      "  closeRound(turn);\n  reportLoss(turn, round, 'quorumImpossible'",
-      "  reportLoss(turn, round, 'quorumImpossible'",
+      '  closeRound(turn);\n  reportLoss(turn, round, isImpossible',
+      '  reportLoss(turn, round, isImpossible',
     ],
     [
       'rule earlyLoss is not read in a vote',
@@ -1625,10 +1623,14 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       '',
     ],
     ['§6.3 results are kept for ever', 'session.results.delete(answered);', ''],
-    ['§6.3 an expired session looks new', 'return { expired: true };\n    this', 'return apply();\n    this'],
+    [
+      '§6.3 an expired session looks new',
+      'return { expired: true };\n    if (id',
+      'return apply();\n    if (id',
+    ],
     [
       '§6.3 the session that was opened first expires, however often it is used',
-      '    this.#sessions.delete(id);\n    this.#sessions.set(id, session);\n',
+      '    this.#sessions.delete(id);\n      this.#sessions.set(id, session);\n',
       '',
     ],
     ['§6.3 sessions never expire', 'this.#sessions.size <= limit', 'true'],
@@ -1649,6 +1651,7 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
   ],
 
   'actor/mailbox.ts': [
+    ['a short way: mail that was alone is lost to the next', 'if (alone !== null) this.#enter(alone);', ''],
     [
       'pitfall 12: bulk goes before heartbeats',
       'control.queue.shift() ?? data.queue.shift()',
@@ -1741,17 +1744,17 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     [
       'writes on after a failed write',
-      "write?.type === 'persist' && !failed ?",
-      "write?.type === 'persist' ?",
+      'return messageOf(error);',
+      "for (const effect of behind) if (effect.type === 'persist') void store.write(effect);\n return messageOf(error);",
     ],
     ['what was truncated stays in the log that is shown', '    followWrite(this.#flushed, write);\n', ''],
-    ['pitfall 5: nothing waits for a flush', 'failure = await flushed;', 'void flushed;'],
+    ['pitfall 5: nothing waits for a flush', 'await store.write(write);', 'void store.write(write);'],
+    ['pitfall 5: sends before the flush', '#send(effects.slice(0, to))', '#send(effects)'],
     [
-      'pitfall 5: sends before the flush',
-      '#send(effects.slice(from, to))',
-      '#send(from === 0 ? effects : [])',
+      'pitfall 5: sends behind a failed write',
+      'return messageOf(error);',
+      'this.#send(behind);\n return messageOf(error);',
     ],
-    ['pitfall 5: sends behind a failed write', 'if (!failed) this.#send(', 'this.#send('],
     ['what a failed write was to allow is told', 'if (!failed) reporter', 'reporter'],
     [
       'a proposal behind a failed write is committed',
@@ -1760,6 +1763,12 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
   ],
 
+  'actor/clock.ts': [['a short way: a clock rests right after a stall', 'nowMs + alertMs', '0']],
+  'actor/packed.ts': [['a short way: optional fields are lost', 'fields === replyFields', 'true']],
+  'actor/reporter.ts': [
+    ['a short way: events are posted though nobody listens', '!this.isHeard && ', 'false && '],
+    ['a short way: nobody is told who leads', '!this.isHeard && unhurried.has(event.type)', '!this.isHeard'],
+  ],
   'actor/actor.ts': [
     [
       'pitfall 1: an expiry goes before what waits in the port',
@@ -1773,8 +1782,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     [
       'pitfall 11: the next input is taken while a write is under way',
-      'await this.#turn(mail);',
-      'void this.#turn(mail);',
+      'return this.#turn(mail);',
+      'void this.#turn(mail);\n return null;',
     ],
     ['pitfall 12: a slice begins anew with each message', 'this.#turns += 1;', 'this.#turns = 1;'],
     [
@@ -1789,12 +1798,12 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     [
       'the core is not told of a failed write',
-      'if (error === null) return;',
-      'if (error !== undefined) return;',
+      'if (error === null) return null;',
+      'if (error !== undefined) return null;',
     ],
     ['the end does not wait for the write under way', '      await this.#work;\n', ''],
     ['the store is left open', '      await this.#holdings.store.close();\n', ''],
-    ['status stays as it was in the beginning', '    this.#lastTurn = lastTurnOf(this.#state, now);\n', ''],
+    ['status stays as it was in the beginning', 'this.#lastTurn = lastTurnOf(this.#state);\n    if', 'if'],
     ['drops are not reported', 'if (dropped > 0) this.#report', 'if (false) this.#report'],
     ['a full lane is no drop', '    }\n    return waits;', '    }\n    return true;'],
   ],

@@ -169,7 +169,7 @@ class Actor {
   #turns = 0;
   /** True from the first input until the mailbox is empty. */
   #busy = false;
-  /** Resolves when the mailbox is empty. */
+  /** Resolves when the write or the pause under way is over. */
   #work: Promise<void> = Promise.resolve();
   #fail: (bug: unknown) => void = () => {};
   /** The first bug: when the node stops, nobody listens to `#fail` any more. */
@@ -177,7 +177,7 @@ class Actor {
 
   constructor(init: NodeInit, runtime: Runtime, holdings: Holdings) {
     const { loop } = runtime;
-    const { rules, heartbeatMs } = init.options;
+    const { rules, heartbeatMs, electionTimeoutMs } = init.options;
     this.#init = init;
     this.#runtime = runtime;
     this.#holdings = holdings;
@@ -188,8 +188,13 @@ class Actor {
       { overlapMs: (fromMs, untilMs) => this.#burdens?.overlapMs(fromMs, untilMs) ?? 0 },
       (event, atMs) => this.#report(event, atMs),
     );
-    this.#clock = new NodeClock(loop, tickMsFor(heartbeatMs), rules.runningClock, (fromMs, untilMs) =>
-      this.#stallWatch.saw(fromMs, untilMs),
+    this.#clock = new NodeClock(
+      loop,
+      tickMsFor(heartbeatMs),
+      rules.runningClock,
+      (fromMs, untilMs) => this.#stallWatch.saw(fromMs, untilMs),
+      // A shorter stall costs no leader its place, but a listener is told of it.
+      () => (holdings.reporter.isHeard ? 0 : (electionTimeoutMs - heartbeatMs) / 4),
     );
     this.#timers = new Timers(loop, this.#clock, rules.fineTimers, (expiry) => {
       // The expiry goes behind the messages that have arrived, even those that still wait in the ports (pitfall 1).
@@ -199,7 +204,7 @@ class Actor {
     });
     this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#state = createState({ ...init, ...holdings.store.initial });
-    this.#lastTurn = lastTurnOf(this.#state, this.#clock.read());
+    this.#lastTurn = lastTurnOf(this.#state);
     const outcomes = init.stateMachine === null ? null : new Outcomes();
     this.#outcomes = outcomes;
     this.#applier = new Applier({
@@ -242,7 +247,7 @@ class Actor {
     });
     this.#control = new Control(loop, init, {
       status: () =>
-        statusAt(loop.nowMs(), this.#lastTurn, {
+        statusAt(this.#state, this.#clock.read(), this.#lastTurn, {
           appliedIndex: this.#applier.appliedIndex,
           ...(this.#applier.waitsFor === null ? {} : { waitsFor: this.#applier.waitsFor }),
           ...(this.#differences.size === 0 ? {} : { differences: [...this.#differences.values()] }),
@@ -277,7 +282,7 @@ class Actor {
         this.#holdings.transport.listen({
           onInput: (input) => this.#take(input),
           onDirect: (delivery, { peer, incarnation }) => {
-            if (this.#begun) this.#receive([delivery], new Set([peer]), incarnation);
+            if (this.#begun) this.#receive([delivery], { has: (id) => id === peer }, incarnation);
           },
           onArrived: () => this.#run(),
           onClose: resolve,
@@ -362,7 +367,11 @@ class Actor {
    * @param senders the possible senders
    * @param incarnation of the sender; null: the router has checked it
    */
-  #receive(deliveries: readonly Delivery[], senders: ReadonlySet<string>, incarnation: number | null): void {
+  #receive(
+    deliveries: readonly Delivery[],
+    senders: Pick<ReadonlySet<string>, 'has'>,
+    incarnation: number | null,
+  ): void {
     const arrived = this.#clock.read();
     for (const { message: untrusted, sentMs } of deliveries) {
       const parsed = parseMessage(untrusted, senders, incarnation);
@@ -456,23 +465,30 @@ class Actor {
   #run(): void {
     this.#cancelRun?.();
     this.#cancelRun = null;
-    if (!this.#begun || this.#stopping || this.#busy) return;
-    this.#work = this.#handleWaiting().catch(this.#fail);
+    if (this.#begun && !this.#busy) this.#handleWaiting();
   }
 
-  async #handleWaiting(): Promise<void> {
+  /** Takes turns until one has to be waited for, and goes on behind it. Most turns write nothing, and need no promise. */
+  #handleWaiting(): void {
     this.#busy = true;
-    while (!this.#stopping) {
-      // Messages that arrived after the expiry count as well.
-      if (this.#mailbox.hearsMailFirst) this.#drain();
-      const mail = this.#mailbox.take();
-      if (mail === undefined) break;
-      await this.#turn(mail);
-      // Counted over all calls: a port may deliver a thousand messages, each in a call of its own, before any timer runs.
-      this.#turns += 1;
-      if (this.#turns % turnsPerSlice === 0) await this.#pause();
+    try {
+      while (!this.#stopping) {
+        // Messages that arrived after the expiry count as well.
+        if (this.#mailbox.hearsMailFirst) this.#drain();
+        const mail = this.#mailbox.take();
+        if (mail === undefined) break;
+        let work = this.#turn(mail);
+        // Counted over all calls: a port may deliver a thousand messages, each in a call of its own, before any timer runs.
+        this.#turns += 1;
+        if (this.#turns % turnsPerSlice === 0) work = Promise.resolve(work).then(() => this.#pause());
+        if (work === null) continue;
+        this.#work = work.then(() => this.#handleWaiting(), this.#fail);
+        return;
+      }
+      this.#busy = false;
+    } catch (error) {
+      this.#fail(error);
     }
-    this.#busy = false;
   }
 
   /** Gives timers and ports their turn. */
@@ -482,24 +498,36 @@ class Actor {
     });
   }
 
-  async #turn(mail: Mail): Promise<void> {
+  /** @returns null: the turn is finished, since it wrote nothing */
+  #turn(mail: Mail): Promise<unknown> | null {
     const time = this.#clock.read();
     this.#maxAgeMs = Math.max(this.#maxAgeMs, time.nowMs - mail.arrived.nowMs);
     const cause = this.#causeOf(mail, time.nowMs);
     const input = this.#mailbox.inputOf(mail, cause.id, this.#state);
     const effects = this.#runtime.step(this.#state, input, time);
     this.#gaps.see(this.#state);
-    const error = await this.#interpreter.carryOut(effects, cause, time.nowMs, timerFired(mail));
+    const writing = this.#interpreter.carryOut(effects, cause, time.nowMs, timerFired(mail));
+    if (writing !== null) return writing.then((error) => this.#finishWrite(effects, error));
+    this.#noteTurn();
+    this.#applier.advance(this.#state, time);
+    return null;
+  }
+
+  #finishWrite(effects: readonly Effect[], error: string | null): Promise<unknown> | null {
     noteWrite(this.#state, this.#state.id, this.#interpreter.wroteMs);
     const now = this.#clock.read();
-    this.#lastTurn = lastTurnOf(this.#state, now);
-    if (configurationInForce(this.#state.log) !== this.#told) this.#tellMembers();
+    this.#noteTurn();
     if (error === null) this.#applier.advance(this.#state, now);
     if (effects.some(isLoss)) this.#holdings.transport.storeFailed('storeLost', lossText);
+    if (error === null) return null;
     // Before all waiting mail: a node that can't write must not answer.
-    if (error === null) return;
     this.#holdings.transport.storeFailed('storeFailed', error);
-    await this.#turn({ type: 'storeFailed', error, arrived: this.#clock.read() });
+    return this.#turn({ type: 'storeFailed', error, arrived: now });
+  }
+
+  #noteTurn(): void {
+    this.#lastTurn = lastTurnOf(this.#state);
+    if (configurationInForce(this.#state.log) !== this.#told) this.#tellMembers();
   }
 
   /** The supervisor keeps links to them, where they are in other processes. */

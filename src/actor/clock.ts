@@ -50,17 +50,27 @@ export function alarmAt(loop: EventLoop, dueMs: number, ring: () => void): Cance
 
 /** A tick that comes later than this shows that the thread stood still. */
 const toleranceMs = 2;
+/** For how long after a stall a clock does not rest: stalls come in series. */
+const alertMs = 1_000;
+/** A clock at rest misjudges a stall by so much at most. */
+const maxRestMs = 30;
 
 /**
  * Reads both clocks of one thread. The running clock leaves out time in which the thread stood still. Each reading shows that
  * the thread runs, and a tick reads at least so often: a longer gap between two readings is a stall, and counts as one tick.
  * The first reading after a stall finds it, also when a timer reads before the tick.
+ *
+ * Ticks are most of what an idle node costs. So a clock that has seen no stall lately may rest: it ticks more rarely.
  */
 export class NodeClock {
   readonly #loop: EventLoop;
   readonly #tickMs: number;
   readonly #losesStalls: boolean;
   readonly #onStall: (fromMs: number, untilMs: number) => void;
+  readonly #restMs: () => number;
+  /** The delay of the tick that is due next. */
+  #delayMs = 0;
+  #alertUntilMs = 0;
   #lastMs: number;
   #lostMs = 0;
   #cancelTick: Cancel = () => {};
@@ -68,17 +78,20 @@ export class NodeClock {
   /**
    * @param losesStalls false: the rule `runningClock` is off, and both clocks show the same
    * @param onStall called within the reading that finds a stall, with its beginning and end on the shared clock
+   * @param restMs how far apart ticks may be at rest
    */
   constructor(
     loop: EventLoop,
     tickMs: number,
     losesStalls: boolean,
     onStall: (fromMs: number, untilMs: number) => void,
+    restMs: () => number = () => 0,
   ) {
     this.#loop = loop;
     this.#tickMs = tickMs;
     this.#losesStalls = losesStalls;
     this.#onStall = onStall;
+    this.#restMs = restMs;
     this.#lastMs = loop.nowMs();
     this.#tick();
   }
@@ -92,7 +105,8 @@ export class NodeClock {
     const nowMs = this.#loop.nowMs();
     const lastMs = this.#lastMs;
     this.#lastMs = nowMs;
-    if (nowMs - lastMs > this.#tickMs + toleranceMs) {
+    if (nowMs - lastMs > Math.max(this.#tickMs, this.#delayMs) + toleranceMs) {
+      this.#alertUntilMs = nowMs + alertMs;
       if (this.#losesStalls) this.#lostMs += nowMs - lastMs - this.#tickMs;
       this.#onStall(lastMs, nowMs);
     }
@@ -104,8 +118,9 @@ export class NodeClock {
   }
 
   #tick(): void {
-    this.read();
-    this.#cancelTick = this.#loop.after(this.#tickMs, () => this.#tick());
+    const isAlert = this.read().nowMs < this.#alertUntilMs;
+    this.#delayMs = Math.max(this.#tickMs, isAlert ? 0 : Math.min(maxRestMs, this.#restMs()));
+    this.#cancelTick = this.#loop.after(this.#delayMs, () => this.#tick());
   }
 }
 

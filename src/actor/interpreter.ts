@@ -72,35 +72,24 @@ export class Interpreter {
   }
 
   /**
-   * Resolves when the turn is finished, with null or with the error of a failed write. After a failed write nothing was sent or
-   * reported, and proposals were answered with `outcomeUnknown`.
+   * Returns null when the turn is finished: it had no write. Otherwise resolves then, with null or with the error of a failed write.
+   * After a failed write nothing was sent or reported, and proposals were answered with `outcomeUnknown`.
    * @param first is reported before the events of the core; null: nothing
    */
-  async carryOut(
+  carryOut(
     effects: readonly Effect[],
     cause: Cause,
-    handledMs: number,
+    atMs: number,
     first: ActorEvent | null = null,
-  ): Promise<string | null> {
-    let atMs = handledMs;
-    let failure: string | null = null;
-    for (let from = 0; from <= effects.length;) {
-      const to = nextPersist(effects, from);
-      // Messages and the write begin first: other nodes and the disk work while this thread does the rest.
-      const failed: boolean = failure !== null;
-      if (!failed) this.#send(effects.slice(from, to));
-      const write = effects[to];
-      const flushed: Promise<string | null> | null =
-        write?.type === 'persist' && !failed ? this.#flush(write, cause) : null;
-      if (from === 0 && first !== null) this.#around.reporter.add(first, cause, handledMs);
-      for (let at = from; at < to; at += 1) this.#settle(effects[at], cause, atMs, failed);
-      if (flushed !== null) {
-        failure = await flushed;
-        atMs = this.#around.loop.nowMs();
-      }
-      from = to + 1;
-    }
-    return failure;
+  ): Promise<string | null> | null {
+    const to = nextPersist(effects);
+    // Messages and the write begin first: other nodes and the disk work while this thread does the rest.
+    this.#send(effects.slice(0, to));
+    const write = effects[to];
+    const flushed = write?.type === 'persist' ? this.#flush(write, effects.slice(to + 1), cause) : null;
+    if (first !== null) this.#around.reporter.add(first, cause, atMs);
+    for (let at = 0; at < to; at += 1) this.#settle(effects[at], cause, atMs, false);
+    return flushed;
   }
 
   #settle(effect: Effect | undefined, cause: Cause, atMs: number, failed: boolean): void {
@@ -143,7 +132,8 @@ export class Interpreter {
     transport.send(messages, loop.nowMs());
   }
 
-  async #flush(write: PersistEffect, cause: Cause): Promise<string | null> {
+  /** Writes, and then carries out the effects behind the write. */
+  async #flush(write: PersistEffect, behind: readonly Effect[], cause: Cause): Promise<string | null> {
     const { loop, reporter, store, voteLog, beforeWrite } = this.#around;
     const { hardState, entries } = write;
     const startMs = loop.nowMs();
@@ -157,6 +147,7 @@ export class Interpreter {
       }
       await store.write(write);
     } catch (error) {
+      for (const effect of behind) this.#settle(effect, cause, startMs, true);
       return messageOf(error);
     } finally {
       this.#write = null;
@@ -176,13 +167,13 @@ export class Interpreter {
       cause,
       nowMs,
     );
-    return null;
+    return this.carryOut(behind, cause, nowMs);
   }
 }
 
 /** The place of the next write, or the end. */
-function nextPersist(effects: readonly Effect[], from: number): number {
-  let at = from;
+function nextPersist(effects: readonly Effect[]): number {
+  let at = 0;
   while (at < effects.length && effects[at]?.type !== 'persist') at += 1;
   return at;
 }

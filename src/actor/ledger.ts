@@ -5,6 +5,8 @@ import type { Message } from '../raft/messages.js';
 /** Holds two integers of 64 bits: the highest term that the node has sent, and how many messages took a direct line. */
 export class Ledger {
   readonly #cells: BigInt64Array;
+  /** The node's own copy of the term. */
+  #notedTerm = 0;
 
   constructor(memory: SharedArrayBuffer) {
     this.#cells = new BigInt64Array(memory);
@@ -24,7 +26,9 @@ export class Ledger {
 
   /** Called by the node before it sends a message. A pre-vote doesn't count: its sender is not in that term yet. */
   noteTerm({ type, term }: Message): void {
-    if (type !== 'preVoteRequest' && term > this.shownTerm) Atomics.store(this.#cells, 0, BigInt(term));
+    if (type === 'preVoteRequest' || term <= this.#notedTerm) return;
+    this.#notedTerm = term;
+    Atomics.store(this.#cells, 0, BigInt(term));
   }
 
   noteDirect(): void {

@@ -4,6 +4,7 @@
  * or takes a message, not even one under way.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import { pack, unpack, type Packed } from './packed.js';
 import type { Delivery, LineEnd } from './protocol.js';
 
 export class Line {
@@ -18,15 +19,15 @@ export class Line {
   }
 
   listen(onDelivery: (delivery: Delivery) => void): void {
-    this.#port.on('message', (delivery: Delivery) => {
-      if (this.#incoming.leave()) onDelivery(delivery);
+    this.#port.on('message', (packed: Packed) => {
+      if (this.#incoming.leave()) onDelivery(unpack(packed));
     });
   }
 
   /** @returns false: the line was taken away, and nothing was sent */
   send(delivery: Delivery): boolean {
     if (!this.#outgoing.enter()) return false;
-    this.#port.postMessage(delivery);
+    this.#port.postMessage(pack(delivery));
     return true;
   }
 
@@ -34,7 +35,7 @@ export class Line {
   take(): Delivery | undefined {
     if (!this.#incoming.isBusy) return undefined;
     const received = receiveMessageOnPort(this.#port);
-    return received !== undefined && this.#incoming.leave() ? (received.message as Delivery) : undefined;
+    return received !== undefined && this.#incoming.leave() ? unpack(received.message as Packed) : undefined;
   }
 
   close(): void {

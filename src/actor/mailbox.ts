@@ -35,6 +35,8 @@ export class Mailbox {
   readonly #rules: MailboxRules;
   /** Made with the first mail that has to wait: most simulated nodes never see one. */
   #lanes: Readonly<Record<LaneName, Lane>> | null = null;
+  /** A message or a due heartbeat beside which nothing waits. Most are, and they need neither a lane nor a count. */
+  #alone: Mail | null = null;
   /** The expiry that is about to end something, and how many of the contacts that waited then are still to be heard before it. */
   #judged: { readonly mail: Mail; contacts: number } | null = null;
 
@@ -46,6 +48,15 @@ export class Mailbox {
 
   /** False: the lane is full, or the sender's share of it, and the mail was dropped and counted. */
   offer(mail: Mail): boolean {
+    const lanes = this.#open();
+    const isAlone = lanes.control.tally.waiting + lanes.data.tally.waiting === 0;
+    if (!isAlone || !(mail.type === 'message' || isHeartbeat(mail))) return this.#enter(mail);
+    lanes[laneOf(mail)].tally.passed();
+    this.#alone = mail;
+    return true;
+  }
+
+  #enter(mail: Mail): boolean {
     const { queue, tally } = this.#open()[laneOf(mail)];
     if (!tally.admits(mail)) return false;
     // The last heartbeats of the ended life would be believed for another T.
@@ -62,8 +73,11 @@ export class Mailbox {
    * lane: nobody who was heard must be deposed because a flush took long.
    */
   take(): Mail | undefined {
-    if (this.#lanes === null) return undefined;
+    const alone = this.#alone;
+    this.#alone = null;
+    if (alone !== null || this.#lanes === null) return alone ?? undefined;
     const { control, data } = this.#lanes;
+    if (control.tally.waiting + data.tally.waiting === 0) return undefined;
     const contact = this.#hearsContact(control.queue, data.queue)
       ? (control.queue.remove(isContact) ?? data.queue.remove(isContact))
       : undefined;
@@ -166,7 +180,11 @@ export class Mailbox {
     return { control: control.tally.takeMaxWaiting(), data: data.tally.takeMaxWaiting() };
   }
 
+  /** The lanes, with all waiting mail in them. */
   #open(): Readonly<Record<LaneName, Lane>> {
+    const alone = this.#alone;
+    this.#alone = null;
+    if (alone !== null) this.#enter(alone);
     if (this.#lanes !== null) return this.#lanes;
     const queue = new Queue();
     this.#lanes = {
@@ -207,9 +225,9 @@ export class Mailbox {
    * The newest arrival, in either lane, of an AppendEntries of the leader followed that still waits; null: none does.
    */
   #newestContact({ leaderId, currentTerm }: Pick<RaftState, 'leaderId' | 'currentTerm'>): Time | null {
-    if (!this.#rules.drainBeforeSuspect || leaderId === null) return null;
+    if (!this.#rules.drainBeforeSuspect || leaderId === null || this.#lanes === null) return null;
     let newest: Time | null = null;
-    for (const { queue } of Object.values(this.#lanes ?? {})) {
+    for (const { queue } of Object.values(this.#open())) {
       for (const mail of queue.waiting()) {
         if (mail.type !== 'message' || mail.message.type !== 'appendEntries') continue;
         if (mail.message.from !== leaderId || mail.message.term !== currentTerm) continue;

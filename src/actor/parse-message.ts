@@ -33,7 +33,7 @@ type Parsed =
  */
 export function parseMessage(
   value: unknown,
-  peers: ReadonlySet<string>,
+  peers: Pick<ReadonlySet<string>, 'has'>,
   incarnation: number | null = null,
 ): Parsed {
   if (!isRecord(value)) return { reason: 'malformed', detail: 'it is no object' };
@@ -47,7 +47,8 @@ export function parseMessage(
   const fields = typeof type === 'string' ? shapes.get(type) : undefined;
   if (fields === undefined) return { reason: 'unknownType', detail: `\`type\` is ${describe(type)}` };
   const message = withEntries(value);
-  for (const [name, isRight] of fields) {
+  // By number: brackets would run an iterator for each field.
+  for (const { 0: name, 1: isRight } of fields) {
     if (isRight(message[name], message)) continue;
     return { reason: 'malformed', detail: `\`${name}\` of ${type} is ${describe(message[name])}` };
   }

@@ -52,7 +52,7 @@ export interface NodeInit {
   readonly controlPort: MessagePort;
   /** For {@link Requests}, and {@link Answers} to them. */
   readonly requestPort: MessagePort;
-  /** For {@link NodeEvents}, to the thread that holds the cluster. */
+  /** For {@link NodeEvents}, to the thread that holds the cluster. That thread may send back its count of listeners. */
   readonly eventPort: MessagePort;
 }
 

@@ -1,6 +1,7 @@
 /**
  * Posts the events of a node in batches. Events that a script may wait for are posted right after the messages of their turn.
- * The others wait a little: the thread that reads them would take processor time from the election that they are about.
+ * The others wait a little: the thread that reads them would take processor time from the election that they are about. They
+ * are left out while nobody listens.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { NodeId } from '../raft/brands.js';
@@ -12,7 +13,7 @@ import type { ActorEvent, NodeEvent } from './protocol.js';
 /** How long the others wait, in ms: longer than most elections take once they have begun. */
 const patienceMs = 3;
 
-/** Events within an open round, and those of each write: no script can act on them. */
+/** Events within an open round, and those of each write: no script can act on them. `Cluster` and `Replica` must not need them. */
 const unhurried: ReadonlySet<string> = new Set<NodeEvent['type']>([
   'committed',
   'timerFired',
@@ -36,16 +37,24 @@ export class Reporter {
   #waiting: NodeEvent[] = [];
   #cancel: Cancel | null = null;
   #hurries = false;
+  /** How many listen, in memory that the reader of the port shares; null: it shares none, and gets every event. */
+  #listeners: Int32Array | null = null;
 
   constructor(loop: EventLoop, port: MessagePort, node: NodeId, incarnation: number) {
     this.#loop = loop;
     this.#port = port;
     this.#node = node;
     this.#incarnation = incarnation;
+    port.once('message', (listeners: Int32Array) => (this.#listeners = listeners));
+  }
+
+  get isHeard(): boolean {
+    return this.#listeners === null || Atomics.load(this.#listeners, 0) > 0;
   }
 
   add(event: CoreEvent | ActorEvent, cause: Cause, atMs: number): void {
     this.#lastId += 1;
+    if (!this.isHeard && unhurried.has(event.type)) return;
     this.#waiting.push({
       id: this.#lastId,
       cause,

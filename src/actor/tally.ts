@@ -40,6 +40,11 @@ export class Tally {
     this.#count(mail, 1);
   }
 
+  /** One mail has waited by itself, outside the lane. */
+  passed(): void {
+    this.#maxWaiting ||= 1;
+  }
+
   left(mail: Mail): void {
     this.waiting -= countOf(mail);
     this.#count(mail, -1);

@@ -24,10 +24,8 @@ const spinMs = 1;
 const usualLatenessMs = 0.4;
 
 interface Armed {
-  readonly effect: SetTimerEffect;
-  readonly lostBeforeMs: number;
-  /** When the event loop looks at this timer next, on the shared clock: in time for its deadline. */
-  readonly looksAtMs: number;
+  effect: SetTimerEffect;
+  lostBeforeMs: number;
   readonly cancel: Cancel;
 }
 
@@ -53,16 +51,15 @@ export class Timers {
   set(effect: SetTimerEffect): void {
     const before = this.#waiting.get(effect.timer);
     if (before !== undefined && before.effect.generation > effect.generation) return;
-    const time = this.#clock.read();
-    const lostBeforeMs = this.#clock.lostMs;
-    const remainingMs = remainingOf(effect, time);
     // Every heartbeat puts a deadline off. It is enough to see that when the event loop looks at the timer.
-    if (before !== undefined && before.looksAtMs <= time.nowMs + this.#delayMs(effect.timer, remainingMs)) {
-      this.#waiting.set(effect.timer, { ...before, effect, lostBeforeMs });
-    } else {
-      before?.cancel();
-      this.#wait(effect, lostBeforeMs, time);
+    if (before?.effect.clock === effect.clock && before.effect.deadlineMs <= effect.deadlineMs) {
+      before.effect = effect;
+      before.lostBeforeMs = this.#clock.lostMs;
+      return;
     }
+    before?.cancel();
+    const time = this.#clock.read();
+    this.#wait(effect, this.#clock.lostMs, time);
   }
 
   clear(timer: TimerName): void {
@@ -80,7 +77,7 @@ export class Timers {
     const delayMs = this.#delayMs(timer, remainingOf(effect, time));
     const look = (): void => this.#look(timer);
     const cancel = delayMs === 0 ? this.#loop.soon(look) : this.#loop.after(delayMs, look);
-    this.#waiting.set(timer, { effect, lostBeforeMs, looksAtMs: time.nowMs + delayMs, cancel });
+    this.#waiting.set(timer, { effect, lostBeforeMs, cancel });
   }
 
   /** @returns how long the event loop waits before it looks again; 0: until its next turn */

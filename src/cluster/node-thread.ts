@@ -95,7 +95,7 @@ export class NodeThread {
       transferList: [raft.port2, control.port2, requests.port2, events.port2],
       // One of many in its process.
       resourceLimits: {
-        maxYoungGenerationSizeMb: youngGenerationMb,
+        maxYoungGenerationSizeMb: youngGenerationMb[settings.store.kind],
         maxOldGenerationSizeMb: oldGenerationMb,
       },
     };

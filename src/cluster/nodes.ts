@@ -59,6 +59,7 @@ export class Nodes {
   ): void {
     const { node } = ports;
     this.#lives.get(node)?.end(nodeDown(node));
+    ports.eventPort.postMessage(this.#subscribers.count);
     const life = new RemoteNode(ports, this.#keepAlive, {
       onEvents: (events) => this.publish(events),
       onOver: () => onOver(life, this.#lives.get(node) === life),
@@ -160,10 +161,10 @@ export class Nodes {
   }
 
   /** @param retry false: proposes once, and says when the outcome is unknown */
-  async propose(json: string, options: CallOptions, retry = true): Promise<Applied<unknown>> {
+  propose(json: string, options: CallOptions, retry = true): Promise<Applied<unknown>> {
     return retry
-      ? await this.#client.propose(json, options)
-      : await this.#propose({ type: 'command', json }, options, false);
+      ? this.#client.propose(json, options)
+      : this.#propose({ type: 'command', json }, options, false);
   }
 
   /** Queries the state machine of the leader. The answer shows every value that was committed before the call. */

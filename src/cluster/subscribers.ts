@@ -5,6 +5,8 @@ import type { ClusterEvent, SupervisorEvent } from './events.js';
 import type { KeepAlive } from './keep-alive.js';
 
 export class Subscribers {
+  /** The number of listeners. Nodes on threads share this memory, so that they know of a new one at once. */
+  readonly count: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #keepAlive: KeepAlive;
   readonly #listeners = new Map<(event: ClusterEvent) => void, () => void>();
   #calendarOffsetMs = 0;
@@ -19,8 +21,10 @@ export class Subscribers {
     const subscription = (event: ClusterEvent): void => listener(event);
     const release = this.#keepAlive.acquire();
     this.#listeners.set(subscription, release);
+    Atomics.store(this.count, 0, this.#listeners.size);
     return () => {
       this.#listeners.delete(subscription);
+      Atomics.store(this.count, 0, this.#listeners.size);
       release();
     };
   }

@@ -15,6 +15,8 @@ interface Session {
 export class Sessions {
   /** By id, the one that was used last at the end. */
   readonly #sessions: Map<number, Session>;
+  /** The session at the end; 0: not known. */
+  #lastId = 0;
 
   /** @param written what `write` has returned */
   constructor(written: JsonValue = []) {
@@ -31,6 +33,7 @@ export class Sessions {
   /** @param id the index of the entry: no other session ever has it, so that one that has expired never looks new */
   open(id: number, limit: number): void {
     this.#sessions.set(id, { unanswered: 1, results: new Map() });
+    this.#lastId = id;
     for (const oldest of this.#sessions.keys()) {
       if (this.#sessions.size <= limit) return;
       this.#sessions.delete(oldest);
@@ -41,13 +44,18 @@ export class Sessions {
   applyOnce({ session: id, number, unanswered }: Ticket, apply: () => Reaction): Reaction {
     const session = this.#sessions.get(id);
     if (session === undefined) return { expired: true };
-    this.#sessions.delete(id);
-    this.#sessions.set(id, session);
-    session.unanswered = Math.max(session.unanswered, unanswered);
-    // Not number by number: a client may count as it likes. The first results are the oldest, but for a few.
-    for (const answered of session.results.keys()) {
-      if (answered >= unanswered) break;
-      session.results.delete(answered);
+    if (id !== this.#lastId) {
+      this.#sessions.delete(id);
+      this.#sessions.set(id, session);
+      this.#lastId = id;
+    }
+    if (unanswered > session.unanswered) {
+      session.unanswered = unanswered;
+      // Not number by number: a client may count as it likes. The first results are the oldest, but for a few.
+      for (const answered of session.results.keys()) {
+        if (answered >= unanswered) break;
+        session.results.delete(answered);
+      }
     }
     // Its client has stopped waiting for it. It may have been applied, but the result is gone.
     if (number < session.unanswered) return { expired: true };

@@ -123,9 +123,24 @@ export function handlePreVoteReply(turn: Turn, message: PreVoteReply): void {
     winPreVote(turn, round);
     return;
   }
-  if (!turn.state.options.rules.earlyLoss || !isLost(round.ballot)) return;
+  if (!turn.state.options.rules.earlyLoss) return;
+  const isImpossible = isLost(round.ballot);
+  if (!isImpossible && !dependsOnLostLeader(turn.state, round, message)) return;
   closeRound(turn);
-  reportLoss(turn, round, 'quorumImpossible', armRetryWait(turn));
+  reportLoss(turn, round, isImpossible ? 'quorumImpossible' : 'onlySilentLeft', armRetryWait(turn));
+}
+
+/**
+ * A voter's lease has refused, and now a quorum needs the leader that was given up. As a rule that voter only got the last
+ * heartbeat a little later: to ask again is faster than to wait for the next successor.
+ */
+function dependsOnLostLeader(
+  { options, termLeader }: RaftState,
+  { ballot }: OpenRound,
+  { reason }: PreVoteReply,
+): boolean {
+  if (!options.rules.retryWait || reason !== 'leaseLive' || termLeader === null) return false;
+  return !hasAnswered(ballot, termLeader) && isLost({ ...ballot, refused: [...ballot.refused, termLeader] });
 }
 
 export function handleVoteReply(turn: Turn, message: VoteReply): void {

@@ -15,7 +15,7 @@ export type RoundLossReason =
   | 'quorumImpossible'
   /** Too few answered before its timer fired. */
   | 'timedOut'
-  /** Every peer that answers at all had answered; only silent ones could still have made a quorum. */
+  /** Only peers that have been silent, or the leader that was given up for that, could still have made a quorum. */
   | 'onlySilentLeft'
   /** An answer or request showed a higher term. */
   | 'higherTerm'

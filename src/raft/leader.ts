@@ -126,7 +126,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   const matched = message.prevLogIndex + message.entryCount;
   if (peer === undefined || message.sent.nowMs > time.nowMs || matched > lastIndexOf(state.log)) return;
 
-  const sinceMs = quorumContactMs(state, time, 'runningMs');
+  const sinceMs = state.gaps === null ? 0 : quorumContactMs(state, time, 'runningMs');
   noteContact(state, peer, message);
   hastenHeartbeat(turn);
   noteAnsweredGap(state, sinceMs, time);

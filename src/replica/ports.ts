@@ -17,6 +17,8 @@ import { Switchboard, type Client } from './switchboard.js';
 type PortFrame = Extract<Frame, { type: 'port' }>;
 
 interface Surroundings {
+  /** A monitor needs every event, whether or not the service listens. */
+  readonly isMonitored: boolean;
   /** Sends to another process. False: there is no connection. */
   ask(id: NodeId, frame: PortFrame): boolean;
   /** Posts to the service's thread. */
@@ -49,6 +51,8 @@ export class Ports {
       this.#tellVisitors(batch);
     };
     eventPort.on('message', tell);
+    if (!this.#around.isMonitored)
+      events.port2.once('message', (listeners) => eventPort.postMessage(listeners));
     // News go before answers: a client that is answered may ask again at once, and has to know who leads by then.
     requestPort.on('message', () => drain(eventPort, tell));
     const switchboard = new Switchboard({ controlPort, requestPort });

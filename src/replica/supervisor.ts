@@ -114,6 +114,7 @@ export class ReplicaSupervisor {
       send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
     });
     this.#ports = new Ports({
+      isMonitored: options.monitorAt !== null,
       ask: (other, frame) => this.#network.ask(other, frame),
       post: (message, ports) => this.#post(message, ports),
       observe: (batch) => this.#observe(batch),

@@ -119,3 +119,26 @@ test('the tick is a quarter of the heartbeat interval, and at least 1 ms', (t) =
   t.is(tickMsFor(30), 7.5);
   t.is(tickMsFor(2), 1);
 });
+
+test('a clock at rest ticks rarely; a stall counts as one short tick, and ends the rest for a second', (t) => {
+  const loop = new FakeLoop();
+  const clock = new NodeClock(
+    loop,
+    7.5,
+    true,
+    () => {},
+    () => 30,
+  );
+  const lostBy = (stallMs: number): number => {
+    const before = clock.read();
+    loop.stall(stallMs);
+    return stallMs - Math.round(2 * (clock.read().runningMs - before.runningMs)) / 2;
+  };
+  loop.advance(100);
+  t.is(lostBy(30), 0);
+  t.is(lostBy(500), 492.5);
+  loop.advance(900);
+  t.is(lostBy(30), 22.5);
+  loop.advance(1100);
+  t.is(lostBy(30), 0);
+});

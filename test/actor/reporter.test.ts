@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import type { EventLoop } from '../../src/actor/event-loop.js';
@@ -52,7 +53,21 @@ test('a reporter that is closed posts what it has, and leaves nothing to be run'
   t.deepEqual(posted(), [['termAdopted 1']]);
 });
 
+test('while nobody listens only news of the leader is posted; a new listener misses nothing', async (t) => {
+  const { reporter, due, posted, share } = prepare(t);
+  const listeners = new Int32Array(new SharedArrayBuffer(4));
+  await share(listeners);
+  reporter.add(adopted, cause, 1);
+  t.deepEqual(due(), []);
+  reporter.add(elected, cause, 2);
+  Atomics.store(listeners, 0, 1);
+  reporter.add(adopted, cause, 3);
+  due({ run: true });
+  t.deepEqual(posted(), [['elected 2', 'termAdopted 3']]);
+});
+
 interface Prepared {
+  share(listeners: Int32Array): Promise<unknown>;
   readonly reporter: Reporter;
   /** In how many ms what is scheduled is due; `run` runs it. */
   due(options?: { readonly run: boolean }): (number | 'soon')[];
@@ -75,6 +90,10 @@ function prepare(t: ExecutionContext): Prepared {
   };
   return {
     reporter: new Reporter(loop, port2, asNodeId('n1'), 1),
+    share(listeners) {
+      port1.postMessage(listeners);
+      return once(port2, 'message');
+    },
     due(options) {
       const due = [...scheduled];
       if (options?.run === true) {

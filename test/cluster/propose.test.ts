@@ -210,3 +210,16 @@ test.serial('where the nodes that can still write are no quorum, a proposal is t
   await using cluster = await startWith({ ...quick, nodes: 2 }, { node });
   await t.throwsAsync(cluster.propose({ poison: 'n2' }), { message: /too few can write.*Poisoned/u });
 });
+
+test.serial(
+  'a listener that comes late hears of the very next write at every node, whatever its name',
+  async (t) => {
+    await using cluster = await Cluster.start({ ...quick, nodes: ['constructor', 'valueOf', 'c'] });
+    await cluster.propose('unheard');
+    const writers = new Set<unknown>();
+    cluster.subscribe(({ type, node }) => type === 'written' && writers.add(node));
+    await cluster.propose('heard');
+    await eventually(async () => writers.size === 3);
+    t.deepEqual([...writers].toSorted(), ['c', 'constructor', 'valueOf']);
+  },
+);

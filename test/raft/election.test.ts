@@ -220,6 +220,16 @@ test('§9.6 a pre-vote that can no longer win is over now, and the retry wait is
   t.is(node.state.failedRounds, 1);
 });
 
+test('a pre-vote that leases refuse does not wait for the lost leader: it is tried again', (t) => {
+  for (const reason of ['leaseLive', 'staleLog'] as const) {
+    const node = followerOf('n2', five);
+    node.fire('election');
+    t.false(node.peer('n3').answersPreVote({ reason }).has('roundLost'));
+    t.is(node.peer('n4').answersPreVote({ reason }).has('roundLost'), reason === 'leaseLive');
+    t.deepEqual(node.armed(), [reason === 'leaseLive' ? 'election' : 'preVote']);
+  }
+});
+
 test('rule earlyLoss off: a lost round, pre-vote or vote, stays open until its timer', (t) => {
   const refusal = { reason: 'staleLog' } as const;
   const preVote = inPreVote({ rules: { earlyLoss: false } });
