@@ -20,6 +20,7 @@ export const docs: URL = new URL('docs/', root);
 /** The README first. */
 export const pages: readonly URL[] = [
   new URL('README.md', root),
+  new URL('bench/aims.md', root),
   ...readdirSync(docs)
     .filter((name) => name.endsWith('.md'))
     .map((name) => new URL(name, docs)),

@@ -27,7 +27,7 @@ aim('drawn timeouts, distance of the mean from the ideal', 100 * distance, '≤'
 aim('second terms in 1,000 with ranked successors', 1000 * ((ranked?.termSteps?.mean ?? 0) - 1), '≤', 2, '');
 for (const [name, summary, limits] of [
   ['T = 150', ranked, [145, 175]],
-  ['T = 12', short, [13, 20]],
+  ['T = 12', short, [13, 18]],
   ['exit notice', noticed, [4.5, 8]],
 ] as const) {
   // All elections, where each had a stall.

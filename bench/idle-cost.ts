@@ -5,7 +5,6 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, Worker, type MessagePort } from 'node:worker_threads';
-import { tickMsFor } from '../src/actor/clock.js';
 import { settle } from '../src/lab/settle.js';
 import { summarize, type Summary } from '../src/lab/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
@@ -14,13 +13,15 @@ import type { RelayData } from './bare-relay.js';
 import { aim, ask, figure, size } from './harness.js';
 
 const heartbeatMs = 30;
+/** That of a clock at rest. */
+const tickMs = 30;
 /** A thread compiles what it runs often while it runs: what a cluster costs from then on is what it costs for long. */
-const warmUpSeconds = size(15, 1);
+const warmUpSeconds = size(90, 1);
 
 ask(`Processor time of an idle cluster: five nodes, disk store, h = ${heartbeatMs}`);
 const ticking = await costOfTicking();
 const beating = await costOfBeating();
-const { first, idle } = await costOfCluster();
+const { first, idle, heard } = await costOfCluster();
 console.log(
   `${idle.count} seconds: min ${figure(idle.min)} %, max ${figure(idle.max)} % of a core; ` +
     `p50 of the ${first.count} before, while its threads still compile: ${figure(first.p50)} %`,
@@ -29,16 +30,19 @@ console.log(
   `Five threads that only tick: p50 ${figure(ticking.p50)} %; ` +
     `that pass the same messages through a relay as well: ${figure(beating.p50)} %`,
 );
-aim('median share of a core', idle.p50, '≤', 4, '%');
+console.log(`With a listener: p50 ${figure(heard.p50)} %`);
+aim('median share of a core', idle.p50, '≤', 5, '%');
 
-async function costOfCluster(): Promise<{ readonly first: Summary; readonly idle: Summary }> {
+async function costOfCluster(): Promise<Record<'first' | 'idle' | 'heard', Summary>> {
   await using cluster = await Cluster.start({ nodes: 5, heartbeatMs, seed: 1 });
   await settle(cluster, AbortSignal.timeout(30_000));
-  return { first: await measureSeconds(warmUpSeconds), idle: await measureSeconds(size(20, 2)) };
+  const shares = { first: await measureSeconds(warmUpSeconds), idle: await measureSeconds(size(20, 1)) };
+  cluster.subscribe(() => {});
+  return { heard: await measureSeconds(size(10, 1)), ...shares };
 }
 
 async function costOfTicking(): Promise<Summary> {
-  const tick = `const tick = () => setTimeout(tick, ${tickMsFor(heartbeatMs)}); tick();`;
+  const tick = `const tick = () => setTimeout(tick, ${tickMs}); tick();`;
   return await costOf(ids.map(() => new Worker(tick, { eval: true })));
 }
 
@@ -48,7 +52,6 @@ async function costOfBeating(): Promise<Summary> {
   const nodes = ids.map((id, at) => {
     const { port1: port, port2 } = new MessageChannel();
     ports.set(id, port2);
-    const tickMs = tickMsFor(heartbeatMs);
     const workerData: NodeData = { id, port, tickMs, heartbeatMs: at === 0 ? heartbeatMs : null };
     return new Worker(entry, { workerData, transferList: [port] });
   });

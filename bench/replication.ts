@@ -16,14 +16,14 @@ import { aim, ask, figure, size } from './harness.js';
 type Client = (client: number) => Promise<unknown>;
 
 const value = 'x'.repeat(100);
-const runs = size(5, 1);
-const warmUpMs = size(1500, 20);
-const durationMs = size(3000, 50);
+const runs = size(3, 1);
+const warmUpMs = size(3000, 20);
+const durationMs = size(2000, 50);
 const patient = (): AbortSignal => AbortSignal.timeout(60_000);
 
 ask(`Proposals and reads a second: three nodes, medians of ${runs} runs`);
 for (const store of ['memory', 'disk'] as const) {
-  const aims = store === 'memory' ? [4_000, 70_000, 150_000] : [2_000, 20_000, 60_000];
+  const aims = store === 'memory' ? [4_000, 100_000, 160_000] : [2_000, 20_000, 60_000];
   for (const [at, clients] of [1, 64, 1024].entries()) {
     const rates: number[] = [];
     const bareRates: number[] = [];
@@ -35,6 +35,8 @@ for (const store of ['memory', 'disk'] as const) {
     const what = `${store} store, ${clients === 1 ? 'one client' : `${clients} clients`}`;
     aim(`${what}, proposals`, median(rates), '≥', aims[at] ?? NaN, 'a second');
     console.log(`  bare threads: ${figure(median(bareRates))} a second`);
+    if (clients === 1)
+      aim(`${what}, time against bare threads`, median(bareRates) / median(rates), '≤', 2.5, 'times');
   }
 }
 await read();

@@ -1,6 +1,6 @@
 /**
  * Writes what is generated on the README and the pages of docs/: `node dist/bench/write-docs.js [PAGE…]`, e.g. `README stress`.
- * All of them take ten minutes, in which the machine should have nothing else to do. `--benches FILE` brings docs/measured.md
+ * All of them take ten minutes, in which the machine should have nothing else to do. `--benches FILE` brings bench/aims.md
  * up to date with what one or more benches have printed.
  */
 import { spawnSync } from 'node:child_process';
@@ -71,7 +71,7 @@ const { values, positionals } = parseArgs({
   options: { benches: { type: 'string' } },
 });
 const { benches } = values;
-const names = benches === undefined ? positionals : ['measured'];
+const names = benches === undefined ? positionals : ['aims'];
 for (const page of pages) {
   const file = fileURLToPath(page);
   const name = basename(file, '.md');
