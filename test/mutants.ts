@@ -1782,8 +1782,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     [
       'pitfall 11: the next input is taken while a write is under way',
-      'return this.#turn(mail);',
-      'void this.#turn(mail);\n return null;',
+      'if (work === null) continue;',
+      'if (work === null || this.#turns % turnsPerSlice > 0) continue;',
     ],
     ['pitfall 12: a slice begins anew with each message', 'this.#turns += 1;', 'this.#turns = 1;'],
     [
