@@ -37,7 +37,7 @@ import { Reporter } from './reporter.js';
 import { StallWatch } from './stall-watch.js';
 import { lastTurnOf, statusAt, type LastTurn } from './status.js';
 import { Throttle } from './throttle.js';
-import { isFine, Timers } from './timers.js';
+import { isPrecise, Timers } from './timers.js';
 import { Transport } from './transport.js';
 import { openVoteLog, type VoteLog } from './vote-log.js';
 
@@ -551,7 +551,7 @@ function isLoss(effect: Effect): boolean {
 
 /** The event of an expired timer; null: it is none of those that are reported. */
 function timerFired(mail: Mail): ActorEvent | null {
-  if (mail.type !== 'timer' || !isFine(mail.expiry.timer)) return null;
+  if (mail.type !== 'timer' || !isPrecise(mail.expiry.timer)) return null;
   const { timer, deadlineMs, lateMs, lostMs } = mail.expiry;
   return { type: 'timerFired', timer, deadlineMs, lateMs, lostMs };
 }

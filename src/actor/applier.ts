@@ -18,7 +18,7 @@ import type { Reply } from './protocol.js';
 
 type Committed = Extract<Outcome, { type: 'committed' }>;
 
-interface Surroundings {
+interface ApplierParts {
   readonly machine: Machine;
   readonly store: Pick<Store, 'initial' | 'saveSnapshot' | 'readSnapshot'>;
   readonly snapshotAfter: number;
@@ -54,7 +54,7 @@ export async function restoreSnapshot(
 }
 
 export class Applier {
-  readonly #around: Surroundings;
+  readonly #around: ApplierParts;
   /** Committed proposals whose entries are not applied yet, by index. */
   readonly #proposals = new Map<number, { readonly requestId: number; readonly outcome: Committed }>();
   /** Queries that wait for an entry to be committed here. */
@@ -71,7 +71,7 @@ export class Applier {
   #received: Uint8Array[] = [];
   #waitsFor: string | null = null;
 
-  constructor(around: Surroundings) {
+  constructor(around: ApplierParts) {
     this.#around = around;
     this.#handedIndex = around.store.initial.snapshot?.position.index ?? asLogIndex(0);
     this.#appliedIndex = this.#handedIndex;

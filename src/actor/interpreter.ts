@@ -24,7 +24,7 @@ import type { Timers } from './timers.js';
 import type { Transport } from './transport.js';
 import type { VoteLog } from './vote-log.js';
 
-interface Surroundings {
+interface InterpreterParts {
   readonly loop: EventLoop;
   readonly store: Store;
   readonly timers: Pick<Timers, 'set' | 'clear'>;
@@ -38,14 +38,14 @@ interface Surroundings {
 }
 
 export class Interpreter {
-  readonly #around: Surroundings;
+  readonly #around: InterpreterParts;
   readonly #flushed: WrittenLog;
   /** The write under way. */
   #write: { readonly effect: PersistEffect; readonly sinceMs: number } | null = null;
 
   #wroteMs = 0;
 
-  constructor(around: Surroundings) {
+  constructor(around: InterpreterParts) {
     this.#around = around;
     const { base, entries } = around.store.initial;
     this.#flushed = { base: base?.position ?? startOfLog, entries: [...entries] };

@@ -14,7 +14,7 @@ import { expiryOf, type Expiry } from './mail.js';
 const fine: ReadonlySet<TimerName> = new Set(['election', 'preVote', 'vote']);
 
 /** Whether this timer is met exactly, and its expiry reported. */
-export function isFine(timer: TimerName): boolean {
+export function isPrecise(timer: TimerName): boolean {
   return fine.has(timer);
 }
 
@@ -82,7 +82,7 @@ export class Timers {
 
   /** @returns how long the event loop waits before it looks again; 0: until its next turn */
   #delayMs(timer: TimerName, remainingMs: number): number {
-    const spins = this.#spins && isFine(timer);
+    const spins = this.#spins && isPrecise(timer);
     return remainingMs <= (spins ? spinMs : 0) ? 0 : delayMsFor(spins, remainingMs);
   }
 

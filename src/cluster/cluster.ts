@@ -25,7 +25,7 @@ import type { ClusterEvent, Direction } from './events.js';
 import type { Leader } from './leader-view.js';
 import { onAbort, timeLimit } from '../actor/lifeline.js';
 import { resolveLinkPolicy, type LinkPolicy } from './link.js';
-import { checkListener, isElsewhere, Nodes } from './nodes.js';
+import { checkListener, mayAskAnother, Nodes } from './nodes.js';
 import { checkNiceness } from './priority.js';
 import { transferFailed, type Answered, type Applied, type LogEntry } from './remote-node.js';
 import type { ClusterStatus, FromSupervisor } from './protocol.js';
@@ -283,7 +283,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
         if (isWanted(next)) return next;
         throw transferFailed(next.id, `${heir} was told to take over, and was not elected`);
       } catch (error) {
-        if (!(error instanceof ElectorateError) || !isElsewhere(error, leader)) throw error;
+        if (!(error instanceof ElectorateError) || !mayAskAnother(error, leader)) throw error;
         this.#nodes.retire(leader);
       }
     }

@@ -25,7 +25,7 @@ import {
 } from './host-frames.js';
 import { findSecret, secretHeader } from './host-secret.js';
 import type { FromHosted, ToHosted } from './hosted-node.js';
-import { NodeProcess, Sockets, type Machines, type Signal } from './node-process.js';
+import { NodeProcess, Sockets, type Hosting, type Signal } from './node-process.js';
 import type { NodeSettings, NodeThreadListener } from './node-thread.js';
 
 /** How often a clock is read before a cluster starts. It goes on later. */
@@ -38,7 +38,7 @@ interface HostsInit {
   readonly certificate: string | null;
 }
 
-export class Hosts implements Machines {
+export class Hosts implements Hosting {
   readonly lines: Sockets = new Sockets();
   readonly #init: HostsInit;
   readonly #links: Link[] = [];

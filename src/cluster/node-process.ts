@@ -26,7 +26,7 @@ interface HostingProcess {
 }
 
 /** The machines on which the nodes of a cluster are processes. */
-export interface Machines {
+export interface Hosting {
   readonly lines: Lines<NodeProcess>;
   /** Called before the first life of these nodes. @throws ElectorateError `startFailed`, `invalidOption` */
   prepare(ids: readonly NodeId[]): Promise<void>;
@@ -39,7 +39,7 @@ export interface Machines {
 const loopback: Reach = { host: '127.0.0.1', name: '127.0.0.1', credentials: null };
 
 /** For `placement: 'processes'`. */
-export function thisMachine(): Machines {
+export function thisMachine(): Hosting {
   return {
     lines: new Sockets(),
     prepare: async () => {},

@@ -14,7 +14,7 @@ import { isDiskFull, restartDelayMs } from './restart-policy.js';
 import type { Router } from './router.js';
 
 /** The parts of the cluster's supervisor that this uses. */
-interface Surroundings {
+interface NodeSupervisorParts {
   /** More than none when the node was removed, and is added again. */
   readonly livesBefore: number;
   readonly router: Pick<Router<NodeLife>, 'disconnect' | 'route'> & {
@@ -58,7 +58,7 @@ interface CurrentLife {
 /** Verbs on a node that is not running throw `nodeDown`. */
 export class NodeSupervisor {
   readonly id: NodeId;
-  readonly #around: Surroundings;
+  readonly #around: NodeSupervisorParts;
   #lifecycle: SupervisedNode['lifecycle'] = 'down';
   #incarnation: number;
   #current: CurrentLife | null = null;
@@ -77,7 +77,7 @@ export class NodeSupervisor {
   #hasBegun = false;
   #stopping = false;
 
-  constructor(id: NodeId, around: Surroundings) {
+  constructor(id: NodeId, around: NodeSupervisorParts) {
     this.id = id;
     this.#around = around;
     this.#incarnation = around.livesBefore;

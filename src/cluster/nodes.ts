@@ -154,7 +154,7 @@ export class Nodes {
       } catch (error) {
         if (!(error instanceof ElectorateError)) throw error;
         if (error.code === 'leaderUnconfirmed') await this.#nextHeartbeat(options);
-        else if (isElsewhere(error, leader)) this.retire(leader);
+        else if (mayAskAnother(error, leader)) this.retire(leader);
         else throw error;
       }
     }
@@ -195,7 +195,7 @@ export class Nodes {
         if (!(error instanceof ElectorateError)) throw error;
         const isBusy = error.code === 'leaderUnconfirmed' || (isRetry && error.code === 'mailboxFull');
         if (isBusy) await this.#nextHeartbeat(options);
-        else if (isElsewhere(error, leader)) this.retire(leader);
+        else if (mayAskAnother(error, leader)) this.retire(leader);
         else throw error;
       }
     }
@@ -273,7 +273,7 @@ export class Nodes {
 }
 
 /** The leader that was asked has replicated nothing, and another node may lead: one that can't write does not. */
-export function isElsewhere({ code, details }: ElectorateError, asked: Leader): boolean {
+export function mayAskAnother({ code, details }: ElectorateError, asked: Leader): boolean {
   return details['node'] === asked.id && ['notLeader', 'nodeDown', 'storeFailed'].includes(code);
 }
 

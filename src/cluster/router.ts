@@ -15,7 +15,7 @@ import { Wiring } from './wiring.js';
 
 export type RejectionReason = 'spoofedSender' | 'unknownAddressee' | 'malformed';
 
-interface Surroundings<C> {
+interface RouterParts<C> {
   readonly nowMs: () => number;
   readonly setAlarm: SetAlarm;
   /** Called for each message that a node may not send. */
@@ -60,13 +60,13 @@ export class Router<
 > {
   readonly #links = new Map<NodeId, Map<NodeId, Link>>();
   readonly #connected = new Map<NodeId, C>();
-  readonly #surroundings: Surroundings<C>;
+  readonly #surroundings: RouterParts<C>;
   readonly #underWay: DelayLine<Carried>;
   readonly #seed: number;
   readonly #meter = new Meter();
   readonly #lines: Lines<C>;
 
-  constructor(ids: readonly NodeId[], seed: number, surroundings: Surroundings<C>) {
+  constructor(ids: readonly NodeId[], seed: number, surroundings: RouterParts<C>) {
     this.#surroundings = surroundings;
     this.#underWay = new DelayLine(surroundings.setAlarm, (due) => this.#deliver(due));
     this.#seed = seed;

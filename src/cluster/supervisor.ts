@@ -25,15 +25,15 @@ import type { ClusterStatus, FromSupervisor, SupervisorInit } from './protocol.j
 import { Router, type RejectionReason } from './router.js';
 import { deriveSeed } from './seeds.js';
 
-type Machines = import('./node-process.js').Machines;
+type Hosting = import('./node-process.js').Hosting;
 
 /** Called once, by the entry point of the thread. It ends when its ports are closed from the other side. */
 export async function runSupervisor(init: SupervisorInit): Promise<void> {
-  answerCalls(init.controlPort, new Supervisor(init, await machinesFor(init)));
+  answerCalls(init.controlPort, new Supervisor(init, await hostingFor(init)));
 }
 
 /** Null: the nodes are threads here. The others are loaded only where they are used: they bring a network along. */
-async function machinesFor({ group, options }: SupervisorInit): Promise<Machines | null> {
+async function hostingFor({ group, options }: SupervisorInit): Promise<Hosting | null> {
   const { hosts, certificate, placement } = options;
   if (hosts !== null) return new (await import('./hosts.js')).Hosts({ group, hosts, certificate });
   return placement === 'processes' ? (await import('./node-process.js')).thisMachine() : null;
@@ -51,22 +51,22 @@ export class Supervisor {
   /** How many lives a removed node has had. If it is added again, nobody may take the next one for a life that has ended. */
   readonly #livesOfRemoved = new Map<NodeId, number>();
   readonly #router: Router<NodeLife>;
-  readonly #machines: Machines | null;
+  readonly #hosting: Hosting | null;
   readonly #threadId = osThreadId();
   readonly #rejectionReports = new Map<NodeId, Throttle>();
   #lastEventId = 0;
   #stopping = false;
 
-  /** @param machines null: nodes are threads of this process */
-  constructor(init: SupervisorInit, machines: Machines | null = null) {
+  /** @param hosting null: nodes are threads of this process */
+  constructor(init: SupervisorInit, hosting: Hosting | null = null) {
     this.#init = init;
-    this.#machines = machines;
+    this.#hosting = hosting;
     // Behind the seeds of the nodes.
     this.#router = new Router(init.nodes, deriveSeed(init.options.seed, init.nodes.length, 0), {
       nowMs: sharedNowMs,
       setAlarm: alarmsOn(sharedNowMs),
       onRejected: (id, reason, detail) => this.#reportRejection(id, reason, detail),
-      ...(machines === null ? {} : { lines: machines.lines }),
+      ...(hosting === null ? {} : { lines: hosting.lines }),
     });
     for (const id of init.nodes) this.#create(id, init.founded);
   }
@@ -76,7 +76,7 @@ export class Supervisor {
     // A thread has the priority of the thread that starts it.
     checkNiceness(this.#init.options.niceness, takePriority);
     try {
-      await this.#machines?.prepare(this.#init.nodes);
+      await this.#hosting?.prepare(this.#init.nodes);
       const begins = await this.#launch(this.#nodes.values());
       if (this.#init.dataDir !== null) markFounded(this.#init.dataDir);
       if (this.#stopping) throw new ElectorateError('clusterStopped', 'The cluster was stopped');
@@ -173,7 +173,7 @@ export class Supervisor {
       nodes,
       router: this.#router.metrics(),
       supervisorThreadId: this.#threadId,
-      clockErrorMs: this.#machines?.clockErrorMs ?? 0,
+      clockErrorMs: this.#hosting?.clockErrorMs ?? 0,
     };
   }
 
@@ -182,7 +182,7 @@ export class Supervisor {
     const nodes = ids.map((id) => this.#create(id, this.#init.removed.includes(id)));
     this.#tellRoster();
     try {
-      await this.#machines?.prepare(ids);
+      await this.#hosting?.prepare(ids);
       const begins = await this.#launch(nodes.values());
       // Not before their stores are there: a store that is noted and missing counts as lost.
       await this.#noteNodes();
@@ -209,7 +209,7 @@ export class Supervisor {
     this.#stopping = true;
     await Promise.all([...this.#nodes.values()].map((node) => node.stop()));
     this.#router.close();
-    await this.#machines?.close();
+    await this.#hosting?.close();
   }
 
   #tellRoster(): void {
@@ -238,7 +238,7 @@ export class Supervisor {
       restart: options.restart,
       exitNotice: options.rules.exitNotice,
       createLife: (settings, listener) =>
-        this.#machines?.createLife(settings, listener) ?? new NodeThread(settings, nodeEntry, listener),
+        this.#hosting?.createLife(settings, listener) ?? new NodeThread(settings, nodeEntry, listener),
       settingsOf: (incarnation) =>
         // Before a second life, all nodes have had their stores open.
         this.#settingsOf(id, position, incarnation, incarnation > 1 ? foundedOf(store) : store),

@@ -24,7 +24,7 @@ const trustedShare = 0.8;
 /** A message as nodes exchange it, whatever form its entries have. */
 type AnyMessage = Message | FlatMessage;
 
-interface Surroundings<M extends AnyMessage> {
+interface AuthorityParts<M extends AnyMessage> {
   readonly id: NodeId;
   /** The own election timeout: the promise of a voter that tells none. */
   readonly timeoutMs: number;
@@ -54,7 +54,7 @@ interface Led {
 }
 
 export class Authority<M extends AnyMessage = FlatMessage> {
-  readonly #around: Surroundings<M>;
+  readonly #around: AuthorityParts<M>;
   /** Null: the node does not run. */
   #configuration: Configuration | null = null;
   #led: Led | null = null;
@@ -71,7 +71,7 @@ export class Authority<M extends AnyMessage = FlatMessage> {
   #held: (() => void)[] = [];
   #nextLook: { readonly atMs: number; readonly cancel: Cancel } | null = null;
 
-  constructor(around: Surroundings<M>) {
+  constructor(around: AuthorityParts<M>) {
     this.#around = around;
   }
 

@@ -15,7 +15,7 @@ export interface Mandate {
   isCurrent(): boolean;
 }
 
-interface Surroundings {
+interface MandatesParts {
   /** That of the service's thread. */
   readonly loop: EventLoop;
   readonly clocks: MachineClocks;
@@ -29,14 +29,14 @@ interface Surroundings {
 const sleepShare = 0.1;
 
 export class Mandates {
-  readonly #around: Surroundings;
+  readonly #around: MandatesParts;
   #cancelBeat: Cancel = () => {};
   #current: { readonly mandate: Mandate; readonly end: AbortController; offsets: ClockOffsets } | null = null;
   #cancelLook: Cancel = () => {};
   /** The newest term that has ended for the service: its mandate may still be on its way. */
   #endedTerm = 0;
 
-  constructor(around: Surroundings) {
+  constructor(around: MandatesParts) {
     this.#around = around;
     this.#beat();
   }

@@ -11,7 +11,7 @@ import { versions } from '../network/versions.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
 import { isOlder } from '../raft/log.js';
-import { found, readIntroduction, type Introduction } from './founding.js';
+import { decideFounding, readIntroduction, type Introduction } from './founding.js';
 import type { ResolvedReplicaOptions } from './options.js';
 
 /** How often the others are asked until their answers suffice, in ms. */
@@ -34,7 +34,7 @@ export async function awaitFounding(
       ),
     );
     signal.throwIfAborted();
-    const founding = found(self, options.members, new Map(answers));
+    const founding = decideFounding(self, options.members, new Map(answers));
     if ('configuration' in founding) return founding.configuration;
     onWaiting(founding.waitsFor);
     await sleep(askAgainMs, undefined, { signal });

@@ -39,7 +39,7 @@ const outsider: Configuration = { voters: [], oldVoters: null, learners: [] };
  * @param addresses of all members, this one included
  * @param answers of the others; a text says why there is none
  */
-export function found(
+export function decideFounding(
   self: Introduction,
   addresses: Readonly<Record<string, string>>,
   answers: ReadonlyMap<NodeId, Introduction | string>,

@@ -53,7 +53,7 @@ function leftOutText(id: NodeId, { number, survivor }: Generation): string {
 }
 
 /** The parts of the replica's supervisor that this uses. */
-interface Surroundings {
+interface GenerationsParts {
   /** Null: the node here takes no part. */
   hello(): Hello | null;
   configuration(): Configuration;
@@ -66,11 +66,11 @@ interface Surroundings {
 export class Generations {
   readonly #options: ResolvedReplicaOptions;
   readonly #signal: AbortSignal;
-  readonly #around: Surroundings;
+  readonly #around: GenerationsParts;
   /** The ids and addresses that were called in this round. A process that is called may call back, and so on without end. */
   readonly #called = new Set<string>();
 
-  constructor(options: ResolvedReplicaOptions, signal: AbortSignal, around: Surroundings) {
+  constructor(options: ResolvedReplicaOptions, signal: AbortSignal, around: GenerationsParts) {
     this.#options = options;
     this.#signal = signal;
     this.#around = around;

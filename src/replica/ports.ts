@@ -16,7 +16,7 @@ import { Switchboard, type Client } from './switchboard.js';
 
 type PortFrame = Extract<Frame, { type: 'port' }>;
 
-interface Surroundings {
+interface PortsParts {
   /** A monitor needs every event, whether or not the service listens. */
   readonly isMonitored: boolean;
   /** Sends to another process. False: there is no connection. */
@@ -28,7 +28,7 @@ interface Surroundings {
 }
 
 export class Ports {
-  readonly #around: Surroundings;
+  readonly #around: PortsParts;
   /** The ports of the node's life; null: it has none. */
   #switchboard: Switchboard | null = null;
   readonly #visitors = new Map<Visit, Client>();
@@ -37,7 +37,7 @@ export class Ports {
   /** The main thread's end of the ports of each other node. */
   readonly #bridges = new Map<NodeId, Readonly<Record<PortName, MessagePort>>>();
 
-  constructor(around: Surroundings) {
+  constructor(around: PortsParts) {
     this.#around = around;
   }
 

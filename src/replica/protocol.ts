@@ -25,9 +25,9 @@ export interface ReplicaInit {
 export type FromReplica =
   | FromSupervisor
   /** The service may act as leader of this term. */
-  | { readonly type: 'acting'; readonly term: Term; readonly offsets: ClockOffsets }
+  | { readonly type: 'mandateBegan'; readonly term: Term; readonly offsets: ClockOffsets }
   /** It may not any more, and confirms that it has stopped. */
-  | { readonly type: 'actedOut'; readonly term: Term; readonly reason: EndReason };
+  | { readonly type: 'mandateEnded'; readonly term: Term; readonly reason: EndReason };
 
 /** The part of a status that the supervisor knows. */
 export interface ProcessStatus {

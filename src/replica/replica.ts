@@ -352,10 +352,10 @@ export class Replica<M = undefined> implements AsyncDisposable {
         return this.#nodes.publish([message.event]);
       case 'life':
         return this.#addLife(message);
-      case 'acting':
+      case 'mandateBegan':
         this.#mandates.begin(message.term, message.offsets);
         return this.#leading.look();
-      case 'actedOut':
+      case 'mandateEnded':
         return this.#mandates.end(message.term, message.reason);
       default:
         return unreachable(message);

@@ -109,8 +109,8 @@ export class ReplicaSupervisor {
       loop: nodeEventLoop,
       tenure: new Tenure(tenure),
       tell: (service) => this.#thread?.tellService(service),
-      begin: (term, offsets) => this.#post({ type: 'acting', term, offsets }),
-      end: (term, reason) => this.#post({ type: 'actedOut', term, reason }),
+      begin: (term, offsets) => this.#post({ type: 'mandateBegan', term, offsets }),
+      end: (term, reason) => this.#post({ type: 'mandateEnded', term, reason }),
       send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
     });
     this.#ports = new Ports({

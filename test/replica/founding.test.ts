@@ -5,7 +5,7 @@ import { asyncProperty, assert } from 'fast-check';
 import { ask } from '../../src/network/ask.js';
 import { listen } from '../../src/network/server.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
-import { found, readIntroduction, type Introduction } from '../../src/replica/founding.js';
+import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/founding.js';
 import { spoilt, textOf } from '../network/spoilt.js';
 import { seeded } from '../seeded.js';
 
@@ -22,22 +22,26 @@ function answers(...given: (Introduction | readonly [string, string])[]): Map<No
   );
 }
 
-const formed = found(introduce('a'), addresses, answers(introduce('b'), introduce('c')));
+const formed = decideFounding(introduce('a'), addresses, answers(introduce('b'), introduce('c')));
 const founding = 'configuration' in formed ? formed.configuration : null;
 
 test('the first by name forms the group when all others have answered with empty stores', (t) => {
   t.deepEqual(founding?.voters, members);
   t.deepEqual(founding?.places?.['b'], { address: 'h:2', store: 'store of b' });
-  t.like(found(introduce('a'), addresses, answers(introduce('b'), ['c', 'silent'])), {
+  t.like(decideFounding(introduce('a'), addresses, answers(introduce('b'), ['c', 'silent'])), {
     waitsFor: 'c: silent',
   });
   const other = introduce('c', { members: ['a', 'c'].map(asNodeId) });
-  t.true('waitsFor' in found(introduce('a'), addresses, answers(introduce('b'), other)));
-  t.true('waitsFor' in found(introduce('b'), addresses, answers(introduce('a'), introduce('c'))));
+  t.true('waitsFor' in decideFounding(introduce('a'), addresses, answers(introduce('b'), other)));
+  t.true('waitsFor' in decideFounding(introduce('b'), addresses, answers(introduce('a'), introduce('c'))));
 });
 
 test('a founder takes the group over from anybody, while others are down', (t) => {
-  const answer = found(introduce('b'), addresses, answers(introduce('c', { founding }), ['a', 'silent']));
+  const answer = decideFounding(
+    introduce('b'),
+    addresses,
+    answers(introduce('c', { founding }), ['a', 'silent']),
+  );
   t.deepEqual(answer, { configuration: founding });
 });
 
@@ -45,7 +49,7 @@ test('an emptied store belongs to nobody, whatever its list of members says', (t
   for (const id of ['a', 'b']) {
     const self = introduce(id, { store: 'emptied' });
     const others = members.filter((other) => other !== id).map((other) => introduce(other, { founding }));
-    t.like(found(self, addresses, answers(...others)), { configuration: { voters: [] } });
+    t.like(decideFounding(self, addresses, answers(...others)), { configuration: { voters: [] } });
   }
 });
 
@@ -71,7 +75,7 @@ test('whatever a member answers, what follows from it can be written down, or th
       const introduced = await ask({ id, group: 'g', address }, null)
         .then((value) => readIntroduction(value, id, 'g'))
         .catch((error: Error) => error.message);
-      const result = found(introduce('a'), addresses, new Map([[id, introduced]]));
+      const result = decideFounding(introduce('a'), addresses, new Map([[id, introduced]]));
       t.deepEqual(JSON.parse(JSON.stringify(result)), result);
     }),
     { ...seeded(300), examples: [[textOf(laterOne(1))], [textOf(laterOne('nested'))]] },
