@@ -205,6 +205,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'descending[quorumSize(voters.length) - 1]',
       'descending[voters.length - 1]',
     ],
+    [
+      'one voter less than a quorum is enough',
+      'descending[quorumSize(voters.length) - 1]',
+      'descending[Math.max(0, quorumSize(voters.length) - 2)]',
+    ],
   ],
 
   'raft/log.ts': [
@@ -368,6 +373,12 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'state.responsive = [];',
     ],
     ['whoever takes over has no token', ', { leaderId: from, term, counter });', ');'],
+    [
+      'a successor begins with a pre-vote',
+      '  becomeCandidate(turn, { leaderId: from, term, counter });\n}',
+      "  state.leaderId = null;\n  openPreVote(turn);\n}\nimport { openPreVote } from './roles.js';",
+    ],
+    ['a leader takes proposals while it hands over', 'return transfer !== null || (role', 'return (role'],
   ],
 
   'raft/peak.ts': [
@@ -1008,6 +1019,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'round: { incarnation: state.incarnation, counter',
       'round: { incarnation: 1, counter',
     ],
+    [
+      'a deposed leader calls its proposals committed',
+      "{ requestId } of pending) reply(turn, requestId, { type: 'outcomeUnknown' })",
+      "{ requestId, index } of pending) reply(turn, requestId, { type: 'committed', index, term: state.currentTerm })",
+    ],
   ],
 
   'raft/votes.ts': [
@@ -1175,6 +1191,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       "reason === 'leaseLive' ? leaseRemainingMs(state, time) : null",
       'null',
     ],
+    [
+      'a learner gives no vote',
+      '  if (request.term < state.currentTerm) return',
+      "  if (configurationInForce(state.log).configuration.learners.includes(state.id)) return 'notInConfiguration';\n  if (request.term < state.currentTerm) return",
+    ],
   ],
 
   'raft/follower.ts': [
@@ -1337,12 +1358,27 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ['the answer does not count the entries', 'entryCount: message.entries.length', 'entryCount: 0'],
     ['the answer does not echo the term', 'requestTerm: message.term', 'requestTerm: state.currentTerm'],
     ['a mismatch is a success', 'answer(turn, message, false, hint)', 'answer(turn, message, true, hint)'],
+    [
+      'the first entry of a log is always a conflict',
+      '(entry) => !holds(log, entry)',
+      '(entry) => entry.index === 1 || !holds(log, entry)',
+    ],
+    [
+      'an answer vouches for the whole log',
+      'entryCount: message.entries.length',
+      'entryCount: lastIndexOf(state.log) - message.prevLog.index',
+    ],
   ],
 
   'raft/reads.ts': [
     ['§6.4: a read needs no proof', 'reads[0].askedMs <= provenMs', 'true'],
     ['§6.4: a new leader answers reads at once', ' || !leadership.ready', ''],
     ['each read has a round of its own', ' || leadership.readRoundMs > provenMs', ''],
+    [
+      '§6.4: a new leader reads at the commit that it knew',
+      'Math.max(reads[0].index, leadership.firstIndex)',
+      'reads[0].index',
+    ],
   ],
 
   'actor/applier.ts': [
@@ -1388,6 +1424,37 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'if (false) begin',
     ],
     ['an answer that says nothing new is answered', ' && peer.receipt.bytes !== reply.receivedBytes', ''],
+    [
+      'entries behind a snapshot go, though they follow it',
+      'holds(log, snapshot.position) || lastIndexOf',
+      'lastIndexOf',
+    ],
+    ['a snapshot below the commit is kept', 'if (index > state.commitIndex) {', 'if (true) {'],
+    [
+      'a snapshot is never begun again',
+      'peer.receipt.bytes !== reply.receivedBytes',
+      'peer.receipt.bytes < reply.receivedBytes',
+    ],
+    [
+      'a life begins with a commit below its snapshot',
+      'Math.max(state.commitIndex, snapshot.position.index)',
+      'state.commitIndex',
+    ],
+    [
+      'a snapshot makes a learner campaign',
+      '  noteConfiguration(turn, configuration);\n  answer(turn, position);\n}',
+      "  armTimer(turn, 'election', state.timeoutMs);\n  answer(turn, position);\n}\nimport { armTimer } from './turn.js';",
+    ],
+    [
+      'the configuration with the higher index outlives a snapshot',
+      '  beginLogAt(turn, snapshot);\n  state.commitIndex = position.index;',
+      '  const own = configurationInForce(state.log);\n  beginLogAt(turn, own.position.index > snapshot.inForce.position.index ? { ...snapshot, inForce: own } : snapshot);\n  state.commitIndex = position.index;',
+    ],
+    [
+      'a snapshot from before a node was added counts',
+      'reply.position.index < (peer.added?.index ?? 0)',
+      'false',
+    ],
   ],
 
   'raft/leader.ts': [
@@ -1527,6 +1594,16 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'leadership === null || !isLeaderConfirmed(state, time)',
       'leadership === null',
     ],
+    [
+      'an answer from before a node was added counts',
+      '  if (peer.added !== null && message.sent.nowMs < peer.added.nowMs) return;\n',
+      '',
+    ],
+    [
+      'an answer proves the moment of its arrival',
+      '  noteContact(state, peer, message);\n  hasten',
+      '  noteContact(state, peer, { ...message, sent: time });\n  hasten',
+    ],
   ],
 
   'raft/replicator.ts': [
@@ -1613,6 +1690,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ['a leader is established again and again', '  state.leadership.answered = null;\n', ''],
     ['heartbeats tell no commit', 'LogIndex = turn.state.commitIndex', 'LogIndex = asLogIndex(0)'],
     ['messages are not stamped', '    sent: time,', '    sent: { nowMs: 0, runningMs: 0 },'],
+    [
+      'a heartbeat builds on a forgotten entry',
+      'peer.matchIndex < turn.state.log.base.index ? 0 : peer.matchIndex',
+      'peer.matchIndex',
+    ],
   ],
 
   'machine/sessions.ts': [

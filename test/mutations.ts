@@ -41,7 +41,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
       ' ',
     ),
-    ...'messages time log progress configuration random ballot replay reads snapshots'.split(' '),
+    ...'messages time log progress configuration random ballot replay reads snapshots others-bugs'.split(' '),
   ]
     .map((name) => `raft/${name}.test.js`)
     .concat(

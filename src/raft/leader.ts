@@ -125,6 +125,8 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   const peer = leadership.peers.find(({ id }) => id === message.from);
   const matched = message.prevLogIndex + message.entryCount;
   if (peer === undefined || message.sent.nowMs > time.nowMs || matched > lastIndexOf(state.log)) return;
+  // A node that was removed and added again may have answered this from a store that is gone.
+  if (peer.added !== null && message.sent.nowMs < peer.added.nowMs) return;
 
   const sinceMs = state.gaps === null ? 0 : quorumContactMs(state, time, 'runningMs');
   noteContact(state, peer, message);

@@ -232,8 +232,9 @@ function keepPeers({ state, time }: Turn, leadership: Leadership, lastIndex: Log
   const removedUntilMs = time.nowMs + farewellTimeouts * state.timeoutMs;
   // One that was removed and is added again may come with an empty store.
   const known = peers.filter((peer) => peer.removedUntilMs === null);
+  const added = { index: lastIndexOf(state.log), nowMs: time.nowMs };
   leadership.peers = members.map(
-    (id) => known.find((peer) => peer.id === id) ?? createProgress(id, lastIndex),
+    (id) => known.find((peer) => peer.id === id) ?? { ...createProgress(id, lastIndex), added },
   );
   for (const peer of peers) {
     if (members.includes(peer.id)) continue;

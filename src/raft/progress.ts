@@ -50,6 +50,8 @@ export interface Progress {
   heartbeatsAnswered: number;
   /** Its place among the successors, from 0; null for a learner, and without the rule. */
   successorRank: number | null;
+  /** The entry with which this leader added it, and when; null: it was a member at the election. */
+  readonly added: { readonly index: LogIndex; readonly nowMs: number } | null;
   /** When it is given up, on the `now` clock: it was removed, and has only to learn of that. Null: it is a member. */
   removedUntilMs: number | null;
 }
@@ -72,6 +74,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex): Progress {
     heard: noPeak,
     heartbeatsAnswered: 0,
     successorRank: null,
+    added: null,
     removedUntilMs: null,
   };
 }

@@ -18,7 +18,7 @@ import {
 } from './log.js';
 import type { SnapshotPart, SnapshotPartReply } from './messages.js';
 import { advance, type Progress } from './progress.js';
-import { advanceCommit, resume } from './replicator.js';
+import { advanceCommit, replicate, resume } from './replicator.js';
 import type { RaftState } from './state.js';
 import type { Time } from './time.js';
 import { observe, persistLog, send, type Turn } from './turn.js';
@@ -163,6 +163,7 @@ export function handleSnapshotPartReply(turn: Turn, reply: SnapshotPartReply): v
   if (peer === undefined || reply.term !== state.currentTerm) return;
   if (reply.installed) {
     if (reply.position.index <= peer.matchIndex || reply.position.index > lastIndexOf(state.log)) return;
+    if (reply.position.index < (peer.added?.index ?? 0)) return probeBehind(turn, peer, reply.position);
     advance(peer, reply.position.index);
     advanceCommit(turn);
     resume(turn, peer);
@@ -170,4 +171,17 @@ export function handleSnapshotPartReply(turn: Turn, reply: SnapshotPartReply): v
     peer.receipt.bytes = reply.receivedBytes;
     resume(turn, peer);
   }
+}
+
+/**
+ * Sends the entries behind a snapshot without counting the snapshot as held: their answer will prove it. The snapshot is older than
+ * the entry that added the peer, so the report may come from an earlier store of a node that was removed and added again.
+ */
+function probeBehind(turn: Turn, peer: Progress, { index }: LogPosition): void {
+  if (peer.nextIndex > index) return;
+  // It no longer counts as installing, which a leader waits for without a limit.
+  peer.receipt = { index, bytes: 0 };
+  peer.nextIndex = asLogIndex(index + 1);
+  peer.inFlight = [];
+  replicate(turn, peer);
 }

@@ -75,6 +75,8 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
           })),
           answeredInMs: 0,
           heartbeatsAnswered: 0,
+          // The time only makes a leader drop answers, as a link may do as well.
+          added: peer.added === null ? null : { ...peer.added, nowMs: Number.NEGATIVE_INFINITY },
           removedUntilMs: peer.removedUntilMs === null ? null : Math.max(0, peer.removedUntilMs - time.nowMs),
         }))
         .toSorted((a, b) => compare(a.id, b.id)),
