@@ -509,6 +509,7 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
     ['a lease yields to another life of its leader', ' && incarnation === state.leaderIncarnation', ''],
     ['rule lease is not read', 'if (!state.options.rules.lease) return 0;', ''],
+    ['a node ignores the lease that it gave', 'state.leaseUntilMs - time.nowMs', '0'],
     ['the quorum check has no patience', '(state.options.quorumPatience - 1) * state.timeoutMs', '0'],
     ['the quorum check has patience nobody asked for', '(state.options.quorumPatience - 1)', '2'],
     [
@@ -1387,6 +1388,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'a large state is written down again and again',
       'Math.max(snapshotBytes, state.snapshot?.bytes ?? 0)',
       'snapshotBytes',
+    ],
+    [
+      '§6.4: a node answers a read before it has caught up',
+      'if (index > this.#handedIndex) {',
+      'if (false) {',
     ],
     ['readers wait for a node that has failed', 'return this.#giveUp();', 'return;'],
   ],

@@ -4,30 +4,13 @@
  * table goes there, and a line a file is printed. Works on a copy in a temporary folder. A survivor is a missing test: the exit code is 1, as it is when a
  * mutant's text no longer stands exactly once in its file.
  */
-import { execFileSync, spawn } from 'node:child_process';
-import {
-  copyFileSync,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { spawn } from 'node:child_process';
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { renderText } from '../src/report/text.js';
-import { mutants } from './mutants.js';
-
-interface Broken {
-  readonly name: string;
-  readonly file: string;
-  /** Where the broken file was compiled to. */
-  readonly compiled: string;
-}
+import { compile, createLane, type Broken } from './broken-copies.js';
 
 interface Verdict {
   readonly broken: Broken;
@@ -66,8 +49,6 @@ const limitsMs: Readonly<Record<string, number>> = {
   storage: 120_000,
 };
 
-const root = fileURLToPath(new URL('../../', import.meta.url));
-
 async function main(word: string, markdown: string | undefined): Promise<number> {
   const work = mkdtempSync(join(tmpdir(), 'electorate-mutations-'));
   const clean = (): void => rmSync(work, { recursive: true, force: true });
@@ -78,7 +59,7 @@ async function main(word: string, markdown: string | undefined): Promise<number>
     });
   }
   try {
-    const broken = compile(work, word);
+    const broken = compile(work, [word]);
     const lanes = Array.from({ length: availableParallelism() }, (_, lane) => createLane(work, lane));
     const [first] = lanes;
     for (const room of new Set(broken.map(({ file }) => file.slice(0, file.indexOf('/'))))) {
@@ -95,60 +76,6 @@ async function main(word: string, markdown: string | undefined): Promise<number>
   } finally {
     clean();
   }
-}
-
-/** Writes every broken file beside its original and compiles them all at once. */
-function compile(work: string, word: string): Broken[] {
-  const source = join(work, 'src');
-  for (const room of Object.keys(suites)) {
-    cpSync(join(root, 'src', room), join(source, room), { recursive: true });
-  }
-  const broken: Broken[] = [];
-  for (const [file, list] of Object.entries(mutants)) {
-    const original = readFileSync(join(source, file), 'utf8');
-    for (const [name, from, to] of list) {
-      const found = original.split(from).length - 1;
-      if (found !== 1)
-        throw new Error(`Expected the text of "${name}" once in ${file}, found it ${found} times: ${from}`);
-      if (!`${file} ${name}`.includes(word)) continue;
-      const stem = `${file.slice(0, -'.ts'.length)}.${broken.length}`;
-      writeFileSync(
-        join(source, `${stem}.ts`),
-        original.replace(from, () => to),
-      );
-      broken.push({ name, file, compiled: join(work, 'broken', `${stem}.js`) });
-    }
-  }
-  const compilerOptions = {
-    noCheck: true,
-    verbatimModuleSyntax: true,
-    target: 'es2022',
-    module: 'nodenext',
-    types: [],
-    rootDir: 'src',
-    outDir: 'broken',
-  };
-  writeFileSync(join(work, 'package.json'), '{ "type": "module" }');
-  writeFileSync(join(work, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['src'] }));
-  execFileSync(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-p', work], {
-    stdio: 'inherit',
-  });
-  return broken;
-}
-
-/** A compiled copy of the project whose only test file imports the others. */
-function createLane(work: string, index: number): string {
-  const lane = join(work, `lane-${index}`);
-  mkdirSync(lane);
-  cpSync(join(root, 'dist'), join(lane, 'dist'), { recursive: true });
-  cpSync(join(root, 'test', 'scenarios'), join(lane, 'test', 'scenarios'), { recursive: true });
-  symlinkSync(join(root, 'node_modules'), join(lane, 'node_modules'), 'junction');
-  const config = {
-    type: 'module',
-    ava: { files: ['dist/test/suite.test.js'], workerThreads: false, timeout: '10m' },
-  };
-  writeFileSync(join(lane, 'package.json'), JSON.stringify(config));
-  return lane;
 }
 
 /** Lets the tests of the broken file go first: they are the likeliest to notice, and to say what is wrong. */

@@ -151,9 +151,12 @@ function inOrder(faults: readonly ScheduledFault[]): ScheduledFault[] {
 }
 
 /** Runs a plan to its end or to the first broken rule. `observer` sees everything as well, for a readable trace. */
-export function runHistory(plan: HistoryPlan, observer: WorldObserver = {}): HistoryResult {
+export function runHistory(
+  plan: HistoryPlan,
+  observer: WorldObserver = {},
+  clients: RegisterClients = new RegisterClients(createRandom(plan.seed + 0.5e9)),
+): HistoryResult {
   const checker = new SafetyChecker();
-  const clients = new RegisterClients(createRandom(plan.seed + 0.5e9));
   const hash = new TraceHash();
   let world: World | null = null;
   const counted = { struck: 0 };

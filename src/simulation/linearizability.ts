@@ -1,5 +1,5 @@
 /**
- * Linearizability: could a single copy have given this history of reads and writes? The search of Wing and Gong (1993)
+ * Linearizability: could a single copy have given this history? The search of Wing and Gong (1993)
  * with the memory of Lowe (2017): every order of operations that respects real time is tried, and no set of operations
  * twice with the same value. Registers are independent (Herlihy and Wing 1990, locality), so each key is checked alone.
  */
@@ -8,9 +8,13 @@
 export interface Operation {
   readonly client: string;
   readonly key: string;
-  readonly kind: 'read' | 'write';
+  /** `cas`: compare-and-set, a write that is done only while the register holds `expected`. */
+  readonly kind: 'read' | 'write' | 'cas';
   /** The value written, or read; null: the register was never written. */
   readonly value: string | null;
+  readonly expected?: string | null;
+  /** The answer to a `cas`. */
+  readonly done?: boolean;
   readonly calledAt: number;
   /** Null: no answer. A write may then have taken effect at any later time, or never; such a read says nothing. */
   readonly returnedAt: number | null;
@@ -33,7 +37,7 @@ export function checkLinearizability(history: readonly Operation[]): Linearizabi
   for (const key of keys) {
     const operations = history
       .filter(
-        (operation) => operation.key === key && (operation.kind === 'write' || operation.returnedAt !== null),
+        (operation) => operation.key === key && (operation.kind !== 'read' || operation.returnedAt !== null),
       )
       .toSorted((a, b) => a.calledAt - b.calledAt);
     const search = searchOrder(operations);
@@ -75,17 +79,27 @@ function searchOrder(operations: readonly Operation[]): { found: boolean; longes
       if (last !== undefined) take(last, false);
       continue;
     }
-    if (operation.kind === 'read' && operation.value !== branch.value) continue;
+    const value = valueAfter(operation, branch.value);
+    if (value === undefined) continue;
     take(next, true);
     order.push(next);
     if (order.length > longestOrder.length) longestOrder = [...order];
-    const value = operation.kind === 'write' ? operation.value : branch.value;
     const open = openOperations(operations, taken);
     const key = `${open.join(' ')} ${JSON.stringify(value)}`;
     branches.push({ value, candidates: seen.has(key) ? [] : open, tried: 0 });
     seen.add(key);
   }
   return { found: false, longestOrder };
+}
+
+/** Undefined: a register that holds `before` would have given another answer. */
+function valueAfter(operation: Operation, before: string | null): string | null | undefined {
+  const { kind, value, expected, done, returnedAt } = operation;
+  if (kind === 'write') return value;
+  if (kind === 'read') return value === before ? before : undefined;
+  const matches = expected === before;
+  if (returnedAt !== null && done !== matches) return undefined;
+  return matches ? value : before;
 }
 
 /**
@@ -117,12 +131,15 @@ export function drawHistory(verdict: Extract<Linearizability, { linearizable: fa
     const bar = `${' '.repeat(from)}├${'─'.repeat(Math.max(0, to - from - 1))}${operation.returnedAt === null ? '┄' : '┤'}`;
     const order = longestOrder.indexOf(at);
     const place = order === -1 ? '  ?' : String(order + 1).padStart(3);
-    const what =
-      operation.kind === 'write' ? `write ${operation.value}` : `read → ${operation.value ?? 'nothing'}`;
-    return `${place} ${bar.padEnd(width + 1)} ${operation.client} ${what}`;
+    return `${place} ${bar.padEnd(width + 1)} ${operation.client} ${describe(operation)}`;
   });
   return [
     `key ${verdict.key}: no order explains these operations (?: not in the longest order found)`,
     ...lines,
   ].join('\n');
+}
+
+function describe({ kind, value, expected, done }: Operation): string {
+  if (kind === 'read') return `read → ${value ?? 'nothing'}`;
+  return kind === 'write' ? `write ${value}` : `write ${value} if ${expected ?? 'nothing'} → ${done ?? '?'}`;
 }

@@ -14,7 +14,7 @@ export interface Machine {
   readonly registers: ReadonlyMap<number, number>;
   /** Passed on from one machine to the next: only the newest may go on. */
   readonly sessions: Sessions;
-  /** To the last entry. The result of a write is the index of the entry that it was applied with. */
+  /** To the last entry. The result of a write is the index of the entry that it was applied with; negative: its `if` failed. */
   readonly reaction: Reaction;
 }
 
@@ -26,6 +26,8 @@ export function newMachine(): Machine {
 export interface Write {
   readonly write: number;
   readonly value: number;
+  /** It is done only while the register has this value; null stands for none. */
+  readonly if?: number | null | undefined;
 }
 
 export function applyEntry({ digest, registers, sessions }: Machine, entry: Entry): Machine {
@@ -33,6 +35,7 @@ export function applyEntry({ digest, registers, sessions }: Machine, entry: Entr
   const { hash, write } = effectOf(entry);
   let written = registers;
   const apply = (): Reaction => {
+    if (write?.if !== undefined && write.if !== (registers.get(write.write) ?? null)) return String(-index);
     if (write !== null) written = new Map(registers).set(write.write, write.value);
     return String(index);
   };

@@ -31,6 +31,8 @@ interface Call {
   readonly key: number;
   /** Null: it reads. */
   readonly write: number | null;
+  /** Undefined: it is no compare-and-set. */
+  readonly expected: Write['if'];
   readonly calledMs: number;
   ticket: Ticket | null;
   /** How often it was proposed with this ticket. */
@@ -47,6 +49,9 @@ interface Request {
 
 export class RegisterClients {
   readonly #random: RandomState;
+  readonly #compares: boolean;
+  /** By key, the value that was last read or written. */
+  readonly #seen = new Map<number, number | null>();
   readonly #history: Operation[] = [];
   readonly #clients: Client[] = Array.from({ length: clients }, (_, name) => ({
     name,
@@ -63,7 +68,9 @@ export class RegisterClients {
   #lastValue = 0;
   #lastName = clients - 1;
 
-  constructor(random: RandomState) {
+  /** @param compares half of the writes are a compare-and-set */
+  constructor(random: RandomState, compares = false) {
+    this.#compares = compares;
     this.#random = random;
     this.#maxSessions = drawInt(random, 2) === 0 ? clients - 1 : maxSessions;
   }
@@ -98,16 +105,21 @@ export class RegisterClients {
       call.askedMs = Number.NEGATIVE_INFINITY;
     } else if (typeof machine.reaction === 'string') {
       this.#checkResult(call, machine.reaction);
-      this.#finish(client, call, null, nowMs);
+      this.#finish(client, call, Number(machine.reaction) > 0 ? call.write : null, nowMs);
     } else {
       this.#expire(client, call);
     }
   }
 
+  /** Gives up the calls under way, and returns all that the clients saw. */
+  end(): readonly Operation[] {
+    this.#giveUp(Number.POSITIVE_INFINITY);
+    return this.#history;
+  }
+
   /** @throws SafetyViolation with a drawing of the history, when no order of operations explains it */
   check(): void {
-    this.#giveUp(Number.POSITIVE_INFINITY);
-    const verdict = checkLinearizability(this.#history);
+    const verdict = checkLinearizability(this.end());
     if (!verdict.linearizable) {
       throw new SafetyViolation('linearizability', `no order explains this history\n${drawHistory(verdict)}`);
     }
@@ -133,7 +145,7 @@ export class RegisterClients {
       world.request(id, { type: 'session', limit: this.#maxSessions }, requestId);
     } else {
       call.attempts += 1;
-      const json = JSON.stringify({ write: key, value: write } satisfies Write);
+      const json = JSON.stringify({ write: key, value: write, if: call.expected } satisfies Write);
       world.request(id, { type: 'command', json, ticket }, requestId);
     }
   }
@@ -143,7 +155,9 @@ export class RegisterClients {
     const isWrite = drawInt(this.#random, 2) === 0;
     if (isWrite) this.#lastValue += 1;
     const write = isWrite ? this.#lastValue : null;
-    return { key, write, calledMs, ticket: null, attempts: 0, askedMs: Number.NEGATIVE_INFINITY };
+    const compares = isWrite && this.#compares && drawInt(this.#random, 2) === 0;
+    const expected = compares ? (this.#seen.get(key) ?? null) : undefined;
+    return { key, write, expected, calledMs, ticket: null, attempts: 0, askedMs: Number.NEGATIVE_INFINITY };
   }
 
   /** Every attempt of a write has the same result, and no other write has it. */
@@ -170,10 +184,12 @@ export class RegisterClients {
     call.askedMs = Number.NEGATIVE_INFINITY;
   }
 
-  #finish(client: Client, call: Call, read: number | null, nowMs: number): void {
+  /** @param seen the value that was read or written; null: none */
+  #finish(client: Client, call: Call, seen: number | null, nowMs: number): void {
     if (client.call !== call) return;
     client.call = null;
-    this.#note(client, call, read, nowMs);
+    if (seen !== null) this.#seen.set(call.key, seen);
+    this.#note(client, call, seen, nowMs);
   }
 
   #giveUp(nowMs: number): void {
@@ -192,8 +208,8 @@ export class RegisterClients {
 
   #note(
     { name }: Client,
-    { key, write, calledMs }: Call,
-    read: number | null,
+    { key, write, expected, calledMs }: Call,
+    seen: number | null,
     returnedAt: number | null,
   ): void {
     // A read that nobody answered says nothing.
@@ -201,8 +217,10 @@ export class RegisterClients {
     this.#history.push({
       client: `c${name}`,
       key: `k${key}`,
-      kind: write === null ? 'read' : 'write',
-      value: write === null ? (read === null ? null : String(read)) : String(write),
+      kind: write === null ? 'read' : expected === undefined ? 'write' : 'cas',
+      value: (write ?? seen)?.toString() ?? null,
+      ...(expected !== undefined && { expected: expected?.toString() ?? null }),
+      ...(expected !== undefined && returnedAt !== null && { done: seen !== null }),
       calledAt: calledMs,
       returnedAt,
     });

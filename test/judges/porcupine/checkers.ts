@@ -1,0 +1,77 @@
+/** Porcupine and the project's own checker, and the outcome of a history that both have judged. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { runInNewContext } from 'node:vm';
+import { checkLinearizability, type Operation } from '../../../src/simulation/linearizability.js';
+import { lockKey, type History } from './history.js';
+
+/** In Porcupine's words. `Unknown`: the checker ran out of time. */
+type Verdict = 'Ok' | 'Illegal' | 'Unknown';
+
+export interface Verdicts {
+  readonly porcupine: Verdict;
+  readonly own: Verdict;
+}
+
+export type Outcome = 'passed' | 'failed' | 'undecided' | 'too few answers';
+
+/** A history passes only with so many answers to each of read, write and compare-and-set. */
+const leastAnswers = 5;
+
+export function hasGo(): boolean {
+  return spawnSync('go', ['version']).status === 0;
+}
+
+/** Without Go, says so and ends the process: in CI as a failure. */
+export function exitWithoutGo(): void {
+  if (hasGo()) return;
+  console.error('Nothing was judged: Porcupine needs Go 1.21 or later, and `go` is not on the PATH.');
+  process.exit(process.env['CI'] === 'true' ? 1 : 0);
+}
+
+export class Checkers {
+  readonly #program: string;
+
+  /** Compiles `main.go` into that folder. */
+  constructor(folder: string) {
+    this.#program = join(folder, 'porcupine');
+    const cwd = fileURLToPath(new URL('../../../../test/judges/porcupine/', import.meta.url));
+    execFileSync('go', ['build', '-buildvcs=false', '-o', this.#program, '.'], { cwd });
+  }
+
+  judge(operations: readonly Operation[], limitMs = 20_000): Verdicts {
+    return { porcupine: this.#run(operations, `-limit=${limitMs}ms`), own: ownVerdict(operations, limitMs) };
+  }
+
+  /** Writes Porcupine's picture of an illegal history. */
+  draw(operations: readonly Operation[], file: string): void {
+    this.#run(operations, `-picture=${file}`);
+  }
+
+  #run(operations: readonly Operation[], flag: string): Verdict {
+    if (operations.length === 0) return 'Ok';
+    const input = JSON.stringify({ operations });
+    return execFileSync(this.#program, [flag], { input, encoding: 'utf8' }).trim() as Verdict;
+  }
+}
+
+function ownVerdict(operations: readonly Operation[], timeout: number): Verdict {
+  const check = (): Verdict => (checkLinearizability(operations).linearizable ? 'Ok' : 'Illegal');
+  try {
+    return runInNewContext('check()', { check }, { timeout }) as Verdict;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return 'Unknown';
+    throw error;
+  }
+}
+
+export function outcomeOf({ operations, problems }: History, { porcupine, own }: Verdicts): Outcome {
+  if (porcupine === 'Illegal' || own === 'Illegal' || problems.length > 0) return 'failed';
+  if (porcupine !== 'Ok' || own !== 'Ok') return 'undecided';
+  const answered = operations.filter(({ key, returnedAt }) => key !== lockKey && returnedAt !== null);
+  const counts = ['read', 'write', 'cas'].map(
+    (wanted) => answered.filter(({ kind }) => kind === wanted).length,
+  );
+  return Math.min(...counts) < leastAnswers ? 'too few answers' : 'passed';
+}

@@ -1,0 +1,143 @@
+/** Clients at every node, which write, read and compare-and-set at the same time, and write down what they see. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { sharedNowMs } from '../../../src/actor/clock.js';
+import type { RandomState } from '../../../src/raft/random.js';
+import { drawInt } from '../../../src/simulation/faults.js';
+import type { Operation } from '../../../src/simulation/linearizability.js';
+import type { Answer, Group } from './group.js';
+import { pick } from './history.js';
+
+interface Key {
+  readonly name: string;
+  /** The value that was last read or written. A compare-and-set expects it. */
+  seen: string | null;
+  calls: number;
+  open: number;
+}
+
+const keysInUse = 3;
+/** Then a new key takes its place. Each open write doubles the work of a checker. */
+const mostOfKey = { calls: 400, open: 3 };
+const longPatienceMs = 4_000;
+
+export class Clients {
+  /** On the shared clock. Refused calls and unanswered reads are left out. */
+  readonly operations: Operation[] = [];
+  /** No new calls are made. */
+  isQuiet = false;
+  readonly #group: Group;
+  readonly #random: RandomState;
+  readonly #problems: string[];
+  readonly #keys: Key[] = [];
+  readonly #loops: Promise<void>[];
+  /** By node, how many writes were done there. */
+  readonly #writes = new Map<string, number>();
+  #lastNumber = 0;
+  #isOver = false;
+
+  constructor(group: Group, random: RandomState, problems: string[]) {
+    this.#group = group;
+    this.#random = random;
+    this.#problems = problems;
+    this.#loops = group.ids().flatMap((_, place) => [
+      this.#loop(place, ['write', 'cas', 'cas', 'read'], longPatienceMs),
+      this.#loop(place, ['write', 'cas', 'cas', 'read'], place === 0 ? 250 : longPatienceMs),
+      // An impatient reader has a recent call waiting when a stopped process wakes up.
+      this.#loop(place, ['read'], 150),
+    ]);
+  }
+
+  /** Resolves when a few more writes were done at each of these nodes. */
+  async writeAt(ids: readonly string[]): Promise<void> {
+    const before = new Map(this.#writes);
+    const isBehind = (id: string): boolean => (this.#writes.get(id) ?? 0) < (before.get(id) ?? 0) + 4;
+    while (!this.#isOver && ids.some(isBehind)) await sleep(20);
+  }
+
+  /** Reads every key at every node, those keys too that are no longer in use: a lost write shows. */
+  async readAll(): Promise<void> {
+    for (const key of this.#keys.slice()) {
+      for (const id of this.#group.ids()) {
+        while (!this.#isOver && (await this.#call('last', id, 'read', key, longPatienceMs)) !== 'read')
+          await sleep(20);
+      }
+    }
+  }
+
+  async end(): Promise<void> {
+    this.#isOver = true;
+    await Promise.all(this.#loops);
+  }
+
+  async #loop(place: number, kinds: readonly Operation['kind'][], patienceMs: number): Promise<void> {
+    let name = `c${this.#nextNumber()}`;
+    while (!this.#isOver) {
+      const ids = this.#group.ids();
+      if (!this.isQuiet) {
+        const kind = pick(this.#random, kinds);
+        const type = await this.#call(name, ids[place] ?? '', kind, this.#drawKey(), patienceMs);
+        // A client has one call at a time, and an open one never ends.
+        if (type === 'unknown' && kind !== 'read') name = `c${this.#nextNumber()}`;
+      }
+      // Calls come in bursts: they overlap, and the cores still rest.
+      const beatMs = 20 * ids.length;
+      await sleep(
+        drawInt(this.#random, 4) === 0 ? 0 : beatMs - (sharedNowMs() % beatMs) + drawInt(this.#random, 5),
+      );
+    }
+  }
+
+  #drawKey(): Key {
+    const inUse = this.#keys.filter(({ calls, open }) => calls < mostOfKey.calls && open < mostOfKey.open);
+    if (inUse.length === keysInUse) return pick(this.#random, inUse);
+    const key = { name: `k${this.#keys.length}`, seen: null, calls: 0, open: 0 };
+    this.#keys.push(key);
+    return key;
+  }
+
+  async #call(
+    name: string,
+    at: string,
+    kind: Operation['kind'],
+    key: Key,
+    patienceMs: number,
+  ): Promise<Answer['type']> {
+    const value = String(this.#nextNumber());
+    const request =
+      kind === 'read'
+        ? { get: key.name }
+        : { set: key.name, to: value, ...(kind === 'cas' && { if: key.seen }) };
+    const call = {
+      client: `${name} at ${at}`,
+      key: key.name,
+      kind,
+      value,
+      ...(kind === 'cas' && { expected: key.seen }),
+      calledAt: sharedNowMs(),
+    };
+    // A stopped process does not even say that the time is over.
+    const silence = sleep<Answer>(1.2 * patienceMs, { type: 'unknown' }, { ref: false });
+    const answer = await Promise.race([this.#group.call(at, request, patienceMs), silence]);
+    const returnedAt = sharedNowMs();
+    key.calls += 1;
+    if (answer.type === 'read') {
+      this.operations.push({ ...call, value: answer.value, returnedAt });
+      key.seen = answer.value;
+    } else if (answer.type === 'applied') {
+      this.operations.push({ ...call, ...(kind === 'cas' && { done: answer.done }), returnedAt });
+      if (answer.done) {
+        key.seen = value;
+        this.#writes.set(at, (this.#writes.get(at) ?? 0) + 1);
+      } else if (kind === 'write') this.#problems.push(`The write of ${value} was answered with false`);
+    } else if (answer.type !== 'refused' && kind !== 'read') {
+      this.operations.push({ ...call, returnedAt: null });
+      key.open += 1;
+    }
+    if (answer.type === 'unexpected') this.#problems.push(`A ${kind} at ${at} failed with ${answer.error}`);
+    return answer.type;
+  }
+
+  #nextNumber(): number {
+    return (this.#lastNumber += 1);
+  }
+}

@@ -1,0 +1,87 @@
+/** The faults that strike real processes. Each ends with all processes running; the caller heals the links. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Clients } from './clients.js';
+import type { Group } from './group.js';
+
+interface Scene {
+  readonly group: Group;
+  readonly clients: Clients;
+  /** The node that is struck: mostly the leader. */
+  readonly node: string;
+  readonly others: readonly string[];
+  /** One of the others. */
+  readonly second: string;
+  readonly timeoutMs: number;
+  /** Drawn: shorter or longer than an election takes. */
+  readonly forMs: number;
+}
+
+export const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
+  async kill({ group, node, forMs }) {
+    await group.kill(node);
+    await sleep(forMs);
+    await group.restart(node);
+  },
+  async killAll({ group }) {
+    await Promise.all(group.ids().map((id) => group.kill(id)));
+    await Promise.all(group.ids().map((id) => group.restart(id)));
+  },
+  async stop({ group, node, forMs }) {
+    await group.stop(node);
+    await sleep(forMs);
+    await group.resume(node);
+  },
+  /** The largest minority. */
+  async cutOff({ group, node, others, forMs, timeoutMs }) {
+    const companions = others.length / 2 - 1;
+    await separate(group, [node, ...others.slice(0, companions)], others.slice(companions));
+    await sleep(timeoutMs + forMs);
+  },
+  /** A leader's entries arrive, and the answers don't: clients propose again what is in the log already. */
+  async deafen({ group, node, others, forMs, timeoutMs }) {
+    await Promise.all(others.map((id) => group.cut(id, node)));
+    await sleep(3 * timeoutMs + forMs);
+  },
+  /** A leader wakes up after others have written, and nobody tells it. */
+  async stopAndCutOff({ group, clients, node, others, timeoutMs }) {
+    await group.stop(node);
+    await separate(group, [node], others);
+    await clients.writeAt(others);
+    await sleep(timeoutMs);
+    await group.resume(node);
+    await sleep(timeoutMs);
+  },
+  /** Clients rest, so that all logs are equal: only leases keep `second` from being elected beside the leader. */
+  async cutOneLink({ group, clients, node, second, timeoutMs }) {
+    clients.isQuiet = true;
+    await sleep(timeoutMs / 2);
+    await separate(group, [node], [second]);
+    await sleep(2 * timeoutMs);
+    clients.isQuiet = false;
+    await sleep(timeoutMs);
+  },
+  /** The next leader may be lost while logs still differ. */
+  async cutOffAndKill({ group, node, others, second, forMs }) {
+    await separate(group, [node], others);
+    await sleep(forMs);
+    await group.kill(second);
+    await group.heal();
+    await group.restart(second);
+  },
+  move: ({ group, node }) => group.move(node),
+  replace: ({ group, node }) => group.replace(node),
+};
+
+/** The faults of one history. Those that start no process cost little processor time, and strike twice. */
+export const usualKinds: readonly string[] = [
+  ...Object.keys(faults),
+  'stop',
+  'cutOff',
+  'deafen',
+  'stopAndCutOff',
+  'cutOneLink',
+];
+
+async function separate(group: Group, side: readonly string[], rest: readonly string[]): Promise<void> {
+  await Promise.all(side.flatMap((a) => rest.flatMap((b) => [group.cut(a, b), group.cut(b, a)])));
+}

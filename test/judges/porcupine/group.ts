@@ -1,0 +1,109 @@
+/** The processes that keep the map, as clients and faults see them. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ElectorateError, type ClusterEvent } from '../../../src/index.js';
+import type ReplicatedMap from '../../../src/machine/map.js';
+import type { Look } from './history.js';
+
+export type Request = Parameters<ReplicatedMap<string>['apply']>[0] | { readonly get: string };
+
+export type Answer =
+  | { readonly type: 'read'; readonly value: string | null }
+  | { readonly type: 'applied'; readonly done: boolean }
+  /** `refused`: the error promises that nothing was replicated. */
+  | { readonly type: 'refused' | 'unknown' }
+  | { readonly type: 'unexpected'; readonly error: string };
+
+/** The options of every node. */
+export interface Settings {
+  readonly stateMachine: string;
+  readonly electionTimeoutMs: number;
+  readonly quorumPatience: number;
+  readonly snapshotAfter: number;
+  readonly maxAppendEntries: number;
+}
+
+/** The notes that a group takes while it runs. */
+export interface Notes {
+  readonly problems: string[];
+  readonly looks: Look[];
+}
+
+export interface Group extends AsyncDisposable {
+  ids(): readonly string[];
+  leader(): Promise<string>;
+  /** Never rejects. May never resolve while that process is stopped. */
+  call(at: string, request: Request, patienceMs: number): Promise<Answer>;
+  /** SIGKILL. */
+  kill(id: string): Promise<unknown>;
+  restart(id: string): Promise<unknown>;
+  /** SIGSTOP. */
+  stop(id: string): Promise<unknown>;
+  resume(id: string): Promise<unknown>;
+  /** One direction. */
+  cut(from: string, to: string): Promise<unknown>;
+  heal(): Promise<unknown>;
+  /** Ends a node in order, and starts it with its store at a new address. */
+  move(id: string): Promise<unknown>;
+  /** Changes the members: a new node with an empty store takes the place of this one. */
+  replace(id: string): Promise<unknown>;
+}
+
+interface MapCalls {
+  propose(
+    command: Exclude<Request, { get: string }>,
+    options: { signal: AbortSignal },
+  ): Promise<{ result: boolean }>;
+  read(query: { get: string }, options: { signal: AbortSignal }): Promise<Readonly<Record<string, string>>>;
+}
+
+const refusals = new Set([
+  'nodeDown',
+  'unknownNode',
+  'notLeader',
+  'leaderUnconfirmed',
+  'mailboxFull',
+  'clusterStopped',
+]);
+
+/** Makes one call. Errors are taken at their word: a refused write that shows up later makes the history illegal. */
+export async function callMap(map: MapCalls, request: Request, patienceMs: number): Promise<Answer> {
+  const signal = AbortSignal.timeout(patienceMs);
+  try {
+    if ('get' in request)
+      return { type: 'read', value: (await map.read(request, { signal }))[request.get] ?? null };
+    return { type: 'applied', done: (await map.propose(request, { signal })).result };
+  } catch (error) {
+    const code = error instanceof ElectorateError ? error.code : '';
+    if (code === 'outcomeUnknown') return { type: 'unknown' };
+    if (error === signal.reason || refusals.has(code)) return { type: 'refused' };
+    return { type: 'unexpected', error: String(error) };
+  }
+}
+
+/** No fault here is a reason for a node to end by itself, as it does when one of its assertions fails. */
+export function problemsIn(event: ClusterEvent): string[] {
+  const hasFailed =
+    event.type === 'failed' || event.type === 'clusterFailed' || (event.type === 'exited' && !event.planned);
+  return hasFailed ? [`${event.node} ${event.type}: ${event.reason}`] : [];
+}
+
+const passing = new Set([
+  'changeInProgress',
+  'configurationChanged',
+  'catchUpFailed',
+  'newQuorumMissing',
+  'nodeDown',
+  'outcomeUnknown',
+]);
+
+/** Asks for a change of the members again, for as long as its error is one that a busy machine can cause. */
+export async function insist(change: () => Promise<void>): Promise<void> {
+  for (;;) {
+    try {
+      return await change();
+    } catch (error) {
+      if (!(error instanceof ElectorateError) || !passing.has(error.code)) throw error;
+      await sleep(100);
+    }
+  }
+}

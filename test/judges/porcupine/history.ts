@@ -1,0 +1,63 @@
+/** A history, as real processes and the simulation both write it. */
+import type { RandomState } from '../../../src/raft/random.js';
+import { drawInt } from '../../../src/simulation/faults.js';
+import type { Operation } from '../../../src/simulation/linearizability.js';
+
+/** Times are in milliseconds since its beginning. */
+export interface History {
+  readonly operations: readonly Operation[];
+  readonly faults: readonly { readonly kind: string; readonly atMs: number; readonly node?: string }[];
+  /** Failures that need no checker: a node has ended by itself, or the group answers no more. */
+  readonly problems: readonly string[];
+}
+
+/** One `isCurrent()` of a replica that was true. */
+export interface Look {
+  readonly id: string;
+  readonly term: number;
+  readonly calledAt: number;
+  readonly returnedAt: number;
+}
+
+export const lockKey = 'the right to lead';
+
+/**
+ * The right to lead as a lock, made of compare-and-set. A replica takes the lock with its first look of a term, and frees it with its
+ * last. It can take the lock only from the next lower term, so tokens have to grow as well.
+ */
+export function lockOperations(looks: readonly Look[]): Operation[] {
+  const reigns = new Map<string, readonly [first: Look, last: Look]>();
+  for (const look of looks) {
+    const holder = `${look.id} in ${look.term}`;
+    reigns.set(holder, [reigns.get(holder)?.[0] ?? look, look]);
+  }
+  const terms = [...reigns.values()].map(([{ term }]) => term).toSorted((a, b) => a - b);
+  return [...reigns].flatMap(([holder, [first, last]]) => {
+    const before = terms.findLast((term) => term < first.term);
+    return [
+      swap(first, before === undefined ? null : `free after ${before}`, holder),
+      swap(last, holder, `free after ${last.term}`),
+    ];
+  });
+}
+
+function swap({ id, calledAt, returnedAt }: Look, expected: string | null, value: string): Operation {
+  return { client: id, key: lockKey, kind: 'cas', value, expected, done: true, calledAt, returnedAt };
+}
+
+/** The operations on one key, with one answer changed: a read returns an earlier value, or a compare-and-set says the opposite. */
+export function withChangedAnswer(operations: readonly Operation[], random: RandomState): Operation[] {
+  const answered = operations.filter(({ kind, returnedAt }) => kind !== 'write' && returnedAt !== null);
+  const chosen = pick(random, answered);
+  const ofKey = operations.filter(({ key }) => key === chosen.key);
+  const at = ofKey.indexOf(chosen);
+  if (chosen.kind === 'cas') return ofKey.with(at, { ...chosen, done: chosen.done !== true });
+  const earlier = ofKey.slice(0, at).findLast(({ value }) => value !== chosen.value);
+  return ofKey.with(at, { ...chosen, value: earlier?.value ?? 'never written' });
+}
+
+export function pick<T>(random: RandomState, choices: readonly T[]): T {
+  const choice = choices[drawInt(random, choices.length)];
+  if (choice === undefined) throw new Error('There is nothing to choose from');
+  return choice;
+}

@@ -1,0 +1,68 @@
+/** A proxy on loopback before each replica. A cut holds bytes back and closes nothing, as a pulled cable does. */
+import { once } from 'node:events';
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import { helloHeader, readHello } from '../../../src/network/hello.js';
+
+const hello = new RegExp(`^${helloHeader}: (.*)$`, 'imu');
+
+export class Proxies {
+  readonly #servers = new Map<string, Server>();
+  readonly #sockets = new Set<Socket>();
+  /** By direction that is cut, the deliveries that wait. */
+  readonly #cuts = new Map<string, (() => void)[]>();
+
+  /** Leads connections from `port` to the replica at `target`. Its earlier port is closed. */
+  async open(id: string, port: number, target: number): Promise<void> {
+    this.#servers.get(id)?.close();
+    const server = createServer((caller) => {
+      this.#keep(caller);
+      let head = Buffer.alloc(0);
+      const readHead = (bytes: Buffer): void => {
+        head = Buffer.concat([head, bytes]);
+        if (!head.includes('\r\n\r\n')) return;
+        caller.off('data', readHead);
+        const from = readHello(hello.exec(head.toString())?.[1])?.id ?? 'nobody';
+        const callee = this.#keep(connect(target, '127.0.0.1'));
+        this.#deliver(`${from} ${id}`, () => callee.write(head));
+        this.#join(`${from} ${id}`, caller, callee);
+        this.#join(`${id} ${from}`, callee, caller);
+      };
+      caller.on('data', readHead);
+    });
+    this.#servers.set(id, server);
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+  }
+
+  cut(from: string, to: string): void {
+    if (!this.#cuts.has(`${from} ${to}`)) this.#cuts.set(`${from} ${to}`, []);
+  }
+
+  /** All that was held back arrives now, late. */
+  heal(): void {
+    for (const deliver of [...this.#cuts.values()].flat()) deliver();
+    this.#cuts.clear();
+  }
+
+  close(): void {
+    for (const server of this.#servers.values()) server.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #keep(socket: Socket): Socket {
+    this.#sockets.add(socket);
+    // The process at the other end may be killed at any time.
+    socket.on('error', () => {});
+    return socket.setNoDelay().on('close', () => this.#sockets.delete(socket));
+  }
+
+  #join(direction: string, from: Socket, to: Socket): void {
+    from.on('data', (bytes) => this.#deliver(direction, () => to.write(bytes)));
+    from.on('close', () => this.#deliver(direction, () => to.end()));
+  }
+
+  #deliver(direction: string, deliver: () => void): void {
+    const waiting = this.#cuts.get(direction);
+    if (waiting === undefined) deliver();
+    else waiting.push(deliver);
+  }
+}

@@ -1,0 +1,104 @@
+/** One history of real processes. The seed gives the options and the faults; the timing is the machine's. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { sharedNowMs } from '../../../src/actor/clock.js';
+import { messageOf } from '../../../src/errors.js';
+import { createRandom } from '../../../src/raft/random.js';
+import { drawInt, roundMs } from '../../../src/simulation/faults.js';
+import type { Operation } from '../../../src/simulation/linearizability.js';
+import { Clients } from './clients.js';
+import { faults } from './faults.js';
+import type { Group, Notes, Settings } from './group.js';
+import { lockOperations, pick, type History } from './history.js';
+
+export interface Plan {
+  readonly seed: number;
+  /** The faults to strike, in a drawn order. */
+  readonly kinds: readonly string[];
+  /** Asked after each fault. */
+  readonly isTimeOver: () => boolean;
+  readonly signal: AbortSignal;
+}
+
+/** A step takes about a second. One that takes this long is stuck, also on a busy machine. */
+const stuckMs = 120_000;
+
+export async function recordReal(
+  start: (nodes: number, settings: Settings, notes: Notes) => Promise<Group>,
+  { seed, kinds, isTimeOver, signal }: Plan,
+): Promise<History> {
+  const beganMs = sharedNowMs();
+  const random = createRandom(seed);
+  const timeoutMs = pick(random, [200, 300, 500]);
+  const settings = {
+    stateMachine: new URL('../../../src/machine/map.js', import.meta.url).href,
+    electionTimeoutMs: timeoutMs,
+    quorumPatience: pick(random, [1, 3]),
+    snapshotAfter: pick(random, [20, 200, 10_000]),
+    maxAppendEntries: pick(random, [4, 1024]),
+  };
+  const notes: Notes = { problems: [], looks: [] };
+  const struck: History['faults'][number][] = [];
+  const step = <T>(what: string, work: Promise<T>): Promise<T> => unlessStuck(what, work, signal);
+  let clients: Clients | undefined;
+  try {
+    await using group = await start(pick(random, [3, 3, 3, 5]), settings, notes);
+    clients = new Clients(group, createRandom(seed + 0.5e9), notes.problems);
+    await step('the first writes', clients.writeAt(group.ids()));
+    for (const left = [...kinds]; left.length > 0;) {
+      const [kind = ''] = left.splice(drawInt(random, left.length), 1);
+      const leader = await step('a leader', group.leader());
+      const node = drawInt(random, 4) > 0 ? leader : pick(random, group.ids());
+      const others = group.ids().filter((id) => id !== node);
+      const scene = {
+        group,
+        clients,
+        node,
+        others,
+        second: pick(random, others),
+        timeoutMs,
+        forMs: drawInt(random, 4 * timeoutMs),
+      };
+      struck.push({ kind, node, atMs: sharedNowMs() - beganMs });
+      await step(`the end of ${kind}`, Promise.resolve(faults[kind]?.(scene)));
+      await step('healed links', group.heal());
+      await step(`writes at every node after ${kind}`, clients.writeAt(group.ids()));
+      if (isTimeOver()) break;
+    }
+    await step('the last reads', clients.readAll());
+  } catch (error) {
+    notes.problems.push(messageOf(error));
+  }
+  await clients?.end();
+  const operations = [...(clients?.operations ?? []), ...lockOperations(notes.looks)];
+  return {
+    operations: operations.map((operation) => since(beganMs, operation)),
+    faults: struck,
+    problems: notes.problems,
+  };
+}
+
+async function unlessStuck<T>(what: string, work: Promise<T>, signal: AbortSignal): Promise<T> {
+  const ended = new AbortController();
+  const stuck = async (): Promise<never> => {
+    // In seconds that this process has seen, since the whole machine may stand still.
+    for (let waitedMs = 0; waitedMs < stuckMs; waitedMs += 1_000) {
+      signal.throwIfAborted();
+      await sleep(1_000, null, { signal: ended.signal });
+    }
+    throw new Error(`Waited ${stuckMs / 1_000} s for ${what}`);
+  };
+  try {
+    return await Promise.race([work, stuck()]);
+  } finally {
+    ended.abort();
+  }
+}
+
+function since(beganMs: number, operation: Operation): Operation {
+  const { calledAt, returnedAt } = operation;
+  return {
+    ...operation,
+    calledAt: roundMs(calledAt - beganMs),
+    returnedAt: returnedAt === null ? null : roundMs(returnedAt - beganMs),
+  };
+}

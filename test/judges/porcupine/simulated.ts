@@ -1,0 +1,95 @@
+/** Histories in virtual time, which their seeds repeat exactly. */
+import { fixedDelay } from '../../../src/delay.js';
+import { messageOf } from '../../../src/errors.js';
+import { coreOptions } from '../../../src/options.js';
+import { lastIndexOf } from '../../../src/raft/log.js';
+import { asNodeId } from '../../../src/raft/brands.js';
+import { createRandom } from '../../../src/raft/random.js';
+import { Agenda } from '../../../src/simulation/agenda.js';
+import { planHistory, runHistory } from '../../../src/simulation/history.js';
+import type { SimulatedNode } from '../../../src/simulation/node.js';
+import { RegisterClients } from '../../../src/simulation/register-clients.js';
+import { World } from '../../../src/simulation/world.js';
+import type { History } from './history.js';
+
+/** The faults and checks of `electorate simulate`, with clients that also compare-and-set. */
+export function recordSimulated(seed: number): History {
+  const plan = planHistory(seed, { profile: seed % 5 === 0 ? 'replicas' : 'mixed', nodes: [3, 4, 5] });
+  const clients = new RegisterClients(createRandom(seed + 0.5e9), true);
+  const { faults, violation } = runHistory(plan, {}, clients);
+  return {
+    operations: clients.end(),
+    faults: plan.faults.slice(0, faults).map(({ atMs, fault }) => ({ kind: fault.type, atMs })),
+    problems: violation === null ? [] : [violation.detail],
+  };
+}
+
+/**
+ * Figure 8 of the Raft paper, which drawn faults hardly ever bring about: a majority holds a write of an earlier term, and the write is
+ * undone all the same. The simulation's own checks are off, so that only the answers to clients count.
+ */
+export function recordFigure8(seed: number): History {
+  const clients = new RegisterClients(createRandom(seed + 0.5e9), true);
+  const world = new World(
+    {
+      seed,
+      configuration: { voters: ['n1', 'n2', 'n3'].map(asNodeId), oldVoters: null, learners: [] },
+      core: coreOptions({ maxAppendEntries: 1 }),
+      linkDelay: fixedDelay(1),
+      storeDelay: fixedDelay(0),
+      exitNoticeDelayMs: 0.2,
+      mailbox: { control: 1024, data: 1024 },
+    },
+    clients,
+  );
+  const agenda = new Agenda(world);
+  const call = (): void => agenda.at(world.nowMs + clients.act(world), call);
+  call();
+  agenda.run(3_000);
+  const faults = [{ kind: 'figure8', atMs: world.nowMs }];
+  const problems: string[] = [];
+  try {
+    strikeFigure8(world, agenda, clients);
+  } catch (error) {
+    problems.push(messageOf(error));
+  }
+  return { operations: clients.end(), faults, problems };
+}
+
+function strikeFigure8(world: World, { run }: Agenda, clients: RegisterClients): void {
+  const loseEntries = (): void => {
+    for (const from of world.nodes)
+      for (const to of world.nodes) world.setLink(from.id, to.id, { entriesLost: true });
+  };
+  const nextLeader = (): SimulatedNode => {
+    run(10_000, () => world.leader() !== undefined);
+    const leader = world.leader();
+    if (leader === undefined) throw new Error('Nobody was elected');
+    return leader;
+  };
+  // (a) The first leader takes writes that reach nobody.
+  const first = nextLeader();
+  loseEntries();
+  run(500);
+  world.crash(first.id);
+  // (b) The second leader has an entry of a later term in their place, which reaches nobody either.
+  const second = nextLeader();
+  world.crash(second.id);
+  // (c) The first leads again. The third node gets one old write, and no entry of the new term.
+  world.heal();
+  world.restart(first.id);
+  const lengths = world.nodes.map(({ state }) => lastIndexOf(state.log));
+  run(10_000, () =>
+    world.nodes.some((node, at) => node !== first && lastIndexOf(node.state.log) !== lengths[at]),
+  );
+  loseEntries();
+  // Clients give their writes up, and are free to read.
+  clients.end();
+  run(1_000);
+  // (d) The second leads again, and overwrites the old write.
+  for (const { id } of world.nodes) world.crash(id);
+  world.heal();
+  for (const { id } of world.nodes) if (id !== first.id) world.restart(id);
+  clients.end();
+  run(2_000);
+}
