@@ -21,6 +21,7 @@ export class Proxies {
         head = Buffer.concat([head, bytes]);
         if (!head.includes('\r\n\r\n')) return;
         caller.off('data', readHead);
+        // A caller that only asks who is there tells no name, and passes every cut.
         const from = readHello(hello.exec(head.toString())?.[1])?.id ?? 'nobody';
         const callee = this.#keep(connect(target, '127.0.0.1'));
         this.#deliver(`${from} ${id}`, () => callee.write(head));
