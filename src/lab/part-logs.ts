@@ -3,6 +3,7 @@
  * four followers, so that two of them hold what a quorum has and can win.
  */
 import type { Cluster } from '../cluster/cluster.js';
+import type { Delay } from '../delay.js';
 import type { NodeId } from '../raft/brands.js';
 import { drawBetween, type RandomState } from '../raft/random.js';
 import { statusOf, type Settled } from './settle.js';
@@ -13,6 +14,7 @@ const partingMs = 10_000;
 
 /**
  * Sends one entry after the other, each to one follower less. Heartbeats reach all.
+ * @param delay of the links, which they keep while they lose entries
  * @returns false when the leader was replaced meanwhile
  */
 export async function partLogs(
@@ -20,6 +22,7 @@ export async function partLogs(
   { leader, term }: Pick<Settled, 'leader' | 'term'>,
   random: RandomState,
   signal: AbortSignal,
+  delay: Delay | null = null,
 ): Promise<boolean> {
   const followers = shuffle(
     cluster.options.voters.filter((id) => id !== leader),
@@ -40,7 +43,7 @@ export async function partLogs(
     }
   };
   for (const [at, behind] of followers.slice(0, -1).entries()) {
-    await cluster.setLink(leader, behind, { entriesLost: true });
+    await cluster.setLink(leader, behind, { entriesLost: true, ...(delay === null ? {} : { delay }) });
     // The last entry reaches no quorum: its outcome is unknown to the end.
     const proposed = cluster.node(leader).propose(at, { signal });
     proposed.catch(() => {});

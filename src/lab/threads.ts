@@ -166,7 +166,7 @@ async function loseLeader(
   const firstWrite = async (limit: AbortSignal): Promise<unknown> => clients?.first(0, 0, limit);
   await within(electionLimitMs(cluster.options), signal, firstWrite);
   const isParted = cell.logs === 'different';
-  if (isParted && !(await partLogs(cluster, { leader, term }, random, signal))) {
+  if (isParted && !(await partLogs(cluster, { leader, term }, random, signal, cell.linkDelay))) {
     await setDelays(cluster, cell);
     return false;
   }
