@@ -11,6 +11,7 @@ import { cellOptionTable } from '../lab/cell.js';
 import { runExperiment, type ExperimentRun } from '../lab/experiment.js';
 import { faultNames, faults } from '../lab/faults.js';
 import { figure16OptionTable, measureFigure16 } from '../lab/figure-16.js';
+import { longLinksOptionTable, measureDynatune, measureWideArea } from '../lab/long-links.js';
 import { textOf } from '../lab/long-result.js';
 import type { Result } from '../lab/result.js';
 import { stress, stressOptionTable } from '../lab/stress.js';
@@ -143,6 +144,24 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     examples: ['figure-16', 'figure-16 --ranges 150-300,12-24 --elections 10000 --seed 1'],
     options: figure16OptionTable,
     measure: ([options], run) => measureFigure16(options, run),
+  },
+  'wide-area': {
+    summary: "measure the wide area of Ongaro's dissertation again",
+    description:
+      'Crashes leaders over links of 30 to 40 ms, with one or two of five servers failed, and lays the times beside those of ' +
+      'the dissertation; then the same with the rules of this project. Takes seconds, and ten minutes or more on threads.',
+    examples: ['wide-area', 'wide-area --elections 10000 --seed 1'],
+    options: longLinksOptionTable,
+    measure: ([options], run) => measureWideArea(options, run),
+  },
+  dynatune: {
+    summary: "lay the gain of the adaptive timeout beside Dynatune's",
+    description:
+      "Crashes leaders over links of 50 ms, with fixed timeouts like etcd's and with the adaptive one, and lays the gain " +
+      'beside the one published for Dynatune (2025). Takes seconds, and some minutes on threads.',
+    examples: ['dynatune', 'dynatune --engine threads'],
+    options: longLinksOptionTable,
+    measure: ([options], run) => measureDynatune(options, run),
   },
 };
 

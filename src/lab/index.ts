@@ -18,6 +18,7 @@ export type { Election } from './election.js';
 export { runExperiment, type ExperimentRun } from './experiment.js';
 export { explain } from './explain.js';
 export { measureFigure16 } from './figure-16.js';
+export { measureDynatune, measureWideArea } from './long-links.js';
 export { readResult } from './read.js';
 export type { CellResult, Result } from './result.js';
 export { stress } from './stress.js';

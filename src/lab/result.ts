@@ -19,7 +19,7 @@ export interface Result {
   /** The version of electorate. */
   readonly version: string;
   /** Which question was asked: it decides how the result is told. */
-  readonly experiment: 'bench' | 'figure-16' | 'ablate' | 'advise' | 'stress';
+  readonly experiment: 'bench' | 'figure-16' | 'wide-area' | 'dynatune' | 'ablate' | 'advise' | 'stress';
   readonly machine: Machine;
   /** False: it was ended before all runs were over, and this is what there is. */
   readonly complete: boolean;

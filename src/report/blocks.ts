@@ -92,6 +92,8 @@ export interface Line {
   readonly series: number;
   /** Measured or simulated here, computed by a formula, or published by others. */
   readonly origin: 'measured' | 'computed' | 'published';
+  /** Only a few points of the curve are known: straight lines join them, and no steps. */
+  readonly isSparse?: true;
   /** Ordered by x. */
   readonly points: readonly (readonly [x: number, y: number])[];
   /** The elections behind the points, where there are any. */

@@ -102,6 +102,14 @@ export function noticeOf(cells: readonly CellResult[]): string {
     : `The others have to notice its silence, unless they are told at once that its thread has ended (${listed(told)}).`;
 }
 
+/** Says how a crash over long links differs on threads; nothing in virtual time. */
+export function lostHeartbeats({ cells }: Result): Block[] {
+  const text =
+    'On threads a crash also destroys the heartbeats that are under way, so it is noticed one link delay sooner than in ' +
+    'virtual time or over a real network.';
+  return cells.some(({ cell }) => cell.engine === 'threads') ? [say(text)] : [];
+}
+
 /** Ends every report with all that one needs to measure it again. */
 export function conditions({ machine, cells, version }: Result): Block[] {
   const { node, cpu, cores, load } = machine;

@@ -5,10 +5,12 @@ import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
 import { say, type Report } from './blocks.js';
 import { endedEarly, isMeasured } from './conditions.js';
+import { dynatuneReport } from './dynatune.js';
 import { figure16Report } from './figure-16.js';
 import { stressReport } from './stress.js';
 import { sweepReport } from './sweep.js';
 import { throughputReport } from './throughput.js';
+import { wideAreaReport } from './wide-area.js';
 
 /** Cells in which nothing was measured yet are named as such, and no more is said of them. */
 export function reportOf(result: Result): Report {
@@ -29,6 +31,10 @@ function storyOf(result: Result, hadSeveralCells: boolean): Report {
     }
     case 'figure-16':
       return figure16Report(result);
+    case 'wide-area':
+      return wideAreaReport(result);
+    case 'dynatune':
+      return dynatuneReport(result);
     case 'ablate':
       return ablationReport(result);
     case 'advise':

@@ -6,6 +6,9 @@ import { inMs } from '../wording.js';
 import type { Block, Chart, Line } from './blocks.js';
 import { digits } from './words.js';
 
+/** Of fewer elections no conclusion is drawn about a published figure. */
+export const leastToCompare = 30;
+
 /** A row for each summary, with as many percentiles as its samples bear: of a few, the p99 is just the longest. */
 export function timesTable(
   name: string,

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { mean } from 'simple-statistics';
 import { fixedDelay } from '../../src/delay.js';
 import { coreOptions } from '../../src/options.js';
+import { wideAreaPercentiles } from '../../src/lab/published.js';
 import { standardRules, vanillaRules } from '../../src/raft/options.js';
 import { LostLeader } from '../../src/simulation/lost-leader.js';
 import { SafetyChecker } from '../../src/simulation/safety.js';
@@ -77,17 +77,6 @@ function wideAreaTimes(failed: number, trials: number): number[] {
 
 const publishedMeansMs = [null, 469, 632];
 
-/** The dissertation's §9.4: ms of an election by share of those that were no slower. */
-function publishedPercentiles(failed: number): { readonly share: number; readonly ms: number }[] {
-  const text = readFileSync(new URL('../../../data/thesis-wan-percentiles.csv', import.meta.url), 'utf8');
-  return text
-    .trimEnd()
-    .split('\n')
-    .map((line) => line.split(','))
-    .filter(([figure, dead]) => figure === 'multi-submission-failures.svg' && Number(dead) === failed)
-    .map(([, , share, ms]) => ({ share: Number(share), ms: Number(ms) }));
-}
-
 for (const failed of [0, 1, 2]) {
   test(`a wide-area cluster of five, ${failed} failed, elects as in the dissertation`, (t) => {
     const electedMs = wideAreaTimes(failed, 10_000);
@@ -95,9 +84,9 @@ for (const failed of [0, 1, 2]) {
     // With two failed every split vote shows our candidates' fresh timeouts (see figure 16).
     if (publishedMs !== null)
       t.true(Math.abs(mean(electedMs) / publishedMs - 1) < 0.03, `${mean(electedMs)}`);
-    const percentiles = publishedPercentiles(failed);
-    t.is(percentiles.length, 9);
-    for (const { share, ms } of percentiles) {
+    const percentiles = wideAreaPercentiles(failed, 'equal');
+    t.is(percentiles.size, 9);
+    for (const [share, ms] of percentiles) {
       const below = electedMs.filter((sample) => sample <= ms).length / electedMs.length;
       t.true(Math.abs(below - share) < 0.02, `${ms} ms: ${below} against ${share}`);
     }

@@ -43,11 +43,11 @@ export function drawLines({ lines, x, y }: Extract<Chart, { readonly type: 'line
       y: { label: y, zero: true },
       marks: [
         Plot.ruleY([0], { stroke: 'var(--muted)' }),
-        ...lines.map(({ points, series, origin }) =>
+        ...lines.map(({ points, series, origin, isSparse }) =>
           Plot.line(points, {
             x: '0',
             y: '1',
-            curve: origin === 'computed' ? 'linear' : 'step-after',
+            curve: origin === 'computed' || isSparse ? 'linear' : 'step-after',
             clip: true,
             stroke: seriesColour(series),
             strokeWidth: origin === 'published' ? 3 : 2.2,

@@ -1,0 +1,82 @@
+/** The gain of an adaptive timeout over etcd's fixed one, beside the gain that Dynatune has published. */
+import { dynatuneChange } from '../lab/published.js';
+import type { CellResult, Result } from '../lab/result.js';
+import { summarize } from '../lab/statistics.js';
+import { onPage, say, type Report } from './blocks.js';
+import { conditions, lostHeartbeats, warnings } from './conditions.js';
+import { byTime, cellCurves, leastToCompare } from './shared.js';
+import { digits, percent } from './words.js';
+
+/** Means, in ms. */
+interface Row {
+  readonly name: string;
+  readonly count: number;
+  readonly detection: number;
+  readonly outage: number;
+}
+
+export function dynatuneReport(result: Result): Report {
+  const rows = result.cells.flatMap(rowOf);
+  const enough = rows.filter(({ count }) => count >= leastToCompare);
+  const [base, adaptive] = ['like etcd', 'adaptive'].map((name) => enough.find((row) => row.name === name));
+  const change = (row: Row, figure: 'detection' | 'outage'): string =>
+    base === undefined || row === base || !enough.includes(row) ? '' : signed(row[figure] / base[figure] - 1);
+  const [detection, outage] = [signed(dynatuneChange.detection), signed(dynatuneChange.outage)];
+  return {
+    title: "Dynatune's setting, with the adaptive timeout of this project",
+    cells: result.cells,
+    blocks: [
+      ...warnings(result),
+      say(
+        base === undefined || adaptive === undefined
+          ? 'There are too few elections to compare with Dynatune.'
+          : `With all rules and the adaptive timeout: detection ${change(adaptive, 'detection')}, outage ${change(adaptive, 'outage')}. ` +
+              `Dynatune has published ${detection} and ${outage}.`,
+        'answer',
+      ),
+      say(
+        'Source: Shiozaki and Nakamura, Dynatune: Dynamic Tuning of Raft Election Parameters Using Network Measurement ' +
+          '(2025), arXiv:2507.15154. They changed etcd; here neither etcd nor Dynatune runs.',
+      ),
+      {
+        type: 'table',
+        head: ['Mean, ms', 'detection', 'change', 'outage', 'change'],
+        rows: [
+          ...rows.map((row) => [
+            row.name,
+            digits(row.detection),
+            change(row, 'detection'),
+            digits(row.outage),
+            change(row, 'outage'),
+          ]),
+          ['Dynatune', '', detection, '', outage],
+        ],
+        note:
+          'Like etcd: plain Raft with pre-vote, leases and quorum checks, timeouts of 1000 to 2000 ms, a heartbeat every ' +
+          '100 ms. Fixed: all rules of this project, 1000 ms, the same heartbeat. Adaptive: all rules, from 150 ms on, a ' +
+          'heartbeat every 30 ms.',
+      },
+      say(
+        "The published changes are those of the abstract. Assumed, and not checked against the full paper: five nodes, 50 ms one way without jitter or loss, etcd's " +
+          'default timeouts, writes that take no time, and means. Detection ends when the first node gives the crashed leader up, ' +
+          'the outage when the next leader is elected.',
+      ),
+      ...lostHeartbeats(result),
+      ...onPage(...cellCurves(result.cells)),
+      ...conditions(result),
+    ],
+  };
+}
+
+/** No row where nobody was elected: a warning tells of that. */
+function rowOf({ cell, elections }: CellResult): Row[] {
+  const won = byTime(elections);
+  if (won.length === 0) return [];
+  const detection = summarize(won.map(({ phases }) => phases.detect)).mean;
+  const outage = summarize(won.map(({ electedMs }) => electedMs)).mean;
+  return [{ name: cell.name, count: won.length, detection, outage }];
+}
+
+function signed(share: number): string {
+  return `${share < 0 ? '−' : '+'}${percent(Math.abs(share))}`;
+}

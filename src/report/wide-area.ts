@@ -1,0 +1,114 @@
+/** The wide-area elections of Ongaro's dissertation, measured again beside points of its curves. */
+import { wideAreaPercentiles, wideAreaSettings } from '../lab/published.js';
+import type { CellResult, Result } from '../lab/result.js';
+import { leastForP99, summarize } from '../lab/statistics.js';
+import { onPage, say, type Block, type Line, type Report } from './blocks.js';
+import { conditions, lostHeartbeats, warnings } from './conditions.js';
+import { byTime, curveOf, curvesChart, leastToCompare } from './shared.js';
+import { digits } from './words.js';
+
+type Setting = (typeof wideAreaSettings)[number] & {
+  readonly published: ReadonlyMap<number, number>;
+  readonly cells: readonly CellResult[];
+};
+
+const ruleWords = { vanilla: 'same rules', standard: 'all rules' };
+
+export function wideAreaReport(result: Result): Report {
+  const settings = wideAreaSettings
+    .map((setting): Setting => ({
+      ...setting,
+      published: wideAreaPercentiles(setting.failed, setting.logs),
+      cells: result.cells.filter(
+        ({ cell }) => cell.cluster.voters.length === setting.nodes && cell.logs === setting.logs,
+      ),
+    }))
+    .filter(({ cells }) => cells.length > 0);
+  return {
+    title: "The wide-area elections of Ongaro's dissertation, measured again",
+    cells: result.cells,
+    blocks: [
+      ...warnings(result),
+      say(answerOf(settings), 'answer'),
+      say(
+        'Source: Ongaro, Consensus: Bridging Theory and Practice (2014), §9.4 and §9.5. Five simulated servers, 30 to 40 ms ' +
+          'one way, timeouts of 300 to 600 ms.',
+      ),
+      {
+        type: 'table',
+        head: ['Until elected, ms', 'by', 'median', 'p90', 'p99', 'mean'],
+        rows: settings.flatMap(rowsOf),
+        note:
+          'Same rules: plain Raft, here. All rules: those of this project. The percentiles of the dissertation are read off ' +
+          'its figures; its means are the rounded ones of its text.',
+      },
+      say(
+        'Different here: the dissertation starts all timers at 0. Here a leader crashes, and with a heartbeat every 70 ms ' +
+          'the timers start at 0 on average, some 35 ms earlier or later. Two failed of five are run as one of four: either ' +
+          'way all three that are left must agree. Our candidates draw a new timeout when they hear of a higher term, ' +
+          'which makes the slow elections slower.',
+      ),
+      ...lostHeartbeats(result),
+      ...onPage(...settings.map(chartOf)),
+      ...conditions(result),
+    ],
+  };
+}
+
+function answerOf(settings: readonly Setting[]): string {
+  const errors = settings.flatMap(({ cells, published }) =>
+    cells
+      .filter(({ cell }) => cell.cluster.profile === 'vanilla')
+      .map(timesOf)
+      .filter((times) => times.length >= leastToCompare)
+      .map(summarize)
+      .map(({ p50, p90 }) => ({
+        p50: p50 / (published.get(0.5) as number) - 1,
+        p90: p90 / (published.get(0.9) as number) - 1,
+      })),
+  );
+  if (errors.length === 0) return 'There are too few elections to compare with the dissertation.';
+  const { length } = wideAreaSettings;
+  const where =
+    errors.length === length
+      ? `the ${length} settings`
+      : `${errors.length} of ${length} settings; the rest has too few elections`;
+  const worst = (figure: 'p50' | 'p90'): number =>
+    Math.ceil(100 * Math.max(...errors.map((error) => Math.abs(error[figure]))));
+  return `With the same rules the median is within ${worst('p50')} % of the dissertation's, and the p90 within ${worst('p90')} %, in ${where}.`;
+}
+
+function timesOf({ elections }: CellResult): number[] {
+  return byTime(elections).map(({ firstElectedMs }) => firstElectedMs);
+}
+
+function rowsOf({ name, published, meanMs, cells }: Setting): string[][] {
+  return [
+    [name, 'dissertation', ...[0.5, 0.9, 0.99].map((share) => digits(published.get(share))), digits(meanMs)],
+    ...cells.map((measured) => ['', ruleWords[measured.cell.cluster.profile], ...figures(timesOf(measured))]),
+  ];
+}
+
+/** As many percentiles as the samples bear. */
+function figures(times: readonly number[]): string[] {
+  if (times.length === 0) return ['nobody', '', '', ''];
+  const { count, p50, p90, p99, mean } = summarize(times);
+  return [p50, count >= leastToCompare ? p90 : null, count >= leastForP99 ? p99 : null, mean].map(digits);
+}
+
+function chartOf({ name, published, cells }: Setting): Block {
+  const lines = cells.map(({ cell, elections }, series) =>
+    curveOf(
+      elections.map((election) => ({ ...election, electedMs: election.firstElectedMs })),
+      ruleWords[cell.cluster.profile],
+      series,
+    ),
+  );
+  const points = [...published].map(([share, ms]) => [ms, 100 * share] as const);
+  const theirs: Line = { label: 'dissertation', series: 2, origin: 'published', isSparse: true, points };
+  return curvesChart(
+    [...lines, theirs],
+    name,
+    "Dotted: nine points of the dissertation's curve, joined by straight lines.",
+  );
+}
