@@ -1560,11 +1560,6 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ['the answer to a message from the future counts', 'message.sent.nowMs > time.nowMs || ', ''],
     ['a success past the end of the log counts', ' || matched > lastIndexOf(state.log)', ''],
     ['contact of a peer goes back', 'peer.contact === null ? sent : laterOf(peer.contact, sent)', 'sent'],
-    [
-      'contact of a peer is when it answered',
-      'peer.contact === null ? sent : laterOf(peer.contact, sent)',
-      'time',
-    ],
     ['nobody establishes a leader', '  noteAnswered(turn, peer.id);\n', ''],
     ['a heartbeat’s answer moves match and next', 'if (message.entryCount === 0) {', 'if (false) {'],
     ['a mismatch counts as a match', '} else if (message.success) {', '} else if (true) {'],

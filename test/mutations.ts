@@ -34,7 +34,9 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       'simulation/slow-links.test.js',
       'simulation/replicas.test.js',
     ),
-  actor: ['actor/mailbox.test.js', 'actor/actor.test.js', 'actor/applier.test.js'],
+  actor: 'mailbox packed reporter clock interpreter actor applier'
+    .split(' ')
+    .map((name) => `actor/${name}.test.js`),
   mandate: ['simulation/replicas.test.js', 'mandate/authority.test.js', 'mandate/mandates.test.js'],
   machine: ['machine/sessions.test.js', 'machine/keeper.test.js'],
   storage: ['storage/level-store.test.js', 'storage/memory-store.test.js'],
