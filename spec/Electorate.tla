@@ -1,0 +1,344 @@
+----------------------------- MODULE Electorate -----------------------------
+(* The protocol of src/raft. Models.tla explores these actions for small     *)
+(* groups, and Trace.tla holds simulated histories against them. There are   *)
+(* no timers: an action that a timer causes may happen at any moment.        *)
+(* Throughout, p names a node, s is a node's state, m is a message and       *)
+(* c is a configuration: [voters, old, learners], joint unless old = {}.     *)
+EXTENDS Naturals, Sequences, FiniteSets, TLC
+
+VARIABLES
+  node,    \* by name: the state of each node, with its disk
+  net,     \* messages that may arrive, in any order and any number of times
+  chosen,  \* for the properties: the longest log that was ever committed
+  known,   \* for the properties: by term, the highest commit known in it
+  elected  \* for the properties: by term, its first leader
+
+None == ""
+Max(a, b) == IF a > b THEN a ELSE b
+Min(a, b) == IF a < b THEN a ELSE b
+
+-----------------------------------------------------------------------------
+(* Logs and configurations. An entry is [term, command] or [term, config].   *)
+
+Prefix(log, i) == SubSeq(log, 1, i)
+Position(log, i) == [index |-> i, term |-> IF i = 0 THEN 0 ELSE log[i].term]
+Last(log) == Position(log, Len(log))
+Holds(log, at) == at.index <= Len(log) /\ Position(log, at.index) = at
+IsOlder(a, b) == a.term < b.term \/ (a.term = b.term /\ a.index < b.index)
+
+RECURSIVE ConfigIndex(_, _)
+ConfigIndex(log, i) ==
+  IF i = 0 \/ "config" \in DOMAIN log[i] THEN i ELSE ConfigIndex(log, i - 1)
+ConfigAt(s, i) ==
+  LET at == ConfigIndex(s.log, i) IN IF at = 0 THEN s.boot ELSE s.log[at].config
+\* A configuration counts from the moment it is appended.
+Config(s) == ConfigAt(s, Len(s.log))
+
+Voters(c) == c.voters \cup c.old
+Members(c) == Voters(c) \cup c.learners
+IsMajority(set, of) == 2 * Cardinality(set \cap of) > Cardinality(of)
+IsQuorum(set, c) == IsMajority(set, c.voters) /\ (c.old # {} => IsMajority(set, c.old))
+IsAlone(s) == Voters(Config(s)) = {s.id}
+\* A removed voter campaigns until it knows that its removal is committed.
+Campaigns(s) == {i \in s.commit..Len(s.log) : s.id \in Voters(ConfigAt(s, i))} # {}
+
+-----------------------------------------------------------------------------
+(* A node, its disk, and the order of writing and sending.                   *)
+
+NoRound == [phase |-> None]
+
+Down(id, rules, boot, life, disk, promised) ==
+  [id |-> id, rules |-> rules, boot |-> boot, life |-> life, role |-> "down",
+   term |-> disk.term, vote |-> disk.vote, log |-> disk.log, commit |-> 0,
+   disk |-> disk,
+   writes |-> <<>>,        \* the states that the disk is still to take
+   held |-> {},            \* messages that wait for the disk
+   leader |-> <<None, 0>>, \* the leader of this term, and its life
+   follows |-> FALSE,      \* that leader is not given up
+   noticed |-> FALSE,      \* that leader was announced dead
+   lease |-> FALSE,
+   promised |-> promised,  \* for the properties: the term of the last lease, until its time is over
+   round |-> NoRound, rounds |-> 0,
+   \* A leader's first index, its view of each other member, and open reads.
+   first |-> 0, peers |-> <<>>, reads |-> {}]
+
+New(id, rules, boot) ==
+  Down(id, rules, boot, 0, [term |-> 0, vote |-> None, log |-> <<>>], 0)
+
+Durable(s) == [term |-> s.term, vote |-> s.vote, log |-> s.log]
+IsIdle(s) == s.role # "down" /\ s.writes = <<>>
+IsWritten(s, i) == Holds(s.disk.log, Position(s.log, i))
+\* A sole voter takes office, and commits, ahead of its disk. Neither counts until it is written.
+Leads(s) == s.role = "leader" /\ s.disk.term = s.term
+Committed(s) == LET i == Min(s.commit, Len(s.disk.log)) IN IF IsWritten(s, i) THEN i ELSE 0
+
+MayLeave(s, m) ==
+  CASE m.type = "preVote"     -> TRUE
+    [] m.type = "vote"        -> s.disk.term = m.term \/ s.rules.askWhileWriting
+    [] m.type = "voteReply"   -> s.disk.term = m.term /\ (m.ok => s.disk.vote = m.to)
+    [] m.type = "append"      -> s.disk.term = m.term /\ IsWritten(s, m.commit)
+    [] m.type = "appendReply" -> s.disk.term = m.term /\ IsWritten(s, m.match)
+    [] OTHER                  -> s.disk.term = m.term
+
+Message(s, type, to, fields) ==
+  fields @@ [type |-> type, from |-> s.id, life |-> s.life, to |-> to, term |-> s.term]
+Send(s, type, all, fields) ==
+  [s EXCEPT !.held = @ \cup {Message(s, type, p, fields) : p \in all}]
+
+\* Every action of a node ends here. (With `\E x \in {e}` TLC computes e once.)
+Become(next) ==
+  \E s \in {next} : \E free \in {{m \in s.held : MayLeave(s, m)}}, i \in {Committed(s)} :
+    LET isChanged == s.role # "down" /\ Durable(s) # Durable(node[s.id]) IN
+    /\ node' = [node EXCEPT ![s.id] =
+                 [s EXCEPT !.held = @ \ free,
+                           !.writes = IF isChanged THEN Append(@, Durable(s)) ELSE @]]
+    /\ net' = net \cup free
+    /\ chosen' = IF i > Len(chosen) THEN chosen \o SubSeq(s.log, Len(chosen) + 1, i) ELSE chosen
+    /\ known' = IF i <= Committed(node[s.id]) \/ \E t \in DOMAIN known : t <= s.term /\ known[t] >= i
+                THEN known ELSE (s.term :> i) @@ known
+    /\ elected' = IF Leads(s) /\ s.term \notin DOMAIN elected
+                  THEN (s.term :> s.id) @@ elected ELSE elected
+
+\* One atomic write may carry several changes.
+Write(s, count) ==
+  /\ count \in DOMAIN s.writes
+  /\ Become([s EXCEPT !.disk = s.writes[count], !.writes = SubSeq(@, count + 1, Len(@))])
+
+Crash(s) == s.role # "down" /\ Become(Down(s.id, s.rules, s.boot, s.life, s.disk, s.promised))
+
+Lose(messages) == net' = net \ messages /\ UNCHANGED <<node, chosen, known, elected>>
+
+\* A snapshot is a prefix of the log that was committed in the node's term or before.
+IsSnapshot(s, i) == i > 0 => \E t \in DOMAIN known : t <= s.term /\ i <= known[t]
+WithSnapshot(s, i) ==
+  [s EXCEPT !.commit = i, !.log = IF Holds(@, Position(chosen, i)) THEN @ ELSE Prefix(chosen, i)]
+
+\* The life before may have given a lease just before it ended.
+OwesLease(s) == s.rules.lease /\ s.rules.restartWait /\ s.term > 0 /\ ~IsAlone(s)
+Start(s, snapshot, lease) ==
+  /\ s.role = "down" /\ IsSnapshot(s, snapshot)
+  /\ OwesLease(WithSnapshot(s, snapshot)) => lease
+  /\ Become([WithSnapshot(s, snapshot) EXCEPT !.role = "follower", !.life = @ + 1, !.lease = lease])
+
+-----------------------------------------------------------------------------
+(* Leases: a node that has heard its leader helps nobody else for a time.    *)
+
+Leased(s) == IF s.rules.lease THEN [s EXCEPT !.lease = TRUE, !.promised = s.term] ELSE s
+IsBound(s, m) == s.lease /\ s.leader # <<m.from, m.life>>
+
+EndLease(s) == Become([s EXCEPT !.lease = FALSE, !.promised = 0])
+
+\* A message of the leader counts while it still waits in the mailbox.
+RenewLease(s) == s.follows /\ Become(Leased(s))
+
+NoticeExit(s) ==
+  /\ IsIdle(s) /\ s.rules.exitNotice /\ s.follows
+  /\ LET leader == node[s.leader[1]] IN leader.life = s.leader[2] => leader.role = "down"
+  /\ Become([s EXCEPT !.lease = FALSE, !.follows = FALSE, !.noticed = TRUE])
+
+-----------------------------------------------------------------------------
+(* Elections.                                                                *)
+
+Follower(s) ==
+  [s EXCEPT !.role = "follower", !.round = NoRound, !.first = 0, !.peers = <<>>, !.reads = {}]
+InTerm(s, term) ==
+  IF term <= s.term THEN s
+  ELSE [Follower(s) EXCEPT !.term = term, !.vote = None,
+                           !.leader = <<None, 0>>, !.follows = FALSE, !.noticed = FALSE]
+
+\* `token` is the term of the leader that has handed over, or 0.
+Asking(s, phase, term, token) ==
+  LET id == <<s.life, s.rounds + 1>> IN
+  Send([s EXCEPT !.rounds = @ + 1, !.follows = FALSE,
+                 !.round = [phase |-> phase, id |-> id, config |-> Config(s), yes |-> {s.id}, no |-> {}]],
+       phase, Voters(Config(s)) \ {s.id},
+       [term |-> term, round |-> id, last |-> Last(s.log), token |-> token])
+Candidate(s, token) ==
+  Asking([InTerm(s, s.term + 1) EXCEPT !.role = "candidate", !.vote = s.id], "vote", s.term + 1, token)
+HasWon(s, phase) == s.round.phase = phase /\ IsQuorum(s.round.yes, s.round.config)
+
+AskPreVote(s) ==
+  /\ IsIdle(s) /\ s.rules.preVote /\ s.role = "follower" /\ ~s.lease
+  /\ Become(Asking(s, "preVote", s.term + 1, 0))
+
+Stand(s) ==
+  /\ s.role \in {"follower", "candidate"} /\ ~s.lease /\ Campaigns(s)
+  /\ s.rules.preVote => \/ HasWon(s, "preVote") \/ s.noticed \/ IsAlone(s)
+                        \/ s.role = "candidate" /\ ~s.rules.stepDownOnVoteTimeout
+  /\ Become(Candidate(s, 0))
+
+CloseRound(s) == Become([s EXCEPT !.round = NoRound])
+StepDown(s) == s.role \in {"candidate", "leader"} /\ Become(Follower(s))
+
+\* The candidate is no voter here, and its log can hold no later configuration.
+IsStranger(s, m) ==
+  /\ Config(s).voters # {} /\ m.from \notin Voters(Config(s))
+  /\ ~IsOlder(Position(s.log, ConfigIndex(s.log, Len(s.log))), m.last)
+IsUpToDate(s, m) == ~IsOlder(m.last, Last(s.log))
+
+\* `active`: this node leads, and counts on the leases of a quorum.
+OnPreVote(s, m, active) ==
+  Send(s, "preVoteReply", {m.from},
+       [round |-> m.round,
+        ok |-> ~IsStranger(s, m) /\ m.term > s.term /\ ~active /\ ~IsBound(s, m) /\ IsUpToDate(s, m)])
+
+OnVote(s, m, active) ==
+  LET Reply(t, ok) == Send(t, "voteReply", {m.from}, [round |-> m.round, ok |-> ok])
+      isReleased == m.token > 0 /\ s.term <= m.token
+      t == InTerm([s EXCEPT !.lease = @ /\ ~isReleased], m.term)
+  IN IF IsStranger(s, m) \/ m.term < s.term THEN Reply(s, FALSE)
+     \* A node that is bound does not even adopt the term.
+     ELSE IF ~isReleased /\ (active \/ IsBound(s, m)) THEN Reply(s, FALSE)
+     ELSE IF t.vote \notin {None, m.from} \/ ~IsUpToDate(t, m) THEN Reply(t, FALSE)
+     ELSE IF t.vote = m.from THEN Reply(t, TRUE)
+     ELSE Reply([t EXCEPT !.vote = m.from, !.round = NoRound], TRUE)
+
+\* The first answer of each peer counts, in the round and the life that asked.
+OnAnswer(s, m) ==
+  IF m.term > s.term THEN InTerm(s, m.term)
+  ELSE IF s.round = NoRound \/ s.round.id # m.round \/ m.from \in s.round.yes \cup s.round.no THEN s
+  ELSE IF m.ok THEN [s EXCEPT !.round.yes = @ \cup {m.from}]
+  ELSE [s EXCEPT !.round.no = @ \cup {m.from}]
+
+\* A leader's view of a member: the highest index and stamp that it has answered, and those with which it was added.
+Peer(index, stamp) == [match |-> 0, stamp |-> 0, addedIndex |-> index, addedStamp |-> stamp]
+WithConfig(s, c, new) ==
+  [s EXCEPT !.log = Append(@, [term |-> s.term, config |-> c]),
+            !.peers = [p \in Members(c) \ {s.id} |-> IF p \in DOMAIN s.peers THEN s.peers[p] ELSE new]]
+
+\* A leader's first entry repeats the configuration.
+Lead(s) ==
+  /\ HasWon(s, "vote")
+  /\ Become([WithConfig(s, Config(s), Peer(0, 0)) EXCEPT
+               !.role = "leader", !.round = NoRound, !.leader = <<s.id, s.life>>, !.first = Len(s.log) + 1])
+
+-----------------------------------------------------------------------------
+(* Replication.                                                              *)
+
+Propose(s, command) ==
+  s.role = "leader" /\ Become([s EXCEPT !.log = Append(@, [term |-> s.term, command |-> command])])
+
+\* Any part of the log, written or not; an empty one is a heartbeat. `stamp` is the leader's clock.
+Replicate(s, p, prev, count, commit, stamp) ==
+  /\ s.role = "leader" /\ prev + count <= Len(s.log) /\ commit <= s.commit
+  /\ Become(Send(s, "append", {p}, [prev |-> Position(s.log, prev), commit |-> commit, stamp |-> stamp,
+                                    entries |-> SubSeq(s.log, prev + 1, prev + count)]))
+
+OnAppend(s, m) ==
+  LET Reply(t, ok, match) ==
+        Send(t, "appendReply", {m.from}, [asked |-> m.term, ok |-> ok, match |-> match, stamp |-> m.stamp])
+      current == InTerm(s, m.term)
+      \* The last messages of a dead leader put off no election.
+      t == IF current.noticed THEN current
+           ELSE Leased([Follower(current) EXCEPT !.leader = <<m.from, m.life>>, !.follows = TRUE])
+      end == m.prev.index + Len(m.entries)
+      \* An overtaken message must not remove later entries.
+      isKnown == end <= Len(s.log) /\ SubSeq(s.log, m.prev.index + 1, end) = m.entries
+  IN IF m.term < s.term THEN Reply(s, FALSE, 0)
+     ELSE IF ~Holds(s.log, m.prev) THEN Reply(t, FALSE, 0)
+     ELSE Reply([t EXCEPT !.log = IF isKnown THEN @ ELSE Prefix(@, m.prev.index) \o m.entries,
+                          !.commit = Max(@, Min(m.commit, end))],
+                TRUE, IF m.entries = <<>> THEN 0 ELSE end)
+
+\* The answer may be from before its sender was removed and added again. One to a snapshot has no stamp.
+IsOutdated(peer, m) == IF m.stamp = 0 THEN m.match < peer.addedIndex ELSE m.stamp < peer.addedStamp
+OnAppendReply(s, m) ==
+  IF m.term > s.term THEN InTerm(s, m.term)
+  ELSE IF m.asked # s.term \/ m.from \notin DOMAIN s.peers \/ IsOutdated(s.peers[m.from], m) THEN s
+  ELSE [s EXCEPT !.peers[m.from].match = Max(@, m.match), !.peers[m.from].stamp = Max(@, m.stamp)]
+
+\* An entry of an earlier term is never committed by counting.
+IsOfOwnTerm(s, i) == s.log[i].term = s.term
+MayCommit(s, i) ==
+  /\ s.role = "leader" /\ i \in (s.commit + 1)..Len(s.log) /\ IsOfOwnTerm(s, i)
+  /\ IsQuorum({s.id} \cup {p \in DOMAIN s.peers : s.peers[p].match >= i}, Config(s))
+Commit(s, i) == MayCommit(s, i) /\ Become([s EXCEPT !.commit = i])
+IsReady(s) == s.role = "leader" /\ s.commit >= s.first
+
+InstallSnapshot(s, i) == IsIdle(s) /\ i > s.commit /\ IsSnapshot(s, i) /\ Become(WithSnapshot(s, i))
+
+\* With i = 0 the snapshot is not complete yet.
+ConfirmSnapshot(s, i) ==
+  /\ s.follows /\ i <= s.commit
+  /\ Become(Send(s, "appendReply", {s.leader[1]}, [asked |-> s.term, ok |-> TRUE, match |-> i, stamp |-> 0]))
+
+-----------------------------------------------------------------------------
+(* Changes of the members, and transfer.                                     *)
+
+MayFollow(s, c) ==
+  LET now == Config(s)
+      sure == ConfigAt(s, s.commit)
+  IN \* The last change of the voters is committed. A change of the learners need not be.
+     /\ IsReady(s) /\ sure.voters = now.voters /\ sure.old = now.old
+     /\ IF now.old # {} THEN c = [now EXCEPT !.old = {}]
+        ELSE IF c.voters = now.voters THEN c.old = {}
+        ELSE c.old = now.voters /\ c.voters \subseteq Members(now)
+Reconfigure(s, c, stamp) == MayFollow(s, c) /\ Become(WithConfig(s, c, Peer(Len(s.log) + 1, stamp)))
+
+\* The leader steps down as it gives the order, since the order ends the leases.
+HandOver(s, p) ==
+  /\ s.role = "leader" /\ p \in Config(s).voters \ {s.id}
+  /\ s.commit = Len(s.log) /\ s.peers[p].match = Len(s.log)
+  /\ Become(Send([Follower(s) EXCEPT !.rounds = @ + 1], "timeoutNow", {p}, [term |-> s.term]))
+
+OnTimeoutNow(s, m) ==
+  IF s.follows /\ s.leader = <<m.from, m.life>> /\ m.term = s.term /\ Campaigns(s)
+  THEN Candidate([s EXCEPT !.lease = FALSE], m.term) ELSE s
+
+-----------------------------------------------------------------------------
+(* Messages. Heartbeats and their answers are taken while entries are being  *)
+(* written, and then move no commit. All others wait for the disk.           *)
+
+Receive(s, m, active) ==
+  /\ m \in net /\ m.to = s.id /\ IsIdle(s)
+  /\ active => s.role = "leader" /\ s.rules.lease
+  /\ Become(CASE m.type = "preVote"     -> OnPreVote(s, m, active)
+              [] m.type = "vote"        -> OnVote(s, m, active)
+              [] m.type = "append"      -> OnAppend(s, m)
+              [] m.type = "appendReply" -> OnAppendReply(s, m)
+              [] m.type = "timeoutNow"  -> OnTimeoutNow(s, m)
+              [] OTHER                  -> OnAnswer(s, m))
+
+ReceiveWhileWriting(s, m) ==
+  /\ m \in net /\ m.to = s.id /\ m.term = s.term /\ s.disk.term = s.term /\ s.disk.vote = s.vote
+  /\ \/ m.type = "append" /\ m.entries = <<>> /\ s.follows /\ Become(OnAppend(s, [m EXCEPT !.commit = 0]))
+     \/ m.type = "appendReply" /\ m.match = 0 /\ Become(OnAppendReply(s, m))
+
+-----------------------------------------------------------------------------
+(* Clients.                                                                  *)
+
+\* `due` is for the properties: the read has to see so much of the log.
+Read(s, id, stamp) ==
+  /\ s.role = "leader"
+  /\ Become([s EXCEPT !.reads = @ \cup
+              {[id |-> id, stamp |-> stamp, index |-> Max(s.commit, s.first), due |-> Len(chosen)]}])
+
+\* A quorum has answered a message that is no older than the read. Leases play no part.
+IsProven(s, read) ==
+  IsReady(s) /\ IsQuorum({s.id} \cup {p \in DOMAIN s.peers : s.peers[p].stamp >= read.stamp}, Config(s))
+AnswerRead(s, id, index) ==
+  \E read \in s.reads :
+    read.id = id /\ read.index = index /\ IsProven(s, read) /\ Become([s EXCEPT !.reads = @ \ {read}])
+
+\* A command takes effect where it stands first in the log, however often it was proposed.
+\* `appliedAt` is 0 for a command without a session, or whose session has expired.
+AnswerCommand(s, command, index, appliedAt) ==
+  LET IsAt(i) == "command" \in DOMAIN s.log[i] /\ s.log[i].command = command IN
+  /\ index <= Committed(s) /\ IsAt(index)
+  /\ appliedAt > 0 => appliedAt <= index /\ {i \in 1..appliedAt : IsAt(i)} = {appliedAt}
+  /\ Become(s)
+
+-----------------------------------------------------------------------------
+(* Properties of every node, in every state.                                 *)
+
+IsOnlyLeader(s) == Leads(s) => elected[s.term] = s.id
+Agrees(s) == Prefix(s.log, Committed(s)) = Prefix(chosen, Committed(s))
+IsComplete(s) ==
+  Leads(s) => \A t \in DOMAIN known : t <= s.term => Holds(s.log, Position(chosen, known[t]))
+ReadsFreshly(s) == \A read \in s.reads : IsProven(s, read) => read.index >= read.due
+
+\* No later leader is elected while the leases of a quorum run.
+IsProtected(s) ==
+  Leads(s) /\ IsQuorum({s.id} \cup {p \in DOMAIN node : node[p].promised = s.term}, Config(s))
+    => \A t \in DOMAIN elected : t <= s.term
+=============================================================================

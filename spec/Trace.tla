@@ -1,0 +1,78 @@
+------------------------------- MODULE Trace -------------------------------
+(* Holds recorded histories against Electorate.tla. Each line names an action *)
+(* with its arguments, and what the code showed after it. A line that the     *)
+(* specification does not allow has no next state, and TLC stops there.       *)
+EXTENDS Electorate, Lines
+
+VARIABLES
+  at,    \* the number of lines taken
+  until  \* by node: its lease must not end before this, in microseconds on its clock
+
+DiskOf(disk) == [term |-> disk.term, vote |-> disk.vote, last |-> Last(disk.log)]
+StateOf(s) ==
+  [role |-> s.role, term |-> s.term, vote |-> s.vote, last |-> Last(s.log), commit |-> s.commit,
+   follows |-> IF s.follows THEN s.leader[1] ELSE None, phase |-> s.round.phase,
+   matches |-> {<<p, s.peers[p].match>> : p \in DOMAIN s.peers}]
+
+Action(s, e) ==
+  CASE e.action = "Receive"             -> Receive(s, e.message, e.active)
+    [] e.action = "Replicate"           -> Replicate(s, e.to, e.prev, e.count, e.commit, e.stamp)
+    [] e.action = "Stutter"             -> UNCHANGED <<node, net, chosen, known, elected>>
+    [] e.action = "Write"               -> \E i \in DOMAIN s.writes : DiskOf(s.writes[i]) = e.disk /\ Write(s, i)
+    [] e.action = "ReceiveWhileWriting" -> ReceiveWhileWriting(s, e.message)
+    [] e.action = "Propose"             -> Propose(s, e.command)
+    [] e.action = "Commit"              -> Commit(s, e.index)
+    [] e.action = "AnswerCommand"       -> AnswerCommand(s, e.command, e.index, e.appliedAt)
+    [] e.action = "Read"                -> Read(s, e.id, e.stamp)
+    [] e.action = "AnswerRead"          -> AnswerRead(s, e.id, e.index)
+    [] e.action = "AskPreVote"          -> AskPreVote(s)
+    [] e.action = "Stand"               -> Stand(s)
+    [] e.action = "CloseRound"          -> CloseRound(s)
+    [] e.action = "Lead"                -> Lead(s)
+    [] e.action = "StepDown"            -> StepDown(s)
+    [] e.action = "EndLease"            -> e.now >= until[s.id] /\ EndLease(s)
+    [] e.action = "RenewLease"          -> RenewLease(s)
+    [] e.action = "NoticeExit"          -> NoticeExit(s)
+    [] e.action = "Reconfigure"         -> Reconfigure(s, e.config, e.stamp)
+    [] e.action = "HandOver"            -> HandOver(s, e.to)
+    [] e.action = "InstallSnapshot"     -> InstallSnapshot(s, e.index)
+    [] e.action = "ConfirmSnapshot"     -> ConfirmSnapshot(s, e.index)
+    [] e.action = "Crash"               -> Crash(s)
+    [] e.action = "Start"               -> Start(s, e.snapshot, e.lease)
+    [] e.action = "Lose"                -> Lose(e.messages)
+
+Require(holds, complaint) == IF holds THEN TRUE ELSE Tell(complaint) /\ FALSE
+
+Check(s, e) ==
+  /\ "state" \in DOMAIN e => Require(StateOf(s) = e.state, <<"the state should be", StateOf(s)>>)
+  /\ "config" \in DOMAIN e => Require(Config(s) = e.config, <<"the members should be", Config(s)>>)
+  /\ Require(e.sent \subseteq net', <<"the node may send only", net' \ net, "and holds back", s.held>>)
+  /\ Require(IsOnlyLeader(s)', "two leaders in one term")
+  /\ Require(Agrees(s)', "two entries are committed at one index")
+  /\ Require(e.action = "Lead" => IsComplete(s)', "the leader lacks a committed entry")
+  /\ Require(ReadsFreshly(s), "a stale read")
+
+Step(e) ==
+  /\ \E s \in {node[e.node]} : Action(s, e)
+  /\ \E s \in {node'[e.node]} :
+       /\ Check(s, e)
+       /\ until' = [until EXCEPT ![s.id] =
+                      IF ~s.lease THEN 0 ELSE IF "until" \in DOMAIN e THEN Max(@, e.until) ELSE @]
+
+Begin(e) ==
+  /\ node' = [p \in DOMAIN e.boots |-> New(p, e.rules, e.boots[p])]
+  /\ until' = [p \in DOMAIN e.boots |-> 0]
+  /\ net' = {} /\ chosen' = <<>> /\ known' = <<>> /\ elected' = <<>>
+
+Init == at = 0 /\ node = <<>> /\ until = <<>> /\ net = {} /\ chosen = <<>> /\ known = <<>> /\ elected = <<>>
+
+Next ==
+  \E e \in {Line(at + 1)} :
+    /\ at' = at + 1
+    /\ CASE e.action = "Begin" -> Begin(e)
+         [] e.action = "End"   -> Tell("accepted") /\ UNCHANGED <<node, net, chosen, known, elected, until>>
+         [] OTHER              -> Step(e)
+
+\* A line has one next state at most, so its number tells the states apart.
+View == at
+=============================================================================

@@ -1,0 +1,97 @@
+/** `npm run judge:tla`: see `docs/specification.md`. */
+import { randomInt } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { etcdTrace } from './etcd.js';
+import { checkModels, checkWrongRules } from './models.js';
+import { checkMutants } from './mutations.js';
+import { planOf, profiles, record, type Profile } from './record.js';
+import { install, missingPrograms } from './tlc.js';
+import { describeRejection, TraceChecker } from './traces.js';
+
+interface Options {
+  readonly for: number;
+  readonly seed?: number;
+  readonly profile: Profile;
+  readonly models?: true;
+  readonly mutants?: true;
+  readonly etcd?: string;
+}
+
+async function main(options: Options): Promise<boolean> {
+  const { profile, seed = randomInt(2 ** 32) } = options;
+  if (options.etcd !== undefined) {
+    writeFileSync(options.etcd, etcdTrace(planOf(seed, profile)));
+    console.log(`The history of seed ${seed} is in ${options.etcd}.`);
+    return true;
+  }
+  const missing = missingPrograms();
+  if (missing.length > 0) {
+    console.log(`Nothing was checked: TLC needs a JDK and Maven. Missing: ${missing.join(', ')}.`);
+    return process.env['CI'] !== 'true';
+  }
+  const work = mkdtempSync(join(tmpdir(), 'electorate-tla-'));
+  process.once('exit', () => rmSync(work, { recursive: true, force: true, maxRetries: 3 }));
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
+  install(work);
+  if (options.models) return checkModels(work);
+  if (options.mutants) return [await checkMutants(work), await checkWrongRules(work)].every(Boolean);
+  return checkHistories(work, profile, seed, options.for);
+}
+
+/** One history at least. Goes on after a rejection. */
+async function checkHistories(
+  work: string,
+  profile: Profile,
+  firstSeed: number,
+  seconds: number,
+): Promise<boolean> {
+  console.log(`Histories of the profile ${profile} from seed ${firstSeed} on, for ${seconds} s`);
+  const checker = new TraceChecker(work);
+  const endMs = performance.now() + seconds * 1000;
+  const actions = new Map<string, number>();
+  const counts = { accepted: 0, rejected: 0, steps: 0 };
+  for (let seed = firstSeed; seed === firstSeed || performance.now() < endMs; seed += 1) {
+    const { lines, result } = record(planOf(seed, profile));
+    if (result.violation !== null)
+      console.log(`seed ${seed} ends early, at a check of the simulation: ${result.violation.rule}`);
+    const rejection = await checker.check(lines);
+    if (rejection !== null) {
+      counts.rejected += 1;
+      console.log(describeRejection(seed, rejection));
+      console.log(`  again: npm run judge:tla -- --for 0 --seed ${seed} --profile ${profile}`);
+      continue;
+    }
+    counts.accepted += 1;
+    counts.steps += result.steps;
+    for (const { action } of lines.slice(1, -1)) actions.set(action, (actions.get(action) ?? 0) + 1);
+  }
+  await checker.close();
+  for (const [action, count] of [...actions].toSorted((a, b) => b[1] - a[1]))
+    console.log(`${String(count).padStart(10)} ${action}`);
+  console.log(
+    `TLC has accepted ${counts.accepted} histories with ${counts.steps} steps, and rejected ${counts.rejected}.`,
+  );
+  return counts.rejected === 0;
+}
+
+function wholeNumber(given: string): number {
+  if (!/^\d{1,15}$/u.test(given)) throw new InvalidArgumentError('Expected a whole number from 0 on.');
+  return Number(given);
+}
+
+const ofHistories = ['for', 'seed', 'profile', 'etcd'];
+const command = new Command('npm run judge:tla --')
+  .option('--for <seconds>', 'check histories for so long; 0: one history', wholeNumber, 60)
+  .option('--seed <number>', 'the first seed (default: a fresh one)', wholeNumber)
+  .addOption(new Option('--profile <name>', 'as in `electorate simulate`').choices(profiles).default('mixed'))
+  .addOption(
+    new Option('--models', 'explore the small models instead').conflicts([...ofHistories, 'mutants']),
+  )
+  .addOption(
+    new Option('--mutants', 'show that broken code and wrong rules are noticed').conflicts(ofHistories),
+  )
+  .addOption(new Option('--etcd <file>', 'write one history in the trace format of etcd').conflicts('for'));
+process.exitCode = (await main(command.parse().opts<Options>())) ? 0 : 1;

@@ -1,0 +1,45 @@
+/** Has TLC explore the small groups of `spec/Models.tla`. */
+import { text } from 'node:stream/consumers';
+import { startTlc } from './tlc.js';
+
+/** Each with a wrong rule and the property that it breaks there: a model that misses it is too small to show anything. */
+const models = [
+  ['Votes', 'MayLeave <- Always', 'ElectionSafety'],
+  ['Figure8', 'IsOfOwnTerm <- Always', 'LeaderCompleteness'],
+  ['Disks', 'MayLeave <- Always', 'LeaderCompleteness'],
+  ['Leases', 'OwesLease <- Never', 'LeasesProtect'],
+  ['Reads', 'IsProven <- Always', 'FreshReads'],
+  ['Joint', 'IsQuorum <- IsNewMajority', 'ElectionSafety'],
+] as const;
+
+const properties = 'ElectionSafety StateMachineSafety LeaderCompleteness FreshReads LeasesProtect';
+
+/** Whether every model keeps every property. */
+export async function checkModels(work: string): Promise<boolean> {
+  let holds = true;
+  for (const [name] of models) {
+    const said = await explore(work, `Model <- ${name}`, properties);
+    const states = /No error has been found.* (\d+) distinct states found, 0 states left/su.exec(said)?.[1];
+    console.log(
+      `model ${name}: ${states === undefined ? `FAILS\n${said}` : `holds in all ${states} states`}`,
+    );
+    holds &&= states !== undefined;
+  }
+  return holds;
+}
+
+/** Whether every model notices its wrong rule. */
+export async function checkWrongRules(work: string): Promise<boolean> {
+  let areNoticed = true;
+  for (const [name, rule, property] of models) {
+    const said = await explore(work, `Model <- ${name} ${rule}`, property);
+    const isNoticed = said.includes(`Invariant ${property} is violated`);
+    console.log(`model ${name} with ${rule}: ${isNoticed ? `breaks ${property}` : `SURVIVES\n${said}`}`);
+    areNoticed &&= isNoticed;
+  }
+  return areNoticed;
+}
+
+function explore(work: string, constants: string, invariants: string): Promise<string> {
+  return text(startTlc(work, 'Models', [`CONSTANTS ${constants}`, `INVARIANTS ${invariants}`]).stdout);
+}

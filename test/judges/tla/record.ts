@@ -1,0 +1,278 @@
+/**
+ * Writes a simulated history down as lines for `spec/Trace.tla`. One step of the code is one or more actions: its input, then each
+ * decision that its effects show. Nothing is judged here.
+ */
+import type { Effect, Outcome } from '../../../src/raft/effects.js';
+import type { CoreEvent } from '../../../src/raft/events.js';
+import type { Input } from '../../../src/raft/inputs.js';
+import {
+  configurationInForce,
+  type ConfigurationInForce,
+  type Entry,
+  type Proposal,
+} from '../../../src/raft/log.js';
+import type { Message } from '../../../src/raft/messages.js';
+import { clockGrainMs, type Time } from '../../../src/raft/time.js';
+import {
+  planHistory,
+  runHistory,
+  type HistoryPlan,
+  type HistoryResult,
+} from '../../../src/simulation/history.js';
+import type { SimulatedNode } from '../../../src/simulation/node.js';
+import type { WorldObserver } from '../../../src/simulation/world.js';
+import { Abstraction, configOf, diskOf, stateOf } from './abstraction.js';
+import { encode, type Fields, type Value } from './values.js';
+
+export interface Line extends Fields {
+  action: string;
+  /** Counts the steps of all nodes, from 1. */
+  step: number;
+  node: string;
+  /** Messages that have left since this action and before the next. */
+  sent: Set<Fields>;
+}
+
+export const profiles = ['mixed', 'standard', 'vanilla', 'replicas'] as const;
+export type Profile = (typeof profiles)[number];
+
+/** The history that `electorate simulate --replay SEED --profile PROFILE` shows. */
+export function planOf(seed: number, profile: Profile): HistoryPlan {
+  return planHistory(seed, { profile, nodes: profile === 'replicas' ? [1, 2, 3, 4, 5] : [3, 4, 5, 6, 7] });
+}
+
+export function record(plan: HistoryPlan): { lines: Line[]; result: HistoryResult } {
+  const recorder = new Recorder();
+  const result = runHistory(plan, recorder);
+  const { rules } = plan.world.core;
+  // A replica starts with the promise on its disk, which is not specified.
+  const restartWait = rules.restartWait && plan.replicas === null;
+  const frame = { step: 0, node: '', sent: new Set<Fields>() };
+  const begin = { ...frame, action: 'Begin', boots: recorder.boots, rules: { ...rules, restartWait } };
+  return { lines: [begin, ...withLosses(recorder.lines), { ...frame, action: 'End' }], result };
+}
+
+/** A running node as its last step has left it. */
+interface Life {
+  disk: string;
+  inForce: ConfigurationInForce | null;
+  leaseUntilMs: number;
+  /** It may have given a lease since the last `EndLease`. */
+  mayBeBound: boolean;
+  leads: boolean;
+}
+
+/** These reasons to end a round or a role are part of another action. */
+const impliedReasons = new Set(['higherTerm', 'leaderHeard', 'votedForAnother', 'handedOver']);
+
+class Recorder implements WorldObserver {
+  readonly lines: Line[] = [];
+  readonly boots: Fields = {};
+  readonly #abstraction = new Abstraction();
+  readonly #lives = new Map<SimulatedNode, Life>();
+  readonly #proposals = new Map<number, Proposal>();
+  #step = 0;
+
+  stepped(node: SimulatedNode, input: Input, time: Time, effects: readonly Effect[]): void {
+    this.#step += 1;
+    const { state } = node;
+    for (const other of this.#lives.keys()) if (!other.up) this.#crash(other);
+    if (input.type === 'start' || input.type === 'storeFailed') this.#crash(node);
+    const before = this.lines.length;
+    if (input.type === 'start') this.#start(node, time);
+    const life = this.#lives.get(node);
+    if (life === undefined) return;
+    if (life.mayBeBound && life.leaseUntilMs - time.nowMs <= clockGrainMs) {
+      life.mayBeBound = false;
+      this.#add(node, 'EndLease', { now: Math.ceil(time.nowMs * 1000) });
+    }
+    this.#takeInput(node, life, input, time, effects);
+    this.#takeEffects(node, life, input, time, effects);
+    // A node that is no voter any more drops the pre-vote that it has won, without an event.
+    const hasWon = effects.some((each) => each.type === 'observe' && each.event.type === 'roundWon');
+    if (hasWon && state.role === 'follower') this.#add(node, 'CloseRound');
+
+    const last = this.lines.slice(before).at(-1) ?? this.#add(node, 'Stutter');
+    last['state'] = stateOf(state);
+    const inForce = configurationInForce(state.log);
+    if (inForce !== life.inForce) last['config'] ??= configOf(inForce.configuration);
+    life.inForce = inForce;
+    life.leaseUntilMs = state.leaseUntilMs;
+  }
+
+  written(node: SimulatedNode): void {
+    const life = this.#lives.get(node);
+    const disk = diskOf(node.disk);
+    // Promises, and where the log begins, are not specified.
+    if (life?.disk === encode(disk)) return;
+    if (life !== undefined) life.disk = encode(disk);
+    this.#add(node, 'Write', { disk });
+  }
+
+  sent(_node: SimulatedNode, message: Message): void {
+    if (message.type !== 'snapshotPart') this.lines.at(-1)?.sent.add(this.#abstraction.message(message));
+  }
+
+  replied(node: SimulatedNode, requestId: number, outcome: Outcome): void {
+    const proposal = this.#proposals.get(requestId);
+    if (outcome.type !== 'committed' || proposal === undefined) return;
+    const { reaction } = node.machine;
+    const isOnce =
+      proposal.type === 'command' && proposal.ticket !== undefined && typeof reaction === 'string';
+    // The result of a simulated write is the index at which it was applied, with a sign.
+    this.#add(node, 'AnswerCommand', {
+      command: this.#abstraction.command(proposal),
+      index: outcome.index,
+      appliedAt: isOnce ? Math.abs(Number(reaction)) : 0,
+    });
+  }
+
+  #crash(node: SimulatedNode): void {
+    if (!this.#lives.has(node)) return;
+    // The write under way may have reached the disk.
+    this.written(node);
+    this.#add(node, 'Crash');
+    this.#lives.delete(node);
+  }
+
+  #start(node: SimulatedNode, time: Time): void {
+    const { leaseUntilMs, log, options, snapshot } = node.state;
+    this.boots[node.id] ??= configOf((log.configurations[0] ?? configurationInForce(log)).configuration);
+    const lease = leaseUntilMs > time.nowMs;
+    const disk = encode(diskOf(node.disk));
+    this.#lives.set(node, { disk, inForce: null, leaseUntilMs, mayBeBound: lease, leads: false });
+    const until = leaseEnd(time, options.electionTimeoutMs);
+    this.#add(node, 'Start', { snapshot: snapshot?.position.index ?? 0, lease, until });
+  }
+
+  #takeInput(node: SimulatedNode, life: Life, input: Input, time: Time, effects: readonly Effect[]): void {
+    const { currentTerm, leaseUntilMs, timeoutMs } = node.state;
+    if (input.type === 'message' && input.message.type !== 'snapshotPart') {
+      const { message, arrived } = input;
+      const line = this.#add(node, node.suspended === null ? 'Receive' : 'ReceiveWhileWriting', {
+        message: this.#abstraction.message(message),
+        active: effects.some(
+          (each) =>
+            each.type === 'send' && 'reason' in each.message && each.message.reason === 'leaderActive',
+        ),
+      });
+      if (message.type !== 'appendEntries' || message.term !== currentTerm) return;
+      life.mayBeBound = true;
+      line['until'] = leaseEnd(arrived, timeoutMs);
+    } else if (input.type === 'timer' && input.waitingContact !== null && leaseUntilMs > life.leaseUntilMs) {
+      life.mayBeBound = true;
+      this.#add(node, 'RenewLease', { until: leaseEnd(input.waitingContact, timeoutMs) });
+    } else if (input.type === 'read' && life.leads) {
+      const stamp = this.#abstraction.stamp(node.id, time);
+      for (const id of input.requestIds) this.#add(node, 'Read', { id, stamp });
+    } else if (input.type === 'propose') {
+      for (const { requestId, proposal } of input.requests) this.#proposals.set(requestId, proposal);
+    }
+  }
+
+  #takeEffects(node: SimulatedNode, life: Life, input: Input, time: Time, effects: readonly Effect[]): void {
+    const fresh = new Set(effects.flatMap((effect) => (effect.type === 'persist' ? effect.entries : [])));
+    // A leader's new commands show first in a message or in a write.
+    const propose = (entries: readonly Entry[]): void => {
+      for (const entry of life.leads ? entries : []) {
+        if (fresh.delete(entry) && entry.payload.type !== 'configuration')
+          this.#add(node, 'Propose', { command: this.#abstraction.command(entry.payload) });
+      }
+    };
+    for (const effect of effects) {
+      if (effect.type === 'observe') this.#takeEvent(node, life, input, time, effect.event);
+      else if (effect.type === 'persist') propose(effect.entries);
+      else if (effect.type === 'reply' && effect.outcome.type === 'readable')
+        this.#add(node, 'AnswerRead', { id: effect.requestId, index: effect.outcome.index });
+      else if (effect.type === 'send') {
+        if (effect.message.type === 'appendEntries') propose(effect.message.entries);
+        this.#takeMessage(node, effect.message);
+      }
+    }
+  }
+
+  /** The specification works all other messages out by itself. */
+  #takeMessage(node: SimulatedNode, message: Message): void {
+    const { to } = message;
+    if (message.type === 'timeoutNow') this.#add(node, 'HandOver', { to });
+    else if (message.type === 'snapshotPartReply')
+      this.#add(node, 'ConfirmSnapshot', { index: message.installed ? message.position.index : 0 });
+    else if (message.type === 'appendEntries') {
+      this.#add(node, 'Replicate', {
+        to,
+        prev: message.prevLog.index,
+        count: message.entries.length,
+        commit: message.leaderCommit,
+        stamp: this.#abstraction.stamp(node.id, message.sent),
+      });
+    }
+  }
+
+  #takeEvent(node: SimulatedNode, life: Life, input: Input, time: Time, event: CoreEvent): void {
+    switch (event.type) {
+      case 'roundOpened':
+        if (input.type === 'message' && input.message.type === 'timeoutNow') break;
+        this.#add(node, event.phase === 'vote' ? 'Stand' : 'AskPreVote');
+        break;
+      case 'roundLost':
+        if (!impliedReasons.has(event.reason)) this.#add(node, 'CloseRound');
+        break;
+      case 'elected':
+        life.leads = true;
+        this.#add(node, 'Lead');
+        break;
+      case 'steppedDown':
+        life.leads = false;
+        if (!impliedReasons.has(event.reason)) this.#add(node, 'StepDown');
+        break;
+      case 'committed':
+        if (life.leads) this.#add(node, 'Commit', { index: event.index });
+        break;
+      case 'configurationInForce':
+        if (life.leads)
+          this.#add(node, 'Reconfigure', {
+            config: configOf(event.configuration),
+            stamp: this.#abstraction.stamp(node.id, time),
+          });
+        break;
+      case 'exitNoticed':
+        this.#add(node, 'NoticeExit');
+        break;
+      case 'snapshotInstalled':
+        this.#add(node, 'InstallSnapshot', { index: event.index });
+        break;
+      default:
+    }
+  }
+
+  #add({ id }: SimulatedNode, action: string, fields: Fields = {}): Line {
+    const line = { action, step: this.#step, node: id, sent: new Set<Fields>(), ...fields };
+    this.lines.push(line);
+    return line;
+  }
+}
+
+/** In microseconds, rounded in favour of the code. */
+function leaseEnd({ nowMs }: Time, timeoutMs: number): number {
+  return Math.floor((nowMs + timeoutMs) * 1000);
+}
+
+const lostAtOnce = 12;
+
+/** Takes messages out of the network when the history has shown them for the last time: TLC is slow with large sets. */
+function withLosses(lines: readonly Line[]): Line[] {
+  const seen = new Set<string>();
+  const lastShown = lines.toReversed().map(({ sent, message }) =>
+    [...sent, ...(message === undefined ? [] : [message])].filter((each) => {
+      const key = encode(each);
+      return !seen.has(key) && seen.add(key);
+    }),
+  );
+  const done: Value[] = [];
+  return lines.flatMap((line) => {
+    done.push(...(lastShown.pop() ?? []));
+    if (done.length < lostAtOnce) return [line];
+    const { step, node } = line;
+    return [line, { action: 'Lose', step, node, sent: new Set<Fields>(), messages: new Set(done.splice(0)) }];
+  });
+}
