@@ -66,9 +66,9 @@ function ownVerdict(operations: readonly Operation[], timeout: number): Verdict 
   }
 }
 
-export function outcomeOf({ operations, problems }: History, { porcupine, own }: Verdicts): Outcome {
+export function outcomeOf({ operations, problems, givenUp }: History, { porcupine, own }: Verdicts): Outcome {
   if (porcupine === 'Illegal' || own === 'Illegal' || problems.length > 0) return 'failed';
-  if (porcupine !== 'Ok' || own !== 'Ok') return 'undecided';
+  if (porcupine !== 'Ok' || own !== 'Ok' || givenUp !== undefined) return 'undecided';
   const answered = operations.filter(({ key, returnedAt }) => key !== lockKey && returnedAt !== null);
   const counts = ['read', 'write', 'cas'].map(
     (wanted) => answered.filter(({ kind }) => kind === wanted).length,

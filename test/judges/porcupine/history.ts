@@ -9,6 +9,8 @@ export interface History {
   readonly faults: readonly { readonly kind: string; readonly atMs: number; readonly node?: string }[];
   /** Failures that need no checker: a node has ended by itself, or the group answers no more. */
   readonly problems: readonly string[];
+  /** Why it was given up on an overloaded machine, where slow can't be told from stuck. */
+  readonly givenUp?: string | undefined;
 }
 
 /** One `isCurrent()` of a replica that was true. */

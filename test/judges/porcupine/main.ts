@@ -35,7 +35,7 @@ const roundsForVerdict = 3;
 const longestRestMs = 8_000;
 
 const options = new Command('npm run judge:porcupine --')
-  .option('--for <seconds>', 'for how long; the first round is always whole', wholeNumber, 60)
+  .option('--for <seconds>', 'for how long; 0: one whole round', wholeNumber, 60)
   .option('--seed <number>', 'the first seed', wholeNumber, randomInt(1e8))
   .addOption(
     new Option('--only <sources...>', 'these sources alone').choices(sources.map(({ name }) => name)),
@@ -62,12 +62,13 @@ async function main(signal: AbortSignal): Promise<boolean> {
   const tallies = new Map(chosen.map((source) => [source, new Tally()]));
   const kinds = options.faults ?? usualKinds;
   const isLate = (): boolean => process.uptime() >= options.for;
+  const isTimeOver = (): boolean => options.for > 0 && isLate();
   console.log(`Porcupine judges for ${options.for} s, from seed ${options.seed}`);
   for (let round = 0; !signal.aborted && (round < roundsForVerdict || !isLate()); round += 1) {
     for (const [source, tally] of tallies) {
       const hasVerdict = tally.histories.passed + tally.histories.failed > 0;
-      const isTimeOver = (): boolean => signal.aborted || (hasVerdict && isLate());
-      for (let at = 0; at < source.count && !isTimeOver(); at += 1) {
+      const isDone = (): boolean => signal.aborted || (hasVerdict && isLate());
+      for (let at = 0; at < source.count && !isDone(); at += 1) {
         const seed = options.seed + round * source.count + at;
         const beganMs = performance.now();
         const history = await source.record({ seed, kinds, isTimeOver, signal });
@@ -106,7 +107,7 @@ function agreementOf({ porcupine, own }: Verdicts): Agreement {
 }
 
 function keep(checkers: Checkers, history: Recorded, verdicts: Verdicts, why: string): void {
-  const { source, seed, operations, problems } = history;
+  const { source, seed, operations, problems, givenUp } = history;
   mkdirSync(options.findings, { recursive: true });
   const folder = mkdtempSync(join(options.findings, `${source}-${seed}-`));
   writeFileSync(join(folder, 'history.json'), JSON.stringify({ verdicts, ...history }, null, 1));
@@ -115,6 +116,7 @@ function keep(checkers: Checkers, history: Recorded, verdicts: Verdicts, why: st
   const lines = [
     `${source}, seed ${seed}: ${why}. Porcupine: ${verdicts.porcupine}, own checker: ${verdicts.own}`,
     ...new Set(problems.map((problem) => problem.split('\n')[0])),
+    ...(givenUp === undefined ? [] : [`on an overloaded machine: ${givenUp}`]),
     `kept in ${folder}`,
     `again: npm run judge:porcupine -- --for 0 --seed ${seed} --only ${source}${aimed}`,
   ];

@@ -98,6 +98,7 @@ test('a history passes only with two verdicts of Ok, enough answers and no probl
   const history = recordFigure8(1);
   const ok = { porcupine: 'Ok', own: 'Ok' } as const;
   t.is(outcomeOf(history, ok), 'passed');
+  t.is(outcomeOf({ ...history, givenUp: 'Waited 120 s' }, ok), 'undecided');
   for (const checker of ['porcupine', 'own']) {
     t.is(outcomeOf(history, { ...ok, [checker]: 'Unknown' }), 'undecided');
     t.is(outcomeOf(history, { ...ok, [checker]: 'Illegal' }), 'failed');

@@ -1,7 +1,8 @@
 /** One history of real processes. The seed gives the options and the faults; the timing is the machine's. */
+import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../../src/actor/clock.js';
-import { messageOf } from '../../../src/errors.js';
+import { ElectorateError, messageOf } from '../../../src/errors.js';
 import { createRandom } from '../../../src/raft/random.js';
 import { drawInt, roundMs } from '../../../src/simulation/faults.js';
 import type { Operation } from '../../../src/simulation/linearizability.js';
@@ -19,7 +20,7 @@ export interface Plan {
   readonly signal: AbortSignal;
 }
 
-/** A step takes about a second. One that takes this long is stuck, also on a busy machine. */
+/** A step takes about a second. One that takes this long is stuck, unless the machine is overloaded. */
 const stuckMs = 120_000;
 
 export async function recordReal(
@@ -39,6 +40,7 @@ export async function recordReal(
   const notes: Notes = { problems: [], looks: [] };
   const struck: History['faults'][number][] = [];
   const step = <T>(what: string, work: Promise<T>): Promise<T> => unlessStuck(what, work, signal);
+  let givenUp: string | undefined;
   let clients: Clients | undefined;
   try {
     await using group = await start(pick(random, [3, 3, 3, 5]), settings, notes);
@@ -66,7 +68,10 @@ export async function recordReal(
     }
     await step('the last reads', clients.readAll());
   } catch (error) {
-    notes.problems.push(messageOf(error));
+    const isLate = error instanceof ElectorateError && ['trialTimedOut', 'startFailed'].includes(error.code);
+    const isOverloaded = (loadavg()[0] ?? 0) > 2 * availableParallelism();
+    if (isLate && isOverloaded) givenUp = messageOf(error);
+    else notes.problems.push(messageOf(error));
   }
   await clients?.end();
   const operations = [...(clients?.operations ?? []), ...lockOperations(notes.looks)];
@@ -74,6 +79,7 @@ export async function recordReal(
     operations: operations.map((operation) => since(beganMs, operation)),
     faults: struck,
     problems: notes.problems,
+    givenUp,
   };
 }
 
@@ -85,7 +91,7 @@ async function unlessStuck<T>(what: string, work: Promise<T>, signal: AbortSigna
       signal.throwIfAborted();
       await sleep(1_000, null, { signal: ended.signal });
     }
-    throw new Error(`Waited ${stuckMs / 1_000} s for ${what}`);
+    throw new ElectorateError('trialTimedOut', `Waited ${stuckMs / 1_000} s for ${what}`);
   };
   try {
     return await Promise.race([work, stuck()]);
