@@ -25,7 +25,7 @@ export class Clients {
   readonly operations: Operation[] = [];
   /** No new calls are made. */
   isQuiet = false;
-  readonly #group: Group;
+  readonly #group: Pick<Group, 'ids' | 'call'>;
   readonly #random: RandomState;
   readonly #problems: string[];
   readonly #keys: Key[] = [];
@@ -35,7 +35,7 @@ export class Clients {
   #lastNumber = 0;
   #isOver = false;
 
-  constructor(group: Group, random: RandomState, problems: string[]) {
+  constructor(group: Pick<Group, 'ids' | 'call'>, random: RandomState, problems: string[]) {
     this.#group = group;
     this.#random = random;
     this.#problems = problems;
@@ -56,12 +56,12 @@ export class Clients {
 
   /** Reads every key at every node, those keys too that are no longer in use: a lost write shows. */
   async readAll(): Promise<void> {
-    for (const key of this.#keys.slice()) {
-      for (const id of this.#group.ids()) {
-        while (!this.#isOver && (await this.#call('last', id, 'read', key, longPatienceMs)) !== 'read')
-          await sleep(20);
-      }
-    }
+    this.isQuiet = true;
+    const read = async (id: string, key: Key): Promise<void> => {
+      while (!this.#isOver && (await this.#call('last', id, 'read', key, longPatienceMs)) !== 'read')
+        await sleep(20);
+    };
+    await Promise.all(this.#keys.flatMap((key) => this.#group.ids().map((id) => read(id, key))));
   }
 
   async end(): Promise<void> {

@@ -8,6 +8,8 @@ import { drawInt } from '../../../src/simulation/faults.js';
 import { checkLinearizability, type Operation } from '../../../src/simulation/linearizability.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { Checkers, hasGo, outcomeOf } from './checkers.js';
+import { Clients } from './clients.js';
+import type { Answer } from './group.js';
 import { lockOperations, pick } from './history.js';
 import { recordFigure8, recordSimulated } from './simulated.js';
 import { Tally } from './tally.js';
@@ -108,6 +110,20 @@ test('a history passes only with two verdicts of Ok, enough answers and no probl
     ({ kind, returnedAt }) => kind === 'read' || returnedAt === null,
   );
   t.is(outcomeOf({ ...history, operations }, ok), 'too few answers');
+});
+
+test('the last reads are made at once, so that many keys on a slow machine do not look stuck', async (t) => {
+  let calls = 0;
+  const answer = async (): Promise<Answer> => {
+    calls += 1;
+    return { type: 'read', value: null };
+  };
+  const clients = new Clients({ ids: () => ['a', 'b'], call: answer }, createRandom(1), []);
+  const before = calls;
+  const reading = clients.readAll();
+  t.is(calls - before, 6, 'three keys at two nodes');
+  await reading;
+  await clients.end();
 });
 
 test('a source is green only when a history has passed and none has failed', (t) => {
