@@ -175,7 +175,8 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
 };
 
 /** Only clusters and the laboratory have these. */
-type OtherCode = 'leftBehind' | 'resultUnreadable' | 'resultUnwritable' | 'trialTimedOut' | 'unknownNode';
+type OtherCode =
+  'leftBehind' | 'resultUnreadable' | 'resultUnwritable' | 'trialTimedOut' | 'systemFailed' | 'unknownNode';
 
 const errors: Record<Exclude<ErrorCode, OtherCode>, Row> = {
   catchUpFailed: ['A new member did not get the log in time', 'See to it, or call again under less load'],

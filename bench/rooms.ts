@@ -27,7 +27,11 @@ export const sharedFiles: readonly string[] = [
 
 /** By folder. `*.ts` stands for the shared files, which every room but `raft` may use. */
 export const rooms: Readonly<Record<string, Room>> = {
-  cli: { contents: 'the commands: a table of options and one call each', imports: ['report', 'replica'] },
+  cli: { contents: 'the commands: a table of options and one call each', imports: ['report', 'systems'] },
+  systems: {
+    contents: 'any system as processes that are watched from outside: etcd, replicas, a module of the user',
+    imports: ['lab', 'replica'],
+  },
   report: {
     contents: 'a result as headings, sentences, tables and charts, and two renderers: text and HTML',
     imports: ['lab'],
@@ -86,7 +90,7 @@ export const rooms: Readonly<Record<string, Room>> = {
   },
   workers: {
     contents: 'the entry points of threads and processes, a few lines each',
-    imports: ['lab', 'replica'],
+    imports: ['systems'],
   },
   bench: { contents: 'answers one question per file', imports: ['cli', 'replica'] },
 };

@@ -67,6 +67,8 @@ export type ErrorCode =
   | 'startFailed'
   /** The cluster under measurement did not settle or elect in time; the message says how far it got. Look at load and timeouts. */
   | 'trialTimedOut'
+  /** A system of `bench --system` is missing, or its module or one of its processes failed. See to what the message names. */
+  | 'systemFailed'
   /** A result file is missing, cut short, of another version or no result. Name another, or measure again. */
   | 'resultUnreadable'
   /** A result could not be written; the message says what is not kept, and `details.file` where. See to the disk, then measure again. */

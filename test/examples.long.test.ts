@@ -86,7 +86,7 @@ test.serial('what is put into one replica of the store is read from another', as
 
 test('the types of the examples hold', async (t) => {
   const examples = readdirSync(`${root}examples`).map((name) => `examples/${name}`);
-  t.is(examples.length, 6);
+  t.is(examples.length, 7);
   const options = '--ignoreConfig --noEmit --checkJs --noImplicitAny false --target es2022 --module nodenext';
   const tsc = ['node_modules/typescript/bin/tsc', ...options.split(' '), '--types', 'node', ...examples];
   await t.notThrowsAsync(promisify(execFile)(process.execPath, tsc, { cwd: root }));

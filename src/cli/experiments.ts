@@ -23,6 +23,7 @@ import { renderPage } from '../report/page.js';
 import { renderPictures } from '../report/pictures.js';
 import { reportOf } from '../report/report.js';
 import { electionWords } from '../report/words.js';
+import { measureSystems } from '../systems/measure.js';
 import type { CommandSpec, Options } from './command.js';
 import { untilInterrupted } from './ending.js';
 import {
@@ -55,6 +56,13 @@ const aroundTable = {
     about: 'end with 1 when the median time without a leader is longer',
   },
 } as const;
+const systemOption: OptionSpec = {
+  type: 'custom',
+  default: null,
+  usual: 'none: electorate, from inside',
+  flag: '--system <name>',
+  about: 'watch processes from outside: electorate, etcd, or the path of a module',
+};
 const cellTable: OptionTable = {
   ...without(benchTable, 'writes', 'valueBytes', 'rate', 'runs', 'durationMs'),
   clients: {
@@ -82,19 +90,26 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'bench --fault hang --nodes 3,5,7',
       'bench --duration 2min --fail-above 200ms',
       'bench --engine simulation --election-timeout 50,150,500',
+      'bench --system electorate,etcd --elections 20',
       'bench --writes --clients 1,64,1024',
       'bench --writes --rate 5000 --fault crash',
     ],
     words: { 'Ways to lose a leader': waysToLose },
-    options: { ...benchTable, ...aroundTable },
-    first: ['--elections', '--fault', '--nodes', '--election-timeout', '--heartbeat', '--writes'],
+    options: { ...benchTable, system: systemOption, ...aroundTable },
+    first: ['--elections', '--fault', '--nodes', '--election-timeout', '--heartbeat', '--writes', '--system'],
     usual: {
       '--fault': 'crash; with --writes none',
       '--runs': '5',
       '--duration': 'as the elections take; with --writes 2000',
     },
     takesLists: true,
-    measure: (cells, run) => runExperiment('bench', cells, run),
+    measure: (cells, run) =>
+      cells.some((cell) => 'system' in cell)
+        ? measureSystems(
+            cells.map((cell) => ({ ...cell, system: String(cell['system']) })),
+            run,
+          )
+        : runExperiment('bench', cells, run),
   },
   stress: {
     summary: 'see what a busy machine does to a cluster, and why',
@@ -202,6 +217,7 @@ async function tellExperiment(
   const progress = showProgress(process.stderr);
   if (flags['page'] === true && flags['engine'] === 'simulation')
     refuseOption('page', true, 'to be left out of a simulation: `up` shows one');
+  if (flags['page'] === true && 'system' in flags) refuseOption('page', true, 'to be left out with `system`');
   await using page = flags['page'] === true ? await showExperiment() : null;
   let draft: string | null = null;
   const result = await measure({

@@ -25,6 +25,7 @@ export interface ComparedFigure extends Difference {
     | 'elected'
     | 'campaign'
     | 'known'
+    | 'outage'
     | 'rounds'
     | 'splitVotes'
     | 'termSteps'
@@ -301,7 +302,7 @@ const compared = [
   ...(['elected', 'campaign'] as const).flatMap((figure) =>
     (['mean', 'p50', 'p99'] as const).map((statistic) => [figure, statistic] as const),
   ),
-  ...([...phaseNames, 'known', 'rounds', 'splitVotes', 'termSteps', 'unelected'] as const).map(
+  ...([...phaseNames, 'known', 'outage', 'rounds', 'splitVotes', 'termSteps', 'unelected'] as const).map(
     (figure) => [figure, 'mean'] as const,
   ),
 ];
@@ -319,14 +320,14 @@ function samplesByFigure(elections: readonly Election[]): ReadonlyMap<string, re
   return samples;
 }
 
-/** Null where nobody was elected: then there is nothing but that. */
+/** Null where nobody was elected, or the figure was not seen. */
 function valueOf(election: Election, figure: (typeof compared)[number][0]): number | null {
-  if (figure === 'unelected') return isWon(election) ? 0 : 1;
+  if (figure === 'unelected') return election.electedMs === null ? 1 : 0;
+  if (figure === 'elected') return election.electedMs;
+  if (figure === 'outage') return election.outageMs;
   if (!isWon(election)) return null;
-  const { phases, electedMs, readyMs, knownMs } = election;
+  const { phases, readyMs, knownMs } = election;
   switch (figure) {
-    case 'elected':
-      return electedMs;
     case 'campaign':
       return phases.lostRounds + phases.preVote + phases.vote;
     case 'known':

@@ -26,7 +26,10 @@ export const phaseNames = [
 
 export type Phases = Readonly<Record<(typeof phaseNames)[number], number>>;
 
-/** From the loss of one leader until all know the next, or until it has come to nothing. */
+/**
+ * From the loss of one leader until all know the next, or until it has come to nothing. Seen from outside, its only figures are
+ * `electedMs`, `resolutionMs` and `outageMs`, and the others are null.
+ */
 export interface Election {
   /** The run of its cell that it belongs to, from 1. A run is one cluster. */
   readonly run: number;
@@ -47,6 +50,8 @@ export interface Election {
   readonly phases: Phases | null;
   /** `detect + lostRounds + preVote + vote`: the time without a leader. */
   readonly electedMs: number | null;
+  /** From outside: by how much sooner than `electedMs` the winner may have led. Left out elsewhere. */
+  readonly resolutionMs?: number | undefined;
   /** All phases together. */
   readonly readyMs: number | null;
   /**
@@ -59,11 +64,11 @@ export interface Election {
   /** Until the first write that a client sent after the loss was acknowledged; null without clients. */
   readonly outageMs: number | null;
   /** Campaigns that were opened until one had won: 1 is the least. A pre-vote and the vote that follows it are one. */
-  readonly rounds: number;
+  readonly rounds: number | null;
   /** Terms in which two or more stood and nobody was elected. */
-  readonly splitVotes: number;
+  readonly splitVotes: number | null;
   /** How far the term moved: 1 is the least, and 0 where none began. */
-  readonly termSteps: number;
+  readonly termSteps: number | null;
   /** Requests for votes that were refused until somebody had won, by reason. */
   readonly refusals: Readonly<Partial<Record<RefusalReason, number>>>;
   /** Messages sent until all knew the winner; null where they were not counted. */
@@ -80,10 +85,21 @@ export interface Election {
 
 /** An election that somebody won: its figures are there, but `knownMs`, which may be missing under contention. */
 export type WonElection = Election & {
-  readonly [K in 'winner' | 'phases' | 'electedMs' | 'readyMs' | 'firstElectedMs']: NonNullable<Election[K]>;
+  readonly [
+    K in
+      'winner' | 'phases' | 'electedMs' | 'readyMs' | 'firstElectedMs' | 'rounds' | 'splitVotes' | 'termSteps'
+  ]: NonNullable<Election[K]>;
 };
 
-/** Whether somebody won it. */
+/** An election whose time without a leader is known, from inside or from outside. */
+export type TimedElection = Election & { readonly electedMs: number };
+
+/** Whether somebody won it, however that was seen. */
+export function isTimed(election: Election): election is TimedElection {
+  return election.electedMs !== null;
+}
+
+/** Whether somebody won it, and its phases were seen. */
 export function isWon(election: Election): election is WonElection {
   return election.phases !== null;
 }

@@ -43,9 +43,18 @@ interface ExperimentProgress {
 export async function runExperiment(
   experiment: Result['experiment'],
   options: readonly CellOptions[],
-  { onTurn, onElection, onCluster, onResult, signal = new AbortController().signal }: ExperimentRun = {},
+  run: ExperimentRun = {},
 ): Promise<Result> {
-  const cells = resolveCells(options);
+  return await runCells(experiment, resolveCells(options), (cell, task) => runnerOf(cell)(cell, task), run);
+}
+
+/** As {@link runExperiment}, for a caller that measures each turn by itself. */
+export async function runCells(
+  experiment: Result['experiment'],
+  cells: readonly Cell[],
+  takeTurn: (cell: Cell, task: Task) => Promise<void>,
+  { onTurn, onElection, onCluster, onResult, signal = new AbortController().signal }: ExperimentRun,
+): Promise<Result> {
   const logs = cells.map((cell) => new CellLog(cell, cells.length));
   const isReal = cells.some(({ engine }) => engine === 'threads');
   const machine = isReal ? await observeMachine() : describeMachine();
@@ -74,7 +83,7 @@ export async function runExperiment(
       log.begin();
       try {
         signal.throwIfAborted();
-        await runnerOf(log.cell)(log.cell, {
+        await takeTurn(log.cell, {
           run: log.nextRun,
           elections: logs.length === 1 ? log.missing : Math.min(log.missing, turnOf(log.cell)),
           isOver: () => log.share >= untilShare,
@@ -130,7 +139,7 @@ export function partOf(
 const mostCells = 1000;
 
 /** Cells without a seed share one that is drawn: each meets the same moments. */
-function resolveCells(options: readonly CellOptions[]): Cell[] {
+export function resolveCells(options: readonly CellOptions[]): Cell[] {
   if (!Array.isArray(options)) refuseOption('cells', options, 'to be a list');
   if (options.length === 0 || options.length > mostCells) {
     refuseOption('cells', options.length, `to be from 1 to ${mostCells}`);

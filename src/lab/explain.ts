@@ -107,8 +107,11 @@ function figuresOf(election: Election): string[] {
     nobody: 'nobody was elected',
   }[outcome];
   return [
-    rounds > 1 ? `${end}, in round ${rounds}` : end,
-    ...(splitVotes === 0 ? [] : [`votes were split ${splitVotes === 1 ? 'once' : `${splitVotes} times`}`]),
+    rounds !== null && rounds > 1 ? `${end}, in round ${rounds}` : end,
+    ...(splitVotes === null || splitVotes === 0
+      ? []
+      : [`votes were split ${splitVotes === 1 ? 'once' : `${splitVotes} times`}`]),
+    ...(rounds === null ? ["the reasons can't be seen from outside"] : []),
     ...reasons.map(
       ([reason, times]) =>
         `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${refusalClause(reason)}`,

@@ -165,9 +165,10 @@ const election: Shape<ReadElection> = object<ReadElection>({
   knownMs: usually(null, numberOrNull),
   firstElectedMs: maybe(numberOrNull),
   outageMs: usually(null, numberOrNull),
-  rounds: usually(1, number),
-  splitVotes: usually(0, number),
-  termSteps: usually(1, number),
+  resolutionMs: maybe(number),
+  rounds: usually(1, numberOrNull),
+  splitVotes: usually(0, numberOrNull),
+  termSteps: usually(1, numberOrNull),
   refusals: usually({}, object<Election['refusals']>(refusals)),
   messages: usually(null, numberOrNull),
   lateMs: usually(
@@ -238,7 +239,11 @@ const run: Shape<Run> = partly<Run>({
 });
 
 const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: readonly ReadElection[] }>({
-  cell: partly<Cell>({ name: string, fault }),
+  cell: partly<Cell>({
+    name: string,
+    fault,
+    system: maybe(object({ name: string, about: string, askEveryMs: number })),
+  }),
   elections: listOf(election),
   runs: listOf(run),
   throughput: usually([], listOf(object({ run: number, writes: calls, reads: calls }))),

@@ -72,6 +72,12 @@ export interface Cell {
   readonly durationMs: number | null;
   /** Whether leaders are lost for ten seconds more once the contention has ended. */
   readonly recovery: boolean;
+  /**
+   * Processes that were watched from outside, in real time; left out elsewhere. `about` has their version and timeouts in their
+   * own words, and `cluster` holds only `voters`, `electionTimeoutMs`, `heartbeatMs` and `seed`.
+   */
+  readonly system?:
+    { readonly name: string; readonly about: string; readonly askEveryMs: number } | undefined;
   readonly cluster: ResolvedClusterOptions;
 }
 
@@ -173,13 +179,14 @@ export interface CellSummary {
   /** How many elections were touched by a stall, and in how many each mark was set. */
   readonly stalled: number;
   readonly marks: Readonly<Partial<Record<Mark, number>>>;
-  readonly splitVotes: number;
+  /** Null from outside, like `falseElections`, `byHost` and `saved`. */
+  readonly splitVotes: number | null;
   /** Leaders that were lost and had no successor when the measurement ended. */
   readonly unelected: number;
   /** Elections that no fault made necessary; of these, the ones that a stall of the host itself explains; and what pre-vote saved. */
-  readonly falseElections: number;
-  readonly byHost: number;
-  readonly saved: number;
+  readonly falseElections: number | null;
+  readonly byHost: number | null;
+  readonly saved: number | null;
   /** What is expected with these options and these costs where no round is lost; null where there is no closed form. */
   readonly ideal: Ideal | null;
   /** Over the runs of writes; null elsewhere. */

@@ -4,6 +4,7 @@ import { leewayShare } from '../raft/succession.js';
 import {
   isStalled,
   isStruck,
+  isTimed,
   isWon,
   type Election,
   type Lateness,
@@ -27,12 +28,14 @@ export function summarizeCell({
   const isRecovered = ({ run, atMs }: Election): boolean => atMs >= (relievedMs.get(run) ?? Infinity);
   const afterFault = elections.filter(isStruck);
   const struck = afterFault.filter((election) => !isRecovered(election));
-  const won = struck.filter(isWon);
+  const won = struck.filter(isTimed);
+  const phased = struck.filter(isWon);
+  const ifSeen = (count: number): number | null => (cell.system === undefined ? count : null);
   const needless = elections.filter((election) => !isStruck(election) && election.outcome !== 'saved');
-  const of = (pick: (election: WonElection) => number | null): Summary | null => summaryOf(won.map(pick));
+  const of = (pick: (election: Election) => number | null): Summary | null => summaryOf(won.map(pick));
   const electedMs = of((election) => election.electedMs);
   const phase = (name: keyof WonElection['phases']): Summary =>
-    summarize(won.map(({ phases }) => phases[name]));
+    summarize(phased.map(({ phases }) => phases[name]));
   return {
     electedMs,
     readyMs: of(({ readyMs }) => readyMs),
@@ -40,7 +43,7 @@ export function summarizeCell({
     outageMs: of(({ outageMs }) => outageMs),
     recoveredMs: summaryOf(afterFault.filter(isRecovered).map((election) => election.electedMs)),
     phases:
-      electedMs === null
+      phased.length === 0
         ? null
         : {
             detect: phase('detect'),
@@ -57,12 +60,12 @@ export function summarizeCell({
     quietMs: summaryOf(won.filter((election) => !isStalled(election)).map((election) => election.electedMs)),
     stalled: struck.filter(isStalled).length,
     marks: countMarks(struck),
-    splitVotes: struck.reduce((sum, { splitVotes }) => sum + splitVotes, 0),
+    splitVotes: ifSeen(struck.reduce((sum, { splitVotes }) => sum + (splitVotes ?? 0), 0)),
     unelected: struck.length - won.length,
-    falseElections: needless.length,
-    byHost: needless.filter(({ blame }) => blame?.byHost === true).length,
-    saved: elections.filter(({ outcome }) => outcome === 'saved').length,
-    ideal: hasIdeal(cell) && won.length > 0 ? idealElection(idealInput(cell, costs)) : null,
+    falseElections: ifSeen(needless.length),
+    byHost: ifSeen(needless.filter(({ blame }) => blame?.byHost === true).length),
+    saved: ifSeen(elections.filter(({ outcome }) => outcome === 'saved').length),
+    ideal: hasIdeal(cell) && phased.length > 0 ? idealElection(idealInput(cell, costs)) : null,
     writes: callsSummaryOf(throughput.map(({ writes }) => writes)),
     reads: callsSummaryOf(throughput.map(({ reads }) => reads)),
     situations: [],

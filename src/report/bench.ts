@@ -1,5 +1,5 @@
 /** One cell of elections: how long there was no leader, and where the time went. */
-import { isStruck, type Election, type Mark, type Phases, type WonElection } from '../lab/election.js';
+import { isStruck, isWon, type Election, type Mark, type Phases, type WonElection } from '../lab/election.js';
 import { explain } from '../lab/explain.js';
 import { faults } from '../lab/faults.js';
 import { idealCdf } from '../lab/ideal.js';
@@ -8,17 +8,18 @@ import { idealInput } from '../lab/summary.js';
 import { inMs } from '../wording.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { assumptionOf, conditions, titleOf, warnings } from './conditions.js';
-import { byTime, cellCurves, halfOf, timesTable, unstruckWords } from './shared.js';
+import { timedInOrder, cellCurves, halfOf, timesTable, unstruckWords } from './shared.js';
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
 
 export function benchReport(result: Result, measured: CellResult): Report {
   const { cell, elections, summary } = measured;
   const { phases, ideal } = summary;
-  const won = byTime(elections);
+  const won = timedInOrder(elections);
   const slowest = won.slice(-10).toReversed();
   const [worst] = slowest;
+  const { system } = cell;
   return {
-    title: titleOf(cell.fault),
+    title: `${titleOf(cell.fault)}${system === undefined ? '' : `: ${system.name}`}`,
     cells: [measured],
     blocks: [
       ...warnings(result),
@@ -32,22 +33,27 @@ export function benchReport(result: Result, measured: CellResult): Report {
               `The longest, election ${elections.indexOf(worst) + 1}: ${explain(worst, measured).sentence}`,
             ),
           ]),
-      ...timesTable(
-        'Where the time went, ms',
-        [
-          [phaseWords.detect, phases?.detect ?? null],
-          [phaseWords.lostRounds, phases?.lostRounds ?? null],
-          [phaseWords.preVote, phases?.preVote ?? null],
-          [phaseWords.vote, phases?.vote ?? null],
-          ['= without a leader', summary.electedMs, ideal?.meanMs],
-          [phaseWords.establish, phases?.establish ?? null],
-          [phaseWords.ready, phases?.ready ?? null],
-          ['= until it could commit', summary.readyMs, ideal?.readyMeanMs],
-          ['= until all knew it', summary.knownMs, ideal?.knownMeanMs],
-          ["= until a client's write", summary.outageMs],
-        ],
-        notesOf(measured),
-      ),
+      ...(system === undefined
+        ? timesTable(
+            'Where the time went, ms',
+            [
+              [phaseWords.detect, phases?.detect ?? null],
+              [phaseWords.lostRounds, phases?.lostRounds ?? null],
+              [phaseWords.preVote, phases?.preVote ?? null],
+              [phaseWords.vote, phases?.vote ?? null],
+              ['= without a leader', summary.electedMs, ideal?.meanMs],
+              [phaseWords.establish, phases?.establish ?? null],
+              [phaseWords.ready, phases?.ready ?? null],
+              ['= until it could commit', summary.readyMs, ideal?.readyMeanMs],
+              ['= until all knew it', summary.knownMs, ideal?.knownMeanMs],
+              ["= until a client's write", summary.outageMs],
+            ],
+            notesOf(measured),
+          )
+        : timesTable(`${system.name}, ms`, [
+            ['without a leader', summary.electedMs],
+            ["until a client's write", summary.outageMs],
+          ])),
       ...cellCurves([measured], expectedCurve(measured)),
       ...onPage(
         {
@@ -58,14 +64,14 @@ export function benchReport(result: Result, measured: CellResult): Report {
           y: 'ms without a leader',
           strips: [{ label: '', marks: marksOf(elections) }],
         },
-        phasesChart(won),
+        ...(system === undefined ? [phasesChart(won.filter(isWon))] : []),
         {
           type: 'table',
-          head: ['The slowest', 'ms', 'why'],
+          head: ['The slowest', 'ms', system === undefined ? 'why' : 'winner'],
           rows: slowest.map((election) => [
             `Election ${elections.indexOf(election) + 1}`,
             digits(election.electedMs),
-            explain(election, measured).sentence,
+            system === undefined ? explain(election, measured).sentence : String(election.winner),
           ]),
           opens: slowest,
         },
@@ -100,7 +106,7 @@ function undisturbed({ summary: { quietMs, stalled } }: CellResult): Block[] {
 function notesOf({ elections, summary }: CellResult): string {
   const { ideal, splitVotes, marks, lateMs } = summary;
   const struck = elections.filter(isStruck);
-  const again = struck.filter(({ rounds }) => rounds > 1).length;
+  const again = struck.filter(({ rounds }) => (rounds ?? 0) > 1).length;
   const oddities = (Object.keys(markWords) as Mark[]).flatMap((mark) =>
     marks[mark] === undefined ? [] : [`${markWords[mark]}: ${counted(marks[mark], 'time')}.`],
   );
@@ -110,7 +116,7 @@ function notesOf({ elections, summary }: CellResult): string {
     ...(ideal === null
       ? []
       : ['Expected: the mean where no round is lost, with messages and writes that take as long as here.']),
-    `${again} of ${counted(struck.length, 'election')} took more than one round; ${counted(splitVotes, 'split vote')}.`,
+    `${again} of ${counted(struck.length, 'election')} took more than one round; ${counted(splitVotes ?? 0, 'split vote')}.`,
     ...oddities,
   ].join(' ');
 }

@@ -54,9 +54,13 @@ const beside = 'name,seed,elections,runs,dataDir,keep,voteLog,certificate,unsafe
   ',',
 );
 
-function conditionsOf({ cluster, ...cell }: Cell): Facts {
+function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
   const { voters, learners, rules, ...options } = { ...cluster };
-  const all = { ...cell, nodes: voters?.length, learners: learners?.length, ...options, ...rules };
+  const seen = {
+    system: system?.name ?? 'electorate, from inside',
+    'described as': system?.about.split(',')[0],
+  };
+  const all = { ...seen, ...cell, nodes: voters?.length, learners: learners?.length, ...options, ...rules };
   return Object.fromEntries(Object.entries(all).filter(([name]) => !beside.includes(name)));
 }
 

@@ -100,6 +100,7 @@ const figureWords: Readonly<Record<ComparedFigure['figure'], string>> = {
   elected: 'without a leader',
   campaign: 'after the silence was noticed',
   known: 'until all knew it',
+  outage: "until a client's write",
   rounds: 'rounds',
   splitVotes: 'split votes',
   termSteps: 'terms begun',

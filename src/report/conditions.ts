@@ -5,6 +5,7 @@ import { faults, type FaultName } from '../lab/faults.js';
 import { listed } from '../wording.js';
 import type { Cell, CellResult, Result } from '../lab/result.js';
 import { onPage, say, type Block } from './blocks.js';
+import { areOutside, outsideMethod } from './outside.js';
 import { counted, percent } from './words.js';
 
 /** The share of disturbed elections from which on figures tell of the machine as much as of the cluster. */
@@ -42,18 +43,22 @@ export function warnings({ cells, machine }: Result): Block[] {
   const stalled = exposed.reduce((sum, { summary }) => sum + summary.stalled, 0);
   const measured = lossesIn(exposed);
   const isSpoilt = stalled > spoiltShare * measured;
+  const isOutside = areOutside(cells);
   const found: [applies: boolean, text: string, tone: 'warning' | 'bad'][] = [
     [
       isSpoilt,
       `The machine was too busy for these figures: in ${stalled} of ${counted(measured, 'election')} (${percent(stalled / measured)}) ` +
-        'a thread or a timer was more than 5 ms late, or the disk took more than 20 ms. Close other programs, put the cluster before those of the same session (`--niceness -5`), ' +
+        (isOutside
+          ? 'the timer that watches was more than 5 ms late. Close other programs, '
+          : 'a thread or a timer was more than 5 ms late, or the disk took more than 20 ms. Close other programs, put the cluster before those of the same session (`--niceness -5`), ') +
         'or measure more elections.',
       'warning',
     ],
     [
       !isSpoilt && machine.busy > busyShare,
-      `This machine is busy: other programs used ${percent(machine.busy)} of its processors. Close them, or put the ` +
-        'cluster before those of the same session (`--niceness -5`), and measure again.',
+      `This machine is busy: other programs used ${percent(machine.busy)} of its processors. Close them, ` +
+        (isOutside ? '' : 'or put the cluster before those of the same session (`--niceness -5`), ') +
+        'and measure again.',
       'warning',
     ],
     [
@@ -84,6 +89,7 @@ export function assumptionOf(cells: readonly CellResult[]): string {
   const { leader, verb } = faults[fault];
   if (leader === 'none') return `${counted(held, 'new cluster')} start from nothing.`;
   const done = `${counted(held, 'time')} the leader ${verb}.`;
+  if (areOutside(cells)) return done;
   if (leader === 'givesWay') return `${done} It tells the next one to stand at once.`;
   if (leader === 'heard') return `${done} The others hear it for a while yet.`;
   if (leader === 'silent') return `${done} The others have to notice its silence.`;
@@ -93,7 +99,7 @@ export function assumptionOf(cells: readonly CellResult[]): string {
 /** Whether the others are told that the thread of a leader has ended: a whole election timeout depends on it. Empty where none ends. */
 export function noticeOf(cells: readonly CellResult[]): string {
   const ended = cells.filter(({ cell }) => cell.fault !== null && faults[cell.fault].leader === 'ended');
-  if (ended.length === 0) return '';
+  if (ended.length === 0 || areOutside(cells)) return '';
   const told = ended.filter(({ cell }) => cell.cluster.rules.exitNotice).map(({ cell }) => cell.name);
   if (told.length === 0)
     return 'Nobody tells the others that its thread has ended: they have to notice its silence.';
@@ -116,12 +122,17 @@ export function conditions({ machine, cells, version }: Result): Block[] {
   // Virtual time takes as long on any machine.
   const isReal = cells.some(({ cell }) => cell.engine === 'threads');
   const where = isReal ? ` Node.js ${node}, ${cores} × ${cpu}, load ${load.toFixed(1)}.` : '';
-  const [first = [], ...others] = cells.map(({ cell }) => flatten(cell));
+  const [first = [], ...others] = cells.map(({ cell }) =>
+    flatten(
+      cell.system === undefined ? cell : { system: cell.system.name, fault: cell.fault, ...cell.cluster },
+    ),
+  );
   // A cell that is alone has no name.
   const shared = first.filter(
     (fact) => fact[1] !== '' && others.every((facts) => facts.some((each) => each.join() === fact.join())),
   );
   return [
+    ...outsideMethod(cells),
     say(`${settingOf(cells)}${where}`, 'quiet'),
     ...onPage(
       { type: 'heading', text: 'Options and machine' },
@@ -137,7 +148,9 @@ function settingOf(cells: readonly CellResult[]): string {
   return `${cells.length === 1 ? 'Measured' : 'All measured'} with ${shared.join(', ')}.`;
 }
 
-function settingsOf({ cluster, engine, writes, clients, linkDelay, storeDelay }: Cell): string[] {
+function settingsOf({ cluster, engine, writes, clients, linkDelay, storeDelay, system }: Cell): string[] {
+  if (system !== undefined)
+    return [counted(cluster.voters.length, 'member'), 'a process for each', `seed ${cluster.seed}`];
   const { voters, learners, rules, adaptiveTimeout } = cluster;
   return [
     counted(voters.length, 'node'),

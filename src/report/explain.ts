@@ -44,11 +44,12 @@ function stepsTable(steps: readonly Step[]): Block {
 /** All that the figures of an election say. A new one needs a line here. */
 function factsOf(election: Election): [name: string, value: string][] {
   const { phases, knownMs, outageMs, rounds, splitVotes, termSteps, messages } = election;
-  const { refusals, lateMs, marks, blame } = election;
+  const { refusals, lateMs, marks, blame, resolutionMs } = election;
   const facts: readonly (readonly [string, string | number | null])[] = [
     ...(Object.entries(phases ?? {}) as [keyof Phases, number][]).map(
       ([phase, ms]) => [phaseWords[phase], inMs(ms)] as const,
     ),
+    ['the winner was seen late by up to', resolutionMs === undefined ? null : inMs(resolutionMs)],
     ['until all knew the winner', knownMs === null ? null : inMs(knownMs)],
     ["until a client's write", outageMs === null ? null : inMs(outageMs)],
     ['rounds', rounds],

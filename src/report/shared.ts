@@ -1,5 +1,12 @@
 /** Tables and charts that the reports of several experiments share. */
-import { isStruck, isWon, type Election, type WonElection } from '../lab/election.js';
+import {
+  isStruck,
+  isTimed,
+  isWon,
+  type Election,
+  type WonElection,
+  type TimedElection,
+} from '../lab/election.js';
 import type { CellResult } from '../lab/result.js';
 import { leastForP99, type Summary } from '../lab/statistics.js';
 import { inMs } from '../wording.js';
@@ -46,17 +53,24 @@ export function halfOf({ count, p50 }: Summary): string {
 
 /** Ends an answer about leaders that were struck with those that nobody had struck; empty where there are none. */
 export function unstruckWords(cells: readonly CellResult[]): string {
-  const lost = cells.reduce((sum, { summary }) => sum + summary.falseElections, 0);
+  const lost = cells.reduce((sum, { summary }) => sum + (summary.falseElections ?? 0), 0);
   if (lost === 0) return '';
   return ` Besides, ${lost === 1 ? '1 leader was' : `${lost.toLocaleString('en')} leaders were`} lost that nobody had struck.`;
 }
 
 /** Elections after a fault that somebody won, the shortest time without a leader first. */
-export function byTime(elections: readonly Election[]): WonElection[] {
-  const won = elections.filter(isStruck).filter(isWon);
+export function timedInOrder(elections: readonly Election[]): TimedElection[] {
+  const won = elections.filter(isStruck).filter(isTimed);
   // The times lie side by side in memory, and the elections don't.
   const ms = new Float64Array(won.map(({ electedMs }) => electedMs));
-  return [...won.keys()].toSorted((a, b) => (ms[a] ?? 0) - (ms[b] ?? 0)).map((at) => won[at] as WonElection);
+  return [...won.keys()]
+    .toSorted((a, b) => (ms[a] ?? 0) - (ms[b] ?? 0))
+    .map((at) => won[at] as TimedElection);
+}
+
+/** The same, of those whose phases were seen. */
+export function byTime(elections: readonly Election[]): WonElection[] {
+  return timedInOrder(elections).filter(isWon);
 }
 
 /** The most points of a curve: in a picture, more show nothing. */
@@ -64,7 +78,7 @@ const mostPoints = 200;
 
 /** The share of the elections that were over after so long, in per cent; of many, the slowest and some of all. */
 export function curveOf(elections: readonly Election[], label: string, series = 0): Line {
-  const sorted = byTime(elections);
+  const sorted = timedInOrder(elections);
   const every = Math.ceil(sorted.length / mostPoints);
   const kept = sorted
     .map((election, rank) => ({ election, share: (100 * (rank + 1)) / sorted.length }))

@@ -25,6 +25,10 @@ export function sweepReport(result: Result): Report {
         'Without a leader, ms',
         cells.map(({ cell, summary }) => [cell.name, summary.electedMs, summary.ideal?.meanMs]),
       ),
+      ...timesTable(
+        "Until a client's write, ms",
+        cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
+      ),
       ...rangesChart({
         title: 'From the fastest election to the slowest',
         note: 'A row for each set of conditions.',

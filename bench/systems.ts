@@ -1,0 +1,18 @@
+/** How long are electorate and etcd without a leader, with the same timeouts and watched in the same way? */
+import { spawnSync } from 'node:child_process';
+import { measureSystems } from '../src/systems/measure.js';
+import { ask, isSmoke, size, tell } from './harness.js';
+
+// The smoke size shares its machine, and gets a timeout that a busy one keeps.
+const cluster = { nodes: size(5, 3), electionTimeoutMs: size(150, 500) };
+ask(`electorate beside etcd, from outside: ${cluster.nodes} processes, T = ${cluster.electionTimeoutMs}`);
+if (spawnSync('etcd', ['--version']).error === undefined) {
+  for (const fault of isSmoke ? (['kill'] as const) : (['kill', 'hang', 'transfer'] as const)) {
+    const elections = size(40, 1);
+    tell(
+      await measureSystems(
+        ['electorate', 'etcd'].map((system) => ({ name: system, system, fault, elections, cluster })),
+      ),
+    );
+  }
+} else console.log('Skipped: there is no etcd on the PATH.');

@@ -1,0 +1,40 @@
+/** electorate as a system like any other: replicas that keep a map on disk, each in a process behind HTTP. */
+import { fileURLToPath } from 'node:url';
+import { coreOptions } from '../options.js';
+import type { ReplicaOptions } from '../replica/options.js';
+import { manifest } from '../version.js';
+import { portsFor } from './loopback.js';
+import type { System } from './system.js';
+
+const member = fileURLToPath(new URL('../../workers/system-member.js', import.meta.url));
+
+export const electorate: System = {
+  name: 'electorate',
+  canTransfer: true,
+
+  describe: ({ electionTimeoutMs, heartbeatMs }) =>
+    `version ${manifest.version}, \`electionTimeoutMs: ${electionTimeoutMs}, heartbeatMs: ${heartbeatMs}\`, no exit notice. ` +
+    `After the timeout its successors stand in order, ${coreOptions().successorSlotMs} ms apart`,
+
+  async start({ ids, electionTimeoutMs, heartbeatMs }, { folder, freePort, run, post }) {
+    const [client, peer] = [await portsFor(ids, freePort), await portsFor(ids, freePort)];
+    for (const id of ids) {
+      const options: ReplicaOptions = {
+        id,
+        group: 'bench',
+        members: Object.fromEntries(ids.map((each) => [each, `127.0.0.1:${peer(each)}`])),
+        dataDir: `${folder}/${id}`,
+        stateMachine: new URL('../machine/map.js', import.meta.url).href,
+        electionTimeoutMs,
+        heartbeatMs,
+        rules: { exitNotice: false },
+      };
+      await run(id, process.execPath, [member, String(client(id)), JSON.stringify(options)]);
+    }
+    return {
+      leads: async (id, signal) => (await post(client(id), '/leads', {}, signal)) === true,
+      write: (id, signal) => post(client(id), '/write', {}, signal),
+      transfer: (leader, to, signal) => post(client(leader), `/transfer/${to}`, {}, signal),
+    };
+  },
+};

@@ -1,0 +1,56 @@
+/** Ports of this machine, and JSON over HTTP to them. */
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { Agent, request, type IncomingMessage } from 'node:http';
+import { createServer } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+const host = '127.0.0.1';
+
+/** Below the ports of outgoing connections, one of which could take the port of a member while that is down. */
+const [firstPort, ports] = [20_000, 12_000];
+
+/** One for each group. */
+export class Loopback implements Disposable {
+  /** Node's global agent may follow the proxy variables. */
+  readonly #agent = new Agent({ keepAlive: true });
+  readonly #given = new Set<number>();
+
+  async freePort(): Promise<number> {
+    for (let tries = 0; tries < 100; tries += 1) {
+      const port = firstPort + randomInt(ports);
+      if (this.#given.has(port)) continue;
+      this.#given.add(port);
+      const server = createServer().listen(port, host);
+      if ((await once(server, 'listening').catch(() => null)) === null) continue;
+      await once(server.close(), 'close');
+      return port;
+    }
+    throw new Error(`no port of ${host} is free`);
+  }
+
+  async post(port: number, path: string, body: unknown, signal: AbortSignal): Promise<unknown> {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request({ host, port, path, method: 'POST', agent: this.#agent, signal }, resolve)
+        .on('error', reject)
+        .end(JSON.stringify(body));
+    });
+    const answer = await text(response);
+    if (response.statusCode !== 200)
+      throw new Error(`${path} answered ${response.statusCode} ${answer.trim()}`);
+    return JSON.parse(answer);
+  }
+
+  [Symbol.dispose](): void {
+    this.#agent.destroy();
+  }
+}
+
+/** Finds a port for each member, and returns the function that tells it. */
+export async function portsFor(
+  ids: readonly string[],
+  freePort: () => Promise<number>,
+): Promise<(id: string) => number> {
+  const found = await Promise.all(ids.map(() => freePort()));
+  return (id) => found[ids.indexOf(id)] as number;
+}

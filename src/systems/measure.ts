@@ -1,0 +1,93 @@
+/** `bench --system`: loads the systems, refuses what they can't do, and has the laboratory run them in turns. */
+import { existsSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import type { CellOptions } from '../lab/cell.js';
+import { resolveCells, runCells, type ExperimentRun } from '../lab/experiment.js';
+import type { Cell, Result } from '../lab/result.js';
+import { refuseOption } from '../option-table.js';
+import { electorate } from './electorate.js';
+import { etcd } from './etcd.js';
+import type { System } from './system.js';
+import { callModule, settingsOf, takeTurn } from './turn.js';
+import { askEveryMs } from './watch.js';
+
+interface SystemOptions extends CellOptions {
+  /** The name of one that is built in, or the path of a module. */
+  readonly system: string;
+}
+
+/** The options that mean the same to every system. */
+const shared = new Set([
+  'name',
+  'fault',
+  'elections',
+  'durationMs',
+  'nodes',
+  'electionTimeoutMs',
+  'heartbeatMs',
+  'seed',
+]);
+
+/** @throws ElectorateError `invalidOption` before anything is started; `systemFailed`; `trialTimedOut` */
+export async function measureSystems(
+  options: readonly SystemOptions[],
+  run: ExperimentRun = {},
+): Promise<Result> {
+  const { signal = new AbortController().signal } = run;
+  const systems = new Map<Cell, System>();
+  for (const [at, cell] of resolveCells(options.map(cellOptionsOf)).entries()) {
+    const { system: word } = options[at] as SystemOptions;
+    const system = await load(word, signal);
+    const { name } = system;
+    if (cell.fault === 'transfer' && system.canTransfer !== true)
+      refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which can't hand over`);
+    const about = String(await callModule(name, signal, () => system.describe(settingsOf(cell))));
+    const { voters, electionTimeoutMs, heartbeatMs, seed } = cell.cluster;
+    const cluster = { voters, electionTimeoutMs, heartbeatMs, seed } as Cell['cluster'];
+    const named = cell.name.replace(`system ${word}`, () => name);
+    systems.set({ ...cell, name: named, system: { name, about, askEveryMs }, cluster }, system);
+  }
+  return await runCells(
+    'bench',
+    [...systems.keys()],
+    (cell, task) => takeTurn(systems.get(cell) as System, cell, task),
+    run,
+  );
+}
+
+function cellOptionsOf({ system, cluster = {}, ...cell }: SystemOptions): CellOptions {
+  if (process.platform === 'win32')
+    refuseOption('system', system, 'to be left out on Windows, which has no signals');
+  const { rules, adaptiveTimeout, ...others } = cluster;
+  for (const [option, value] of Object.entries({ ...cell, ...others, ...rules, ...adaptiveTimeout }))
+    if (!shared.has(option)) refuseOption(option, value, 'to be left out with `system`');
+  if (cluster.electionTimeoutMs === 'adaptive')
+    refuseOption('electionTimeoutMs', 'adaptive', 'to be a number with `system`');
+  // The crash of a process is a kill.
+  const fault = cell.fault === 'crash' ? 'kill' : (cell.fault ?? 'kill');
+  if (!['kill', 'hang', 'transfer'].includes(fault))
+    refuseOption('fault', fault, 'to be kill, crash, hang or transfer with `system`');
+  return { ...cell, fault, cluster: { ...cluster, placement: 'processes' } };
+}
+
+async function load(word: string, signal: AbortSignal): Promise<System> {
+  const builtIn = [electorate, etcd].find(({ name }) => name === word.toLowerCase());
+  if (builtIn !== undefined) return builtIn;
+  if (!existsSync(word)) refuseOption('system', word, 'to be electorate, etcd or the path of a module');
+  const { default: system } = await callModule<{ default?: System }>(
+    word,
+    signal,
+    () => import(pathToFileURL(word).href),
+  );
+  if (
+    typeof system?.name === 'string' &&
+    typeof system.describe === 'function' &&
+    typeof system.start === 'function'
+  )
+    return system;
+  return refuseOption(
+    'system',
+    word,
+    'to be a module whose default export has a name, describe() and start()',
+  );
+}

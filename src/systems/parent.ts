@@ -1,0 +1,99 @@
+/**
+ * The parent of all processes of a group, itself a process. Its channel closes however the command ends, also by SIGKILL: then it
+ * kills its children and removes their folder. It signals nothing but its own children and their process groups.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, rmSync } from 'node:fs';
+import { sharedNowMs } from '../actor/clock.js';
+import type { Signal } from '../cluster/node-process.js';
+import { messageOf } from '../errors.js';
+
+export interface Program {
+  readonly program: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export type Order = { readonly name: string } & (Program | { readonly signal: Signal });
+
+/** `done` answers an order. `ended` has a reason where no order has ended the process. */
+export type News =
+  | { readonly type: 'ready' }
+  | { readonly type: 'done'; readonly name: string; readonly pid: number; readonly atMs: number }
+  | { readonly type: 'ended'; readonly name: string; readonly reason: string | null };
+
+interface Child {
+  readonly pid: number;
+  readonly exited: Promise<unknown>;
+  isKilled: boolean;
+}
+
+/** Makes the folder, and takes orders until the channel closes. */
+export async function serveAsParent(folder: string): Promise<void> {
+  // A service manager signals all processes at once, and this one has to be the last.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
+  const children = new Map<string, Child>();
+  mkdirSync(folder, { mode: 0o700 });
+  process.on('message', (order: Order) => {
+    const { name } = order;
+    if ('program' in order) start(order, folder, children);
+    const child = children.get(name);
+    if (child === undefined) return;
+    const atMs = sharedNowMs();
+    if ('signal' in order) {
+      child.isKilled ||= order.signal === 'SIGKILL';
+      signalGroup(child.pid, order.signal);
+    }
+    tell({ type: 'done', name, pid: child.pid, atMs });
+  });
+  tell({ type: 'ready' });
+  if (process.connected) await once(process, 'disconnect');
+  for (const { pid } of children.values()) signalGroup(pid, 'SIGKILL');
+  await Promise.all([...children.values()].map(({ exited }) => exited));
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+}
+
+function start(
+  { name, program, args, env }: Order & Program,
+  folder: string,
+  children: Map<string, Child>,
+): void {
+  const child = spawn(program, args, {
+    cwd: folder,
+    env: { PATH: process.env['PATH'], TMPDIR: folder, ...env },
+    // A process group of its own: a fault strikes a script together with the programs that it runs.
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  child.on('error', (error) =>
+    tell({ type: 'ended', name, reason: `can't be started: ${messageOf(error)}` }),
+  );
+  const { pid } = child;
+  if (pid === undefined) return;
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-600)));
+  const kept = { pid, exited: once(child, 'exit'), isKilled: false };
+  children.set(name, kept);
+  child.once('exit', (code, signal) => {
+    signalGroup(pid, 'SIGKILL');
+    children.delete(name);
+    const last = output.trim().replaceAll(/\s+/gu, ' ') || 'none';
+    const reason = `ended by itself with ${signal ?? code}. Its last output: ${last}`;
+    tell({ type: 'ended', name, reason: kept.isKilled ? null : reason });
+  });
+}
+
+/** Signals the process group that this process leads. */
+export function signalGroup(pid: number, signal: Signal): void {
+  try {
+    process.kill(-pid, signal);
+  } catch {
+    // All of its processes have ended.
+  }
+}
+
+function tell(news: News): void {
+  process.send?.(news, () => {});
+}

@@ -1,0 +1,112 @@
+/** The processes and the folder of one group, as the command holds them: by way of their parent (`parent.ts`). */
+import { fork, type ChildProcess } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { EventEmitter } from 'node:events';
+import { rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { resolve } from 'node:path';
+import type { Signal } from '../cluster/node-process.js';
+import { ElectorateError, messageOf } from '../errors.js';
+import { firstFound } from '../lab/waiting.js';
+import { plainText } from '../plain-text.js';
+import { signalGroup, type News, type Order, type Program } from './parent.js';
+
+export class Processes implements AsyncDisposable {
+  readonly folder: string = resolve(tmpdir(), `electorate-system-${randomUUID().slice(0, 13)}`);
+  /** Aborts with the signal of the measurement, and when a process ends by itself. Every method rejects then. */
+  readonly signal: AbortSignal;
+
+  readonly #parent: ChildProcess;
+  readonly #exited: Promise<unknown>;
+  readonly #events = new EventEmitter().setMaxListeners(0);
+  readonly #programs = new Map<string, Program>();
+  /** Of the processes that are there now. */
+  readonly #pids = new Map<string, number>();
+  /** When the last order for each process was carried out. */
+  readonly #doneMs = new Map<string, number>();
+  #isReady = false;
+
+  constructor(system: string, signal: AbortSignal) {
+    const broken = new AbortController();
+    const fail = (why: string): void =>
+      broken.abort(new ElectorateError('systemFailed', plainText(`${system}: ${why}`)));
+    this.signal = AbortSignal.any([signal, broken.signal]);
+    this.#parent = fork(new URL('../../workers/system-parent.js', import.meta.url), [this.folder], {
+      execArgv: [],
+      env: { PATH: absolutePath() },
+      // A signal for the command's process group must not reach it.
+      detached: true,
+      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    });
+    this.#parent.on('message', (news: News) => {
+      if (news.type === 'ready') this.#isReady = true;
+      else if (news.type === 'done') {
+        this.#pids.set(news.name, news.pid);
+        this.#doneMs.set(news.name, news.atMs);
+      } else {
+        this.#pids.delete(news.name);
+        if (news.reason !== null) fail(`${news.name} ${news.reason}`);
+      }
+      this.#events.emit('news');
+    });
+    this.#exited = new Promise((end) => {
+      this.#parent.on('error', end).once('exit', (code, by) => end(by ?? code));
+    }).then((ending) => {
+      if (ending === 0) return;
+      for (const pid of this.#pids.values()) signalGroup(pid, 'SIGKILL');
+      const hint = this.#isReady ? '' : `. Can a folder be made in ${tmpdir()}?`;
+      return fail(`the parent of its processes ended with ${messageOf(ending)}${hint}`);
+    });
+  }
+
+  /** Resolves when the folder is there. */
+  async ready(): Promise<void> {
+    await this.#until(() => this.#isReady || null);
+  }
+
+  has(name: string): boolean {
+    return this.#programs.has(name);
+  }
+
+  async run(name: string, program: Program): Promise<void> {
+    if (this.has(name)) throw new Error(`it runs two processes named ${name}`);
+    this.#programs.set(name, program);
+    await this.#order({ name, ...program });
+  }
+
+  /** Starts a killed process again, as soon as it is gone. */
+  async restart(name: string): Promise<void> {
+    await this.#until(() => !this.#pids.has(name) || null);
+    await this.#order({ name, ...(this.#programs.get(name) as Program) });
+  }
+
+  /** @returns when the signal was sent, on the shared clock */
+  send(name: string, signal: Signal): Promise<number> {
+    return this.#order({ name, signal });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.#parent.connected) this.#parent.disconnect();
+    await this.#exited;
+    // A parent that was killed has left it.
+    if (this.#isReady) rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+
+  #order(order: Order): Promise<number> {
+    this.#doneMs.delete(order.name);
+    this.#parent.send(order, () => {});
+    return this.#until(() => this.#doneMs.get(order.name) ?? null);
+  }
+
+  #until<T>(look: () => T | null): Promise<T> {
+    return firstFound(look, this.#events, AbortSignal.any([this.signal]));
+  }
+}
+
+/** The user's `PATH`, as it holds in another working directory. */
+function absolutePath(): string | undefined {
+  return process.env['PATH']
+    ?.split(':')
+    .map((folder) => resolve(folder))
+    .join(':');
+}

@@ -1,0 +1,158 @@
+/** One turn of a system: starts a group, takes its leader away again and again, and removes the group. */
+import { sharedNowMs } from '../actor/clock.js';
+import { ElectorateError, messageOf } from '../errors.js';
+import type { Task } from '../lab/cell-log.js';
+import { toMicrosecond, type Election } from '../lab/election.js';
+import { nextMoment } from '../lab/moments.js';
+import type { Cell } from '../lab/result.js';
+import { maxDurationMs } from '../limits.js';
+import { plainText } from '../plain-text.js';
+import { asNodeId } from '../raft/brands.js';
+import { Loopback } from './loopback.js';
+import { Processes } from './processes.js';
+import type { System, SystemGroup, SystemSettings, SystemTools } from './system.js';
+import { scoped, Watch, type Successor } from './watch.js';
+
+/** A group rests for an election timeout and this much more: a member that is back has to connect to the other followers too. */
+const reconnectMs = 300;
+
+/** The time that a module has to load, to describe itself, to start and to stop, and the least for an election. */
+const patienceMs = 60_000;
+
+const noCosts = { message: [], candidateWrite: [], voterWrite: [], logWrite: [], notice: [] };
+
+/** The parts of an election that can't be seen from outside. */
+const unseen = {
+  phases: null,
+  readyMs: null,
+  knownMs: null,
+  firstElectedMs: null,
+  rounds: null,
+  splitVotes: null,
+  termSteps: null,
+  refusals: {},
+  messages: null,
+  marks: [],
+  blame: null,
+  timeline: null,
+};
+
+export function settingsOf({ cluster: { voters, electionTimeoutMs, heartbeatMs } }: Cell): SystemSettings {
+  return { ids: voters, electionTimeoutMs, heartbeatMs };
+}
+
+/** @throws ElectorateError `systemFailed`, `trialTimedOut`; the reason of the task's signal */
+export async function takeTurn(system: System, cell: Cell, task: Task): Promise<void> {
+  const { fault } = cell;
+  const { ids, electionTimeoutMs, heartbeatMs } = settingsOf(cell);
+  using loopback = new Loopback();
+  await using processes = new Processes(system.name, task.signal);
+  const { signal } = processes;
+  const group = await callModule(system.name, signal, () => start(system, cell, processes, loopback));
+  const watch = new Watch(group);
+  const limitMs = Math.min(maxDurationMs, Math.max(patienceMs, 20 * electionTimeoutMs));
+  const inTime = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T | null> =>
+    scoped(signal, work, limitMs).catch(() => {
+      signal.throwIfAborted();
+      return null;
+    });
+  const giveUp = (what: string): never => {
+    const why = `${system.name} did not ${what} within ${limitMs / 1000} s. The last trouble: ${watch.trouble}`;
+    throw new ElectorateError('trialTimedOut', plainText(why));
+  };
+
+  const strike = async (leader: string, others: readonly string[]) => {
+    const lostMs = await processes.send(leader, fault === 'hang' ? 'SIGSTOP' : 'SIGKILL');
+    const [next, ackedMs] = await Promise.all([
+      inTime((limit) => watch.successor(others, limit)),
+      inTime((limit) => watch.firstWrite(others, limit)),
+    ]);
+    return { lostMs, next, ackedMs };
+  };
+  const handOver = async (leader: string, others: readonly string[]) => {
+    const lostMs = sharedNowMs();
+    const heir = others[ids.indexOf(leader) % others.length] as string;
+    const next =
+      (await inTime((limit) => {
+        watch.transfer(leader, heir, limit).catch(() => {});
+        return watch.successor(others, limit);
+      })) ?? giveUp('hand over');
+    // An earlier write might still be acknowledged by the old leader.
+    return { lostMs, next, ackedMs: await inTime((limit) => watch.firstWrite([next.id], limit)) };
+  };
+
+  try {
+    const beganMs = sharedNowMs();
+    for (let held = 1, share = (task.seed % 1000) / 1000; ; held += 1, share = nextMoment(share)) {
+      const restMs = electionTimeoutMs + reconnectMs + share * heartbeatMs;
+      const leader =
+        (await inTime((limit) => watch.settle(ids, restMs, limit))) ?? giveUp('settle on one leader');
+      const others = ids.filter((id) => id !== leader);
+      const { lostMs, next, ackedMs } = await (fault === 'transfer' ? handOver : strike)(leader, others);
+      const loss = { run: task.run, atMs: toMicrosecond(lostMs - beganMs), fault, leader: asNodeId(leader) };
+      const election: Election = { ...loss, ...figuresOf(lostMs, next, ackedMs), ...unseen };
+      task.found({ election, costs: () => noCosts, timeline: () => null });
+      if (held >= task.elections || task.isOver()) return;
+      if (fault === 'hang') await processes.send(leader, 'SIGCONT');
+      else if (fault !== 'transfer') await processes.restart(leader);
+    }
+  } finally {
+    await callModule(system.name, new AbortController().signal, () => group.stop?.());
+  }
+}
+
+/** Calls code of a module, which may throw anything or never answer. @throws ElectorateError; the signal's reason */
+export async function callModule<T>(
+  name: string,
+  signal: AbortSignal,
+  call: () => T | Promise<T>,
+): Promise<T> {
+  try {
+    return await scoped(signal, async () => await call(), patienceMs);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof ElectorateError) throw error;
+    const why = plainText(messageOf(error).trim().replaceAll('\n', ' '));
+    throw new ElectorateError('systemFailed', `${name} can't be measured: ${why}`, { cause: error });
+  }
+}
+
+async function start(
+  system: System,
+  cell: Cell,
+  processes: Processes,
+  loopback: Loopback,
+): Promise<SystemGroup> {
+  await processes.ready();
+  const tools: SystemTools = {
+    folder: processes.folder,
+    freePort: () => loopback.freePort(),
+    run: (name, program, args, env = {}) => processes.run(name, { program, args, env }),
+    post: (...request) => loopback.post(...request),
+  };
+  const group = await system.start(settingsOf(cell), tools);
+  const methods = ['leads', 'write', ...(cell.fault === 'transfer' ? (['transfer'] as const) : [])] as const;
+  const method = methods.find((name) => typeof group?.[name] !== 'function');
+  const member = cell.cluster.voters.find((id) => !processes.has(id));
+  if (method === undefined && member === undefined) return group;
+  await group?.stop?.();
+  throw new Error(
+    method === undefined
+      ? `start() has run no process named ${member}`
+      : `start() has returned no method ${method}()`,
+  );
+}
+
+function figuresOf(lostMs: number, next: Successor | null, ackedMs: number | null) {
+  const outageMs = ackedMs === null ? null : toMicrosecond(ackedMs - lostMs);
+  if (next === null)
+    return { outcome: 'nobody', winner: null, electedMs: null, outageMs, lateMs: {} } as const;
+  return {
+    outcome: 'elected',
+    winner: asNodeId(next.id),
+    electedMs: toMicrosecond(next.seenMs - lostMs),
+    resolutionMs: toMicrosecond(next.seenMs - (next.deniedMs ?? lostMs)),
+    outageMs,
+    lateMs: { observer: toMicrosecond(next.lateMs) },
+  } as const;
+}

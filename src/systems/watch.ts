@@ -1,0 +1,154 @@
+/** Watches a group from outside, by questions and writes alone: the one method for every system. Moments are on the shared clock. */
+import { setMaxListeners } from 'node:events';
+import { sharedNowMs } from '../actor/clock.js';
+import { Lifeline, onAbort } from '../actor/lifeline.js';
+import { messageOf } from '../errors.js';
+import { pause } from '../lab/waiting.js';
+import type { SystemGroup } from './system.js';
+
+/** Between two questions to a member, and between two writes. More of them would take the processors from the election. */
+export const askEveryMs = 5;
+
+/** A call that takes longer is given up, so that hanging ones don't use up the sockets. */
+const callLimitMs = 2000;
+
+const retryMs = 25;
+
+export interface Successor {
+  readonly id: string;
+  /** When its first yes arrived. */
+  readonly seenMs: number;
+  /** When the last question left to which it said no; null: there was none. */
+  readonly deniedMs: number | null;
+  /** How late the timer before the last question was. */
+  readonly lateMs: number;
+}
+
+/** Every method rejects with the reason of its signal, and with nothing else. */
+export class Watch {
+  /** The last thing that went wrong, for the message of a group that never settles. */
+  trouble = 'none';
+  readonly #group: SystemGroup;
+
+  constructor(group: SystemGroup) {
+    this.#group = group;
+  }
+
+  /**
+   * Resolves with the leader, once a write has gone through every member and the same one has led before and after a rest.
+   * Nothing is written in the rest: a write is a sign of life like a heartbeat.
+   */
+  async settle(ids: readonly string[], restMs: number, signal: AbortSignal): Promise<string> {
+    for (;;) {
+      for (const id of ids) while ((await this.#write(id, signal)) === null) await pause(retryMs, signal);
+      const leader = await this.#onlyLeader(ids, signal);
+      await pause(leader === null ? retryMs : restMs, signal);
+      if (leader !== null && leader === (await this.#onlyLeader(ids, signal))) return leader;
+    }
+  }
+
+  /** Resolves with the first of these members to say that it leads. */
+  successor(ids: readonly string[], outer: AbortSignal): Promise<Successor> {
+    const ask = async (id: string, signal: AbortSignal): Promise<Successor> => {
+      let deniedMs: number | null = null;
+      for (let lateMs = 0; ;) {
+        const askedMs = sharedNowMs();
+        const leads = await this.#leads(id, signal);
+        const seenMs = sharedNowMs();
+        if (leads === true) return { id, seenMs, deniedMs, lateMs };
+        if (leads === false) deniedMs = askedMs;
+        const dueMs = Math.max(seenMs, askedMs + askEveryMs);
+        await pause(dueMs - seenMs, signal);
+        lateMs = Math.max(0, sharedNowMs() - dueMs);
+      }
+    };
+    return scoped(outer, (signal) => Promise.race(ids.map((id) => ask(id, signal))));
+  }
+
+  /**
+   * Writes through these members in turn, and resolves with the moment of the first acknowledgement. No write waits for another:
+   * one that was passed on to a dead leader may hang for seconds after the next one serves.
+   */
+  firstWrite(ids: readonly string[], outer: AbortSignal): Promise<number> {
+    return scoped(outer, async (signal) => {
+      const ackedMs: number[] = [];
+      for (let turn = 0; ackedMs[0] === undefined; turn += 1) {
+        void this.#write(ids[turn % ids.length] as string, signal).then(
+          (atMs) => atMs === null || ackedMs.push(atMs),
+        );
+        await pause(askEveryMs, signal);
+      }
+      return ackedMs[0];
+    });
+  }
+
+  /** Asks the leader to hand over, until it does not refuse. */
+  async transfer(leader: string, to: string, signal: AbortSignal): Promise<void> {
+    const ask = async (limit: AbortSignal) => void (await this.#group.transfer?.(leader, to, limit));
+    while ((await this.#call(`the transfer from ${leader}`, signal, ask)) === null)
+      await pause(retryMs, signal);
+  }
+
+  async #onlyLeader(ids: readonly string[], signal: AbortSignal): Promise<string | null> {
+    const answers = await Promise.all(ids.map((id) => this.#leads(id, signal)));
+    if (answers.includes(null)) return null;
+    const leaders = ids.filter((_, at) => answers[at]);
+    if (leaders.length === 1) return leaders[0] as string;
+    this.trouble = `${leaders.length} members say that they lead`;
+    return null;
+  }
+
+  #leads(id: string, signal: AbortSignal): Promise<boolean | null> {
+    return this.#call(`the question to ${id}`, signal, async (limit) =>
+      Boolean(await this.#group.leads(id, limit)),
+    );
+  }
+
+  #write(id: string, signal: AbortSignal): Promise<number | null> {
+    return this.#call(`the write through ${id}`, signal, async (limit) => {
+      await this.#group.write(id, limit);
+      return sharedNowMs();
+    });
+  }
+
+  /** Null: it has failed, or was given up. */
+  async #call<T>(
+    what: string,
+    signal: AbortSignal,
+    work: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T | null> {
+    try {
+      return await scoped(signal, work, callLimitMs);
+    } catch (error) {
+      if (!signal.aborted) this.trouble = `${what} failed: ${messageOf(error)}`;
+      return null;
+    }
+  }
+}
+
+/**
+ * Gives `work` a signal that aborts with the outer one, after the limit, and when the work is over. Rejects as soon as it aborts:
+ * a user's module may not heed it.
+ */
+export async function scoped<T>(
+  outer: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+  limitMs?: number,
+): Promise<T> {
+  outer.throwIfAborted();
+  const scope = new AbortController();
+  setMaxListeners(0, scope.signal);
+  const forget = onAbort(outer, () => scope.abort(outer.reason));
+  const expire = (): void => scope.abort(new Error(`no answer within ${limitMs} ms`));
+  const timer = limitMs === undefined ? undefined : setTimeout(expire, limitMs);
+  try {
+    return await new Lifeline().race(work(scope.signal), { signal: scope.signal });
+  } finally {
+    clearTimeout(timer);
+    forget();
+    scope.abort(over);
+  }
+}
+
+/** One for all calls: a new error would cost each question a stack trace. */
+const over = new Error('Nobody waits for this any more');

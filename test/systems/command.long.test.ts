@@ -1,0 +1,129 @@
+/** `bench --system` with real servers, and with every ending. No test depends on how long an election takes. */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
+import test, { type ExecutionContext } from 'ava';
+import { compare, explain, readResult } from '../../src/lab/index.js';
+import { main } from '../cli/electorate.js';
+
+const needing = (program: string) =>
+  process.platform === 'linux' && spawnSync(program, ['--version']).error === undefined
+    ? test.serial
+    : test.skip;
+
+function folderFor(t: ExecutionContext): string {
+  const folder = mkdtempSync(`${tmpdir()}/electorate-test-`);
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** Runs the command, signals its process group when it is stuck, and asserts that nothing is left of it. */
+async function bench(t: ExecutionContext, line: string, env: NodeJS.ProcessEnv = {}, signal?: string) {
+  const [folder, json] = [folderFor(t), `${folderFor(t)}/result.json`];
+  const args = [main, 'bench', '--nodes', '3', '--json', json, ...line.split(' ')];
+  const child = spawn(process.execPath, args, {
+    env: { ...process.env, ...env, TMPDIR: folder },
+    detached: true,
+  });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
+      if (signal === undefined || !text.includes('stuck')) return;
+      t.true(processesIn(folder).length >= 4);
+      process.kill(-(child.pid as number), signal);
+    });
+  if (env['THEN'] === 'prints') child.stdout.destroy();
+  const [code] = (await once(child, 'close')) as [number | null];
+  // These are no children of the test, so that no event tells of their end.
+  for (let looks = 0; looks < 600 && processesIn(folder).length > 0; looks += 1) await setTimeout(50);
+  t.deepEqual([...processesIn(folder), ...readdirSync(folder)], []);
+  return { code, output: output.replaceAll(/\s+/gu, ' '), json };
+}
+
+/** Processes whose command line names the folder, or that work in it. */
+function processesIn(folder: string): string[] {
+  return readdirSync('/proc').filter((pid) => {
+    try {
+      return (
+        readlinkSync(`/proc/${pid}/cwd`).startsWith(folder) ||
+        readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(folder)
+      );
+    } catch {
+      return false;
+    }
+  });
+}
+
+for (const [system, program, faults] of [
+  ['etcd', 'etcd', ['crash', 'hang', 'transfer']],
+  ['electorate', process.execPath, ['kill', 'transfer']],
+  ['examples/redis-lock.js', 'redis-server', ['kill']],
+] as const)
+  needing(program)(`${system} is measured, and what can't be seen is left out`, async (t) => {
+    for (const fault of faults) {
+      // The second election needs the struck member back.
+      const count = fault === 'transfer' ? 1 : 2;
+      const line = `--system ${system} --fault ${fault} --elections ${count} --election-timeout 300`;
+      // etcd refuses to start with a variable beside its flag.
+      const { code, output, json } = await bench(t, line, { ETCD_NAME: 'other' });
+      t.is(code, 0, output);
+      t.regex(output, /Without a leader for .* until a client's write .* Watched from outside/u);
+      t.notRegex(output, /split vote|thread|niceness|undefined|null/u);
+      const result = await readResult(json);
+      t.like(result.cells[0]?.summary, {
+        electedMs: { count },
+        outageMs: { count },
+        phases: null,
+        rounds: null,
+        splitVotes: null,
+        ideal: null,
+      });
+      for (const cell of result.cells)
+        for (const election of cell.elections) {
+          t.not(election.winner, election.leader);
+          t.regex(explain(election, cell).sentence, /^n\d was elected after .* from outside\.$/u);
+        }
+      t.deepEqual(
+        compare(result, result)[0]?.figures.map(({ figure }) => figure),
+        ['elected', 'elected', 'outage', 'unelected'],
+      );
+    }
+  });
+
+const stuck = '--system dist/test/systems/sleepers.js --fault hang --election-timeout 10';
+
+for (const [signal, expected] of [
+  ['SIGINT', 130],
+  ['SIGTERM', 143],
+  ['SIGKILL', null],
+] as const)
+  needing('sh')(`${signal} while a member is stopped leaves nothing`, async (t) => {
+    const { code, output, json } = await bench(t, stuck, { ETCD_NAME: 'leaked', NO_PROXY: 'leaked' }, signal);
+    t.is(code, expected);
+    t.regex(output, /PATH=/u);
+    t.notRegex(output, /leaked/u);
+    if (code !== null) t.is((await readResult(json)).cells[0]?.elections.length, 1);
+  });
+
+for (const [what, THEN, expected, words] of [
+  ['a member that ends by itself', 'member dies', 1, /error: sleepers: n3 ended by itself with SIGKILL/u],
+  ['the end of the parent', 'parent dies', 1, /error: sleepers: the parent of its processes ended/u],
+  ['a closed pipe', 'prints', 0, /stuck/u],
+] as const)
+  needing('sh')(`${what} ends the command, which keeps its results and leaves nothing`, async (t) => {
+    const { code, output, json } = await bench(t, stuck, { THEN });
+    t.is(code, expected);
+    t.regex(output, words);
+    t.is((await readResult(json)).cells[0]?.elections.length, 1);
+  });
+
+needing('sh')('a missing program and an unknown version of etcd are named', async (t) => {
+  const PATH = folderFor(t);
+  t.regex((await bench(t, '--system electorate,etcd', { PATH })).output, /no program `etcd` on the PATH/u);
+  t.regex((await bench(t, stuck, { PATH })).output, /n1 can't be started: spawn sh ENOENT/u);
+  writeFileSync(`${PATH}/etcd`, '#!/bin/sh\necho etcd Version: 2.3.8\n', { mode: 0o755 });
+  t.regex((await bench(t, '--system etcd', { PATH })).output, /version '2\.3\.8' is unknown/u);
+});

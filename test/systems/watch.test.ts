@@ -1,0 +1,64 @@
+/** The method of watching, on groups that are plain objects; and what is refused before anything starts. */
+import test from 'ava';
+import { sharedNowMs } from '../../src/actor/clock.js';
+import { measureSystems } from '../../src/systems/measure.js';
+import { Watch } from '../../src/systems/watch.js';
+
+const { signal } = new AbortController();
+const never = (): Promise<never> => new Promise(() => {});
+
+test('a write that hangs at a dead leader holds up no later one, and is called off', async (t) => {
+  const signals: AbortSignal[] = [];
+  const write = async (_: string, own: AbortSignal): Promise<void> => {
+    if (signals.push(own) === 1) await never();
+    t.false(signals[0]?.aborted);
+  };
+  await new Watch({ leads: never, write }).firstWrite(['a'], signal);
+  t.true(signals[0]?.aborted);
+});
+
+test('a successor began to lead between its last no and its first yes, whatever other members do', async (t) => {
+  let [asked, ledMs] = [0, 0];
+  const leads = async (id: string): Promise<boolean> => {
+    if (id === 'a') await never();
+    asked += 1;
+    if (asked === 2) ledMs = sharedNowMs();
+    if (asked === 3) throw new Error('An error is no denial');
+    return asked > 3;
+  };
+  const { id, deniedMs, seenMs } = await new Watch({ leads, write: never }).successor(['a', 'b'], signal);
+  t.is(id, 'b');
+  t.true(deniedMs !== null && deniedMs <= ledMs && ledMs < seenMs);
+});
+
+test('a group has not settled while a member takes no write, two lead, or the leader changes in the rest', async (t) => {
+  const rounds = ['ab', 'a', 'b', 'b', 'b'];
+  let [asked, refusals] = [0, 2];
+  const watch = new Watch({
+    leads: async (id) => {
+      t.true(refusals < 0);
+      return rounds[Math.floor(asked++ / 2)]?.includes(id) === true;
+    },
+    write: async (id) => {
+      if (id === 'b' && refusals-- > 0) throw new Error('down');
+    },
+  });
+  t.is(await watch.settle(['a', 'b'], 1, signal), 'b');
+  t.is(asked, 10);
+});
+
+test('options that a system can not keep are refused by name', async (t) => {
+  for (const [options, message] of [
+    [{ cluster: { heartbeatMs: 31 } }, /`heartbeatMs` to be at most a fifth .* for etcd, got 31/u],
+    [{ cluster: { heartbeatMs: 2.5 } }, /`heartbeatMs` to be whole/u],
+    [{ cluster: { electionTimeoutMs: 50_005 } }, /at most 50000/u],
+    [{ cluster: { electionTimeoutMs: 'adaptive' } }, /to be a number/u],
+    [{ cluster: { rules: { exitNotice: true } } }, /`exitNotice` to be left out/u],
+    [{ engine: 'simulation' }, /`engine` to be left out/u],
+    [{ fault: 'isolate' }, /`fault` to be kill, crash, hang or transfer/u],
+    [{ system: 'zookeeper' }, /electorate, etcd or the path/u],
+    [{ system: 'dist/src/errors.js' }, /default export/u],
+    [{ system: 'examples/redis-lock.js', fault: 'transfer' }, /can't hand over/u],
+  ] as const)
+    await t.throwsAsync(measureSystems([{ system: 'etcd', ...options }]), { code: 'invalidOption', message });
+});

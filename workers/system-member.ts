@@ -1,0 +1,4 @@
+/** A member of `bench --system electorate`. */
+import { serveMember } from '../src/systems/electorate-member.js';
+
+await serveMember(Number(process.argv[2]), JSON.parse(process.argv[3] ?? ''));
