@@ -13,7 +13,7 @@ export const electorate: System = {
   canTransfer: true,
 
   describe: ({ electionTimeoutMs, heartbeatMs }) =>
-    `version ${manifest.version}, \`electionTimeoutMs: ${electionTimeoutMs}, heartbeatMs: ${heartbeatMs}\`, no exit notice. ` +
+    `version ${manifest.version}, \`electionTimeoutMs: ${electionTimeoutMs}\`, \`heartbeatMs: ${heartbeatMs}\`, no exit notice. ` +
     `After the timeout its successors stand in order, ${coreOptions().successorSlotMs} ms apart`,
 
   async start({ ids, electionTimeoutMs, heartbeatMs }, { folder, freePort, run, post }) {

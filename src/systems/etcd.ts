@@ -23,7 +23,7 @@ export const etcd: System = {
     const { electionTimeoutMs, heartbeatMs } = settings;
     const leastMs = electionTimeoutMs - (electionTimeoutMs % heartbeatMs);
     const drawn = `It draws each timeout from ${leastMs} to under ${2 * leastMs} ms, in whole heartbeats`;
-    return `version ${await version()}, \`${flagsOf(settings).join(' ')}\`. ${drawn}`;
+    return `version ${await version()}, \`${flagsOf(settings).join('` `')}\`. ${drawn}`;
   },
 
   async start(settings, { folder, freePort, run, post }) {
