@@ -279,6 +279,8 @@ test('what is next is judged, and what has arrived looked at first, when it may 
     t.false(mailbox.hearsMailFirst);
     mailbox.offer({ ...expiry, expiry: { ...expiry.expiry, timer } });
     t.is(mailbox.hearsMailFirst, timer !== 'heartbeat', timer);
+    mailbox.offer(message(appendReply()));
+    t.is(mailbox.hearsMailFirst, timer !== 'heartbeat', `${timer}, with a message behind it`);
   }
 });
 
