@@ -1595,11 +1595,8 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
       'leadership === null || !isLeaderConfirmed(state, time)',
       'leadership === null',
     ],
-    [
-      'an answer from before a node was added counts',
-      '  if (peer.added !== null && message.sent.nowMs < peer.added.nowMs) return;\n',
-      '',
-    ],
+    ['an answer from before a node was added counts', '  if (isOutdated(peer, message)) return;\n', ''],
+    ['an outdated answer is contact during a write', 'if (!isOutdated(peer, message)) ', ''],
     [
       'an answer proves the moment of its arrival',
       '  noteContact(state, peer, message);\n  hasten',

@@ -48,8 +48,13 @@ export function hearWhileWriting({ state }: Turn, message: AppendEntriesReply): 
     return false;
   const peer = state.leadership?.peers.find(({ id }) => id === message.from);
   if (peer === undefined) return false;
-  noteContact(state, peer, message);
+  if (!isOutdated(peer, message)) noteContact(state, peer, message);
   return true;
+}
+
+/** A node that was removed and added again may have answered this from a store that is gone. */
+function isOutdated({ added }: Progress, { sent }: AppendEntriesReply): boolean {
+  return added !== null && sent.nowMs < added.nowMs;
 }
 
 /** A heartbeat that is late by less than h does not delay the next ones; one that is later starts a new beat. */
@@ -125,8 +130,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   const peer = leadership.peers.find(({ id }) => id === message.from);
   const matched = message.prevLogIndex + message.entryCount;
   if (peer === undefined || message.sent.nowMs > time.nowMs || matched > lastIndexOf(state.log)) return;
-  // A node that was removed and added again may have answered this from a store that is gone.
-  if (peer.added !== null && message.sent.nowMs < peer.added.nowMs) return;
+  if (isOutdated(peer, message)) return;
 
   const sinceMs = state.gaps === null ? 0 : quorumContactMs(state, time, 'runningMs');
   noteContact(state, peer, message);

@@ -1,7 +1,9 @@
 /** The entry point: what is refused before it reaches a handler, and what a failed write ends. */
 import test from 'ava';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
+import { noteWrite } from '../../src/raft/disks.js';
 import { InvariantError } from '../../src/raft/invariant.js';
+import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import type { Effect } from '../../src/raft/effects.js';
 import { stepWhileWriting } from '../../src/raft/step.js';
@@ -10,9 +12,11 @@ import {
   candidate,
   command,
   commands,
+  exchange,
   follower,
   followerOf,
   leader,
+  members,
   Outcome,
   T,
   TestNode,
@@ -195,4 +199,29 @@ test('while entries are written a follower answers the heartbeats of its leader;
   t.like(answered.message('appendEntriesReply'), { success: true, term: 1 });
   t.is(Number(node.state.commitIndex), 0, 'a commit is learnt behind the write');
   t.is(node.state.leaseUntilMs, node.nowMs + T, 'what is answered is promised');
+});
+
+test('while entries are written a leader takes no answer from before a node was added again as contact', (t) => {
+  const n1 = leader();
+  const n2 = follower({ id: 'n2' });
+  exchange([n1, n2], new Outcome(n1.effects).sent);
+  const answerOfN3 = (): Message =>
+    follower({ id: 'n3' })
+      .receive(n1.fire('heartbeat').message('appendEntries', 'n3'))
+      .message('appendEntriesReply');
+  const late = answerOfN3();
+  for (const learners of [[], ['n3']]) {
+    n1.advance(1);
+    const known = configurationInForce(n1.state.log).configuration;
+    exchange([n1, n2], n1.changeMembers(members(['n1', 'n2'], null, learners), known).sent);
+    exchange([n1, n2], n1.fire('heartbeat').sent);
+  }
+  const timely = answerOfN3();
+  const contactAfter = (message: Message): unknown => {
+    stepWhileWriting(n1.state, { type: 'message', id: 99, message, arrived: n1.time }, n1.time, T);
+    return n1.state.leadership?.peers.find(({ id }) => id === 'n3')?.contact;
+  };
+  noteWrite(n1.state, n2.state.id, T);
+  t.is(contactAfter(late), null);
+  t.deepEqual(contactAfter(timely), n1.time);
 });
