@@ -116,6 +116,12 @@ export class Lane {
     if (this.#redial !== undefined && !this.#closed) this.#callAgain();
   }
 
+  /** Drops the texts that wait for the connection that is being made. */
+  dropWaiting(): void {
+    this.#waiting = [];
+    this.#waitingBytes = 0;
+  }
+
   /** Ends the connection, and makes a new one. */
   hangUp(): void {
     if (this.isOpen) this.#socket.terminate();
@@ -173,8 +179,7 @@ export class Lane {
   }
 
   #call(): WebSocket {
-    this.#waiting = [];
-    this.#waitingBytes = 0;
+    this.dropWaiting();
     this.#backlog = new Backlog();
     const socket = this.#dial();
     this.#keepPace(socket);

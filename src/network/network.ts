@@ -253,7 +253,8 @@ export class Network {
     for (const [id, peer] of this.#peers) {
       if (members.has(id)) {
         clearTimeout(this.#leaving.get(id));
-        this.#leaving.delete(id);
+        // A member that is added again may have an empty store: a heartbeat for the old one would make it leave for good.
+        if (this.#leaving.delete(id)) peer.dropWaiting();
         // It may have been refused until now.
         peer.callNow();
       }

@@ -180,6 +180,11 @@ export class Peer {
     for (const lane of Object.values(this.#lanes)) lane.callNow();
   }
 
+  /** Drops the heartbeats and votes that wait for a connection. */
+  dropWaiting(): void {
+    this.#lanes.control.dropWaiting();
+  }
+
   close(): void {
     for (const lane of Object.values(this.#lanes)) lane.close();
   }

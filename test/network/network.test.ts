@@ -214,3 +214,23 @@ test('two versions talk during an upgrade, and what the older one leaves out get
   // Nobody minds what is new to them.
   t.like(a.received[0]?.message, { type: 'appendEntries', from: 'b' });
 });
+
+test('a member that is removed and added again during a call gets no heartbeat that waited for its old store', async (t) => {
+  const [one, two] = await freePorts(2);
+  const members = membersOf({ a: one, b: two });
+  await using b = await new End('b', two, members).open();
+  await using a = await new End('a', one, members).open();
+  await a.until(() => a.isConnectedTo('b'));
+  const beat = (leaderCommit: number): void =>
+    a.stations.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b', { leaderCommit })]);
+  // A new life calls anew, and no call ends within this turn of the event loop.
+  a.network.join(2);
+  beat(7);
+  a.network.setMembers(membersOf({ a: one }));
+  beat(7);
+  a.network.setMembers(members);
+  await a.until(() => a.isConnectedTo('b'));
+  beat(0);
+  await b.until(() => b.received.length > 0);
+  t.like(b.received[0]?.message, { leaderCommit: 0 });
+});
