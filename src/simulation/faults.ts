@@ -176,10 +176,11 @@ function strikeTransfer(
     for (const peer of world.nodes) world.setLink(from, peer.id, { up });
   };
   const { role, group, incarnation, currentTerm: term, roundCounter } = state;
-  const addressee = idOf(world, to);
+  // A leader that hands over already refuses the request, and may give its own order in the same turn.
+  const addressee = state.transfer?.to ?? idOf(world, to);
   const getsLost = order === 'isLost' || order === 'isLate';
   if (getsLost) setLinks(false);
-  world.transfer(from, addressee);
+  world.transfer(from, idOf(world, to));
   if (getsLost) setLinks(true);
   // It may have to wait until the other node has caught up; then its order is like any message.
   // One that steps down since it is no voter any more has given none.

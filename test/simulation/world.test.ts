@@ -4,6 +4,7 @@ import { coreOptions } from '../../src/options.js';
 import { asTerm, type NodeId } from '../../src/raft/brands.js';
 import { lastIndexOf } from '../../src/raft/log.js';
 import { standardRules } from '../../src/raft/options.js';
+import { strike } from '../../src/simulation/faults.js';
 import { createWorld, followersOf, leaderOf } from './worlds.js';
 
 test('§5.2 five nodes elect one leader, replicate a value and elect another when it crashes', (t) => {
@@ -270,4 +271,18 @@ test('a link that was slow and is healed keeps nobody waiting for its last slow 
   const { currentTerm } = leader.state;
   world.run(2000);
   t.is(world.leader()?.state.currentTerm, currentTerm);
+});
+
+test('a doubled order to take over goes to the node of the transfer under way, and not to the one asked for', (t) => {
+  const ordered: NodeId[] = [];
+  const world = createWorld(
+    {},
+    { sent: (_, { type, to }) => void (type === 'timeoutNow' && ordered.push(to)) },
+  );
+  const { state } = leaderOf(world);
+  world.run(100);
+  const [chosen, asked] = followersOf(world);
+  state.transfer = { to: chosen.id, reason: 'priority', requestId: null, deadlineMs: world.nowMs + 100 };
+  strike(world, { type: 'transfer', to: asked.index, order: 'isDoubled', forMs: 1 })?.end();
+  t.deepEqual(ordered, [chosen.id, chosen.id]);
 });

@@ -52,11 +52,14 @@ async function checkHistories(
   const checker = new TraceChecker(work);
   const endMs = performance.now() + seconds * 1000;
   const actions = new Map<string, number>();
-  const counts = { accepted: 0, rejected: 0, steps: 0 };
+  const counts = { accepted: 0, rejected: 0, broken: 0, steps: 0 };
   for (let seed = firstSeed; seed === firstSeed || performance.now() < endMs; seed += 1) {
     const { lines, result } = record(planOf(seed, profile));
-    if (result.violation !== null)
+    if (result.violation !== null) {
+      counts.broken += 1;
       console.log(`seed ${seed} ends early, at a check of the simulation: ${result.violation.rule}`);
+      console.log(`  again: electorate simulate --replay ${seed} --profile ${profile}`);
+    }
     const rejection = await checker.check(lines);
     if (rejection !== null) {
       counts.rejected += 1;
@@ -74,7 +77,7 @@ async function checkHistories(
   console.log(
     `TLC has accepted ${counts.accepted} histories with ${counts.steps} steps, and rejected ${counts.rejected}.`,
   );
-  return counts.rejected === 0;
+  return counts.rejected + counts.broken === 0;
 }
 
 function wholeNumber(given: string): number {
