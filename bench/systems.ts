@@ -6,7 +6,8 @@ import { ask, isSmoke, size, tell } from './harness.js';
 // The smoke size shares its machine, and gets a timeout that a busy one keeps.
 const cluster = { nodes: size(5, 3), electionTimeoutMs: size(150, 500) };
 ask(`electorate beside etcd, from outside: ${cluster.nodes} processes, T = ${cluster.electionTimeoutMs}`);
-if (spawnSync('etcd', ['--version']).error === undefined) {
+const { error, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
+if (error === undefined && !/^etcd Version: 3\.[0-3]\./u.test(stdout)) {
   for (const fault of isSmoke ? (['kill'] as const) : (['kill', 'hang', 'transfer'] as const)) {
     const elections = size(40, 1);
     tell(
@@ -15,4 +16,4 @@ if (spawnSync('etcd', ['--version']).error === undefined) {
       ),
     );
   }
-} else console.log('Skipped: there is no etcd on the PATH.');
+} else console.log('Skipped: there is no etcd 3.4 or later on the PATH.');
