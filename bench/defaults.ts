@@ -74,5 +74,5 @@ const { cells } = await runExperiment('bench', [
   { engine: 'simulation', elections: size(10_000, 100), linkDelay, storeDelay, cluster: { seed: 1 } },
 ]);
 const { elections = [] } = cells[0] ?? {};
-const more = elections.filter(({ rounds }) => (rounds ?? 0) > 1).length;
+const more = elections.filter(({ rounds }) => rounds > 1).length;
 aim('elections of the defaults, 4 of 5, with a second round', (100 * more) / elections.length, '≤', 0.1, '%');

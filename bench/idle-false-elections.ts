@@ -14,11 +14,5 @@ const result = await stress({
 });
 tell(result);
 for (const { summary } of result.cells) {
-  aim(
-    'without a stall that explains them',
-    (summary.falseElections ?? 0) - (summary.byHost ?? 0),
-    '≤',
-    0,
-    '',
-  );
+  aim('without a stall that explains them', summary.falseElections - summary.byHost, '≤', 0, '');
 }

@@ -54,6 +54,6 @@ aim(
   'ms',
 );
 for (const { cell, summary } of left.cells) {
-  const aMinute = (summary.falseElections ?? 0) / minutes;
+  const aMinute = summary.falseElections / minutes;
   aim(`${cell.name}, elections without need beside 4 busy loops`, aMinute, '≤', 1, 'a minute');
 }

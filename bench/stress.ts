@@ -68,7 +68,7 @@ for (const [name, { cluster, most, isAdaptive = false }] of Object.entries(setti
   );
   for (const { cell, elections, runs: ran } of left) {
     const needless = elections.filter(({ fault, blame }) => fault === null && blame?.byHost !== true);
-    const terms = needless.reduce((sum, { termSteps }) => sum + (termSteps ?? 0), 0);
+    const terms = needless.reduce((sum, { termSteps }) => sum + termSteps, 0);
     const idle = ran.filter(({ exerted }) => !exerted).length;
     const shown = idle === 0 ? '' : `, no pressure in ${idle} of ${ran.length}`;
     aimFor(`${cell.name}${shown}`, terms, '≤', most?.[cell.name] ?? 0, 'terms without need');

@@ -287,5 +287,5 @@ function asDelay(samplesMs: readonly number[]): Delay {
 
 function expectationOf({ summary, elections }: CellResult): AdviceTrial['predicted'] {
   const { mean = 0, p99 = 0 } = summary.electedMs ?? {};
-  return { meanMs: mean, p99Ms: p99, splitVotes: (summary.splitVotes ?? 0) / elections.length };
+  return { meanMs: mean, p99Ms: p99, splitVotes: summary.splitVotes / elections.length };
 }

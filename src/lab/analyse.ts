@@ -205,7 +205,7 @@ export class ElectionAnalysis {
       firstElectedMs: first === undefined ? null : toMicrosecond(Math.max(0, first.atMs - this.loss.atMs)),
       outageMs: outageMs && toMicrosecond(outageMs),
       // The winner's campaign may have been under way when the leader was lost.
-      rounds: winner === null ? this.#rounds : Math.max(1, winner.rounds ?? 1),
+      rounds: winner === null ? this.#rounds : Math.max(1, winner.rounds),
       splitVotes: winner?.splitVotes ?? this.#splitVotes(),
       termSteps:
         winner === null

@@ -89,7 +89,7 @@ export class CellLog {
   found({ election, costs, timeline }: Found): void {
     const at = this.#elections.push(election) - 1;
     if (isStruck(election)) this.#struck += 1;
-    if ((election.rounds ?? 0) > mostRounds) return;
+    if (election.rounds > mostRounds) return;
     const every = Math.ceil((this.cell.elections ?? 0) / mostSampled) || 1;
     if (at % every === 0 && this.#sampled.length < mostSampled) this.#sampled.push(costs());
     const ms = election.outcome === 'saved' ? 0 : (election.electedMs ?? Number.POSITIVE_INFINITY);

@@ -1,5 +1,13 @@
 /** Two measurements of the same thing: what of their difference is more than chance. Pure. */
-import { isStalled, isStruck, isWon, phaseNames, type Election, type Phases } from './election.js';
+import {
+  countOrNull,
+  isStalled,
+  isStruck,
+  isWon,
+  phaseNames,
+  type Election,
+  type Phases,
+} from './election.js';
 import type { Cell, CellResult, Result } from './result.js';
 import {
   differenceOf,
@@ -335,7 +343,7 @@ function valueOf(election: Election, figure: (typeof compared)[number][0]): numb
     case 'rounds':
     case 'splitVotes':
     case 'termSteps':
-      return election[figure];
+      return countOrNull(election[figure]);
     default:
       return phases[figure];
   }

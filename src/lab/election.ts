@@ -28,7 +28,8 @@ export type Phases = Readonly<Record<(typeof phaseNames)[number], number>>;
 
 /**
  * From the loss of one leader until all know the next, or until it has come to nothing. Seen from outside, its only figures are
- * `electedMs`, `resolutionMs` and `outageMs`, and the others are null.
+ * `electedMs`, `resolutionMs` and `outageMs`. Then `rounds`, `splitVotes` and `termSteps` are NaN, for not seen, and the others
+ * are null. JSON has null for NaN.
  */
 export interface Election {
   /** The run of its cell that it belongs to, from 1. A run is one cluster. */
@@ -64,11 +65,11 @@ export interface Election {
   /** Until the first write that a client sent after the loss was acknowledged; null without clients. */
   readonly outageMs: number | null;
   /** Campaigns that were opened until one had won: 1 is the least. A pre-vote and the vote that follows it are one. */
-  readonly rounds: number | null;
+  readonly rounds: number;
   /** Terms in which two or more stood and nobody was elected. */
-  readonly splitVotes: number | null;
+  readonly splitVotes: number;
   /** How far the term moved: 1 is the least, and 0 where none began. */
-  readonly termSteps: number | null;
+  readonly termSteps: number;
   /** Requests for votes that were refused until somebody had won, by reason. */
   readonly refusals: Readonly<Partial<Record<RefusalReason, number>>>;
   /** Messages sent until all knew the winner; null where they were not counted. */
@@ -85,11 +86,13 @@ export interface Election {
 
 /** An election that somebody won: its figures are there, but `knownMs`, which may be missing under contention. */
 export type WonElection = Election & {
-  readonly [
-    K in
-      'winner' | 'phases' | 'electedMs' | 'readyMs' | 'firstElectedMs' | 'rounds' | 'splitVotes' | 'termSteps'
-  ]: NonNullable<Election[K]>;
+  readonly [K in 'winner' | 'phases' | 'electedMs' | 'readyMs' | 'firstElectedMs']: NonNullable<Election[K]>;
 };
+
+/** Null for a count that was not seen: NaN, or the null that JSON has made of it. */
+export function countOrNull(count: number): number | null {
+  return Number.isFinite(count) ? count : null;
+}
 
 /** An election whose time without a leader is known, from inside or from outside. */
 export type TimedElection = Election & { readonly electedMs: number };

@@ -1,6 +1,6 @@
 /** One election in a sentence that says why it began and why it took as long as it did, and step by step. Pure. */
 import type { RefusalReason } from '../raft/messages.js';
-import { isWon, type Election, type Timeline, type WonElection } from './election.js';
+import { countOrNull, isWon, type Election, type Timeline, type WonElection } from './election.js';
 import { faults } from './faults.js';
 import { holdUps, slowFirstEntry } from './hold-ups.js';
 import { lostCampaigns, victoryOf, type Finding } from './lost-campaigns.js';
@@ -107,11 +107,11 @@ function figuresOf(election: Election): string[] {
     nobody: 'nobody was elected',
   }[outcome];
   return [
-    rounds !== null && rounds > 1 ? `${end}, in round ${rounds}` : end,
-    ...(splitVotes === null || splitVotes === 0
+    rounds > 1 ? `${end}, in round ${rounds}` : end,
+    ...((countOrNull(splitVotes) ?? 0) === 0
       ? []
       : [`votes were split ${splitVotes === 1 ? 'once' : `${splitVotes} times`}`]),
-    ...(rounds === null ? ["the reasons can't be seen from outside"] : []),
+    ...(countOrNull(rounds) === null ? ["the reasons can't be seen from outside"] : []),
     ...reasons.map(
       ([reason, times]) =>
         `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${refusalClause(reason)}`,

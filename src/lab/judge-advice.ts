@@ -40,7 +40,7 @@ export function judgeAdvice(
     ...stallsIn(tried),
     ...otherCost('A message', assumed.message, tried.costs.message),
     ...otherCost('A write', assumed.write, writesOf(tried.costs)),
-    ...otherSplits(predicted.splitVotes * won.length, tried.summary.splitVotes ?? 0),
+    ...otherSplits(predicted.splitVotes * won.length, tried.summary.splitVotes),
   ];
   const unexplained = 'Nothing was seen that explains it: there may have been too few elections.';
   return {

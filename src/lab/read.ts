@@ -75,6 +75,8 @@ function otherKind(schema: string): string {
 const node = string as Shape<NodeId>;
 const term = number as Shape<Term>;
 const numberOrNull = orNull(number);
+/** A count that was not seen is null in a file. */
+const count: Shape<number> = (value) => numberOrNull(value) ?? Number.NaN;
 const fault = orNull(oneOf(faultNames));
 
 /** The same shape for each of these parts. */
@@ -165,10 +167,9 @@ const election: Shape<ReadElection> = object<ReadElection>({
   knownMs: usually(null, numberOrNull),
   firstElectedMs: maybe(numberOrNull),
   outageMs: usually(null, numberOrNull),
-  resolutionMs: maybe(number),
-  rounds: usually(1, numberOrNull),
-  splitVotes: usually(0, numberOrNull),
-  termSteps: usually(1, numberOrNull),
+  rounds: usually(1, count),
+  splitVotes: usually(0, count),
+  termSteps: usually(1, count),
   refusals: usually({}, object<Election['refusals']>(refusals)),
   messages: usually(null, numberOrNull),
   lateMs: usually(
@@ -192,6 +193,8 @@ const election: Shape<ReadElection> = object<ReadElection>({
     ),
   ),
   timeline: usually(null, orNull(timeline)),
+  // Last, because most elections lack it, and parts in the order of the file are read faster.
+  resolutionMs: maybe(number),
 });
 
 function filledIn(read: ReadElection, faultOfCell: Cell['fault']): Election {
@@ -220,7 +223,9 @@ const costs: Shape<Costs> = object(
 );
 
 /** Nothing is computed on a summary here: it is for scripts. */
-const summary = partly<object>({}) as Shape<never>;
+const summary = partly<object>(
+  sameFor(['splitVotes', 'falseElections', 'byHost', 'saved'], maybe(count)),
+) as Shape<never>;
 
 const machine = partly<{ readonly memoryBytes: unknown; readonly busy: unknown }>({
   memoryBytes: maybe(number),

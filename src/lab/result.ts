@@ -179,14 +179,14 @@ export interface CellSummary {
   /** How many elections were touched by a stall, and in how many each mark was set. */
   readonly stalled: number;
   readonly marks: Readonly<Partial<Record<Mark, number>>>;
-  /** Null from outside, like `falseElections`, `byHost` and `saved`. */
-  readonly splitVotes: number | null;
+  /** From outside it is not seen: NaN, and null in JSON. So are `falseElections`, `byHost` and `saved`. */
+  readonly splitVotes: number;
   /** Leaders that were lost and had no successor when the measurement ended. */
   readonly unelected: number;
   /** Elections that no fault made necessary; of these, the ones that a stall of the host itself explains; and what pre-vote saved. */
-  readonly falseElections: number | null;
-  readonly byHost: number | null;
-  readonly saved: number | null;
+  readonly falseElections: number;
+  readonly byHost: number;
+  readonly saved: number;
   /** What is expected with these options and these costs where no round is lost; null where there is no closed form. */
   readonly ideal: Ideal | null;
   /** Over the runs of writes; null elsewhere. */

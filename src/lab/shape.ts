@@ -143,6 +143,7 @@ export function object<T extends object>(parts: { readonly [K in keyof T]-?: Sha
     if (count === 0 && mayBeEmpty) return nothing as T;
     if (count === checked && checked === shapes.length) return read as T;
     for (const [name, shape] of shapes.slice(checked)) checkPart(read, name, shape, read[name]);
+    if (count > 0 && count === checked) return read as T;
     const own = Object.keys(read);
     mayBeEmpty ||= own.length === 0;
     if (own.every((name) => names.has(name))) return read as T;

@@ -2,6 +2,7 @@
 import { timeoutFor } from '../raft/gaps.js';
 import { leewayShare } from '../raft/succession.js';
 import {
+  countOrNull,
   isStalled,
   isStruck,
   isTimed,
@@ -30,7 +31,7 @@ export function summarizeCell({
   const struck = afterFault.filter((election) => !isRecovered(election));
   const won = struck.filter(isTimed);
   const phased = struck.filter(isWon);
-  const ifSeen = (count: number): number | null => (cell.system === undefined ? count : null);
+  const ifSeen = (count: number): number => (cell.system === undefined ? count : Number.NaN);
   const needless = elections.filter((election) => !isStruck(election) && election.outcome !== 'saved');
   const of = (pick: (election: Election) => number | null): Summary | null => summaryOf(won.map(pick));
   const electedMs = of((election) => election.electedMs);
@@ -53,14 +54,14 @@ export function summarizeCell({
             establish: phase('establish'),
             ready: phase('ready'),
           },
-    rounds: of(({ rounds }) => rounds),
-    termSteps: of(({ termSteps }) => termSteps),
+    rounds: of(({ rounds }) => countOrNull(rounds)),
+    termSteps: of(({ termSteps }) => countOrNull(termSteps)),
     messages: of(({ messages }) => messages),
     lateMs: latenessOf(struck),
     quietMs: summaryOf(won.filter((election) => !isStalled(election)).map((election) => election.electedMs)),
     stalled: struck.filter(isStalled).length,
     marks: countMarks(struck),
-    splitVotes: ifSeen(struck.reduce((sum, { splitVotes }) => sum + (splitVotes ?? 0), 0)),
+    splitVotes: ifSeen(struck.reduce((sum, { splitVotes }) => sum + splitVotes, 0)),
     unelected: struck.length - won.length,
     falseElections: ifSeen(needless.length),
     byHost: ifSeen(needless.filter(({ blame }) => blame?.byHost === true).length),

@@ -106,7 +106,7 @@ function undisturbed({ summary: { quietMs, stalled } }: CellResult): Block[] {
 function notesOf({ elections, summary }: CellResult): string {
   const { ideal, splitVotes, marks, lateMs } = summary;
   const struck = elections.filter(isStruck);
-  const again = struck.filter(({ rounds }) => (rounds ?? 0) > 1).length;
+  const again = struck.filter(({ rounds }) => rounds > 1).length;
   const oddities = (Object.keys(markWords) as Mark[]).flatMap((mark) =>
     marks[mark] === undefined ? [] : [`${markWords[mark]}: ${counted(marks[mark], 'time')}.`],
   );
@@ -116,7 +116,7 @@ function notesOf({ elections, summary }: CellResult): string {
     ...(ideal === null
       ? []
       : ['Expected: the mean where no round is lost, with messages and writes that take as long as here.']),
-    `${again} of ${counted(struck.length, 'election')} took more than one round; ${counted(splitVotes ?? 0, 'split vote')}.`,
+    `${again} of ${counted(struck.length, 'election')} took more than one round; ${counted(splitVotes, 'split vote')}.`,
     ...oddities,
   ].join(' ');
 }

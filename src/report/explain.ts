@@ -1,5 +1,5 @@
 /** One election: why it took so long, then step by step. A terminal prints it, a page opens it in its dialog. */
-import type { Election, Phases } from '../lab/election.js';
+import { countOrNull, type Election, type Phases } from '../lab/election.js';
 import { explain } from '../lab/explain.js';
 import type { CellResult } from '../lab/result.js';
 import type { Step } from '../lab/steps.js';
@@ -52,9 +52,9 @@ function factsOf(election: Election): [name: string, value: string][] {
     ['the winner was seen late by up to', resolutionMs === undefined ? null : inMs(resolutionMs)],
     ['until all knew the winner', knownMs === null ? null : inMs(knownMs)],
     ["until a client's write", outageMs === null ? null : inMs(outageMs)],
-    ['rounds', rounds],
-    ['split votes', splitVotes],
-    ['terms begun', termSteps],
+    ['rounds', countOrNull(rounds)],
+    ['split votes', countOrNull(splitVotes)],
+    ['terms begun', countOrNull(termSteps)],
     ['messages', messages],
     ['why it began', blame === null ? null : causeWords[blame.cause][1]],
     ...(Object.entries(refusals) as [RefusalReason, number][]).map(

@@ -1,5 +1,6 @@
 /** Tables and charts that the reports of several experiments share. */
 import {
+  countOrNull,
   isStruck,
   isTimed,
   isWon,
@@ -53,7 +54,7 @@ export function halfOf({ count, p50 }: Summary): string {
 
 /** Ends an answer about leaders that were struck with those that nobody had struck; empty where there are none. */
 export function unstruckWords(cells: readonly CellResult[]): string {
-  const lost = cells.reduce((sum, { summary }) => sum + (summary.falseElections ?? 0), 0);
+  const lost = cells.reduce((sum, { summary }) => sum + (countOrNull(summary.falseElections) ?? 0), 0);
   if (lost === 0) return '';
   return ` Besides, ${lost === 1 ? '1 leader was' : `${lost.toLocaleString('en')} leaders were`} lost that nobody had struck.`;
 }

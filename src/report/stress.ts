@@ -70,10 +70,8 @@ export function stressReport(result: Result): Report {
 
 function answerOf(cells: readonly Contended[]): string {
   const sum = (of: 'falseElections' | 'byHost'): number =>
-    cells.reduce((all, each) => all + (each.of.summary[of] ?? 0), 0);
-  const [worst] = cells.toSorted(
-    (a, b) => (b.of.summary.falseElections ?? 0) - (a.of.summary.falseElections ?? 0),
-  );
+    cells.reduce((all, each) => all + each.of.summary[of], 0);
+  const [worst] = cells.toSorted((a, b) => b.of.summary.falseElections - a.of.summary.falseElections);
   if (worst === undefined) return 'Nothing was measured.';
   const [all, most, byHost] = [sum('falseElections'), worst.of.summary.falseElections, sum('byHost')];
   if (all === 0) {

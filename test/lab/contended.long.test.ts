@@ -54,7 +54,7 @@ test.serial('leaders are crashed every second and followed, and none of it is wi
   const struck = cell?.elections.filter(({ fault }) => fault === 'crash') ?? [];
   t.true(struck.length >= 1);
   t.is(struck.filter(isWon).length, struck.length);
-  for (const { leader, winner, termSteps } of struck) t.true(winner !== leader && (termSteps ?? 0) >= 1);
+  for (const { leader, winner, termSteps } of struck) t.true(winner !== leader && termSteps >= 1);
   t.is(cell?.summary.electedMs?.count, struck.length);
   const electedMs = struck.reduce((sum, each) => sum + (each.electedMs ?? 0), 0);
   t.true((cell?.runs[0]?.withoutLeaderMs ?? 0) >= electedMs - 1);

@@ -8,10 +8,12 @@ import test, { type ExecutionContext } from 'ava';
 import { compare, explain, readResult } from '../../src/lab/index.js';
 import { main } from '../cli/electorate.js';
 
-const needing = (program: string) =>
-  process.platform === 'linux' && spawnSync(program, ['--version']).error === undefined
-    ? test.serial
-    : test.skip;
+/** Skips where the program is missing, or is an etcd before 3.4, which older distributions have. */
+function needing(program: string) {
+  const { error, stdout } = spawnSync(program, ['--version'], { encoding: 'utf8' });
+  const isThere = error === undefined && !/^etcd Version: 3\.[0-3]\./u.test(stdout);
+  return process.platform === 'linux' && isThere ? test.serial : test.skip;
+}
 
 function folderFor(t: ExecutionContext): string {
   const folder = mkdtempSync(`${tmpdir()}/electorate-test-`);
@@ -71,14 +73,14 @@ for (const [system, program, faults] of [
       const { code, output, json } = await bench(t, line, { ETCD_NAME: 'other' });
       t.is(code, 0, output);
       t.regex(output, /Without a leader for .* until a client's write .* Watched from outside/u);
-      t.notRegex(output, /split vote|thread|niceness|undefined|null/u);
+      t.notRegex(output, /split vote|thread|niceness|undefined|null|NaN/u);
       const result = await readResult(json);
       t.like(result.cells[0]?.summary, {
         electedMs: { count },
         outageMs: { count },
         phases: null,
         rounds: null,
-        splitVotes: null,
+        splitVotes: Number.NaN,
         ideal: null,
       });
       for (const cell of result.cells)
