@@ -46,7 +46,7 @@ export function wideAreaReport(result: Result): Report {
         'Different here: the dissertation starts all timers at 0. Here a leader crashes, and with a heartbeat every 70 ms ' +
           'the timers start at 0 on average, some 35 ms earlier or later. Two failed of five are run as one of four: either ' +
           'way all three that are left must agree. Our candidates draw a new timeout when they hear of a higher term, ' +
-          'which makes the slow elections slower.',
+          'which may make the slow elections slower.',
       ),
       ...lostHeartbeats(result),
       ...onPage(...settings.map(chartOf)),
