@@ -7,7 +7,7 @@ import { Replica } from '../replica/replica.js';
 /** Serves until the process is killed. */
 export async function serveMember(port: number, options: ReplicaOptions): Promise<void> {
   const replica = await Replica.start(options);
-  // Like etcd, it answers from a variable: `status()` for each question would keep the node's thread busy.
+  // It answers from a variable: `status()` for each question would keep the node's thread busy.
   let leads: boolean | undefined;
   replica.subscribe(({ node, type }) => {
     if (node === replica.id && (type === 'elected' || type === 'steppedDown')) leads = type === 'elected';

@@ -147,11 +147,13 @@ function figuresOf(lostMs: number, next: Successor | null, ackedMs: number | nul
   const outageMs = ackedMs === null ? null : toMicrosecond(ackedMs - lostMs);
   if (next === null)
     return { outcome: 'nobody', winner: null, electedMs: null, outageMs, lateMs: {} } as const;
+  // An acknowledged write shows a leader too, and a system may answer it sooner than a question.
+  const seenMs = Math.max(next.deniedMs ?? lostMs, Math.min(next.seenMs, ackedMs ?? Infinity));
   return {
     outcome: 'elected',
     winner: asNodeId(next.id),
-    electedMs: toMicrosecond(next.seenMs - lostMs),
-    resolutionMs: toMicrosecond(next.seenMs - (next.deniedMs ?? lostMs)),
+    electedMs: toMicrosecond(seenMs - lostMs),
+    resolutionMs: toMicrosecond(seenMs - (next.deniedMs ?? lostMs)),
     outageMs,
     lateMs: { observer: toMicrosecond(next.lateMs) },
   } as const;
