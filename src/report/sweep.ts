@@ -55,5 +55,5 @@ function answerOf(cells: readonly CellResult[]): string {
   const nobody = without.length === 0 ? '' : ` Nobody was elected with ${listed(without)}.`;
   const first = `Without a leader for ${halfOf(best.electedMs)}`;
   if (best === worst) return `${first} (${best.name}).${nobody}`;
-  return `${first} at best (${best.name}), and for ${inMs(worst.electedMs.p50)} at worst (${worst.name}).${nobody}`;
+  return `${first} at best (${best.name}); the worst median is ${inMs(worst.electedMs.p50)} (${worst.name}).${nobody}`;
 }

@@ -1,5 +1,6 @@
 /** `bench --system`: loads the systems, refuses what they can't do, and has the laboratory run them in turns. */
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { CellOptions } from '../lab/cell.js';
 import { resolveCells, runCells, type ExperimentRun } from '../lab/experiment.js';
@@ -73,7 +74,12 @@ function cellOptionsOf({ system, cluster = {}, ...cell }: SystemOptions): CellOp
 async function load(word: string, signal: AbortSignal): Promise<System> {
   const builtIn = [electorate, etcd].find(({ name }) => name === word.toLowerCase());
   if (builtIn !== undefined) return builtIn;
-  if (!existsSync(word)) refuseOption('system', word, 'to be electorate, etcd or the path of a module');
+  if (!existsSync(word))
+    refuseOption(
+      'system',
+      word,
+      `to be electorate, etcd or the path of a module (there is no file ${resolve(word)})`,
+    );
   const { default: system } = await callModule<{ default?: System }>(
     word,
     signal,

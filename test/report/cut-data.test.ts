@@ -111,8 +111,8 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   sweep: [
     'Nothing was measured.',
     'Without a leader for 120 ms, in a single election (nodes 3).',
-    'Without a leader for 136 ms in half of the elections at best (nodes 3), and for 146 ms at worst (nodes 5).',
-    'Without a leader for 139 ms in half of the elections at best (nodes 3), and for 167 ms at worst (nodes 9).',
+    'Without a leader for 136 ms in half of the elections at best (nodes 3); the worst median is 146 ms (nodes 5).',
+    'Without a leader for 139 ms in half of the elections at best (nodes 3); the worst median is 167 ms (nodes 9).',
   ],
   writes: [
     'Nothing was measured.',
