@@ -4,7 +4,7 @@
  * or takes a message, not even one under way.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import { pack, unpack, type Packed } from './packed.js';
+import { pack, unpack } from './packed.js';
 import type { Delivery, LineEnd } from './protocol.js';
 
 export class Line {
@@ -19,7 +19,7 @@ export class Line {
   }
 
   listen(onDelivery: (delivery: Delivery) => void): void {
-    this.#port.on('message', (packed: Packed) => {
+    this.#port.on('message', (packed: unknown) => {
       if (this.#incoming.leave()) onDelivery(unpack(packed));
     });
   }
@@ -35,7 +35,7 @@ export class Line {
   take(): Delivery | undefined {
     if (!this.#incoming.isBusy) return undefined;
     const received = receiveMessageOnPort(this.#port);
-    return received !== undefined && this.#incoming.leave() ? unpack(received.message as Packed) : undefined;
+    return received !== undefined && this.#incoming.leave() ? unpack(received.message) : undefined;
   }
 
   close(): void {

@@ -4,14 +4,12 @@
  */
 import type { Delivery } from './protocol.js';
 
-export type Packed = Delivery | readonly unknown[];
-
 /** How many fields each has without the optional ones. */
 const requestFields = 12;
 const replyFields = 13;
 
 // prettier-ignore
-export function pack(delivery: Delivery): Packed {
+export function pack(delivery: Delivery): Delivery | readonly unknown[] {
   const { message, sentMs } = delivery;
   const { group, from, to, incarnation, term } = message;
   const fields = Object.keys(message).length;
@@ -30,7 +28,7 @@ export function pack(delivery: Delivery): Packed {
 
 /** The result has the shape of a message, whatever the list holds: `parseMessage` checks its fields. */
 // prettier-ignore
-export function unpack(list: Packed): Delivery {
+export function unpack(list: unknown): Delivery {
   if (!Array.isArray(list)) return list as Delivery;
   // By number: brackets would run an iterator.
   const { 0: isRequest, 1: sentMs, 2: group, 3: from, 4: to, 5: incarnation, 6: term } = list;

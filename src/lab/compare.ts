@@ -183,13 +183,13 @@ function compareElections(a: CellResult, b: CellResult, maxRegression: number): 
       turns: 1,
       figures: compared.flatMap(([figure, statistic]) => {
         // That nobody is elected is no matter of a little more or less time.
-        const isTimed = drifts && figure !== 'unelected';
+        const mayDrift = drifts && figure !== 'unelected';
         return compareFigure(
           samplesA.get(figure) ?? [],
           samplesB.get(figure) ?? [],
           [figure, statistic],
           maxRegression,
-          isTimed,
+          mayDrift,
         );
       }),
       distanceP: kolmogorovSmirnovP(distance, ofA.length, ofB.length),

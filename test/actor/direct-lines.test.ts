@@ -4,7 +4,7 @@ import test from 'ava';
 import { Gate } from '../../src/actor/line.js';
 import { Ledger } from '../../src/actor/ledger.js';
 import { sharedNowMs } from '../../src/actor/clock.js';
-import { pack, unpack, type Packed } from '../../src/actor/packed.js';
+import { pack, unpack } from '../../src/actor/packed.js';
 import { flattenMessage, type FlatMessage } from '../../src/flat.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
@@ -28,7 +28,7 @@ async function withLine(t: Parameters<typeof startLocal>[0]): Promise<Bench> {
   const [outgoing, incoming] = [Gate.allocate(), Gate.allocate()];
   const gates = [new Gate(incoming), new Gate(outgoing)] as const;
   const heard: FlatMessage[] = [];
-  port2.on('message', (packed: Packed) => {
+  port2.on('message', (packed: unknown) => {
     heard.push(unpack(packed).message);
     node.notify();
   });

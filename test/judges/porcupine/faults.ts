@@ -16,6 +16,7 @@ interface Scene {
   readonly forMs: number;
 }
 
+/** Each sleep is the length of a fault or a rest. Nothing is expected to have happened by its end. */
 export const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
   async kill({ group, node, forMs }) {
     await group.kill(node);
