@@ -70,7 +70,7 @@ const nodeRuntime: Runtime = {
  */
 export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Promise<void> {
   const runtime = { ...nodeRuntime, ...parts };
-  const transport = new Transport(init.raftPort, init.ledger);
+  const transport = new Transport(init);
   const reporter = new Reporter(runtime.loop, init.eventPort, init.id, init.incarnation);
   try {
     const opened = await open(init, runtime);
@@ -194,7 +194,7 @@ class Actor {
       rules.runningClock,
       (fromMs, untilMs) => this.#stallWatch.saw(fromMs, untilMs),
       // A shorter stall costs no leader its place, but a listener is told of it.
-      () => (holdings.reporter.isHeard ? 0 : (electionTimeoutMs - heartbeatMs) / 4),
+      () => (holdings.reporter.isHeard ? 0 : (electionTimeoutMs - heartbeatMs) / 2),
     );
     this.#timers = new Timers(loop, this.#clock, rules.fineTimers, (expiry) => {
       // The expiry goes behind the messages that have arrived, even those that still wait in the ports (pitfall 1).
@@ -263,7 +263,7 @@ class Actor {
       enqueue: (request) => {
         const refusal = this.#refusalOf(request);
         if (refusal !== null) return refusal;
-        const waits = this.#offer({ ...request, arrived: this.#clock.read() });
+        const waits = this.#offer({ arrived: this.#clock.read(), ...request });
         // Once for all proposals that arrive together: a flood of them fills its lane, and delays nothing else.
         this.#cancelRun ??= loop.soon(() => this.#run());
         return waits ? null : { type: 'mailboxFull' };
@@ -281,8 +281,8 @@ class Actor {
         };
         this.#holdings.transport.listen({
           onInput: (input) => this.#take(input),
-          onDirect: (delivery, { peer, incarnation }) => {
-            if (this.#begun) this.#receive([delivery], { has: (id) => id === peer }, incarnation);
+          onDirect: (delivery, { from, incarnation }) => {
+            if (this.#begun) this.#receive([delivery], { has: (id) => id === from }, incarnation);
           },
           onArrived: () => this.#run(),
           onClose: resolve,
@@ -302,7 +302,6 @@ class Actor {
       this.#cancelRun?.();
       this.#timers.close();
       this.#burdens?.close();
-      this.#clock.close();
       this.#stallWatch.close();
       this.#holdings.voteLog.close();
     }

@@ -3,12 +3,16 @@ import { maxDurationMs } from '../limits.js';
 import type { Time } from '../raft/time.js';
 import type { Cancel, EventLoop } from './event-loop.js';
 
+// The global `process` is a getter, which would run with each reading.
+const { hrtime } = process;
+
 /**
  * Milliseconds, real-valued, on the one monotonic clock that all threads of the process share. (`performance.now()`
  * has an origin of its own in each thread.)
  */
 export function sharedNowMs(): number {
-  return Number(process.hrtime.bigint()) / 1e6;
+  const time = hrtime();
+  return time[0] * 1e3 + time[1] / 1e6;
 }
 
 export const nodeEventLoop: EventLoop = {
@@ -53,11 +57,11 @@ const toleranceMs = 2;
 /** For how long after a stall a clock does not rest: stalls come in series. */
 const alertMs = 1_000;
 /** A clock at rest misjudges a stall by so much at most. */
-const maxRestMs = 30;
+const maxRestMs = 60;
 
 /**
  * Reads both clocks of one thread. The running clock leaves out time in which the thread stood still. Each reading shows that
- * the thread runs, and a tick reads at least so often: a longer gap between two readings is a stall, and counts as one tick.
+ * the thread runs, and its timers wake it for a reading at least once a tick: a longer gap between two readings is a stall, and counts as one tick.
  * The first reading after a stall finds it, also when a timer reads before the tick.
  *
  * Ticks are most of what an idle node costs. So a clock that has seen no stall lately may rest: it ticks more rarely.
@@ -68,12 +72,11 @@ export class NodeClock {
   readonly #losesStalls: boolean;
   readonly #onStall: (fromMs: number, untilMs: number) => void;
   readonly #restMs: () => number;
-  /** The delay of the tick that is due next. */
+  /** For how long the thread meant to sleep. */
   #delayMs = 0;
   #alertUntilMs = 0;
   #lastMs: number;
   #lostMs = 0;
-  #cancelTick: Cancel = () => {};
 
   /**
    * @param losesStalls false: the rule `runningClock` is off, and both clocks show the same
@@ -93,7 +96,6 @@ export class NodeClock {
     this.#onStall = onStall;
     this.#restMs = restMs;
     this.#lastMs = loop.nowMs();
-    this.#tick();
   }
 
   /** The time that the running clock has left out so far. */
@@ -113,14 +115,11 @@ export class NodeClock {
     return { nowMs, runningMs: nowMs - this.#lostMs };
   }
 
-  close(): void {
-    this.#cancelTick();
-  }
-
-  #tick(): void {
-    const isAlert = this.read().nowMs < this.#alertUntilMs;
-    this.#delayMs = Math.max(this.#tickMs, isAlert ? 0 : Math.min(maxRestMs, this.#restMs()));
-    this.#cancelTick = this.#loop.after(this.#delayMs, () => this.#tick());
+  /** Returns for how long the thread may sleep, `wantedMs` at most. A longer gap is a stall. */
+  allowSleep(wantedMs: number): number {
+    const restMs = this.#lastMs < this.#alertUntilMs ? 0 : Math.min(maxRestMs, this.#restMs());
+    this.#delayMs = Math.min(wantedMs, Math.max(this.#tickMs, restMs));
+    return this.#delayMs;
   }
 }
 

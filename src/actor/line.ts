@@ -4,15 +4,18 @@
  * or takes a message, not even one under way.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import { pack, unpack } from './packed.js';
-import type { Delivery, LineEnd } from './protocol.js';
+import { pack, unpack, type Addresses } from './packed.js';
+import type { Delivery, LineEnd, NodeInit } from './protocol.js';
 
 export class Line {
+  /** Those of the messages that come in. */
+  readonly addresses: Addresses;
   readonly #outgoing: Gate;
   readonly #incoming: Gate;
   readonly #port: MessagePort;
 
-  constructor({ outgoing, incoming, port }: LineEnd) {
+  constructor({ peer, incarnation, outgoing, incoming, port }: LineEnd, { group, id }: NodeInit) {
+    this.addresses = { group, from: peer, to: id, incarnation };
     this.#outgoing = new Gate(outgoing);
     this.#incoming = new Gate(incoming);
     this.#port = port;
@@ -20,7 +23,7 @@ export class Line {
 
   listen(onDelivery: (delivery: Delivery) => void): void {
     this.#port.on('message', (packed: unknown) => {
-      if (this.#incoming.leave()) onDelivery(unpack(packed));
+      if (this.#incoming.leave()) onDelivery(unpack(packed, this.addresses));
     });
   }
 
@@ -35,7 +38,7 @@ export class Line {
   take(): Delivery | undefined {
     if (!this.#incoming.isBusy) return undefined;
     const received = receiveMessageOnPort(this.#port);
-    return received !== undefined && this.#incoming.leave() ? unpack(received.message) : undefined;
+    return received && this.#incoming.leave() ? unpack(received.message, this.addresses) : undefined;
   }
 
   close(): void {

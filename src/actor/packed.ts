@@ -1,8 +1,11 @@
 /**
- * The two commonest messages as they cross a direct line: lists without the names of their fields, which take most of the time that
- * a copy takes. A message with an optional field crosses as it is, and so does every other kind.
+ * The two commonest messages as they cross a direct line: lists without the names of their fields, and without the addresses, which the
+ * line knows. Texts take most of the time of a copy. A message with an optional field crosses as it is, and so does every other kind.
  */
+import type { Envelope } from '../raft/messages.js';
 import type { Delivery } from './protocol.js';
+
+export type Addresses = Pick<Envelope, 'group' | 'from' | 'to' | 'incarnation'>;
 
 /** How many fields each has without the optional ones. */
 const requestFields = 12;
@@ -11,32 +14,30 @@ const replyFields = 13;
 // prettier-ignore
 export function pack(delivery: Delivery): Delivery | readonly unknown[] {
   const { message, sentMs } = delivery;
-  const { group, from, to, incarnation, term } = message;
   const fields = Object.keys(message).length;
   if (message.type === 'appendEntries' && fields === requestFields) {
-    const { sent, prevLog, entries, leaderCommit, successorWaitMs, electionTimeoutMs } = message;
-    return [true, sentMs, group, from, to, incarnation, term, sent.nowMs, sent.runningMs,
+    const { term, sent, prevLog, entries, leaderCommit, successorWaitMs, electionTimeoutMs } = message;
+    return [true, sentMs, term, sent.nowMs, sent.runningMs,
       prevLog.term, prevLog.index, entries, leaderCommit, successorWaitMs, electionTimeoutMs];
   }
   if (message.type === 'appendEntriesReply' && fields === replyFields) {
-    const { sent, requestTerm, prevLogIndex, entryCount, success, hint, report } = message;
-    return [false, sentMs, group, from, to, incarnation, term, sent.nowMs, sent.runningMs,
-      requestTerm, prevLogIndex, entryCount, success, hint, report];
+    const { term, sent, requestTerm, prevLogIndex, entryCount, success, hint, report } = message;
+    return [false, sentMs, term, sent.nowMs, sent.runningMs, requestTerm, prevLogIndex, entryCount, success, hint, report];
   }
   return delivery;
 }
 
 /** The result has the shape of a message, whatever the list holds: `parseMessage` checks its fields. */
 // prettier-ignore
-export function unpack(list: unknown): Delivery {
+export function unpack(list: unknown, { group, from, to, incarnation }: Addresses): Delivery {
   if (!Array.isArray(list)) return list as Delivery;
   // By number: brackets would run an iterator.
-  const { 0: isRequest, 1: sentMs, 2: group, 3: from, 4: to, 5: incarnation, 6: term } = list;
-  const sent = { nowMs: list[7], runningMs: list[8] };
+  const { 0: isRequest, 1: sentMs, 2: term } = list;
+  const sent = { nowMs: list[3], runningMs: list[4] };
   const message: Delivery['message'] = isRequest === true
-    ? { type: 'appendEntries', group, from, to, incarnation, term, prevLog: { term: list[9], index: list[10] },
-        entries: list[11], leaderCommit: list[12], successorWaitMs: list[13], electionTimeoutMs: list[14], sent }
-    : { type: 'appendEntriesReply', group, from, to, incarnation, term, requestTerm: list[9], prevLogIndex: list[10],
-        entryCount: list[11], sent, success: list[12], hint: list[13], report: list[14] };
+    ? { type: 'appendEntries', group, from, to, incarnation, term, prevLog: { term: list[5], index: list[6] },
+        entries: list[7], leaderCommit: list[8], successorWaitMs: list[9], electionTimeoutMs: list[10], sent }
+    : { type: 'appendEntriesReply', group, from, to, incarnation, term, requestTerm: list[5], prevLogIndex: list[6],
+        entryCount: list[7], sent, success: list[8], hint: list[9], report: list[10] };
   return { message, sentMs };
 }

@@ -1,21 +1,20 @@
-/** Meets the deadlines of the core on an event loop whose timers ignore fractions of a millisecond, and come early or late. */
-import { maxDurationMs } from '../limits.js';
+/**
+ * Meets the deadlines of the core on an event loop whose timers ignore fractions of a millisecond, and come early or late.
+ * One timer of the loop serves all deadlines and the ticks of the clock, since each wake-up of a thread is expensive.
+ */
 import type { SetTimerEffect } from '../raft/effects.js';
-import type { TimerName } from '../raft/inputs.js';
+import { timerNames, type TimerName } from '../raft/inputs.js';
 import type { Time } from '../raft/time.js';
 import type { NodeClock } from './clock.js';
 import type { Cancel, EventLoop } from './event-loop.js';
 import { expiryOf, type Expiry } from './mail.js';
 
 /**
- * These timers decide which node stands first. They are met to a fraction of a millisecond, by spinning for the last one. The
+ * These timers decide which node stands first, and their expiries are reported. They are met to a fraction of a millisecond, by spinning for the last one. The
  * heartbeat and the quorum check expire too often for that, and would gain nothing.
  */
-const fine: ReadonlySet<TimerName> = new Set(['election', 'preVote', 'vote']);
-
-/** Whether this timer is met exactly, and its expiry reported. */
 export function isPrecise(timer: TimerName): boolean {
-  return fine.has(timer);
+  return timer === 'election' || timer === 'preVote' || timer === 'vote';
 }
 
 /** The longest spin before an expiry. */
@@ -24,9 +23,8 @@ const spinMs = 1;
 const usualLatenessMs = 0.4;
 
 interface Armed {
-  effect: SetTimerEffect;
-  lostBeforeMs: number;
-  readonly cancel: Cancel;
+  readonly effect: SetTimerEffect;
+  readonly lostBeforeMs: number;
 }
 
 export class Timers {
@@ -35,6 +33,9 @@ export class Timers {
   readonly #spins: boolean;
   readonly #onExpiry: (expiry: Expiry) => void;
   readonly #waiting = new Map<TimerName, Armed>();
+  /** When the loop looks next, on the shared clock. */
+  #lookMs = 0;
+  #cancel: Cancel = () => {};
 
   /**
    * `onExpiry` is never called from within `set`.
@@ -45,70 +46,66 @@ export class Timers {
     this.#clock = clock;
     this.#spins = spins;
     this.#onExpiry = onExpiry;
+    this.#sleep();
   }
 
   /** Replaces the earlier deadline of this timer. One that was held up by a write does not replace a later one. */
   set(effect: SetTimerEffect): void {
     const before = this.#waiting.get(effect.timer);
     if (before !== undefined && before.effect.generation > effect.generation) return;
-    // Every heartbeat puts a deadline off. It is enough to see that when the event loop looks at the timer.
-    if (before?.effect.clock === effect.clock && before.effect.deadlineMs <= effect.deadlineMs) {
-      before.effect = effect;
-      before.lostBeforeMs = this.#clock.lostMs;
-      return;
-    }
-    before?.cancel();
-    const time = this.#clock.read();
-    this.#wait(effect, this.#clock.lostMs, time);
+    this.#waiting.set(effect.timer, { effect, lostBeforeMs: this.#clock.lostMs });
+    // Every heartbeat puts a deadline off. It is enough to see that at the next look.
+    if (this.#dueMs(effect) - spinMs < this.#lookMs) this.#sleep();
   }
 
   clear(timer: TimerName): void {
-    this.#waiting.get(timer)?.cancel();
     this.#waiting.delete(timer);
   }
 
+  /** Not to be called from within `onExpiry`. */
   close(): void {
-    for (const { cancel } of this.#waiting.values()) cancel();
-    this.#waiting.clear();
+    this.#cancel();
+    this.#lookMs = Number.NEGATIVE_INFINITY;
   }
 
-  #wait(effect: SetTimerEffect, lostBeforeMs: number, time: Time): void {
-    const { timer } = effect;
-    const delayMs = this.#delayMs(timer, remainingOf(effect, time));
-    const look = (): void => this.#look(timer);
-    const cancel = delayMs === 0 ? this.#loop.soon(look) : this.#loop.after(delayMs, look);
-    this.#waiting.set(timer, { effect, lostBeforeMs, cancel });
+  /** The deadline on the shared clock, unless another stall puts it off. */
+  #dueMs({ clock, deadlineMs }: SetTimerEffect): number {
+    return clock === 'now' ? deadlineMs : deadlineMs + this.#clock.lostMs;
   }
 
-  /** @returns how long the event loop waits before it looks again; 0: until its next turn */
-  #delayMs(timer: TimerName, remainingMs: number): number {
-    const spins = this.#spins && isPrecise(timer);
-    return remainingMs <= (spins ? spinMs : 0) ? 0 : delayMsFor(spins, remainingMs);
-  }
-
-  /** Reads the remaining time again: `set` or, on the running clock, a stall may have put the deadline off. */
-  #look(timer: TimerName): void {
-    const armed = this.#waiting.get(timer);
-    if (armed === undefined) return;
-    const { effect, lostBeforeMs } = armed;
-    const time = this.#clock.read();
-    const remainingMs = remainingOf(effect, time);
-    if (remainingMs > 0) {
-      this.#wait(effect, lostBeforeMs, time);
-      return;
+  #sleep(nowMs: number = this.#clock.read().nowMs): void {
+    let wantedMs = Number.POSITIVE_INFINITY;
+    for (const { effect } of this.#waiting.values()) {
+      const spins = this.#spins && isPrecise(effect.timer);
+      wantedMs = Math.min(wantedMs, delayMsFor(spins, this.#dueMs(effect) - nowMs));
     }
-    this.#waiting.delete(timer);
-    this.#onExpiry(expiryOf(effect, time, this.#clock.lostMs - lostBeforeMs));
+    const delayMs = this.#clock.allowSleep(wantedMs);
+    this.#lookMs = nowMs + delayMs;
+    this.#cancel();
+    this.#cancel = delayMs === 0 ? this.#loop.soon(this.#look) : this.#loop.after(delayMs, this.#look);
   }
+
+  readonly #look = (): void => {
+    // Deadlines that an expiry sets are seen below.
+    this.#lookMs = Number.NEGATIVE_INFINITY;
+    let time = this.#clock.read();
+    for (const timer of timerNames) {
+      const armed = this.#waiting.get(timer);
+      if (armed === undefined || !hasPassed(armed.effect, time)) continue;
+      this.#waiting.delete(timer);
+      this.#onExpiry(expiryOf(armed.effect, time, this.#clock.lostMs - armed.lostBeforeMs));
+      time = this.#clock.read();
+    }
+    this.#sleep(time.nowMs);
+  };
 }
 
-function remainingOf({ clock, deadlineMs }: SetTimerEffect, { nowMs, runningMs }: Time): number {
-  return deadlineMs - (clock === 'now' ? nowMs : runningMs);
+function hasPassed({ clock, deadlineMs }: SetTimerEffect, { nowMs, runningMs }: Time): boolean {
+  return deadlineMs <= (clock === 'now' ? nowMs : runningMs);
 }
 
-/** For a fine timer, a little less than the remaining time: the rest is spun. For others, the closest whole number. */
+/** For a fine timer, a little less than the remaining time: the rest is spun. 0: until the next turn of the loop. */
 function delayMsFor(spins: boolean, remainingMs: number): number {
-  const delayMs = spins ? Math.floor(remainingMs - usualLatenessMs) : Math.round(remainingMs);
-  // Node.js takes a longer delay for 1 ms.
-  return Math.min(maxDurationMs, Math.max(1, delayMs));
+  if (remainingMs <= (spins ? spinMs : 0)) return 0;
+  return spins ? Math.max(1, Math.floor(remainingMs - usualLatenessMs)) : Math.ceil(remainingMs);
 }

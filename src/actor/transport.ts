@@ -8,12 +8,12 @@ import type { ConfigurationInForce } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
 import { Ledger } from './ledger.js';
 import { Line } from './line.js';
-import type { Delivery, FromNode, LineEnd, ToNode } from './protocol.js';
+import type { Delivery, FromNode, LineEnd, NodeInit, ToNode } from './protocol.js';
 
 interface Listener {
   onInput(input: ToNode): void;
   /** A message came over the direct line to this life of a node. Its sender is not checked yet. */
-  onDirect(delivery: Delivery, from: Pick<LineEnd, 'peer' | 'incarnation'>): void;
+  onDirect(delivery: Delivery, addresses: Line['addresses']): void;
   /** Every message that has arrived by now was passed on. */
   onArrived(): void;
   /** The port was closed: the normal stop. Also called when it was closed before `listen`. */
@@ -23,15 +23,16 @@ interface Listener {
 export class Transport {
   /** The types of Node.js 20 leave `hasRef` out. */
   readonly #port: MessagePort & { hasRef(): boolean };
+  readonly #init: NodeInit;
   readonly #ledger: Ledger;
-  readonly #lines = new Map<NodeId, { readonly line: Line; readonly end: LineEnd }>();
+  readonly #lines = new Map<NodeId, Line>();
   #listener: Listener | null = null;
 
-  /** @param ledger memory shared with the supervisor, see {@link Ledger} */
-  constructor(port: MessagePort, ledger: SharedArrayBuffer) {
-    this.#port = port as MessagePort & { hasRef(): boolean };
-    this.#ledger = new Ledger(ledger);
-    port.once('close', () => this.#listener?.onClose());
+  constructor(init: NodeInit) {
+    this.#init = init;
+    this.#port = init.raftPort as MessagePort & { hasRef(): boolean };
+    this.#ledger = new Ledger(init.ledger);
+    this.#port.once('close', () => this.#listener?.onClose());
   }
 
   listen(listener: Listener): void {
@@ -47,11 +48,11 @@ export class Transport {
 
   /** Replaces the line to that peer, if there is one. */
   join(end: LineEnd): void {
-    this.#lines.get(end.peer)?.line.close();
-    const line = new Line(end);
-    this.#lines.set(end.peer, { line, end });
+    this.#lines.get(end.peer)?.close();
+    const line = new Line(end, this.#init);
+    this.#lines.set(end.peer, line);
     line.listen((delivery) => {
-      this.#listener?.onDirect(delivery, end);
+      this.#listener?.onDirect(delivery, line.addresses);
       this.#arrived();
     });
   }
@@ -63,11 +64,11 @@ export class Transport {
       if (received === undefined) break;
       this.#listener?.onInput(received.message as ToNode);
     }
-    for (const { line, end } of this.#lines.values()) {
+    for (const line of this.#lines.values()) {
       for (let taken = 0; taken < maxDrainedBatches; taken += 1) {
         const delivery = line.take();
         if (delivery === undefined) break;
-        this.#listener?.onDirect(delivery, end);
+        this.#listener?.onDirect(delivery, line.addresses);
       }
     }
   }
@@ -101,7 +102,7 @@ export class Transport {
   }
 
   close(): void {
-    for (const { line } of this.#lines.values()) line.close();
+    for (const line of this.#lines.values()) line.close();
     this.#lines.clear();
     this.#port.close();
   }
@@ -113,13 +114,13 @@ export class Transport {
   }
 
   #sendDirect(message: FlatMessage, sentMs: number): boolean {
-    const direct = this.#lines.get(message.to);
-    if (direct === undefined) return false;
-    if (direct.line.send({ message, sentMs })) {
+    const line = this.#lines.get(message.to);
+    if (line === undefined) return false;
+    if (line.send({ message, sentMs })) {
       this.#ledger.noteDirect();
       return true;
     }
-    direct.line.close();
+    line.close();
     this.#lines.delete(message.to);
     return false;
   }

@@ -6,7 +6,8 @@ import type { Message } from './messages.js';
 import type { Time } from './time.js';
 
 /** The deadlines a node can have armed. */
-export type TimerName = 'election' | 'preVote' | 'vote' | 'heartbeat' | 'quorumCheck';
+export type TimerName = (typeof timerNames)[number];
+export const timerNames = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck'] as const;
 
 /** Answered by a `reply` effect with the same `requestId`. */
 export interface ProposalRequest {

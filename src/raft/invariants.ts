@@ -1,7 +1,7 @@
 /** Invariants of one node after every step, for tests and simulations. Each broken one is told in a sentence. */
 import { isVotingMember } from './turn.js';
 import { lastIndexOf } from './log.js';
-import type { TimerName } from './inputs.js';
+import { timerNames } from './inputs.js';
 import { longestTimeout } from './options.js';
 import type { RaftState } from './state.js';
 import { mustHold } from './transfer.js';
@@ -66,5 +66,3 @@ function brokenRoleInvariants(state: RaftState): string[] {
   );
   return broken;
 }
-
-const timerNames: readonly TimerName[] = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck'];

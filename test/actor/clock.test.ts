@@ -3,10 +3,18 @@ import { once } from 'node:events';
 import test from 'ava';
 import * as fc from 'fast-check';
 import { NodeClock, sharedNowMs, tickMsFor } from '../../src/actor/clock.js';
+import { Timers } from '../../src/actor/timers.js';
 import { FakeLoop } from './fake-loop.js';
 
-function clockOn(loop: FakeLoop, tickMs = 7.5): NodeClock {
-  return new NodeClock(loop, tickMs, true, () => {});
+/** With the timers that wake it for its ticks. */
+function ticking(...parts: ConstructorParameters<typeof NodeClock>): NodeClock {
+  const clock = new NodeClock(...parts);
+  void new Timers(parts[0], clock, true, () => {});
+  return clock;
+}
+
+function clockOn(loop: FakeLoop): NodeClock {
+  return ticking(loop, 7.5, true, () => {});
 }
 
 test('the shared clock has one origin in every thread', async (t) => {
@@ -66,7 +74,7 @@ for (const finder of ['reading', 'tick'] as const) {
     test(`a stall is told once, from its beginning to its end, by a ${finder} (rule runningClock ${losesStalls})`, (t) => {
       const loop = new FakeLoop();
       const stalls: [fromMs: number, untilMs: number][] = [];
-      const clock = new NodeClock(loop, 7.5, losesStalls, (...stall) => stalls.push(stall));
+      const clock = ticking(loop, 7.5, losesStalls, (...stall) => stalls.push(stall));
       loop.advance(70);
       loop.stall(9.5);
       clock.read();
@@ -106,15 +114,6 @@ test('the running clock never goes back, and never faster than the shared one', 
   );
 });
 
-test('a closed clock leaves no timer', (t) => {
-  const loop = new FakeLoop();
-  const clock = clockOn(loop, tickMsFor(30));
-  loop.advance(100);
-  t.is(loop.waiting, 1);
-  clock.close();
-  t.is(loop.waiting, 0);
-});
-
 test('the tick is a quarter of the heartbeat interval, and at least 1 ms', (t) => {
   t.is(tickMsFor(30), 7.5);
   t.is(tickMsFor(2), 1);
@@ -122,7 +121,7 @@ test('the tick is a quarter of the heartbeat interval, and at least 1 ms', (t) =
 
 test('a clock at rest ticks rarely; a stall counts as one short tick, and ends the rest for a second', (t) => {
   const loop = new FakeLoop();
-  const clock = new NodeClock(
+  const clock = ticking(
     loop,
     7.5,
     true,

@@ -29,7 +29,8 @@ async function withLine(t: Parameters<typeof startLocal>[0]): Promise<Bench> {
   const gates = [new Gate(incoming), new Gate(outgoing)] as const;
   const heard: FlatMessage[] = [];
   port2.on('message', (packed: unknown) => {
-    heard.push(unpack(packed).message);
+    const { group, id: from, incarnation } = node.init;
+    heard.push(unpack(packed, { group, from, to: asNodeId('n2'), incarnation }).message);
     node.notify();
   });
   t.teardown(() => port2.close());
@@ -58,9 +59,12 @@ test.serial('what comes over a line is answered over it, counted, and the term s
 });
 
 test.serial('who speaks for somebody else, or for another life, is not heard', async (t) => {
-  const { node, heard, say } = await withLine(t);
-  say(heartbeat({ from: asNodeId('n3') }));
-  say(heartbeat({ incarnation: 2 }));
+  const { node, heard, say, gates, far } = await withLine(t);
+  // Whole, since a list names no sender.
+  for (const message of [heartbeat({ from: asNodeId('n3') }), heartbeat({ incarnation: 2 })]) {
+    gates[0].enter();
+    far.postMessage({ message, sentMs: sharedNowMs() });
+  }
   say(heartbeat());
   await node.until(() => heard[0]);
   t.is(heard.length, 1);

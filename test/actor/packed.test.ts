@@ -35,7 +35,7 @@ test('requests and answers cross as lists, all other messages as they are, and e
       Array.isArray(packed),
       lists.some((each) => each === message),
     );
-    t.deepEqual(unpack(packed), delivery);
+    t.deepEqual(unpack(packed, message), delivery);
   }
 });
 
@@ -43,6 +43,9 @@ test('a list with any field missing is rejected like any other message', (t) => 
   for (const message of [heartbeat(), appendReply()]) {
     const list = pack({ message: flattenMessage(message), sentMs: 1 }) as readonly unknown[];
     for (let at = 2; at < list.length; at += 1)
-      t.true('reason' in parseMessage(unpack(list.with(at, undefined)).message, new Set(['n2'])), `${at}`);
+      t.true(
+        'reason' in parseMessage(unpack(list.with(at, undefined), message).message, new Set(['n2'])),
+        `${at}`,
+      );
   }
 });

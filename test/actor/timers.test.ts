@@ -35,17 +35,7 @@ function bench(tickMs: number | null = null, spins = true): Bench {
 }
 
 function stillClock(loop: FakeLoop): NodeClock {
-  const ticks = new FakeLoop();
-  return new NodeClock(
-    {
-      nowMs: () => loop.nowMs(),
-      after: (...timeout) => ticks.after(...timeout),
-      soon: (run) => loop.soon(run),
-    },
-    7.5,
-    false,
-    () => {},
-  );
+  return new NodeClock(loop, 1e6, false, () => {});
 }
 
 const delay = fc.double({ min: 0, max: 300, noNaN: true });
@@ -232,6 +222,25 @@ test('a timer that is put off again and again, as every heartbeat does, asks the
   t.true((expiries[0]?.lateMs ?? 9) < 1);
 });
 
+test('a follower wakes up for its ticks alone, and a leader for its heartbeats alone', (t) => {
+  const follower = bench(60);
+  for (let beat = 0; beat < 100; beat += 1) {
+    follower.arm('election', 151, beat);
+    follower.loop.advance(30);
+  }
+  t.deepEqual(new Set(follower.loop.delays), new Set([60]));
+
+  const loop = new FakeLoop();
+  const beat = (deadlineMs: number): void =>
+    timers.set({ type: 'setTimer', timer: 'heartbeat', generation: deadlineMs, deadlineMs, clock: 'now' });
+  const clock = new NodeClock(loop, 60, true, () => {});
+  const timers = new Timers(loop, clock, true, ({ deadlineMs }) => beat(deadlineMs + 30));
+  beat(loop.nowMs() + 30);
+  loop.advance(95);
+  t.deepEqual(loop.delays, [60, 30, 30, 30, 30]);
+  t.is(loop.waiting, 1);
+});
+
 test('a timer whose deadline comes nearer is brought forward', (t) => {
   const { loop, expiries, arm } = bench();
   arm('election', 300, 1);
@@ -250,6 +259,7 @@ test('closed timers leave nothing behind', (t) => {
   arm('election', 0.5);
   arm('heartbeat', 30);
   timers.close();
+  arm('vote', 0);
   t.is(loop.waiting, 0);
   loop.advance(100);
   t.is(expiries.length, 0);

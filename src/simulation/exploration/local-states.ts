@@ -6,7 +6,7 @@ import { brokenInvariants } from '../../raft/invariants.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { Effect } from '../../raft/effects.js';
 import type { Configuration } from '../../raft/configuration.js';
-import type { Input, TimerName } from '../../raft/inputs.js';
+import { timerNames, type Input, type TimerName } from '../../raft/inputs.js';
 import type { Entry } from '../../raft/log.js';
 import { leaseRemainingMs } from '../../raft/lease.js';
 import type { Message, PreVoteReply, VoteReply } from '../../raft/messages.js';
@@ -340,8 +340,6 @@ export class LocalStates {
     return renameDeep(value, names) as V;
   }
 }
-
-const timerNames: readonly TimerName[] = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck'];
 
 /** A number of its own for every input a node can be given. */
 function keyOf(input: LocalInput): number {
