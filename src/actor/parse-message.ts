@@ -10,7 +10,6 @@ import type {
   Round,
   TransferToken,
 } from '../raft/messages.js';
-import type { LogPosition, Snapshot } from '../raft/log.js';
 import type { Time } from '../raft/time.js';
 import {
   continues,
@@ -44,16 +43,12 @@ export function parseMessage(
   if (incarnation !== null && value['incarnation'] !== incarnation) {
     return { reason: 'unknownSender', detail: `\`incarnation\` is ${describe(value['incarnation'])}` };
   }
-  const fields = typeof type === 'string' ? shapes.get(type) : undefined;
-  if (fields === undefined) return { reason: 'unknownType', detail: `\`type\` is ${describe(type)}` };
+  const check = checks.get(type);
+  if (check === undefined) return { reason: 'unknownType', detail: `\`type\` is ${describe(type)}` };
   const message = withEntries(value);
-  // By number: brackets would run an iterator for each field.
-  for (const { 0: name, 1: isRight } of fields) {
-    if (isRight(message[name], message)) continue;
-    return { reason: 'malformed', detail: `\`${name}\` of ${type} is ${describe(message[name])}` };
-  }
-  // Every field was just checked against the shape of its type.
-  return { message: message as unknown as Message };
+  const wrong = checkEnvelope(message) ?? check(message);
+  if (wrong === null) return { message: message as unknown as Message };
+  return { reason: 'malformed', detail: `\`${wrong}\` of ${type} is ${describe(message[wrong])}` };
 }
 
 /** Entries cross as a flat list. A heartbeat has none. */
@@ -65,24 +60,29 @@ function withEntries(value: Fields): Fields {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A check for each field. A check may rely on those before it. */
-type Shape = Readonly<Record<string, (field: unknown, message: Fields) => boolean>>;
+/** Returns the name of the first wrong field, or null. A table with a function for each field takes much longer. */
+type Check = (message: Fields) => string | null;
 
 const isString = (field: unknown): field is string => typeof field === 'string';
 const isBoolean = (field: unknown): field is boolean => typeof field === 'boolean';
 const isAtLeastOne = (field: unknown): field is number => isCount(field) && field >= 1;
 
-const envelope: Shape = {
-  group: isString,
-  to: isString,
-  incarnation: isAtLeastOne,
-  writeMs: (writeMs) => writeMs === undefined || isTimeout(writeMs),
-  outcomes: (outcomes) =>
-    outcomes === undefined ||
-    (isRecord(outcomes) && isRange(outcomes['asked'], 2) && isRange(outcomes['told'], 3)),
+const checkEnvelope: Check = ({ group, to, incarnation, writeMs, outcomes }) => {
+  if (!isString(group)) return 'group';
+  if (!isString(to)) return 'to';
+  if (!isAtLeastOne(incarnation)) return 'incarnation';
+  if (writeMs !== undefined && !isTimeout(writeMs)) return 'writeMs';
+  return outcomes === undefined || isOutcomes(outcomes) ? null : 'outcomes';
 };
 
-const request: Shape = { ...envelope, term: isAtLeastOne, round: isRound, lastLog: isPosition };
+const checkRequest: Check = ({ type, term, round, lastLog, token }) => {
+  if (!isAtLeastOne(term)) return 'term';
+  if (!isRound(round)) return 'round';
+  if (!isPosition(lastLog)) return 'lastLog';
+  if (type === 'preVoteRequest' || token === null) return null;
+  // The candidate stands for the very next term.
+  return isToken(token) && token.term === term - 1 ? null : 'token';
+};
 
 const refusalReasons: Readonly<Record<RefusalReason, true>> = {
   notInConfiguration: true,
@@ -93,75 +93,69 @@ const refusalReasons: Readonly<Record<RefusalReason, true>> = {
   votedForAnother: true,
 };
 
-const reply: Shape = {
-  ...envelope,
-  term: isCount,
-  requestTerm: isAtLeastOne,
-  round: isRound,
-  granted: isBoolean,
-  reason: (reason, { granted }) =>
-    granted === true ? reason === null : isString(reason) && Object.hasOwn(refusalReasons, reason),
+const checkReply: Check = ({ term, requestTerm, round, granted, reason }) => {
+  if (!isCount(term)) return 'term';
+  if (!isAtLeastOne(requestTerm)) return 'requestTerm';
+  if (!isRound(round)) return 'round';
+  if (!isBoolean(granted)) return 'granted';
+  const isReason = granted ? reason === null : isString(reason) && Object.hasOwn(refusalReasons, reason);
+  return isReason ? null : 'reason';
 };
 
-const shapesByType: Readonly<Record<Message['type'], Shape>> = {
-  preVoteRequest: request,
-  preVoteReply: reply,
-  // The candidate stands for the very next term.
-  voteRequest: {
-    ...request,
-    token: (token, { term }) => token === null || (isToken(token) && token.term === Number(term) - 1),
+const checksByType: Readonly<Record<Message['type'], Check>> = {
+  preVoteRequest: checkRequest,
+  preVoteReply: checkReply,
+  voteRequest: checkRequest,
+  voteReply: checkReply,
+  timeoutNow({ term, counter }) {
+    if (!isAtLeastOne(term)) return 'term';
+    return isCount(counter) ? null : 'counter';
   },
-  voteReply: reply,
-  timeoutNow: { ...envelope, term: isAtLeastOne, counter: isCount },
-  appendEntries: {
-    ...envelope,
-    term: isAtLeastOne,
-    prevLog: isPosition,
-    entries: (entries, { prevLog, term }) =>
-      Array.isArray(entries) &&
-      entries.every(isEntry) &&
-      continues(entries, prevLog as LogPosition) &&
-      (entries.at(-1)?.term ?? 0) <= Number(term),
-    leaderCommit: isCount,
+  appendEntries({ term, prevLog, entries, leaderCommit, successorWaitMs: waitMs, electionTimeoutMs, sent }) {
+    if (!isAtLeastOne(term)) return 'term';
+    if (!isPosition(prevLog)) return 'prevLog';
+    if (!Array.isArray(entries) || !entries.every(isEntry) || !continues(entries, prevLog)) return 'entries';
+    if ((entries.at(-1)?.term ?? 0) > term) return 'entries';
+    if (!isCount(leaderCommit)) return 'leaderCommit';
     // Without a bound, one message could keep a follower silent for ever.
-    successorWaitMs: (waitMs) => waitMs === null || waitMs === 0 || isTimeout(waitMs),
-    electionTimeoutMs: (timeoutMs) => timeoutMs === null || isTimeout(timeoutMs),
-    sent: isTime,
+    if (waitMs !== null && waitMs !== 0 && !isTimeout(waitMs)) return 'successorWaitMs';
+    if (electionTimeoutMs !== null && !isTimeout(electionTimeoutMs)) return 'electionTimeoutMs';
+    return isTime(sent) ? null : 'sent';
   },
-  appendEntriesReply: {
-    ...envelope,
-    term: isCount,
-    requestTerm: isAtLeastOne,
-    prevLogIndex: isCount,
-    entryCount: isCount,
-    sent: isTime,
-    success: isBoolean,
-    hint: (hint, { success }) => hint === null || (success === false && isHint(hint)),
-    report: (report) => report === null || isReport(report),
-    backlogMs: (backlogMs) => backlogMs === undefined || isTimeout(backlogMs),
-    promiseMs: (promiseMs) => promiseMs === undefined || isPromiseMs(promiseMs),
-    isWilling: (isWilling) => isWilling === undefined || isBoolean(isWilling),
-    isHalted: (isHalted) => isHalted === undefined || isBoolean(isHalted),
+  appendEntriesReply(message) {
+    const { term, success, hint, report, backlogMs, promiseMs, isWilling, isHalted } = message;
+    if (!isCount(term)) return 'term';
+    if (!isAtLeastOne(message['requestTerm'])) return 'requestTerm';
+    if (!isCount(message['prevLogIndex'])) return 'prevLogIndex';
+    if (!isCount(message['entryCount'])) return 'entryCount';
+    if (!isTime(message['sent'])) return 'sent';
+    if (!isBoolean(success)) return 'success';
+    if (hint !== null && (success || !isHint(hint))) return 'hint';
+    if (report !== null && !isReport(report)) return 'report';
+    if (backlogMs !== undefined && !isTimeout(backlogMs)) return 'backlogMs';
+    if (promiseMs !== undefined && !isPromiseMs(promiseMs)) return 'promiseMs';
+    if (isWilling !== undefined && !isBoolean(isWilling)) return 'isWilling';
+    return isHalted === undefined || isBoolean(isHalted) ? null : 'isHalted';
   },
-  snapshotPart: {
-    ...envelope,
-    term: isAtLeastOne,
-    snapshot: isSnapshot,
-    offset: isCount,
-    data: (data, { offset, snapshot }) =>
-      data instanceof Uint8Array && Number(offset) + data.length <= (snapshot as Snapshot).bytes,
+  snapshotPart({ term, snapshot, offset, data }) {
+    if (!isAtLeastOne(term)) return 'term';
+    if (!isSnapshot(snapshot)) return 'snapshot';
+    if (!isCount(offset)) return 'offset';
+    return data instanceof Uint8Array && offset + data.length <= snapshot.bytes ? null : 'data';
   },
-  snapshotPartReply: {
-    ...envelope,
-    term: isAtLeastOne,
-    position: isPosition,
-    receivedBytes: isCount,
-    installed: isBoolean,
+  snapshotPartReply({ term, position, receivedBytes, installed }) {
+    if (!isAtLeastOne(term)) return 'term';
+    if (!isPosition(position)) return 'position';
+    if (!isCount(receivedBytes)) return 'receivedBytes';
+    return isBoolean(installed) ? null : 'installed';
   },
 };
 
-/** Lists, since they are faster to go through, and messages are checked in the middle of an election. */
-const shapes = new Map(Object.entries(shapesByType).map(([type, shape]) => [type, Object.entries(shape)]));
+const checks = new Map<unknown, Check>(Object.entries(checksByType));
+
+function isOutcomes(field: unknown): boolean {
+  return isRecord(field) && isRange(field['asked'], 2) && isRange(field['told'], 3);
+}
 
 /** Null, or so many counts, of which the first two are a first and a last index. */
 function isRange(field: unknown, length: number): boolean {
