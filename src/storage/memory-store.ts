@@ -6,6 +6,7 @@
  * forgotten, the journal is written anew beside the old one, so that it does not grow for ever. The number is written last, in one piece: a thread
  * that is terminated in the middle of a write leaves the journal as it was.
  */
+import { Buffer } from 'node:buffer';
 import { ElectorateError, messageOf } from '../errors.js';
 import { flattenEntries, unflattenEntries } from '../flat.js';
 import { memoryStoreMb } from '../limits.js';
@@ -78,31 +79,37 @@ export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): S
   };
 }
 
-/** A text is written as UTF-8. */
-type JournalRecord = Uint8Array | string;
+/** A text is written as UTF-8, and a number as Float64. */
+type JournalRecord = Uint8Array | string | number[];
 
 class Journal {
   readonly #buffer: SharedArrayBuffer;
   /** The buffer, as long as it was when it grew last. */
   #bytes: Buffer = Buffer.alloc(0);
+  #view: DataView = new DataView(this.#bytes.buffer);
   /** First `from` and `to`, in bytes from the start, as one number; then 1 when a write found no room. */
   readonly #header: BigInt64Array;
+  #from: number;
+  #to: number;
 
   constructor(buffer: SharedArrayBuffer) {
     this.#buffer = buffer;
     this.#header = new BigInt64Array(buffer, 0, 2);
+    // It is 0 in an empty journal.
+    const valid = Atomics.load(this.#header, 0);
+    this.#from = Number(valid >> 32n) || headerBytes;
+    this.#to = Number(valid & 0xffff_ffffn) || headerBytes;
   }
 
   read(): Buffer[] {
     if (Atomics.load(this.#header, 1) === 1n) throw this.#full();
-    const { from, to } = this.#range();
     const bytes = Buffer.from(this.#buffer);
     const records: Buffer[] = [];
-    for (let at = from; at < to;) {
+    for (let at = this.#from; at < this.#to;) {
       const begin = at + lengthBytes;
-      if (begin > to) throw corrupt('a record is cut short');
+      if (begin > this.#to) throw corrupt('a record is cut short');
       at = begin + bytes.readUInt32LE(at);
-      if (at > to) throw corrupt('a record is cut short');
+      if (at > this.#to) throw corrupt('a record is cut short');
       records.push(bytes.subarray(begin, at));
     }
     return records;
@@ -110,26 +117,19 @@ class Journal {
 
   /** @throws ElectorateError `storeFailed` when it doesn't fit: nothing was written then, and the journal counts as full */
   append(records: readonly JournalRecord[]): void {
-    const { from, to } = this.#range();
-    this.#publish(from, this.#write(to, records));
+    this.#publish(this.#from, this.#write(this.#to, records));
   }
 
   /** Writes all of it anew, beside what is there. */
   replace(records: readonly JournalRecord[]): void {
-    const { from, to } = this.#range();
-    const begin = headerBytes + sizeOf(records) <= from ? headerBytes : to;
+    const begin = headerBytes + sizeOf(records) <= this.#from ? headerBytes : this.#to;
     this.#publish(begin, this.#write(begin, records));
-  }
-
-  #range(): { from: number; to: number } {
-    const valid = Atomics.load(this.#header, 0);
-    // An empty journal, as it is made.
-    if (valid === 0n) return { from: headerBytes, to: headerBytes };
-    return { from: Number(valid >> 32n), to: Number(valid & 0xffff_ffffn) };
   }
 
   #publish(from: number, to: number): void {
     Atomics.store(this.#header, 0, (BigInt(from) << 32n) | BigInt(to));
+    this.#from = from;
+    this.#to = to;
   }
 
   /** Returns the end. */
@@ -137,10 +137,15 @@ class Journal {
     this.#grow(from + sizeOf(records));
     let at = from;
     for (const record of records) {
+      const begin = at + lengthBytes;
       let { length } = record;
-      if (typeof record === 'string') length = this.#bytes.write(record, at + lengthBytes);
-      else this.#bytes.set(record, at + lengthBytes);
-      at = this.#bytes.writeUInt32LE(length, at) + length;
+      if (Array.isArray(record)) {
+        record.forEach((number, place) => this.#view.setFloat64(begin + place * numberBytes, number, true));
+        length *= numberBytes;
+      } else if (typeof record !== 'string') this.#bytes.set(record, begin);
+      else if (length > 0) length = this.#bytes.write(record, begin);
+      this.#view.setUint32(at, length, true);
+      at = begin + length;
     }
     return at;
   }
@@ -154,6 +159,7 @@ class Journal {
     }
     if (needed > byteLength) this.#buffer.grow(Math.min(maxByteLength, Math.max(needed, byteLength * 2)));
     this.#bytes = Buffer.from(this.#buffer, 0, this.#buffer.byteLength);
+    this.#view = new DataView(this.#buffer, 0, this.#bytes.length);
   }
 
   #full(): ElectorateError {
@@ -205,7 +211,8 @@ function replay(records: readonly Buffer[]): Content {
     saved: null,
   };
   for (let at = 0; at < records.length; at += 1) {
-    const record = parse(records[at] ?? new Uint8Array());
+    const head = records[at] ?? new Uint8Array();
+    const record = head.length === 0 ? usualHead : parse(head);
     const batch = batchOf(record, records[at + 1], records[at + 2]);
     if (batch !== null) {
       at += 2;
@@ -220,28 +227,28 @@ function replay(records: readonly Buffer[]): Content {
   return content;
 }
 
+/** The head of a batch that only appends commands. An empty record stands for it. */
+const usualHead = { hardState: null, truncateFrom: null, base: null, objects: [] };
+
 /**
  * The head of a batch as JSON, a number for each place of its flat entries, and their texts in a row. A text stands among the
  * numbers, none of which is negative, as -1 minus its length, and an object of the head's list as NaN.
  * To escape texts and print numbers for JSON takes four times as long.
  */
 function recordsOfBatch({ hardState, truncateFrom, entries, base }: StoreBatch): JournalRecord[] {
-  const flat = flattenEntries(entries);
-  const numbers = Buffer.allocUnsafe(flat.length * numberBytes);
-  const view = new DataView(numbers.buffer, numbers.byteOffset);
   const objects: unknown[] = [];
   let texts = '';
-  for (let at = 0; at < flat.length; at += 1) {
-    const place = flat[at];
-    let number = Number.NaN;
-    if (typeof place === 'number') number = place;
-    else if (typeof place === 'string') {
-      number = -1 - place.length;
-      texts += place;
-    } else objects.push(place);
-    view.setFloat64(at * numberBytes, number, true);
-  }
-  return [JSON.stringify({ hardState, truncateFrom, base, objects }), numbers, texts];
+  const numbers = flattenEntries(entries).map((place) => {
+    if (typeof place === 'number') return place;
+    if (typeof place !== 'string') {
+      objects.push(place);
+      return Number.NaN;
+    }
+    texts += place;
+    return -1 - place.length;
+  });
+  const isUsual = hardState === null && truncateFrom === null && base === null && objects.length === 0;
+  return [isUsual ? '' : JSON.stringify({ hardState, truncateFrom, base, objects }), numbers, texts];
 }
 
 /** Null: these records are no batch. */
@@ -275,7 +282,10 @@ function isBatch(
 }
 
 function sizeOf(records: readonly JournalRecord[]): number {
-  return records.reduce((sum, record) => sum + lengthBytes + Buffer.byteLength(record), 0);
+  let size = records.length * lengthBytes;
+  for (const record of records)
+    size += Array.isArray(record) ? record.length * numberBytes : Buffer.byteLength(record);
+  return size;
 }
 
 function parse(record: Uint8Array): unknown {
