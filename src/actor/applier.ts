@@ -56,7 +56,7 @@ export async function restoreSnapshot(
 export class Applier {
   readonly #around: ApplierParts;
   /** Committed proposals whose entries are not applied yet, by index. */
-  readonly #proposals = new Map<number, { readonly requestId: number; readonly outcome: Committed }>();
+  #proposals = new Map<number, { readonly requestId: number; readonly outcome: Committed }>();
   /** Queries that wait for an entry to be committed here. */
   readonly #readers: { readonly requestId: number; readonly json: string; readonly index: number }[] = [];
   /** False: the node takes no further part, and nothing more will be committed here. */
@@ -194,6 +194,8 @@ export class Applier {
       const { type, term } = proposal.outcome;
       this.#around.answer(proposal.requestId, { type, index, term, reaction });
     }
+    // A map that has grown old leaves its garbage among the old objects, which are expensive to collect.
+    if (this.#proposals.size === 0) this.#proposals = new Map();
   }
 
   /** @param base the log up to the last entry that was handed to the machine: it is asked behind that */

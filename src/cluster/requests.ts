@@ -33,7 +33,7 @@ interface Waiting {
 export class Requests {
   readonly #port: MessagePort;
   readonly #keepAlive: KeepAlive;
-  readonly #waiting = new Map<number, Waiting>();
+  #waiting = new Map<number, Waiting>();
   readonly #outboxes: Readonly<Record<Batch['type'], Outbox>>;
   #lastId = 0;
   #bytes = 0;
@@ -109,7 +109,10 @@ export class Requests {
     if (waiting === undefined) return undefined;
     this.#waiting.delete(id);
     this.#bytes -= waiting.bytes;
-    if (this.#waiting.size === 0) this.#release();
+    if (this.#waiting.size > 0) return waiting;
+    this.#release();
+    // A map that has grown old leaves its garbage among the old objects, which are expensive to collect.
+    this.#waiting = new Map();
     return waiting;
   }
 

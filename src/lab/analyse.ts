@@ -329,7 +329,7 @@ export function analyse(loss: Loss, events: readonly KeptEvent[]): ElectionAnaly
   return analysis;
 }
 
-const noCosts: Costs = { message: [], candidateWrite: [], voterWrite: [], logWrite: [], notice: [] };
+export const noCosts: Costs = { message: [], candidateWrite: [], voterWrite: [], logWrite: [], notice: [] };
 
 function durationsOf(writes: readonly Observed<'written'>[]): number[] {
   return writes.map(({ durationMs }) => toMicrosecond(durationMs));

@@ -16,7 +16,7 @@ import { LostLeader } from '../simulation/lost-leader.js';
 import type { SimulatedNode } from '../simulation/node.js';
 import { isSettled } from '../simulation/settled.js';
 import { World, type WorldObserver } from '../simulation/world.js';
-import { ElectionAnalysis, type Loss } from './analyse.js';
+import { ElectionAnalysis, noCosts, type Loss } from './analyse.js';
 import { isWon } from './election.js';
 import type { Task } from './cell-log.js';
 import { faults } from './faults.js';
@@ -48,9 +48,10 @@ export async function simulateElections(cell: Cell, turn: Task): Promise<void> {
     const { analysis, messages, outageMs } = simulate(seed, new WorldLog(false));
     const { atMs } = analysis.loss;
     const election = analysis.election({ run: turn.run + done, atMs, messages, outageMs, lateMs: {} });
+    // These functions must not hold `analysis`. V8 would see the first thousand survive, and make all later ones old objects.
     turn.found({
       election,
-      costs: () => (isWon(election) ? simulate(seed, new WorldLog(true)).analysis.costs : analysis.costs),
+      costs: () => (isWon(election) ? simulate(seed, new WorldLog(true)).analysis.costs : noCosts),
       timeline: () => {
         // Thousands of rounds that all end alike, for as long as the limit is.
         if (!isWon(election)) return null;

@@ -9,7 +9,7 @@ import type { Reaction } from './state-machine.js';
 interface Session {
   /** Results from this number on are kept. */
   unanswered: number;
-  readonly results: Map<number, Reaction>;
+  results: Map<number, Reaction>;
 }
 
 export class Sessions {
@@ -56,6 +56,8 @@ export class Sessions {
         if (answered >= unanswered) break;
         session.results.delete(answered);
       }
+      // A map that has grown old leaves its garbage among the old objects, which are expensive to collect.
+      if (session.results.size === 0) session.results = new Map();
     }
     // Its client has stopped waiting for it. It may have been applied, but the result is gone.
     if (number < session.unanswered) return { expired: true };

@@ -1,6 +1,7 @@
 /** One turn of a system: starts a group, takes its leader away again and again, and removes the group. */
 import { sharedNowMs } from '../actor/clock.js';
 import { ElectorateError, messageOf } from '../errors.js';
+import { noCosts } from '../lab/analyse.js';
 import type { Task } from '../lab/cell-log.js';
 import { toMicrosecond, type Election } from '../lab/election.js';
 import { nextMoment } from '../lab/moments.js';
@@ -18,8 +19,6 @@ const reconnectMs = 300;
 
 /** The time that a module has to load, to describe itself, to start and to stop, and the least for an election. */
 const patienceMs = 60_000;
-
-const noCosts = { message: [], candidateWrite: [], voterWrite: [], logWrite: [], notice: [] };
 
 /** The parts of an election that can't be seen from outside. */
 const unseen = {
