@@ -6,6 +6,7 @@ import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
+import { packThreads, requireBanner } from './pack-threads.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
@@ -51,7 +52,7 @@ const { metafile } = await build({
   platform: 'node',
   target: 'node20.19',
   // Some of the libraries are CommonJS, and ask for modules of Node.js in its way.
-  banner: { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" },
+  banner: { js: requireBanner },
   metafile: true,
   plugins: [packLibraries],
 });
@@ -73,6 +74,8 @@ const firstTerm = join(root, 'dist/src/replica/first-term.js');
 const [code, stamp] = [readFileSync(firstTerm, 'utf8'), /(?<=const builtMs = )\d+/u];
 if (!stamp.test(code)) throw new Error(`${firstTerm} has no place for the time of the build`);
 writeFileSync(firstTerm, code.replace(stamp, String(Date.now())));
+
+await packThreads(root);
 
 // npm makes it executable when it links the package, and not after each build.
 chmodSync(join(root, 'dist/src/cli/main.js'), 0o755);
