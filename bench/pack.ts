@@ -6,7 +6,7 @@ import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import { packThreads, requireBanner } from './pack-threads.js';
+import { packNode, requireBanner } from './pack-node.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
@@ -75,7 +75,7 @@ const [code, stamp] = [readFileSync(firstTerm, 'utf8'), /(?<=const builtMs = )\d
 if (!stamp.test(code)) throw new Error(`${firstTerm} has no place for the time of the build`);
 writeFileSync(firstTerm, code.replace(stamp, String(Date.now())));
 
-await packThreads(root);
+await packNode(root);
 
 // npm makes it executable when it links the package, and not after each build.
 chmodSync(join(root, 'dist/src/cli/main.js'), 0o755);

@@ -15,6 +15,7 @@ const helpers = new Set([
   'remedies.js',
   'rooms.js',
   'pack.js',
+  'pack-node.js',
   'write-docs.js',
   'soak-checks.js',
   'baseline.js',
@@ -33,6 +34,7 @@ const helpers = new Set([
 const slow = new Set([
   'election-latency.js',
   'idle-false-elections.js',
+  'needless-changes.js',
   'steady.js',
   'soak.js',
   'stress.js',
@@ -42,6 +44,7 @@ const slow = new Set([
 const alone = new Set([
   'advice.js',
   'election-latency.js',
+  'needless-changes.js',
   'replicas.js',
   'soak.js',
   'steady.js',

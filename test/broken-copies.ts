@@ -4,7 +4,6 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { transformSync } from 'esbuild';
-import { packedThreads } from '../bench/pack-threads.js';
 import { mutants } from './mutants.js';
 
 export interface Broken {
@@ -61,10 +60,8 @@ export function createLane(work: string, index: number): string {
   mkdirSync(lane);
   cpSync(join(root, 'dist'), join(lane, 'dist'), { recursive: true });
   // A packed thread would not load the broken file.
-  for (const thread of packedThreads) {
-    const { code } = transformSync(readFileSync(join(root, 'workers', `${thread}.ts`)), { loader: 'ts' });
-    writeFileSync(join(lane, 'dist', 'workers', `${thread}.js`), code);
-  }
+  const { code } = transformSync(readFileSync(join(root, 'workers', 'raft-node.ts')), { loader: 'ts' });
+  writeFileSync(join(lane, 'dist', 'workers', 'raft-node.js'), code);
   cpSync(join(root, 'test', 'scenarios'), join(lane, 'test', 'scenarios'), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(lane, 'node_modules'), 'junction');
   const config = {

@@ -1,36 +1,31 @@
 /**
- * A step of the build: puts the modules of a node's thread, and those of the supervisor's, into a few files. Each thread loads its modules
- * anew, and to find and link them one by one takes a third of a cluster's start.
+ * A step of the build: puts the modules of a node's thread into a few files. Each life of a node loads them anew, and to find and link
+ * them one by one takes a third of a cluster's start.
  */
 import { readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { build, transformSync, type Plugin } from 'esbuild';
 
-/** Files of `workers`. They run no code of users, who would meet each class twice. */
-export const packedThreads: readonly string[] = ['raft-node', 'supervisor'];
-
 /** CommonJS asks for modules in this way. */
 export const requireBanner =
   "import{createRequire}from'node:module';const require=createRequire(import.meta.url);";
 
-export async function packThreads(root: string): Promise<void> {
+export async function packNode(root: string): Promise<void> {
   const outdir = join(root, 'dist/workers');
-  for (const thread of packedThreads) {
-    await build({
-      absWorkingDir: root,
-      entryPoints: [join(outdir, `${thread}.js`)],
-      outdir,
-      chunkNames: `${thread}.[name]-[hash]`,
-      allowOverwrite: true,
-      bundle: true,
-      splitting: true,
-      format: 'esm',
-      platform: 'node',
-      target: 'node20.19',
-      banner: { js: requireBanner },
-      plugins: [requireLibraries, keepUrls(outdir)],
-    });
-  }
+  await build({
+    absWorkingDir: root,
+    entryPoints: [join(outdir, 'raft-node.js')],
+    outdir,
+    chunkNames: 'raft-node.[name]-[hash]',
+    allowOverwrite: true,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20.19',
+    banner: { js: requireBanner },
+    plugins: [requireLibraries, keepUrls(outdir)],
+  });
 }
 
 /** Libraries stay outside. `import` would search their text for the names of exports first; `require` does not. */
