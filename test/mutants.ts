@@ -317,10 +317,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ['pitfall 17: learners are ranked', '    if (!isVoter(configuration, peer.id)) continue;\n', ''],
     [
       'all stand in the first slot',
-      'options.successorSlotMs * leewayShare + successorWaitMs',
-      'options.successorSlotMs * leewayShare',
+      'leewayMs(options.successorSlotMs, timeoutMs) + successorWaitMs',
+      'leewayMs(options.successorSlotMs, timeoutMs)',
     ],
-    ['who is first stands at T sharp', 'options.successorSlotMs * leewayShare + ', ''],
+    ['a short timeout waits for a whole eighth of a slot', 'Math.min(1, timeoutMs / 50)', '1'],
+    ['who is first stands at T sharp', 'leewayMs(options.successorSlotMs, timeoutMs) + ', ''],
     [
       'the slot does not follow the round trips',
       'Math.max(options.successorSlotMs, measuredMs)',
@@ -1844,6 +1845,18 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
   ],
 
   'actor/clock.ts': [['a short way: a clock rests right after a stall', 'nowMs + alertMs', '0']],
+  'actor/timers.ts': [
+    ['each heartbeat sets a timer anew', 'this.#dueMs(effect) - spinMs < this.#lookMs', 'true'],
+    ['a nearer deadline waits for the next tick', 'this.#dueMs(effect) - spinMs < this.#lookMs', 'false'],
+    ['timers of the loop pile up', '    this.#cancel();\n    this.#cancel = ', '    this.#cancel = '],
+    ['a node spins for as long as it has stood still', 'deadlineMs + this.#clock.lostMs', 'deadlineMs'],
+  ],
+  'actor/parse-message.ts': [['the envelope is not checked', 'checkEnvelope(message) ?? ', '']],
+  'storage/memory-store.ts': [
+    ['a vote is journalled like a command', 'isUsual = hardState === null && ', 'isUsual = '],
+    ['a truncation is journalled like a command', ' && truncateFrom === null && base', ' && base'],
+    ['a session is journalled like a command', ' && objects.length === 0', ''],
+  ],
   'actor/packed.ts': [['a short way: optional fields are lost', 'fields === replyFields', 'true']],
   'actor/reporter.ts': [
     ['a short way: events are posted though nobody listens', '!this.isHeard && ', 'false && '],

@@ -34,7 +34,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       'simulation/slow-links.test.js',
       'simulation/replicas.test.js',
     ),
-  actor: 'mailbox packed reporter clock interpreter actor applier'
+  actor: 'mailbox packed reporter clock timers parse-message interpreter actor applier'
     .split(' ')
     .map((name) => `actor/${name}.test.js`),
   mandate: ['simulation/replicas.test.js', 'mandate/authority.test.js', 'mandate/mandates.test.js'],

@@ -11,7 +11,7 @@ import {
   suspicionProbability,
   type IdealInput,
 } from './ideal.js';
-import { leewayShare } from '../raft/succession.js';
+import { leewayMs } from '../raft/succession.js';
 import { fitStallTail, type StallSample, type StallTail } from './stalls.js';
 
 /** The costs of a machine. Times in ms. */
@@ -151,7 +151,7 @@ function detectionOf(input: IdealInput): IdealInput {
   if (!input.preVote) return input;
   return {
     ...input,
-    electionTimeoutMs: input.electionTimeoutMs + leewayShare * successorSlotMs(input),
+    electionTimeoutMs: input.electionTimeoutMs + leewayMs(successorSlotMs(input), input.electionTimeoutMs),
     electionJitterMs: 0,
     inTurn: true,
   };

@@ -1,6 +1,6 @@
 /** A cell in figures, and what was to be expected of its elections. Pure. */
 import { timeoutFor } from '../raft/gaps.js';
-import { leewayShare } from '../raft/succession.js';
+import { leewayMs } from '../raft/succession.js';
 import {
   countOrNull,
   isStalled,
@@ -136,7 +136,7 @@ export function idealInput({ engine, fault, linkDelay, logs, cluster }: Cell, co
     : rules.rankedSuccessors
       ? // The first in line stands early in its slot, and nobody competes.
         {
-          electionTimeoutMs: electionTimeoutMs + successorSlotMs * leewayShare,
+          electionTimeoutMs: electionTimeoutMs + leewayMs(successorSlotMs, timeoutMs),
           electionJitterMs: 0,
           heartbeatMs,
         }

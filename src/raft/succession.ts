@@ -84,13 +84,13 @@ function isSilent({ timeoutMs }: RaftState, time: Time, { contact }: Pick<Progre
 /**
  * The silence after which this node gives its leader up, in ms: T, and a slot for each successor before it. A node that
  * stood at exactly T would be refused by the lease of a node that got the last heartbeat a moment later, hence {@link
- * leewayShare}. Without a rank it is a fresh draw from [T, T+R].
+ * leewayMs}. Without a rank it is a fresh draw from [T, T+R].
  */
 export function detectionTimeout(state: RaftState): number {
   const { options, successorWaitMs, timeoutMs } = state;
   return successorWaitMs === null
     ? drawElectionTimeout(state)
-    : timeoutMs + options.successorSlotMs * leewayShare + successorWaitMs;
+    : timeoutMs + leewayMs(options.successorSlotMs, timeoutMs) + successorWaitMs;
 }
 
 /**
@@ -129,5 +129,7 @@ export function firstTimeout({ id, log, options, random }: RaftState): number {
   return (electionJitterMs * voters.indexOf(id)) / voters.length;
 }
 
-/** A successor stands after this share of its slot. */
-export const leewayShare: number = 1 / 8;
+/** A successor stands so far into its slot: an eighth, and less below a T of 50 ms, of which that would be a large part. */
+export function leewayMs(successorSlotMs: number, timeoutMs: number): number {
+  return (successorSlotMs / 8) * Math.min(1, timeoutMs / 50);
+}

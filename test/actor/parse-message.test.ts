@@ -6,7 +6,7 @@ import { flattenEntries, flattenMessage } from '../../src/flat.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { Entry } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
-import { command } from '../storage/stores.js';
+import { baseAt, command } from '../storage/stores.js';
 import { append, appendReply, heartbeat, timeoutNow, voteReply, voteRequest } from './messages.js';
 import { seeded } from '../seeded.js';
 
@@ -57,6 +57,33 @@ function reasonOf(value: unknown): string {
 
 test('every kind of message passes as it was sent', (t) => {
   for (const message of wellFormed) t.deepEqual(parseMessage(flattenMessage(message), peers), { message });
+});
+
+test('each field of each kind of message is checked, and the wrong one is named', (t) => {
+  const { group, from, to, incarnation, term } = heartbeat();
+  const envelope = { group, from, to, incarnation, term };
+  const snapshot = { ...baseAt(1, 1), bytes: 1 };
+  const messages = [
+    ...wellFormed.map(flattenMessage),
+    appendReply({ writeMs: 1, backlogMs: 1, promiseMs: 1, isWilling: true, isHalted: true }),
+    { ...heartbeat(), outcomes: { asked: null, told: null } },
+    { ...envelope, type: 'snapshotPart', snapshot, offset: 0, data: new Uint8Array(1) },
+    {
+      ...envelope,
+      type: 'snapshotPartReply',
+      position: snapshot.position,
+      receivedBytes: 0,
+      installed: false,
+    },
+  ];
+  for (const message of messages) {
+    t.is(reasonOf(message), 'accepted');
+    const unchecked = new Set(['type', 'from', ...(message.type === 'preVoteRequest' ? ['token'] : [])]);
+    for (const field of Object.keys(message).filter((name) => !unchecked.has(name))) {
+      const detail = `\`${field}\` of ${message.type} is -1`;
+      t.deepEqual(parseMessage({ ...message, [field]: -1 }, peers), { reason: 'malformed', detail });
+    }
+  }
 });
 
 test('a message of nobody, of a stranger or of itself is from an unknown sender', (t) => {

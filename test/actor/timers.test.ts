@@ -126,6 +126,7 @@ test('pitfall 1: a stall is no silence: after it, an election timer waits on for
   loop.stall(1000);
   loop.advance(90);
   t.is(expiries.length, 0);
+  t.is(loop.spins, 0);
   loop.advance(5);
   t.is(expiries.length, 1);
 });

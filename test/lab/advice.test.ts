@@ -21,7 +21,7 @@ for (const [d, W] of [
     const known = { d, W, n: 5, m: 2, C: () => 6, w: d, timeout, heartbeat: heartbeatMs, slot, jitter };
     const L = evaluate(/what a lost round costs \(`(.*?)`\)/u, known);
     const says = (value: string): number =>
-      evaluate(new RegExp(`^\\| ${value} .*?\`(.*?)\``, 'mu'), { ...known, L });
+      evaluate(new RegExp(`^\\| ${value} .*?\`(.*?)\``, 'mu'), { ...known, L, min: Math.min });
     // The advice is in tenths of a millisecond.
     const isNear = (formula: number, advised: number): void => {
       t.true(Math.abs(formula - advised) < 0.1 + 1e-9, `${formula} by the page, ${advised} by the program`);

@@ -112,6 +112,12 @@ test('a follower gives its leader up after T, the slots of those before it and a
   }
 });
 
+test('below a T of 50 ms the eighth of a slot shrinks with T, and the slots of the others do not', (t) => {
+  const node = follower({ options: { electionTimeoutMs: 10, heartbeatMs: 2 } });
+  node.peer('n2').appends({ term: 1, rank: 1 });
+  t.true(isNear(node.remainingMs('election'), 10 + slot + slot / 8 / 5));
+});
+
 test('the newest rank counts, and without one a timeout is drawn from [T, T+R]', (t) => {
   const node = follower();
   node.peer('n2').appends({ term: 1, rank: 3 });

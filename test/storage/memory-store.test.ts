@@ -125,6 +125,6 @@ test('texts of any length and script come back between entries that are no texts
   const session = { ...command(3, 1), payload: { type: 'session', limit: 5 } } as const;
   const empty = { ...command(2, 1), payload: { type: 'command', json: '' } } as const;
   const entries = [command(1, 1, '选举 🗳\n'), empty, session, command(4, 1, '\ud800')];
-  await openMemoryStore(journal, owner).write(batch({ hardState: vote(1, null), entries }));
+  await openMemoryStore(journal, owner).write(batch({ entries }));
   t.deepEqual(openMemoryStore(journal, owner).initial.entries, entries);
 });
