@@ -1,35 +1,29 @@
 /**
- * How much of a core does a cluster cost that only keeps its leader? Beside it, what the least that does the same costs
- * here: threads that only wake up as often as the nodes' clocks do, and those that pass the same heartbeats and answers
- * through a relay as well, without any Raft. Waking a thread has its price, and machines differ in it by a lot.
+ * How much of a core does a cluster cost that only keeps its leader? Beside it, bare threads that wake up as often and pass the same
+ * heartbeats and answers, without any Raft. Waking a thread has its price, and machines differ in it by a lot.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { MessageChannel, Worker, type MessagePort } from 'node:worker_threads';
+import { MessageChannel, Worker } from 'node:worker_threads';
 import { settle } from '../src/lab/settle.js';
 import { summarize, type Summary } from '../src/lab/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
-import { ids, type NodeData } from './bare-idle-thread.js';
-import type { RelayData } from './bare-relay.js';
+import type { NodeData } from './bare-idle-thread.js';
 import { aim, ask, figure, size } from './harness.js';
 
 const heartbeatMs = 30;
 /** That of a clock at rest. */
-const tickMs = 30;
+const tickMs = 60;
 /** A thread compiles what it runs often while it runs: what a cluster costs from then on is what it costs for long. */
 const warmUpSeconds = size(90, 1);
 
 ask(`Processor time of an idle cluster: five nodes, disk store, h = ${heartbeatMs}`);
-const ticking = await costOfTicking();
-const beating = await costOfBeating();
+const bare = await costOfBareThreads();
 const { first, idle, heard } = await costOfCluster();
 console.log(
   `${idle.count} seconds: min ${figure(idle.min)} %, max ${figure(idle.max)} % of a core; ` +
-    `p50 of the ${first.count} before, while its threads still compile: ${figure(first.p50)} %`,
+    `mean of the ${first.count} before, while its threads still compile: ${figure(first.mean)} %`,
 );
-console.log(
-  `Five threads that only tick: p50 ${figure(ticking.p50)} %; ` +
-    `that pass the same messages through a relay as well: ${figure(beating.p50)} %`,
-);
+console.log(`Bare threads: p50 ${figure(bare.p50)} %`);
 console.log(`With a listener: p50 ${figure(heard.p50)} %`);
 aim('median share of a core', idle.p50, '≤', 5, '%');
 
@@ -41,27 +35,13 @@ async function costOfCluster(): Promise<Record<'first' | 'idle' | 'heard', Summa
   return { heard: await measureSeconds(size(10, 1)), ...shares };
 }
 
-async function costOfTicking(): Promise<Summary> {
-  const tick = `const tick = () => setTimeout(tick, ${tickMs}); tick();`;
-  return await costOf(ids.map(() => new Worker(tick, { eval: true })));
-}
-
-async function costOfBeating(): Promise<Summary> {
-  const entry = new URL('./bare-idle-thread.js', import.meta.url);
-  const ports = new Map<string, MessagePort>();
-  const nodes = ids.map((id, at) => {
-    const { port1: port, port2 } = new MessageChannel();
-    ports.set(id, port2);
-    const workerData: NodeData = { id, port, tickMs, heartbeatMs: at === 0 ? heartbeatMs : null };
-    return new Worker(entry, { workerData, transferList: [port] });
+async function costOfBareThreads(): Promise<Summary> {
+  const lines = Array.from({ length: 4 }, () => new MessageChannel());
+  const threads = [lines.map(({ port1 }) => port1), ...lines.map(({ port2 }) => [port2])].map((ports, at) => {
+    const workerData: NodeData = { ports, leads: at === 0, periodMs: at === 0 ? heartbeatMs : tickMs };
+    return new Worker(new URL('./bare-idle-thread.js', import.meta.url), { workerData, transferList: ports });
   });
-  const workerData: RelayData = { ports };
-  return await costOf([...nodes, new Worker(entry, { workerData, transferList: [...ports.values()] })]);
-}
-
-/** Ends them. */
-async function costOf(threads: readonly Worker[]): Promise<Summary> {
-  await delay(2_000);
+  await delay(1000 * warmUpSeconds);
   const cost = await measureSeconds(size(7, 1));
   await Promise.all(threads.map((thread) => thread.terminate()));
   return cost;

@@ -1,0 +1,39 @@
+/**
+ * How often is a leader replaced without need, at a short timeout beside busy loops? In the same minutes a bare thread does nothing but
+ * wake up for each heartbeat: where that thread is silent for a timeout, no cheaper code would have saved a leader.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import { Cluster } from '../src/cluster/cluster.js';
+import { burnInProcesses } from '../src/contention/burners.js';
+import { aim, ask, figure, size } from './harness.js';
+
+const electionTimeoutMs = 12;
+const minutes = size(10, 1 / 60);
+
+ask(`Changes of leader without need beside 4 busy loops: five nodes, T = ${electionTimeoutMs}, disk store`);
+await countChanges(6);
+// The default.
+await countChanges(electionTimeoutMs / 5);
+
+async function countChanges(heartbeatMs: number): Promise<void> {
+  await using cluster = await Cluster.start({ nodes: 5, electionTimeoutMs, heartbeatMs });
+  await cluster.waitForLeader();
+  const loops = await burnInProcesses(4, 0);
+  const bare = new Worker(
+    `let lastMs = performance.now();
+    setInterval(() => {
+      const nowMs = performance.now();
+      if (nowMs - lastMs > ${electionTimeoutMs}) require('node:worker_threads').parentPort.postMessage(null);
+      lastMs = nowMs;
+    }, ${heartbeatMs});`,
+    { eval: true },
+  );
+  let [changes, silences] = [0, 0];
+  bare.on('message', () => (silences += 1));
+  cluster.subscribe(({ type }) => void (changes += Number(type === 'elected')));
+  await delay(minutes * 60_000);
+  aim(`h = ${heartbeatMs}`, changes / minutes, '≤', 1, 'a minute');
+  console.log(`  the bare thread was silent for longer than T ${figure(silences / minutes)} times a minute`);
+  await Promise.all([bare.terminate(), loops.end()]);
+}
