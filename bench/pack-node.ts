@@ -3,8 +3,8 @@
  * them one by one takes a third of a cluster's start.
  */
 import { readFileSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
-import { build, transformSync, type Plugin } from 'esbuild';
+import { join } from 'node:path';
+import { build, type Plugin } from 'esbuild';
 
 /** CommonJS asks for modules in this way. */
 export const requireBanner =
@@ -24,35 +24,33 @@ export async function packNode(root: string): Promise<void> {
     platform: 'node',
     target: 'node20.19',
     banner: { js: requireBanner },
-    plugins: [requireLibraries, keepUrls(outdir)],
+    packages: 'external',
+    plugins: [requireComlink, moveUrls],
   });
 }
 
-/** Libraries stay outside. `import` would search their text for the names of exports first; `require` does not. */
-const requireLibraries: Plugin = {
-  name: 'require libraries',
+/**
+ * `import` would search all of Comlink's text for the names of its exports; `require` does not. Other libraries keep their `import`, by
+ * which tools find the files of a deployment. They find Comlink through the main thread.
+ */
+const requireComlink: Plugin = {
+  name: 'require Comlink',
   setup: ({ onResolve, onLoad }) => {
-    onResolve({ filter: /^[@a-z][^:]*$/ }, ({ path, kind }) =>
-      kind === 'require-call' ? { path, external: true } : { path, namespace: 'library' },
+    onResolve({ filter: /^comlink$/ }, ({ path, kind }) =>
+      kind === 'require-call' ? { path, external: true } : { path, namespace: 'required' },
     );
-    onLoad({ filter: /./, namespace: 'library' }, ({ path }) => ({
-      contents: `module.exports = require(${JSON.stringify(path)});`,
+    onLoad({ filter: /./, namespace: 'required' }, () => ({
+      contents: "module.exports = require('comlink');",
     }));
   },
 };
 
-/** Each module keeps its own URL, from which it finds the entry points of other threads. */
-function keepUrls(outdir: string): Plugin {
-  return {
-    name: 'keep URLs',
-    setup: ({ onLoad }) => {
-      onLoad({ filter: /./, namespace: 'file' }, ({ path }) => {
-        const text = readFileSync(path, 'utf8');
-        if (!text.includes('import.meta.url')) return null;
-        const way = JSON.stringify(relative(outdir, path).replaceAll(sep, '/'));
-        const { code } = transformSync(text, { define: { 'import.meta.url': 'moduleUrl' } });
-        return { contents: `const moduleUrl = new URL(${way}, import.meta.url);\n${code}` };
-      });
-    },
-  };
-}
+/** The packed modules lie beside the entry points of other threads. */
+const moveUrls: Plugin = {
+  name: 'move URLs',
+  setup: ({ onLoad }) => {
+    onLoad({ filter: /./, namespace: 'file' }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replaceAll("new URL('../../workers/", "new URL('./"),
+    }));
+  },
+};
