@@ -4,6 +4,8 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, Worker } from 'node:worker_threads';
+import { restMsFor } from '../src/actor/clock.js';
+import { coreOptions } from '../src/options.js';
 import { settle } from '../src/lab/settle.js';
 import { summarize, type Summary } from '../src/lab/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
@@ -11,8 +13,7 @@ import type { NodeData } from './bare-idle-thread.js';
 import { aim, ask, figure, size } from './harness.js';
 
 const heartbeatMs = 30;
-/** That of a clock at rest. */
-const tickMs = 60;
+const tickMs = restMsFor(coreOptions({ heartbeatMs }));
 /** A thread compiles what it runs often while it runs: what a cluster costs from then on is what it costs for long. */
 const warmUpSeconds = size(90, 1);
 

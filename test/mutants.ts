@@ -1844,7 +1844,11 @@ export const mutants: Readonly<Record<string, readonly Mutant[]>> = {
     ],
   ],
 
-  'actor/clock.ts': [['a short way: a clock rests right after a stall', 'nowMs + alertMs', '0']],
+  'actor/clock.ts': [
+    ['a short way: a clock rests right after a stall', 'nowMs + alertMs', '0'],
+    ['a rest uses up the grace', '40, (electionTimeoutMs - heartbeatMs) / 3', '60'],
+    ['a rest puts a suspicion off', ', electionTimeoutMs - stallGraceMs', ''],
+  ],
   'actor/timers.ts': [
     ['each heartbeat sets a timer anew', 'this.#dueMs(effect) - spinMs < this.#lookMs', 'true'],
     ['a nearer deadline waits for the next tick', 'this.#dueMs(effect) - spinMs < this.#lookMs', 'false'],

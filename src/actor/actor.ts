@@ -22,7 +22,7 @@ import { ownerOf, type Store } from '../storage/store.js';
 import { Applier, restoreSnapshot } from './applier.js';
 import type { Burdens } from './burdens/burdens.js';
 import { causeOf, type Cause } from './cause.js';
-import { NodeClock, nodeEventLoop, tickMsFor } from './clock.js';
+import { NodeClock, nodeEventLoop, restMsFor, tickMsFor } from './clock.js';
 import type { Cancel, EventLoop } from './event-loop.js';
 import { Control } from './control.js';
 import { watchGarbage, type GarbageWatch } from './garbage-watch.js';
@@ -177,7 +177,7 @@ class Actor {
 
   constructor(init: NodeInit, runtime: Runtime, holdings: Holdings) {
     const { loop } = runtime;
-    const { rules, heartbeatMs, electionTimeoutMs } = init.options;
+    const { rules, heartbeatMs } = init.options;
     this.#init = init;
     this.#runtime = runtime;
     this.#holdings = holdings;
@@ -193,8 +193,8 @@ class Actor {
       tickMsFor(heartbeatMs),
       rules.runningClock,
       (fromMs, untilMs) => this.#stallWatch.saw(fromMs, untilMs),
-      // A shorter stall costs no leader its place, but a listener is told of it.
-      () => (holdings.reporter.isHeard ? 0 : (electionTimeoutMs - heartbeatMs) / 2),
+      // A listener is told of short stalls, too.
+      () => (holdings.reporter.isHeard ? 0 : restMsFor(init.options)),
     );
     this.#timers = new Timers(loop, this.#clock, rules.fineTimers, (expiry) => {
       // The expiry goes behind the messages that have arrived, even those that still wait in the ports (pitfall 1).
@@ -526,12 +526,9 @@ class Actor {
 
   #noteTurn(): void {
     this.#lastTurn = lastTurnOf(this.#state);
-    if (configurationInForce(this.#state.log) !== this.#told) this.#tellMembers();
-  }
-
-  /** The supervisor keeps links to them, where they are in other processes. */
-  #tellMembers(): void {
+    if (configurationInForce(this.#state.log) === this.#told) return;
     this.#told = configurationInForce(this.#state.log);
+    // The supervisor keeps links to members in other processes.
     if (this.#told.configuration.places !== undefined) this.#holdings.transport.tellMembers(this.#told);
   }
 

@@ -1,5 +1,6 @@
 /** The clocks of a node's thread, and its event loop. */
 import { maxDurationMs } from '../limits.js';
+import type { CoreOptions } from '../raft/options.js';
 import type { Time } from '../raft/time.js';
 import type { Cancel, EventLoop } from './event-loop.js';
 
@@ -56,8 +57,6 @@ export function alarmAt(loop: EventLoop, dueMs: number, ring: () => void): Cance
 const toleranceMs = 2;
 /** For how long after a stall a clock does not rest: stalls come in series. */
 const alertMs = 1_000;
-/** A clock at rest misjudges a stall by so much at most. */
-const maxRestMs = 60;
 
 /**
  * Reads both clocks of one thread. The running clock leaves out time in which the thread stood still. Each reading shows that
@@ -117,7 +116,7 @@ export class NodeClock {
 
   /** Returns for how long the thread may sleep, `wantedMs` at most. A longer gap is a stall. */
   allowSleep(wantedMs: number): number {
-    const restMs = this.#lastMs < this.#alertUntilMs ? 0 : Math.min(maxRestMs, this.#restMs());
+    const restMs = this.#lastMs < this.#alertUntilMs ? 0 : this.#restMs();
     this.#delayMs = Math.min(wantedMs, Math.max(this.#tickMs, restMs));
     return this.#delayMs;
   }
@@ -126,4 +125,9 @@ export class NodeClock {
 /** How often a thread looks at its clock, in ms, for a leader that sends every `heartbeatMs`. */
 export function tickMsFor(heartbeatMs: number): number {
   return Math.max(1, heartbeatMs / 4);
+}
+
+/** The tick at rest. A stall may be misjudged by so much: that must neither use up the usual grace, nor put a suspicion off. */
+export function restMsFor({ electionTimeoutMs, heartbeatMs, stallGraceMs }: CoreOptions): number {
+  return Math.min(40, (electionTimeoutMs - heartbeatMs) / 3, electionTimeoutMs - stallGraceMs);
 }

@@ -8,7 +8,7 @@ import { pack, unpack, type Addresses } from './packed.js';
 import type { Delivery, LineEnd, NodeInit } from './protocol.js';
 
 export class Line {
-  /** Those of the messages that come in. */
+  /** The addresses of the messages that come in. */
   readonly addresses: Addresses;
   readonly #outgoing: Gate;
   readonly #incoming: Gate;

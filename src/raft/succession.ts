@@ -129,7 +129,7 @@ export function firstTimeout({ id, log, options, random }: RaftState): number {
   return (electionJitterMs * voters.indexOf(id)) / voters.length;
 }
 
-/** A successor stands so far into its slot: an eighth, and less below a T of 50 ms, of which that would be a large part. */
+/** A successor stands so far into its slot: an eighth. Below a T of 50 ms the leeway shrinks with T, to stay a small part of T. */
 export function leewayMs(successorSlotMs: number, timeoutMs: number): number {
   return (successorSlotMs / 8) * Math.min(1, timeoutMs / 50);
 }

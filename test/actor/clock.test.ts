@@ -2,8 +2,9 @@ import { Worker } from 'node:worker_threads';
 import { once } from 'node:events';
 import test from 'ava';
 import * as fc from 'fast-check';
-import { NodeClock, sharedNowMs, tickMsFor } from '../../src/actor/clock.js';
+import { NodeClock, restMsFor, sharedNowMs, tickMsFor } from '../../src/actor/clock.js';
 import { Timers } from '../../src/actor/timers.js';
+import { coreOptions } from '../../src/options.js';
 import { FakeLoop } from './fake-loop.js';
 
 /** With the timers that wake it for its ticks. */
@@ -140,4 +141,48 @@ test('a clock at rest ticks rarely; a stall counts as one short tick, and ends t
   t.is(lostBy(30), 22.5);
   loop.advance(1100);
   t.is(lostBy(30), 0);
+});
+
+/** By how much the running clock of a resting follower moves in `silence`, which begins with a heartbeat; for each phase of its ticks. */
+function ranMs(options: ReturnType<typeof coreOptions>, silence: (loop: FakeLoop) => void): number[] {
+  return Array.from({ length: 120 }, (_, phaseMs) => {
+    const loop = new FakeLoop();
+    const clock = ticking(
+      loop,
+      tickMsFor(options.heartbeatMs),
+      true,
+      () => {},
+      () => restMsFor(options),
+    );
+    loop.advance(phaseMs);
+    const contact = clock.read();
+    silence(loop);
+    return clock.read().runningMs - contact.runningMs;
+  });
+}
+
+test('a stall that a resting clock does not see leaves some grace for the next stall', (t) => {
+  const options = coreOptions();
+  for (let unseenMs = 10; unseenMs < 70; unseenMs += 5) {
+    const ran = ranMs(options, (loop) => {
+      loop.advance(25);
+      loop.stall(unseenMs);
+      loop.advance(0.5);
+      loop.stall(150);
+    });
+    t.true(Math.max(...ran) < options.stallGraceMs, `${unseenMs}`);
+  }
+});
+
+test('a resting clock that wakes a little late puts a suspicion off by no more than that', (t) => {
+  for (const times of [{}, { electionTimeoutMs: 100 }, { electionTimeoutMs: 50 }, { stallGraceMs: 150 }]) {
+    const options = coreOptions(times);
+    const { electionTimeoutMs, stallGraceMs } = options;
+    const ran = ranMs(options, (loop) => {
+      loop.advance(45);
+      loop.stall(3);
+      loop.advance(electionTimeoutMs - 45);
+    });
+    t.true(Math.min(...ran) >= Math.min(electionTimeoutMs, stallGraceMs), JSON.stringify(times));
+  }
 });
