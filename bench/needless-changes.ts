@@ -9,14 +9,15 @@ import { burnInProcesses } from '../src/contention/burners.js';
 import { aim, ask, figure, size } from './harness.js';
 
 const electionTimeoutMs = 12;
+const heartbeatMs = 6;
 const minutes = size(10, 1 / 60);
 
-ask(`Changes of leader without need beside 4 busy loops: five nodes, T = ${electionTimeoutMs}, disk store`);
-await countChanges(6);
-// The default.
-await countChanges(electionTimeoutMs / 5);
+ask(
+  `Changes of leader without need beside 4 busy loops: five nodes, T = ${electionTimeoutMs}, h = ${heartbeatMs}, disk store`,
+);
+await countChanges();
 
-async function countChanges(heartbeatMs: number): Promise<void> {
+async function countChanges(): Promise<void> {
   await using cluster = await Cluster.start({ nodes: 5, electionTimeoutMs, heartbeatMs });
   await cluster.waitForLeader();
   const loops = await burnInProcesses(4, 0);
@@ -33,7 +34,7 @@ async function countChanges(heartbeatMs: number): Promise<void> {
   bare.on('message', () => (silences += 1));
   cluster.subscribe(({ type }) => void (changes += Number(type === 'elected')));
   await delay(minutes * 60_000);
-  aim(`h = ${heartbeatMs}`, changes / minutes, '≤', 1, 'a minute');
+  aim('changes', changes / minutes, '≤', 1, 'a minute');
   console.log(`  the bare thread was silent for longer than T ${figure(silences / minutes)} times a minute`);
   await Promise.all([bare.terminate(), loops.end()]);
 }

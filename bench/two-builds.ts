@@ -3,6 +3,7 @@
  * which shows the noise. The two take turns, each turn in a new process: in one process they would share their garbage.
  */
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -21,6 +22,10 @@ if (values.turn === undefined) compare(positionals[0] ?? own);
 else console.log(JSON.stringify(await measure(values.turn)));
 
 function compare(other: string): void {
+  if (!existsSync(join(other, 'dist/src/index.js'))) {
+    console.error(`Expected FOLDER to be a built checkout, got ${other}`);
+    process.exit(2);
+  }
   const rounds = size(5, 1);
   ask(`This build beside another: medians of ${rounds} rounds`);
   const pairs = Array.from({ length: rounds }, (_, round) =>
