@@ -24,7 +24,9 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
       ' ',
     ),
-    ...'messages time log progress configuration random ballot replay reads snapshots others-bugs'.split(' '),
+    ...'messages time log progress configuration random ballot replay reads snapshots halt others-bugs'.split(
+      ' ',
+    ),
   ]
     .map((name) => `raft/${name}.test.js`)
     .concat(
@@ -38,7 +40,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     .split(' ')
     .map((name) => `actor/${name}.test.js`),
   mandate: ['simulation/replicas.test.js', 'mandate/authority.test.js', 'mandate/mandates.test.js'],
-  machine: ['machine/sessions.test.js', 'machine/keeper.test.js'],
+  machine: ['sessions', 'keeper', 'halt', 'outcomes'].map((name) => `machine/${name}.test.js`),
   storage: ['storage/level-store.test.js', 'storage/memory-store.test.js'],
 };
 
