@@ -9,7 +9,8 @@ import { shell } from './electorate.js';
 for (const [line, env, expected] of [
   ['$electorate --help > /dev/full', {}, 1],
   ['$electorate bench --engine simulation --elections 1 2> /dev/null > /dev/full', {}, 1],
-  ['$electorate up --nodes 3 --store memory | head -1 > /dev/null; exit ${PIPESTATUS[0]}', {}, 0],
+  // The reader is gone before the first line: a closed pipe shows only in a write, and a cluster at rest prints nothing.
+  ['exec > >(true); wait $!; $electorate up --nodes 3 --store memory', {}, 0],
   ['$electorate up', { TMPDIR: '/proc' }, 2],
   ['$electorate bench', { TMPDIR: '/none' }, 2],
   ['$electorate stress --contention none --duration 500', { TMPDIR: '/none' }, 2],

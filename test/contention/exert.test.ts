@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { burnInProcesses, burnInThreads, startNeighbours } from '../../src/contention/burners.js';
@@ -84,7 +85,7 @@ test.serial('burners have the priority that they were given, or are none and say
 test.serial(
   'other programs flush, start processes and go first; a starved thread has its priority again',
   async (t) => {
-    const before = nices();
+    const before = getPriority(process.pid);
     const flushing = await startNeighbours(1, { type: 'flush' });
     await eventually(async () => flushing.flushes() > 1);
     const spawning = await startNeighbours(1, { type: 'spawn' });
@@ -95,9 +96,9 @@ test.serial(
     if (!isLinux) return t.log('threads have no priorities of their own here');
     const cluster = { status: async () => ({ nodes: [{ id: 'n1', threadId: process.pid }] }) };
     const starved = await starve(cluster as unknown as Cluster, [asNodeId('n1')], 1);
-    t.is(nices()[0], 19);
+    t.is(getPriority(process.pid), 19);
     await starved.end();
-    if (process.getuid?.() === 0) t.deepEqual(nices()[0], before[0]);
+    if (process.getuid?.() === 0) t.is(getPriority(process.pid), before);
     t.deepEqual(childrenOf(process.pid), []);
   },
 );
@@ -123,7 +124,7 @@ function childrenOf(pid: number): number[] {
   return text === '' ? [] : text.split(' ').map(Number);
 }
 
-/** Of each thread of this process, the main one first. */
+/** Of each thread of this process, in no order. */
 function nices(): number[] {
   return readdirSync('/proc/self/task').map((id) => niceOf(`/proc/self/task/${id}/stat`));
 }
