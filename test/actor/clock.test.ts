@@ -180,7 +180,7 @@ test('a resting clock that wakes a little late puts a suspicion off by no more t
     const { electionTimeoutMs, stallGraceMs } = options;
     const ran = ranMs(options, (loop) => {
       loop.advance(45);
-      loop.stall(3);
+      loop.stall(4);
       loop.advance(electionTimeoutMs - 45);
     });
     t.true(Math.min(...ran) >= Math.min(electionTimeoutMs, stallGraceMs), JSON.stringify(times));
