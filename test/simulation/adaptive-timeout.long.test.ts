@@ -154,7 +154,13 @@ test('crashes keep T for the next leader, and do not keep it up', (t) => {
 
 test('a crash every second does not keep T up: from 5 s after the stalls on, failovers are as short as before', (t) => {
   const bed = new Bed(true);
-  const quietMs = bed.failover();
+  // Several: a failover is longer by up to a heartbeat interval, by the moment of the crash.
+  const calm = new Bed(true);
+  const quiet = [1, 2, 3, 4].map((ms) => {
+    calm.world.run(1000 + ms);
+    return calm.failover();
+  });
+  const quietMs = Math.max(bed.failover(), ...quiet);
   bed.every(1000, 10_000, () => bed.stallLeader(200));
   t.true(bed.timeoutMs > 500);
   const endMs = bed.world.nowMs + 10_000;
