@@ -4,11 +4,19 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
 
-/** CommonJS asks for modules in this way. */
-export const requireBanner =
-  "import{createRequire}from'node:module';const require=createRequire(import.meta.url);";
+/** The options of all that a build packs. */
+export const packing: BuildOptions = {
+  allowOverwrite: true,
+  bundle: true,
+  splitting: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node20.19',
+  // Some of the libraries are CommonJS, and ask for modules in its way.
+  banner: { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" },
+};
 
 export async function packNode(root: string): Promise<void> {
   const outdir = join(root, 'dist/workers');
@@ -17,13 +25,7 @@ export async function packNode(root: string): Promise<void> {
     entryPoints: [join(outdir, 'raft-node.js')],
     outdir,
     chunkNames: 'raft-node.[name]-[hash]',
-    allowOverwrite: true,
-    bundle: true,
-    splitting: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node20.19',
-    banner: { js: requireBanner },
+    ...packing,
     packages: 'external',
     plugins: [requireComlink, moveUrls],
   });

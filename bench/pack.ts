@@ -6,7 +6,7 @@ import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import { packNode, requireBanner } from './pack-node.js';
+import { packing, packNode } from './pack-node.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
@@ -45,14 +45,7 @@ const { metafile } = await build({
   outdir: 'dist',
   outbase: 'dist',
   chunkNames: 'src/packed/[name]-[hash]',
-  allowOverwrite: true,
-  bundle: true,
-  splitting: true,
-  format: 'esm',
-  platform: 'node',
-  target: 'node20.19',
-  // Some of the libraries are CommonJS, and ask for modules of Node.js in its way.
-  banner: { js: requireBanner },
+  ...packing,
   metafile: true,
   plugins: [packLibraries],
 });

@@ -4,12 +4,13 @@
  * or takes a message, not even one under way.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import { pack, unpack, type Addresses } from './packed.js';
+import type { Envelope } from '../raft/messages.js';
+import { pack, unpack } from './packed.js';
 import type { Delivery, LineEnd, NodeInit } from './protocol.js';
 
 export class Line {
   /** The addresses of the messages that come in. */
-  readonly addresses: Addresses;
+  readonly addresses: Omit<Envelope, 'term'>;
   readonly #outgoing: Gate;
   readonly #incoming: Gate;
   readonly #port: MessagePort;

@@ -5,8 +5,6 @@
 import type { Envelope } from '../raft/messages.js';
 import type { Delivery } from './protocol.js';
 
-export type Addresses = Pick<Envelope, 'group' | 'from' | 'to' | 'incarnation'>;
-
 /** How many fields each has without the optional ones. */
 const requestFields = 12;
 const replyFields = 13;
@@ -29,7 +27,7 @@ export function pack(delivery: Delivery): Delivery | readonly unknown[] {
 
 /** The result has the shape of a message, whatever the list holds: `parseMessage` checks its fields. */
 // prettier-ignore
-export function unpack(list: unknown, { group, from, to, incarnation }: Addresses): Delivery {
+export function unpack(list: unknown, { group, from, to, incarnation }: Omit<Envelope, 'term'>): Delivery {
   if (!Array.isArray(list)) return list as Delivery;
   // By number: brackets would run an iterator.
   const { 0: isRequest, 1: sentMs, 2: term } = list;
