@@ -3,15 +3,15 @@
  * in turn.
  */
 import { randomInt } from 'node:crypto';
-import { setImmediate } from 'node:timers/promises';
 import { refuseOption } from '../../options/option-table.js';
 import { resolveClusterOptions, type ClusterOptions } from '../../options/cluster-options.js';
 import type { Rules } from '../../raft/options.js';
 import { situations } from '../../simulation/situations.js';
-import { judgeRuns, outcomeOf, type Verdict } from '../../simulation/verdicts.js';
 import type { CellOptions } from '../run/cell.js';
-import { partOf, runExperiment, type ExperimentRun } from '../run/experiment.js';
+import { partOf, resolveCells, runWithPool, type ExperimentRun } from '../run/experiment.js';
+import { SimulationPool } from '../run/simulation-pool.js';
 import type { Cell, JudgedSituation, Result } from '../result/result.js';
+import { situationJob } from './situation-job.js';
 
 /**
  * The rule changes, by cell name. Exit notices are off in all other cells, because they would skip failure
@@ -83,42 +83,56 @@ export async function ablate(options: CellOptions = {}, run: ExperimentRun = {})
           storeDelay: { type: 'lognormal', medianMs: 0.6, sigma: 0.5 },
         };
   const elections = engine === 'threads' ? 20 : 1000;
-  const cells = [['with all features', {}] as const, ...sides].map(([name, changed]): CellOptions => {
+  const cellOptions = [['with all features', {}] as const, ...sides].map(([name, changed]): CellOptions => {
     const cluster = { ...base, rules: { ...base.rules, ...changed }, unsafeCombination: true };
     return { elections, ...delays, ...options, engine, name, cluster };
   });
-  const result = await runExperiment(
+  const cells = resolveCells(cellOptions);
+  await using pool = new SimulationPool();
+  const result = await runWithPool(
     'ablate',
     cells,
+    pool,
     partOf(run, 0, measuredShare, (part) => part),
   );
-  const judgedCells: Result['cells'][number][] = [];
-  let complete = result.complete;
-  for (const [at, { summary, ...found }] of result.cells.entries()) {
-    const { cell } = found;
-    run.onTurn?.({ cell, share: measuredShare + (1 - measuredShare) * (at / cells.length) });
-    await setImmediate();
-    complete &&= run.signal?.aborted !== true;
-    judgedCells.push({ ...found, summary: { ...summary, situations: complete ? situationsOf(cell) : [] } });
-  }
-  return { ...result, complete, cells: judgedCells };
+  const judged = result.complete ? await judgeSituations(cells, pool, run) : [];
+  return {
+    ...result,
+    complete: judged.length === cells.length,
+    cells: result.cells.map((found, at) => ({
+      ...found,
+      summary: { ...found.summary, situations: judged[at] ?? [] },
+    })),
+  };
 }
 
-function situationsOf({ cluster: { rules, seed }, elections }: Cell): JudgedSituation[] {
-  const seeds = Math.min(maxRunsPerSituation, elections ?? maxRunsPerSituation);
-  return situations
-    .filter(({ ablated }) => ablated)
-    .map((situation) => {
-      const verdicts = [...judgeRuns(situation, rules, { seed, seeds })];
-      const mean = (of: (verdict: Verdict) => number): number =>
-        verdicts.reduce((sum, verdict) => sum + of(verdict), 0) / verdicts.length;
-      const outcome = outcomeOf(verdicts);
-      return {
-        name: situation.name,
-        outcome,
-        elections: mean((verdict) => verdict.elections),
-        termSteps: mean((verdict) => verdict.termsBurned),
-        stableAfterMs: outcome === 'recover' ? mean((verdict) => verdict.stableAfterMs ?? 0) : null,
-      };
+/** Returns the failure scenarios of each cell. After an abort, it returns those of the cells that were finished. */
+async function judgeSituations(
+  cells: readonly Cell[],
+  pool: SimulationPool,
+  { onTurn, signal = new AbortController().signal }: ExperimentRun,
+): Promise<JudgedSituation[][]> {
+  const names = situations.filter(({ ablated }) => ablated).map(({ name }) => name);
+  const inputs = cells.flatMap(({ cluster: { rules, seed }, elections }) => {
+    const seeds = Math.min(maxRunsPerSituation, elections ?? maxRunsPerSituation);
+    return names.map((name) => ({ name, rules, seed, seeds }));
+  });
+  const finished: JudgedSituation[][] = [];
+  const current: JudgedSituation[] = [];
+  const beginTurn = (): void => {
+    const cell = cells[finished.length];
+    const share = measuredShare + (1 - measuredShare) * (finished.length / cells.length);
+    if (cell !== undefined) onTurn?.({ cell, share });
+  };
+  beginTurn();
+  try {
+    await pool.run(situationJob, { setting: null, inputs }, signal, (situation) => {
+      if (current.push(situation) < names.length) return;
+      finished.push(current.splice(0));
+      beginTurn();
     });
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  return finished;
 }

@@ -15,6 +15,7 @@ import type { Election } from '../result/election.js';
 import { describeMachine, observeMachine } from '../result/machine.js';
 import type { Cell, Result } from '../result/result.js';
 import { simulateElections } from './simulated.js';
+import { SimulationPool } from './simulation-pool.js';
 import { measureElections } from './threads.js';
 import { measureThroughput } from './throughput.js';
 import { abortOnStoreFailure } from '../faults/waiting.js';
@@ -55,7 +56,8 @@ interface ExperimentProgress {
  * Measures one or more benchmark cases (cells) and returns every election, with summary statistics.
  *
  * By default a cell crashes the leader of five nodes 60 times and measures the election latency. Several
- * cells run in alternating turns, so that noise on the machine affects them alike.
+ * cells run in alternating turns, so that noise on the machine affects them alike. A long simulation uses up
+ * to eight cores, and a seed gives the same result on any number of them.
  *
  * @param experiment The label that is stored in the result and selects the report layout. Use `'bench'` for
  * your own cells.
@@ -85,7 +87,25 @@ export async function runExperiment(
   options: readonly CellOptions[],
   run: ExperimentRun = {},
 ): Promise<Result> {
-  return await runCells(experiment, resolveCells(options), (cell, task) => runnerOf(cell)(cell, task), run);
+  const cells = resolveCells(options);
+  // Worker threads that are still starting or compiling would disturb a measurement in real time.
+  await using pool = cells.every(isSimulated) ? new SimulationPool() : new SimulationPool(1);
+  return await runWithPool(experiment, cells, pool, run);
+}
+
+/** This many simulated elections take long enough for worker threads to pay off, so they start at once. */
+const manyElections = 15_000;
+
+/** Like {@link runExperiment}, but the caller supplies the pool for simulated cells, and closes it. */
+export async function runWithPool(
+  experiment: Result['experiment'],
+  cells: readonly Cell[],
+  pool: SimulationPool,
+  run: ExperimentRun,
+): Promise<Result> {
+  const planned = cells.filter(isSimulated).reduce((sum, { elections }) => sum + (elections ?? 0), 0);
+  if (planned >= manyElections) void pool.start();
+  return await runCells(experiment, cells, (cell, task) => runnerOf(cell)(cell, task, pool), run);
 }
 
 /** Like {@link runExperiment}, but the caller supplies the function that measures each turn. */
@@ -206,7 +226,15 @@ export function resolveCells(options: readonly CellOptions[]): Cell[] {
   return cells;
 }
 
-function runnerOf({ contention, writes, engine }: Cell): (cell: Cell, turn: Task) => Promise<void> {
+function isSimulated({ engine }: Cell): boolean {
+  return engine === 'simulation';
+}
+
+function runnerOf({
+  contention,
+  writes,
+  engine,
+}: Cell): (cell: Cell, turn: Task, pool: SimulationPool) => Promise<void> {
   if (contention !== null) return contend;
   if (writes !== null) return measureThroughput;
   return engine === 'simulation' ? simulateElections : measureElections;

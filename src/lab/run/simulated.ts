@@ -2,7 +2,6 @@
  * Measures elections in virtual time, at thousands per second. A seed always gives the same election, so the
  * few that need a timeline are simulated again with full recording.
  */
-import { setImmediate } from 'node:timers/promises';
 import { causeOf, type Cause } from '../../actor/cause.js';
 import type { ActorEvent, EventStamp } from '../../actor/protocol.js';
 import { fixedDelay } from '../../options/delay.js';
@@ -18,8 +17,9 @@ import { isSettled } from '../../simulation/settled.js';
 import type { WorldObserver } from '../../simulation/observer.js';
 import { World } from '../../simulation/world.js';
 import { ElectionAnalysis, noCosts, type LeaderLoss } from '../analysis/analyse.js';
-import { isWon } from '../result/election.js';
+import { isWon, type Election } from '../result/election.js';
 import type { Task } from './cell-log.js';
+import type { Job, SimulationPool } from './simulation-pool.js';
 import { faults } from '../faults/faults.js';
 import type { KeptEvent } from '../analysis/recorder.js';
 import type { Cell } from '../result/result.js';
@@ -31,29 +31,29 @@ import { electionLimitMs } from '../faults/waiting.js';
 const exitNoticeDelayMs = 0.3;
 /** A duration longer than any election. */
 const foreverMs = 1e9;
-/** The simulation yields to the event loop this often, so that an abort can take effect. */
-const sliceMs = 20;
+
+/** Simulates the election of each seed. `run` is the number of the first. */
+export const electionJob: Job<{ readonly cell: Cell; readonly run: number }, number, Election> = {
+  name: 'elections',
+  prepare: ({ cell, run }) => {
+    const simulate = simulationOf(cell);
+    return (seed, at) => {
+      const { analysis, messages, outageMs } = simulate(seed, new WorldLog(false));
+      return analysis.election({ run: run + at, atMs: analysis.loss.atMs, messages, outageMs, lateMs: {} });
+    };
+  },
+};
 
 /**
- * Simulates the task's elections and passes each to `task.found`.
+ * Simulates the task's elections and passes each to `task.found`, in the same order for any pool.
  * @throws {ElectorateError} `trialTimedOut` if no leader becomes stable. Also throws the signal's reason.
  */
-export async function simulateElections(cell: Cell, task: Task): Promise<void> {
+export async function simulateElections(cell: Cell, task: Task, pool: SimulationPool): Promise<void> {
   const random = createRandom(task.seed);
+  const seeds = Array.from({ length: task.elections }, () => drawUint32(random));
   const simulate = simulationOf(cell);
-  let untilMs = performance.now() + sliceMs;
-  for (let done = 0; done < task.elections; done += 1) {
-    if (performance.now() >= untilMs) {
-      await setImmediate();
-      untilMs = performance.now() + sliceMs;
-    }
-    task.signal.throwIfAborted();
-    const seed = drawUint32(random);
-    const { analysis, messages, outageMs } = simulate(seed, new WorldLog(false));
-    const { atMs } = analysis.loss;
-    const election = analysis.election({ run: task.run + done, atMs, messages, outageMs, lateMs: {} });
-    // These closures must not capture `analysis`. V8 would see the first thousand survive, and then allocate
-    // all later ones in the old generation.
+  const work = { setting: { cell, run: task.run }, inputs: seeds };
+  await pool.run(electionJob, work, task.signal, (election, seed) =>
     task.found({
       election,
       costs: () => (isWon(election) ? simulate(seed, new WorldLog(true)).analysis.costs : noCosts),
@@ -64,8 +64,8 @@ export async function simulateElections(cell: Cell, task: Task): Promise<void> {
         const again = simulate(seed, new WorldLog(true));
         return timelineOf(again.analysis.loss, again.log.events);
       },
-    });
-  }
+    }),
+  );
 }
 
 interface ObservedElection {

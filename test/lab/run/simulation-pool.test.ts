@@ -1,0 +1,122 @@
+import test from 'ava';
+import { situationJob } from '../../../src/lab/experiments/situation-job.js';
+import type { CellResult, JudgedSituation } from '../../../src/lab/result/result.js';
+import { resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
+import { resolveCells, runWithPool, type ExperimentRun } from '../../../src/lab/run/experiment.js';
+import { electionJob } from '../../../src/lab/run/simulated.js';
+import { SimulationPool } from '../../../src/lab/run/simulation-pool.js';
+import { InvariantError } from '../../../src/raft/invariant.js';
+import { standardRules } from '../../../src/raft/options.js';
+
+const { signal } = new AbortController();
+const pools = await Promise.all([1, 2, 3].map(startPool));
+const [alone, two, three] = pools as [SimulationPool, SimulationPool, SimulationPool];
+
+test.after.always(async () => void (await Promise.all(pools.map((pool) => pool[Symbol.asyncDispose]()))));
+
+async function startPool(threads: number): Promise<SimulationPool> {
+  const pool = new SimulationPool(threads);
+  await pool.start();
+  return pool;
+}
+
+async function simulate(
+  pool: SimulationPool,
+  options: readonly CellOptions[],
+  run: ExperimentRun = {},
+): Promise<readonly CellResult[]> {
+  const cells = options.map((cell): CellOptions => ({
+    ...cell,
+    engine: 'simulation',
+    cluster: { ...cell.cluster, seed: 1 },
+  }));
+  return (await runWithPool('bench', resolveCells(cells), pool, run)).cells;
+}
+
+/** Returns the number of 30 elections that the calling thread simulates itself. */
+async function countOwnElections(pool: SimulationPool, name: string = electionJob.name): Promise<number> {
+  let own = 0;
+  const job: typeof electionJob = {
+    name,
+    prepare: (setting) => (seed, at) => {
+      own += 1;
+      return electionJob.prepare(setting)(seed, at);
+    },
+  };
+  const setting = { cell: resolveCell({ engine: 'simulation' }), run: 1 };
+  await pool.run(job, { setting, inputs: Array.from({ length: 30 }, (_, at) => at) }, signal, () => {});
+  return own;
+}
+
+test.serial('a seed gives the same elections on 1, 2 and 3 threads', async (t) => {
+  const cells: CellOptions[] = [
+    { elections: 40 },
+    { elections: 10, fault: 'hang', clients: 2, linkDelay: { type: 'lognormal', medianMs: 1, sigma: 1 } },
+    { elections: 10, logs: 'different', cluster: { profile: 'vanilla', electionJitterMs: 1 } },
+  ];
+  const expected = await simulate(alone, cells);
+  t.deepEqual(await simulate(two, cells), expected);
+  t.deepEqual(await simulate(three, cells), expected);
+});
+
+test.serial('a seed gives the same failure scenarios on 1, 2 and 3 threads', async (t) => {
+  const rules = { ...standardRules, preVote: false };
+  const inputs = ['the chain', 'flapping link', 'missed heartbeat'].map((name) => ({
+    name,
+    rules,
+    seed: 1,
+    seeds: 1,
+  }));
+  const judge = async (pool: SimulationPool): Promise<JudgedSituation[]> => {
+    const judged: JudgedSituation[] = [];
+    await pool.run(situationJob, { setting: null, inputs }, signal, (situation) => judged.push(situation));
+    return judged;
+  };
+  const expected = await judge(alone);
+  t.deepEqual([await judge(two), await judge(three)], [expected, expected]);
+});
+
+test.serial('worker threads take a share of the elections', async (t) => {
+  t.is(await countOwnElections(alone), 30);
+  t.true((await countOwnElections(two)) < 30);
+  t.true((await countOwnElections(three)) < 30);
+});
+
+test.serial('the calling thread does all the work if the worker threads fail', async (t) => {
+  await using pool = await startPool(2);
+  t.is(await countOwnElections(pool, 'unknown to the worker'), 30);
+});
+
+test.serial('an abort keeps exactly the elections before it, on any number of threads', async (t) => {
+  for (const pool of pools) {
+    const controller = new AbortController();
+    const [cell] = await simulate(pool, [{ elections: 1000 }], {
+      signal: controller.signal,
+      onElection: ({ run }) => void (run === 7 && controller.abort()),
+    });
+    t.deepEqual(
+      cell?.elections.map(({ run }) => run),
+      [1, 2, 3, 4, 5, 6, 7],
+    );
+  }
+});
+
+test.serial(
+  'a failing input throws its own error after all earlier outputs, on any number of threads',
+  async (t) => {
+    const names = [
+      'missed heartbeat',
+      'missed heartbeat',
+      'no such scenario',
+      'missed heartbeat',
+      'missed heartbeat',
+    ];
+    const inputs = names.map((name) => ({ name, rules: standardRules, seed: 1, seeds: 1 }));
+    for (const pool of pools) {
+      let received = 0;
+      const running = pool.run(situationJob, { setting: null, inputs }, signal, () => (received += 1));
+      await t.throwsAsync(running, { instanceOf: InvariantError });
+      t.is(received, 2);
+    }
+  },
+);

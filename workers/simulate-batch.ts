@@ -1,0 +1,10 @@
+/** Entry point of a worker in the pool that runs the simulations of an experiment. */
+import { situationJob } from '../src/lab/experiments/situation-job.js';
+import { electionJob } from '../src/lab/run/simulated.js';
+import { handlerOf } from '../src/lab/run/simulation-pool.js';
+
+export const elections: (batch: never) => string = handlerOf(electionJob);
+export const situations: (batch: never) => string = handlerOf(situationJob);
+
+/** Responds once the thread has loaded its modules. */
+export default function ready(): void {}
