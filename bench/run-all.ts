@@ -23,6 +23,7 @@ const helpers = new Set([
   'bare-relay.js',
   'bare-replication.js',
   'bare-replication-thread.js',
+  'replica-cost-service.js',
   'simulated-elections-thread.js',
 ]);
 /** Benchmarks whose full run takes longer than ten minutes. */

@@ -1,0 +1,143 @@
+/**
+ * Measures what a replica costs its process: the CPU time until it knows its group's leader, the CPU usage while
+ * idle, and the resident memory. `node dist/bench/replica-cost.js [FOLDER]` also measures FOLDER, a built checkout,
+ * in turns with this build. An empty Node.js process is the floor. `--rounds` and `--seconds` set the sample.
+ */
+import { fork, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import { median } from '../src/lab/result/statistics.js';
+import { renderText } from '../src/report/text.js';
+import { Loopback } from '../src/systems/loopback.js';
+import { checkTarget, figure, printHeader, size } from './harness.js';
+import type { Usage } from './replica-cost-service.js';
+
+const labels = {
+  first: 'First start, ms of CPU',
+  restart: 'Restart, ms of CPU',
+  leader: 'Idle leader, % of a core',
+  follower: 'Idle follower, % of a core',
+  memory: 'Resident memory, MB',
+};
+type Samples = Partial<Record<keyof typeof labels, readonly number[]>>;
+
+interface Service {
+  readonly child: ChildProcess;
+  readonly started: Usage;
+}
+
+const { values, positionals } = parseArgs({
+  options: { smoke: { type: 'boolean' }, rounds: { type: 'string' }, seconds: { type: 'string' } },
+  allowPositionals: true,
+});
+const rounds = Number(values.rounds ?? size(3, 1));
+const idleMs = 1000 * Number(values.seconds ?? size(10, 0.2));
+const ids = ['a', 'b', 'c'];
+const [other] = positionals;
+if (other !== undefined && !existsSync(join(other, 'dist/src/index.js'))) {
+  console.error(`Expected FOLDER to be a built checkout, got ${other}`);
+  process.exit(2);
+}
+
+printHeader(`Cost of one of three replicas with default options: medians of ${rounds} rounds`);
+const sideOf = (name: string, measure: () => Promise<Samples>) => ({ name, measure, turns: [] as Samples[] });
+const own = sideOf('this build', () => measureBuild(fileURLToPath(new URL('../..', import.meta.url))));
+const sides = [
+  own,
+  ...(other === undefined ? [] : [sideOf(other, () => measureBuild(other))]),
+  sideOf('empty process', measureFloor),
+];
+for (let round = 0; round < rounds; round += 1)
+  for (const side of round % 2 === 0 ? sides : sides.toReversed()) side.turns.push(await side.measure());
+
+const samplesOf = ({ turns }: typeof own, key: string): number[] =>
+  turns.flatMap((turn) => turn[key as keyof Samples] ?? []);
+const rows = Object.entries(labels).map(([key, label]) => [
+  label,
+  ...sides.map((side) => samplesOf(side, key)).map((all) => (all.length > 0 ? figure(median(all)) : '')),
+]);
+console.log(renderText({ blocks: [{ type: 'table', head: ['', ...sides.map(({ name }) => name)], rows }] }));
+checkTarget('first start', median(samplesOf(own, 'first')), '≤', 450, 'ms of CPU');
+checkTarget('restart', median(samplesOf(own, 'restart')), '≤', 450, 'ms of CPU');
+checkTarget('idle leader', median(samplesOf(own, 'leader')), '≤', 2, '% of a core');
+checkTarget('idle follower', median(samplesOf(own, 'follower')), '≤', 2, '% of a core');
+
+async function measureBuild(build: string): Promise<Samples> {
+  using loopback = new Loopback();
+  const members: Record<string, string> = {};
+  for (const id of ids) members[id] = `127.0.0.1:${await loopback.freePort()}`;
+  const folder = await mkdtemp(join(tmpdir(), 'electorate-bench-'));
+  const library = pathToFileURL(join(build, 'dist/src/index.js')).href;
+  const services = new Map<string, Service>();
+  const startReplica = async (id: string): Promise<number> => {
+    const options = { id, group: 'bench', members, dataDir: join(folder, id) };
+    const service = await start(library, JSON.stringify(options));
+    services.set(id, service);
+    return service.started.cpuMs;
+  };
+  try {
+    const first = await Promise.all(ids.map(startReplica));
+    const idle = await measureIdle([...services.values()]);
+    const restart: number[] = [];
+    for (const [id, service] of services) {
+      // A leader's restart would include an election.
+      if ((await usageOf(service)).isLeading) continue;
+      await stop(service);
+      restart.push(await startReplica(id));
+    }
+    return { first, restart, ...idle };
+  } finally {
+    await Promise.all([...services.values()].map(stop));
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+async function measureIdle(services: readonly Service[]): Promise<Samples> {
+  // V8 compiles and collects garbage for some seconds after a start.
+  await delay(idleMs);
+  const spans = await Promise.all(
+    services.map(async (service) => {
+      const from = await usageOf(service);
+      await delay(idleMs);
+      const until = await usageOf(service);
+      return { ...until, percent: (100 * (until.cpuMs - from.cpuMs)) / (until.uptimeMs - from.uptimeMs) };
+    }),
+  );
+  return {
+    leader: spans.filter(({ isLeading }) => isLeading).map(({ percent }) => percent),
+    follower: spans.filter(({ isLeading }) => !isLeading).map(({ percent }) => percent),
+    memory: spans.map(({ megabytes }) => megabytes),
+  };
+}
+
+async function measureFloor(): Promise<Samples> {
+  const service = await start();
+  await stop(service);
+  const { cpuMs, megabytes } = service.started;
+  return { first: [cpuMs], restart: [cpuMs], memory: [megabytes] };
+}
+
+async function start(...words: string[]): Promise<Service> {
+  const child = fork(new URL('./replica-cost-service.js', import.meta.url), words);
+  return { child, started: await nextUsage(child) };
+}
+
+function usageOf({ child }: Service): Promise<Usage> {
+  child.send('report');
+  return nextUsage(child);
+}
+
+async function nextUsage(child: ChildProcess): Promise<Usage> {
+  const [usage] = (await once(child, 'message', { signal: AbortSignal.timeout(60_000) })) as [Usage];
+  return usage;
+}
+
+async function stop({ child }: Service): Promise<void> {
+  if (child.kill('SIGKILL')) await once(child, 'exit');
+}
