@@ -2,7 +2,8 @@
  * The process that `replica-cost.ts` measures: one replica of the build whose entry point is the first argument,
  * or an empty process without arguments. It imports nothing else, because that would count as the replica's cost.
  */
-import type * as Electorate from '../src/index.js';
+import type { ReplicaOptions } from '../src/replica/options.js';
+import type * as Electorate from '../src/replica/replica.js';
 
 /** What the process sends when it has started, and in response to every message. */
 export interface Usage {
@@ -16,7 +17,7 @@ const [library, options = ''] = process.argv.slice(2);
 let isLeading = false;
 if (library !== undefined) {
   const { Replica } = (await import(library)) as typeof Electorate;
-  const replica = await Replica.start(JSON.parse(options) as Electorate.ReplicaOptions);
+  const replica = await Replica.start(JSON.parse(options) as ReplicaOptions);
   void replica.lead(({ signal }) => {
     isLeading = true;
     signal.addEventListener('abort', () => (isLeading = false));

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundledThreads } from '../tools/pack-threads.js';
 import { mutants } from './mutants.js';
 
 export interface Broken {
@@ -48,9 +47,7 @@ export function compile(work: string, words: readonly string[]): Broken[] {
   };
   writeFileSync(join(work, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(work, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['src'] }));
-  execFileSync(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-p', work], {
-    stdio: 'inherit',
-  });
+  tsc('-p', work);
   return broken;
 }
 
@@ -59,9 +56,8 @@ export function createLane(work: string, index: number): string {
   const lane = join(work, `lane-${index}`);
   mkdirSync(lane);
   cpSync(join(root, 'dist'), join(lane, 'dist'), { recursive: true });
-  // A packed thread would not load the broken file.
-  for (const name of bundledThreads)
-    writeFileSync(join(lane, 'dist', 'workers', 'bundled', `${name}.js`), `import('../${name}.js');`);
+  // A bundle would not load the broken file, so plain modules replace those that lead to bundles.
+  tsc('-p', root, '--noCheck', '--outDir', join(lane, 'dist'));
   cpSync(join(root, 'test', 'scenarios'), join(lane, 'test', 'scenarios'), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(lane, 'node_modules'), 'junction');
   const config = {
@@ -70,4 +66,10 @@ export function createLane(work: string, index: number): string {
   };
   writeFileSync(join(lane, 'package.json'), JSON.stringify(config));
   return lane;
+}
+
+function tsc(...words: string[]): void {
+  execFileSync(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), ...words], {
+    stdio: 'inherit',
+  });
 }

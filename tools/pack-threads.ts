@@ -4,8 +4,9 @@
  * synchronously. One file also loads faster than a hundred.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { join, relative } from 'node:path';
+import type { Plugin } from 'esbuild';
+import { bundleModules } from './pack-modules.js';
 
 /** The entry points in `workers/` that are bundled. They cannot use `await` at the top level. */
 export const bundledThreads: readonly string[] = [
@@ -17,6 +18,15 @@ export const bundledThreads: readonly string[] = [
   'replica',
 ];
 
+/** Few clusters issue certificates, and that module shares no class or state with the others. */
+const leaveCertificates: Plugin = {
+  name: 'leave certificates',
+  setup: ({ onResolve }) => {
+    const path = '../../src/network/certificates.js';
+    onResolve({ filter: /\/certificates\.js$/ }, () => ({ path, external: true }));
+  },
+};
+
 /** Writes the bundles to `dist/workers/bundled`, and makes the compiled modules start those. */
 export async function packThreads(root: string): Promise<void> {
   const outdir = join(root, 'dist/workers/bundled');
@@ -24,21 +34,17 @@ export async function packThreads(root: string): Promise<void> {
   // The extension `.cjs` would do too, but the file tracers of deployment tools follow only `.js`.
   writeFileSync(join(outdir, 'package.json'), '{ "type": "commonjs" }\n');
   pointToBundles(join(root, 'dist/src'));
-  await build({
-    absWorkingDir: root,
-    entryPoints: bundledThreads.map((name) => join(root, 'dist/workers', `${name}.js`)),
-    outdir,
-    bundle: true,
-    packages: 'external',
-    platform: 'node',
-    format: 'cjs',
-    target: 'node20.19',
-    sourcemap: true,
-    sourcesContent: false,
-    banner: { js: "'use strict';const { pathToFileURL: __toUrl } = require('node:url');" },
-    logOverride: { 'empty-import-meta': 'error' },
-    plugins: [keepUrls(outdir)],
-  });
+  await bundleModules(
+    {
+      absWorkingDir: root,
+      entryPoints: bundledThreads.map((name) => join(root, 'dist/workers', `${name}.js`)),
+      outdir,
+      format: 'cjs',
+      plugins: [leaveCertificates],
+      banner: { js: "'use strict';const { pathToFileURL: __toUrl } = require('node:url');" },
+    },
+    (file) => `__toUrl(__dirname + ${JSON.stringify(`/${relative(outdir, file).replaceAll('\\', '/')}`)})`,
+  );
 }
 
 function pointToBundles(folder: string): void {
@@ -49,22 +55,4 @@ function pointToBundles(folder: string): void {
     const changed = text.replaceAll(entry, 'bundled/');
     if (changed !== text) writeFileSync(join(folder, name), changed);
   }
-}
-
-/** Makes the URLs in each module lead to the same files as before, in a form that file tracers understand. */
-function keepUrls(outdir: string): Plugin {
-  const urlOf = (file: string): string =>
-    `__toUrl(__dirname + ${JSON.stringify(`/${relative(outdir, file).replaceAll('\\', '/')}`)})`;
-  return {
-    name: 'keep URLs',
-    setup: ({ onLoad }) => {
-      onLoad({ filter: /\.js$/ }, ({ path }) => ({
-        contents: readFileSync(path, 'utf8')
-          .replaceAll(/new URL\('(\.[^']*)', import\.meta\.url\)/gu, (_, target: string) =>
-            urlOf(resolve(dirname(path), target)),
-          )
-          .replaceAll('import.meta.url', `${urlOf(path)}.href`),
-      }));
-    },
-  };
 }

@@ -7,11 +7,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import { packCommonJs } from './pack-commonjs.js';
+import { packMain } from './pack-main.js';
 import { packThreads } from './pack-threads.js';
+import { removeInternalTypes } from './pack-types.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+const { dependencies, exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   readonly dependencies: Readonly<Record<string, string>>;
+  readonly exports: Readonly<Record<string, string | { readonly types: string }>>;
 };
 const bare = /^import .*? from '(?<name>[^.'][^']*)';$/gmu;
 const isPacked = (name: string): boolean => !name.startsWith('node:') && !(name in dependencies);
@@ -81,11 +84,13 @@ const { metafile } = await build({
   plugins: [packLibraries, unmapLibraries],
 });
 
-const packages = new Set(
-  Object.values(metafile.outputs).flatMap(({ inputs }) =>
+const packages = new Set([
+  // The bundles of our own modules contain it.
+  'node_modules/comlink',
+  ...Object.values(metafile.outputs).flatMap(({ inputs }) =>
     Object.keys(inputs).flatMap((input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(input) ?? []),
   ),
-);
+]);
 const licences = [...packages].toSorted().map((folder) => {
   const file = readdirSync(join(root, folder)).find((name) => /^licen[cs]e/iu.test(name));
   if (file === undefined) throw new Error(`${folder} has no licence that could go along`);
@@ -95,6 +100,11 @@ writeFileSync(join(root, 'dist/src/packed/licences.txt'), licences.join(`\n${'-'
 
 await packThreads(root);
 await packCommonJs(root);
+await packMain(root);
+removeInternalTypes(
+  root,
+  Object.values(exports).flatMap((entry) => (typeof entry === 'string' ? [] : entry.types)),
+);
 
 // npm sets this mode only when it links the package, and each build replaces the file.
 chmodSync(join(root, 'dist/src/cli/main.js'), 0o755);

@@ -1,10 +1,6 @@
-/** Entry point of a replica's supervisor thread. The module is loaded by URL, which keeps it out of the bundle. */
+/** Entry point of a replica's supervisor thread. `workerData` is a `ReplicaInit`. */
 import { workerData } from 'node:worker_threads';
 import { runThread } from '../src/base/launch.js';
-import { loadModule } from '../src/base/load-module.js';
-import type * as Supervisor from '../src/replica/supervisor.js';
+import { runReplicaSupervisor } from '../src/replica/supervisor.js';
 
-runThread(async () => {
-  const url = new URL('../src/replica/supervisor.js', import.meta.url);
-  await ((await loadModule(url.href)) as typeof Supervisor).runReplicaSupervisor(workerData);
-});
+runThread(() => runReplicaSupervisor(workerData));

@@ -10,7 +10,7 @@ import type { NodeEvent } from '../../actor/protocol.js';
 import { checkAddress } from '../../options/address.js';
 import { ElectorateError } from '../../base/errors.js';
 import { handshakeMs, maxFrameBytes, hostPings } from '../../base/limits.js';
-import { makeAuthority, makeCredentials } from '../../network/certificates.js';
+import type { Authority } from '../../network/certificates.js';
 import { ClockOffset } from '../../network/clock-offset.js';
 import { explainFailure } from '../../network/failure.js';
 import { checkCredentials, readCertificate, type Credentials } from '../../network/credentials.js';
@@ -53,7 +53,7 @@ export class Hosts implements Hosting {
   readonly #nodes: NodeId[] = [];
   /** Certificates that are issued for this cluster only. Its nodes use them to authenticate each other. */
   readonly #credentials = new Map<NodeId, Credentials>();
-  #authority: ReturnType<typeof makeAuthority> | null = null;
+  #authority: Promise<Authority> | null = null;
 
   constructor(init: HostsInit) {
     this.#init = init;
@@ -70,6 +70,8 @@ export class Hosts implements Hosting {
     for (const id of ids) {
       if (!this.#nodes.includes(id)) this.#nodes.push(id);
       if (certificate === null || this.#credentials.has(id)) continue;
+      // Imported lazily, because the certificate library is larger than the rest of this thread's code.
+      const { makeAuthority, makeCredentials } = await import('../../network/certificates.js');
       this.#authority ??= makeAuthority(group, 1);
       this.#credentials.set(id, await makeCredentials(await this.#authority, { group, id, days: 1 }));
     }
