@@ -163,10 +163,11 @@ EndLease(s) == Become([s EXCEPT !.lease = FALSE, !.promised = 0])
 \* A message from the leader counts as contact while it is still queued in the mailbox.
 RenewLease(s) == s.follows /\ Become(Leased(s))
 
+\* An exit notice is never wrong. Each server gets it at any later time, or never.
+HasExited(q, life) == node[q].life = life => node[q].role = "down"
 NoticeExit(s) ==
   /\ IsIdle(s) /\ s.rules.exitNotice /\ s.follows
-  /\ \E q \in DOMAIN node : /\ q[1] = s.leader.id /\ IsRemembered(s.leader.store, q[2])
-                            /\ node[q].life = s.leader.life => node[q].role = "down"
+  /\ \E q \in DOMAIN node : q[1] = s.leader.id /\ IsRemembered(s.leader.store, q[2]) /\ HasExited(q, s.leader.life)
   /\ Become([s EXCEPT !.lease = FALSE, !.follows = FALSE, !.noticed = TRUE])
 
 -----------------------------------------------------------------------------
@@ -179,7 +180,7 @@ InTerm(s, term) ==
   ELSE [Follower(s) EXCEPT !.term = term, !.vote = None, !.voteStore = None,
                            !.leader = NoLeader, !.follows = FALSE, !.noticed = FALSE]
 
-\* `token` is the term of the leader that transferred leadership, or 0.
+\* `token` is the term of the leader that transferred leadership or exited, or 0.
 Asking(s, phase, term, token) ==
   LET id == <<s.life, s.rounds + 1>> IN
   Send([s EXCEPT !.rounds = @ + 1, !.follows = FALSE,
@@ -195,11 +196,14 @@ AskPreVote(s) ==
   /\ IsIdle(s) /\ s.rules.preVote /\ s.role = "follower" /\ ~s.lease
   /\ Become(Asking(s, "preVote", NextTerm(s), 0))
 
-Stand(s) ==
+\* A server with an exit notice may release the other voters from their leases, as a transfer does.
+MayRelease(s, token) == s.noticed
+Stand(s, token) ==
   /\ s.role \in {"follower", "candidate"} /\ ~s.lease /\ Campaigns(s)
+  /\ token > 0 => token = s.term /\ MayRelease(s, token)
   /\ s.rules.preVote => \/ HasWon(s, "preVote") \/ s.noticed \/ IsAlone(s)
                         \/ s.role = "candidate" /\ ~s.rules.stepDownOnVoteTimeout
-  /\ Become(Candidate(s, 0))
+  /\ Become(Candidate(s, token))
 
 CloseRound(s) == Become([s EXCEPT !.round = NoRound])
 StepDown(s) == s.role \in {"candidate", "leader"} /\ Become(Follower(s))

@@ -39,6 +39,10 @@ Figure8 == [log |-> <<>>, candidates |-> <<{"a"}, {"b"}, {"a"}, {"b"}>>, served 
 Disks == [candidates |-> <<{"b"}>>, commands |-> 1, crashes |-> 1, served |-> {"c"}, snapshots |-> 1] @@ Defaults
 Leases == [rules |-> Rules(TRUE, TRUE), candidates |-> <<{"b"}>>, batches |-> {0}, served |-> {"c"},
            crashes |-> 1, transfers |-> 1] @@ Defaults
+\* The leader crashes, and only some voters get its exit notice. A token may arrive after the next election.
+\* Without pre-vote, a server may campaign as soon as its own lease has ended.
+Exits == [rules |-> Rules(FALSE, TRUE), candidates |-> <<{"b"}, {"c"}>>, batches |-> {0}, served |-> {"c"},
+          crashes |-> 1, frail |-> {"a"}, late |-> 1] @@ Defaults
 Reads == [candidates |-> <<{"b"}>>, batches |-> {0, 1}, reads |-> 1] @@ Defaults
 Joint ==
   LET boot == Group({"a"}, {}, {"b", "c"}) IN
@@ -143,7 +147,7 @@ Commits(s) == {i \in (s.commit + 1)..Len(s.log) : MayCommit(s, i)}
 MustDecide(s) == s.role = "down" \/ HasWon(s, "preVote") \/ HasWon(s, "vote") \/ Commits(s) # {}
 Decide(s) ==
   \/ Start(s, 0, OwesLease(s))
-  \/ HasWon(s, "preVote") /\ Stand(s)
+  \/ HasWon(s, "preVote") /\ Stand(s, 0)
   \/ Lead(s)
   \/ \E i \in Commits(s) : Commit(s, i)
 
@@ -168,7 +172,7 @@ IsNew(s, c) == \A i \in DOMAIN s.log : ConfigAt(s, i) # c
 
 Act(s) ==
   \/ /\ left.candidates # <<>> /\ s.id \in Head(left.candidates)
-     /\ AskPreVote(s) \/ Stand(s)
+     /\ AskPreVote(s) \/ \E token \in {0, s.term} : Stand(s, token)
      /\ left' = [left EXCEPT !.candidates = Tail(@)] /\ UNCHANGED <<late, taken>>
   \/ Serve(s)
   \/ \E c \in Model.configs : IsNew(s, c) /\ Reconfigure(s, c, Clock) /\ Free

@@ -26,7 +26,7 @@ Action(s, e) ==
     [] e.action = "Read"                -> Read(s, e.id, e.stamp)
     [] e.action = "AnswerRead"          -> AnswerRead(s, e.id, e.index)
     [] e.action = "AskPreVote"          -> AskPreVote(s)
-    [] e.action = "Stand"               -> Stand(s)
+    [] e.action = "Stand"               -> Stand(s, e.token)
     [] e.action = "CloseRound"          -> CloseRound(s)
     [] e.action = "Lead"                -> Lead(s)
     [] e.action = "StepDown"            -> StepDown(s)

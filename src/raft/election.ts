@@ -3,6 +3,7 @@
  * after a loss. The voter's side is in `votes.ts`.
  */
 import { hasVoted, isLost, isWon, recordVote } from './ballot.js';
+import type { NodeId } from './brands.js';
 import { isSameStore, isSoleVoter, matchesStore, otherVoters } from './configuration.js';
 import type { RoundLossReason } from './events.js';
 import { recordHeartbeatGap } from './follower.js';
@@ -136,7 +137,15 @@ export function handlePreVoteReply(turn: Turn, message: PreVoteReply): void {
   const isImpossible = isLost(round.ballot);
   if (!isImpossible && !dependsOnLostLeader(turn.state, round, message)) return;
   closeRound(turn);
-  reportLoss(turn, round, isImpossible ? 'quorumImpossible' : 'onlySilentLeft', armRetryWait(turn));
+  const loss = isImpossible ? 'quorumImpossible' : 'onlySilentLeft';
+  const { noticedLeader } = turn.state;
+  if (noticedLeader !== null && (message.reason === 'leaseLive' || message.reason === 'leaderActive')) {
+    // The voter has no exit notice, and would keep its lease until the timeout.
+    reportLoss(turn, round, loss, 0);
+    campaignAfterExit(turn, noticedLeader);
+    return;
+  }
+  reportLoss(turn, round, loss, armRetryWait(turn));
 }
 
 /**
@@ -191,8 +200,9 @@ function dependsOnUnresponsivePeers(state: RaftState, round: OpenRound): boolean
 }
 
 /**
- * Handles an exit notice, by which the supervisor reports that a peer's thread has ended. If the peer is the
- * current leader, with the same incarnation and term, the follower drops its lease and starts an election.
+ * Handles an exit notice, by which the supervisor reports that a peer's thread or process has ended. If the
+ * peer is the current leader, with the same incarnation and term, the follower drops its lease and starts an
+ * election.
  */
 export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'peerExited' }>): void {
   const { state } = turn;
@@ -214,14 +224,22 @@ export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'pee
     // no leader to disrupt. If this round fails, the next one starts with a pre-vote.
     const { configuration } = configurationInForce(state.log);
     state.responsive = otherVoters(configuration, state.id).filter((id) => id !== notice.node);
-    becomeCandidate(turn);
+    campaignAfterExit(turn, notice.node);
     return;
   }
   armTimer(turn, 'election', waitAfterExitNoticeMs(state));
 }
 
 /**
- * Returns the delay before campaigning after an exit notice. All followers get the notice at once, so
+ * Requests votes with a transfer token. An exit notice proves what a transfer does, that the leader of this
+ * term has stopped, so voters that got no notice may drop their leases too.
+ */
+function campaignAfterExit(turn: Turn, leaderId: NodeId): void {
+  becomeCandidate(turn, { leaderId, term: turn.state.currentTerm, counter: 0 });
+}
+
+/**
+ * Returns the delay before campaigning after an exit notice. Several followers may get the notice at once, so
  * higher-ranked successors go first.
  */
 function waitAfterExitNoticeMs({ options, random, successorWaitMs }: RaftState): number {

@@ -93,7 +93,7 @@ export type CoreEvent =
       /** The election timeout that expired, in ms, including its random or rank-based part. */
       readonly timeoutMs: number;
     }
-  /** The supervisor reported that the leader's thread ended, so the follower dropped its lease. */
+  /** The supervisor reported that the leader's thread or process ended, so the follower dropped its lease. */
   | { readonly type: 'exitNoticed'; readonly term: Term; readonly leaderId: NodeId }
   /** The leader started a leadership transfer. It holds back new proposals until `to` has the whole log. */
   | {

@@ -72,7 +72,7 @@ export type Input =
   | { readonly type: 'resumed'; readonly id: number }
   /** A write failed, so the node stops taking part until it restarts. */
   | { readonly type: 'storeFailed'; readonly id: number; readonly error: string }
-  /** An exit notice: the supervisor reports that a peer's thread has ended. */
+  /** An exit notice: the supervisor reports that a peer's thread or process has ended. */
   | {
       readonly type: 'peerExited';
       readonly id: number;

@@ -92,7 +92,7 @@ export interface PreVoteReply extends Envelope, VoteReplyFields {
 
 export interface VoteRequest extends Envelope, VoteRequestFields {
   readonly type: 'voteRequest';
-  /** Set if the candidate is campaigning because a leader transferred leadership to it. */
+  /** Set if the candidate is campaigning because a leader transferred leadership to it, or has exited. */
   readonly token: TransferToken | null;
 }
 
@@ -102,7 +102,8 @@ export interface VoteReply extends Envelope, VoteReplyFields {
 
 /**
  * Identifies one leadership transfer, and proves to voters that the leader of that term has stepped down
- * (dissertation §3.10).
+ * (dissertation §3.10). A candidate that has an exit notice for the leader issues the token itself, with
+ * `counter` 0.
  */
 export interface TransferToken {
   readonly leaderId: NodeId;

@@ -45,8 +45,8 @@ export interface Rules {
    */
   readonly askWhileWriting: boolean;
   /**
-   * Start an election as soon as the supervisor reports that the leader's thread has ended, without waiting
-   * for the election timeout.
+   * Start an election as soon as the supervisor reports that the leader's thread or process has ended,
+   * without waiting for the election timeout.
    */
   readonly exitNotice: boolean;
   /**

@@ -61,9 +61,9 @@ function refuseVote(turn: Turn, request: VoteRequest): RefusalReason | null {
   const { state, time } = turn;
   if (isUnknownCandidate(state, request)) return 'notInConfiguration';
   if (request.term < state.currentTerm) return 'staleTerm';
-  // A transfer token proves that the leader of its term stepped down, which releases leases from that term
-  // and earlier ones. A lease from a later term still holds, because the request may be delayed (dissertation
-  // §3.10, pitfall 20).
+  // A transfer token proves that the leader of its term stepped down or exited, which releases leases from
+  // that term and earlier ones. A lease from a later term still holds, because the request may be delayed
+  // (dissertation §3.10, pitfall 20).
   const isReleased = request.token !== null && state.currentTerm <= request.token.term;
   if (isReleased) dropLease(state);
   // An active leader does not even adopt the candidate's term, so that a disruptive node cannot depose it

@@ -57,7 +57,9 @@ export class Driver {
     const arrived = timeAt(node, this.#timeline.nowNs);
     if (message !== null) return { type: 'message', message, sentMs: sinceNs / 1e6, arrived };
     invariant(exit !== null && sender !== null, 'a delivery is either a message or an exit notice');
-    sender.announcedDead = Math.max(sender.announcedDead, exit.incarnation);
+    // A cluster's router drops the messages of an exited node. Between replicas, an exit notice has a
+    // connection of its own and can overtake them.
+    if (node.state.promise === null) sender.announcedDead = Math.max(sender.announcedDead, exit.incarnation);
     return { type: 'peerExited', ...exit, arrived };
   }
 

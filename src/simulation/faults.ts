@@ -6,7 +6,7 @@ import { asNodeId, type NodeId } from '../raft/brands.js';
 import { isVoter, type Configuration } from '../raft/configuration.js';
 import { invariant } from '../raft/invariant.js';
 import { configurationInForce } from '../raft/log.js';
-import { drawBetween, drawUint32, type RandomState } from '../raft/random.js';
+import { createRandom, drawBetween, drawUint32, type RandomState } from '../raft/random.js';
 import type { Delay } from '../options/delay.js';
 import type { World } from './world.js';
 
@@ -320,6 +320,11 @@ export function drawProcessFault(
   if (kind === 5) return { type: 'setClock', node, byMs: roundMs(drawBetween(random, -1000, 2000)) };
   if (isUpgrade) return { type: 'switchVersion', node };
   return { type: 'redeploy', node, timeoutMs: roundMs(electionTimeoutMs * 2 ** drawBetween(random, -2, 4)) };
+}
+
+/** Draws the share of peers that have an exit socket: none, some, or all as on one machine. */
+export function drawExitSocketShare(seed: number): number {
+  return pick(createRandom(seed + 0.4375e9), [0, 0.5, 0.5, 1]);
 }
 
 export function drawInt(random: RandomState, below: number): number {

@@ -21,6 +21,7 @@ import { fixedDelay, type Delay } from '../options/delay.js';
 import {
   drawChange,
   drawDelay,
+  drawExitSocketShare,
   drawFault,
   drawFaults,
   drawInt,
@@ -157,7 +158,7 @@ function planReplicas(seed: number, drawn: WorldOptions): Omit<HistoryPlan, 'see
     return { type: 'throttle', bytesPerMs: roundMs(2 ** drawBetween(random, -1, 6)) };
   };
   return {
-    world: { ...drawn, core, exitNoticeDelayMs },
+    world: { ...drawn, core, exitNoticeDelayMs, exitSocketShare: drawExitSocketShare(seed) },
     faults: drawFaults(random, enough.virtualMs, meanGapMs, draw),
     replicas: isUpgrade ? 'upgrade' : 'current',
   };

@@ -22,6 +22,11 @@ export interface Interceptor extends WorldObserver {
    * Returns the nodes that receive a message. By default, this is the node whose `id` is the message's `to`.
    */
   route?(node: SimulatedNode, message: Message): readonly SimulatedNode[];
+  /**
+   * Returns how long after a crash the peer gets an exit notice, which may be never. Defaults to the option
+   * `exitNoticeDelayMs`.
+   */
+  exitNoticeDelayMs?(crashed: SimulatedNode, peer: SimulatedNode): number;
   /** Whether a message or exit notice sent at `sentNs` still reaches the node. Defaults to true. */
   reaches?(sender: SimulatedNode, node: SimulatedNode, sentNs: number): boolean;
 }

@@ -14,7 +14,7 @@ import { unreachable } from '../raft/invariant.js';
 import { brokenInvariants } from '../raft/invariants.js';
 import { isLeaderConfirmed } from '../raft/lease.js';
 import { configurationInForce, entriesFrom, entryAt, lastIndexOf, termAt, type Entry } from '../raft/log.js';
-import type { AppendEntriesReply, Message } from '../raft/messages.js';
+import type { AppendEntriesReply, Message, VoteRequest } from '../raft/messages.js';
 import type { RaftState } from '../raft/state.js';
 import { clockGrainMs, type Time } from '../raft/time.js';
 import { isVotingMember } from '../raft/turn.js';
@@ -57,6 +57,8 @@ interface NodeRecord {
   promisedTo: Message | null;
   /** The term of the leader that holds the lease. It is kept across restarts. */
   promisedIn: number;
+  /** The latest term for whose leader the node has had an exit notice. */
+  noticedIn: number;
   /** The start time of the node's current incarnation. */
   startedMs: number;
   /**
@@ -83,7 +85,7 @@ export class SafetyChecker {
   readonly #records: NodeRecord[] = [];
   readonly #leaders: (NodeId | undefined)[] = [];
   /**
-   * The latest term whose leader transferred leadership. Leases from that term and earlier ones are released.
+   * The latest term for which a transfer token was issued. Leases from that term and earlier ones are released.
    */
   #handedOver = 0;
   /** Every entry seen, by index and then term, for checking the Log Matching property one entry at a time. */
@@ -142,10 +144,12 @@ export class SafetyChecker {
     for (const effect of effects) {
       if (effect.type === 'send') {
         if (effect.message.type === 'timeoutNow') this.#checkHandover(state);
+        if (effect.message.type === 'voteRequest') this.#checkToken(effect.message, record);
         if (record.promisedIn > this.#handedOver) checkLease(state, effect.message, time, record);
       } else if (effect.type === 'persist') this.#checkAppend(node, effect);
       else if (effect.type === 'observe' && effect.event.type === 'exitNoticed') {
         record.promisedUntilMs = Number.NEGATIVE_INFINITY;
+        record.noticedIn = effect.event.term;
       }
     }
     this.#checkMonotonicity(node, record);
@@ -231,6 +235,14 @@ export class SafetyChecker {
   #checkHandover({ id, role, currentTerm }: RaftState): void {
     if (role === 'leader') fail('transfer', `${id} sent TimeoutNow but still leads term ${currentTerm}`);
     this.#handedOver = Math.max(this.#handedOver, currentTerm);
+  }
+
+  /** Checks that a transfer token follows a leadership transfer, or an exit notice to its sender. */
+  #checkToken({ from, token }: VoteRequest, record: NodeRecord): void {
+    if (token === null || token.term <= this.#handedOver) return;
+    if (token.term !== record.noticedIn)
+      fail('transfer', `${from} sends a token for term ${token.term}, whose leader may still lead`);
+    this.#handedOver = token.term;
   }
 
   /**
@@ -474,6 +486,7 @@ export class SafetyChecker {
       keptUntilMs: Number.NEGATIVE_INFINITY,
       promisedTo: null,
       promisedIn: 0,
+      noticedIn: 0,
       startedMs: Number.NEGATIVE_INFINITY,
       inForce: inForceByNode(state),
     });

@@ -9,8 +9,9 @@ import type { Input } from '../raft/inputs.js';
 import { unreachable } from '../raft/invariant.js';
 import { configurationInForce } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
+import { drawBetween } from '../raft/random.js';
 import { Scheduler, type Run } from './scheduler.js';
-import type { ServiceFault } from './faults.js';
+import { pick, type ServiceFault } from './faults.js';
 import type { SimulatedNode } from './node.js';
 import { SimulatedProcess } from './process.js';
 import { SafetyViolation } from './safety.js';
@@ -79,6 +80,20 @@ export abstract class Services implements Interceptor {
     const read = process.isOld ? withoutNewFields(message) : message;
     process.observeIncoming(read);
     return read;
+  }
+
+  /**
+   * A process that says no goodbye still ends its exit sockets, but only some peers have one. Version 0.1.0
+   * has none.
+   */
+  exitNoticeDelayMs(crashed: SimulatedNode, peer: SimulatedNode): number {
+    const { options, random } = this.#world;
+    const { exitNoticeDelayMs: goodbyeMs, exitSocketShare = 0 } = options;
+    if (exitSocketShare === 0 || crashed.state.promise === null || peer.state.promise === null)
+      return goodbyeMs;
+    if (drawBetween(random, 0, 1) >= exitSocketShare) return goodbyeMs;
+    // The kernel frees the memory of a process before it closes its sockets, and a stalled peer reads late.
+    return Math.min(goodbyeMs, drawBetween(random, 0.1, pick(random, [1, 20, 500])));
   }
 
   /** Injects a fault into the process of a node that is up. */

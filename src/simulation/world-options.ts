@@ -29,6 +29,10 @@ export interface WorldOptions {
   readonly termStoreDelay?: Delay;
   /** The delay between a node's crash and the exit notice at its peers. */
   readonly exitNoticeDelayMs: number;
+  /**
+   * Replicas only: the share of peers, from 0 (the default) to 1, that learn of a crash from an exit socket.
+   */
+  readonly exitSocketShare?: number;
   readonly mailbox: MailboxBounds;
   /** Event loop lag: the probability that an event finds its node stalled, and the length of that stall. */
   readonly loopLag?: { readonly probability: number; readonly delay: Delay };

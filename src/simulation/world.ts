@@ -160,10 +160,11 @@ export class World {
     shutDown(node);
     const { id: name, incarnation } = node.state;
     const exit = this.#network.stamp(node, { node: name, incarnation, term: node.termSeen });
-    const atNs = this.#timeline.nowNs + Math.round(this.options.exitNoticeDelayMs * 1e6);
     for (const peer of this.nodes) {
-      if (peer.state.id !== name && peer.up)
-        this.#timeline.schedule(atNs, 'exitNotice', peer, null, node, 0, null, exit);
+      if (peer.state.id === name || !peer.up) continue;
+      const delayMs = this.#interceptor?.exitNoticeDelayMs?.(node, peer) ?? this.options.exitNoticeDelayMs;
+      const atNs = this.#timeline.nowNs + Math.round(delayMs * 1e6);
+      this.#timeline.schedule(atNs, 'exitNotice', peer, null, node, 0, null, exit);
     }
   }
 

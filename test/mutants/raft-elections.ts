@@ -240,6 +240,36 @@ export const raftElections: MutantsByFile = {
       'recordVote(round.ballot, message.from, message.granted);',
     ],
     // Exit notice.
+    [
+      'exit token: the vote request has none',
+      '{ leaderId, term: turn.state.currentTerm, counter: 0 }',
+      'null',
+    ],
+    [
+      'exit token: it is for a later term',
+      'term: turn.state.currentTerm, counter: 0',
+      'term: (turn.state.currentTerm + 1) as never, counter: 0',
+    ],
+    [
+      'exit token: a node without a notice sends it',
+      'const { noticedLeader } = turn.state;',
+      'const { termLeader: noticedLeader } = turn.state;',
+    ],
+    [
+      'exit token: a later successor never sends it',
+      "(message.reason === 'leaseLive' || ",
+      "(message.reason === 'staleTerm' || ",
+    ],
+    [
+      'exit token: a wrong notice leaves the node without a leader',
+      " || message.reason === 'leaderActive')",
+      ')',
+    ],
+    [
+      'exit token: any lost pre-vote raises the term',
+      "message.reason === 'leaderActive')",
+      'message.reason !== null)',
+    ],
     ['rule exitNotice is not read', '!state.options.rules.exitNotice || ', ''],
     ['a notice is taken by a leader', " || state.role !== 'follower') return;", ') return;'],
     ['a notice of any node is taken', '  if (state.leaderId !== notice.node) return;\n', ''],

@@ -335,12 +335,41 @@ test('exit notice: the same node is followed again as leader of a later term in 
   t.true(node.exitOf('n2', { term: 2, incarnation: 2 }).has('exitNoticed'));
 });
 
-test('exit notice: a round rejected by peers that have not yet received the notice is retried soon', (t) => {
+const exitToken = { leaderId: 'n2', term: 1, counter: 0 };
+
+test('exit notice: the first successor requests votes with a token, which releases voters without a notice', (t) => {
+  const node = followerOf('n2');
+  node.peer('n2').appends({ rank: 0 });
+  const requests = node.exitOf('n2', { term: 1 }).sent;
+  t.is(requests.length, 2);
+  for (const request of requests) t.like(request, { type: 'voteRequest', term: 2, token: exitToken });
+});
+
+for (const reason of ['leaseLive', 'leaderActive'] as const)
+  test(`exit notice: a later successor whose pre-vote is lost to ${reason} campaigns with a token`, (t) => {
+    const node = followerOf('n2');
+    node.exitOf('n2', { term: 1 });
+    node.fire('election');
+    node.peer('n2').answersPreVote({ reason: 'staleLog' });
+    const outcome = node.peer('n3').answersPreVote({ reason });
+    t.like(outcome.event('roundLost'), { phase: 'preVote', retryInMs: 0 });
+    t.like(outcome.sent[0], { type: 'voteRequest', term: 2, token: exitToken });
+  });
+
+test('exit notice: a pre-vote that is lost to a stale log is retried without a new term', (t) => {
   const node = followerOf('n2');
   node.exitOf('n2', { term: 1 });
   node.fire('election');
-  for (const peer of ['n2', 'n3']) node.peer(peer).answersPreVote({ reason: 'leaseLive' });
+  for (const peer of ['n2', 'n3']) node.peer(peer).answersPreVote({ reason: 'staleLog' });
+  t.like(node.state, { currentTerm: 1 });
   t.true(isWithin(0, r, node.remainingMs('election')));
+});
+
+test('without an exit notice, a pre-vote that is lost to leases starts no vote', (t) => {
+  const node = followerOf('n2');
+  node.fire('election');
+  t.deepEqual(node.peer('n3').answersPreVote({ reason: 'leaseLive' }).sent, []);
+  t.like(node.state, { currentTerm: 1 });
 });
 
 test('exit notice: a learner forgets the leader and arms nothing', (t) => {

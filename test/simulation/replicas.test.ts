@@ -5,12 +5,13 @@
 import test from 'ava';
 import { fixedDelay } from '../../src/options/delay.js';
 import { coreOptions } from '../../src/options/cluster-options.js';
-import { asNodeId, type NodeId } from '../../src/raft/brands.js';
+import { asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { Outcome } from '../../src/raft/effects.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { CoreOptions } from '../../src/raft/options.js';
 import { injectFault, type Fault } from '../../src/simulation/faults.js';
 import { planHistory, runHistory } from '../../src/simulation/history.js';
+import { timeAt } from '../../src/simulation/node.js';
 import { Replicas } from '../../src/simulation/replicas.js';
 import { SafetyChecker } from '../../src/simulation/safety.js';
 import { joinObservers } from '../../src/simulation/observer.js';
@@ -26,7 +27,7 @@ class Group {
   readonly replies: Outcome[] = [];
   #replicas!: Replicas;
 
-  constructor(count: number, core: Partial<CoreOptions> = {}, isUpgrade = false) {
+  constructor(count: number, core: Partial<CoreOptions> = {}, isUpgrade = false, exitSocketShare = 0) {
     const voters = Array.from({ length: count }, (_, at) => asNodeId(`n${at + 1}`));
     this.world = new World(
       {
@@ -36,6 +37,7 @@ class Group {
         linkDelay: fixedDelay(0.5),
         storeDelay: fixedDelay(1),
         exitNoticeDelayMs: Number.POSITIVE_INFINITY,
+        exitSocketShare,
         mailbox: { control: 1024, data: 1024 },
       },
       joinObservers([
@@ -76,6 +78,15 @@ class Group {
     this.world.changeMembers(n1, { voters, learners: [] }, configuration);
   }
 
+  /** Gives a follower an exit notice for the leader `n1`, whether or not that has exited. */
+  notifyExit(id: NodeId): void {
+    const node = this.world.node(id);
+    const arrived = timeAt(node, this.world.nowNs);
+    node.mailbox.offer({ type: 'peerExited', node: n1, incarnation: 1, term: asTerm(1), arrived });
+    // A node reads its mailbox when a stall ends.
+    this.world.stall(id, 0.001);
+  }
+
   writtenMs(id: NodeId): number | undefined {
     return this.world.node(id).disk.hardState.promiseMs;
   }
@@ -90,6 +101,36 @@ test('a leader with a long timeout keeps voters with a short one, and stops acti
   t.is(group.writtenMs(n2), T);
   group.strike(cutFirst, 2 * T);
   t.is(group.acting, 'n2@2');
+});
+
+test('without exit sockets, the followers of a killed leader wait for their leases', (t) => {
+  const group = new Group(3);
+  group.world.crash(n1);
+  t.true(group.msUntilActs(n2) > 0.8 * T);
+});
+
+test('with exit sockets, a service takes over from a killed leader before the leases expire', (t) => {
+  const group = new Group(3, { electionTimeoutMs: 20 * T }, false, 1);
+  group.world.crash(n1);
+  t.true(group.run(200 * T, () => group.acting !== '') < 6 * T);
+});
+
+for (const count of [3, 5])
+  for (const [rank, id] of [n2, n3].entries())
+    test(`of ${count} replicas, one exit notice is enough, to the successor of rank ${rank}`, (t) => {
+      const group = new Group(count);
+      group.world.crash(n1);
+      group.notifyExit(id);
+      t.true(group.msUntilActs(id) < 0.2 * T);
+    });
+
+test('an exit notice for a leader that is merely cut off lets two services act: a closed connection is no proof', (t) => {
+  const group = new Group(3);
+  group.strike(cutFirst);
+  group.notifyExit(n2);
+  t.throws(() => group.run(T), {
+    message: /n1 and n2 both accept|n2 and n1 both accept|still acts as leader/u,
+  });
 });
 
 test('a granted lease survives two restarts with a shorter timeout', (t) => {

@@ -8,6 +8,7 @@ import { asNodeId, asTerm, type NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
 import {
+  drawExitSocketShare,
   drawFaults,
   drawInt,
   pick,
@@ -116,8 +117,9 @@ export function planMembers(
 } {
   const timeoutMs = 100 + drawInt(random, 201);
   const adaptiveTimeout = { minMs: timeoutMs, maxMs: 2 * timeoutMs, holdMs: 500, halfLifeMs: 100 };
+  const seed = drawUint32(random);
   const world: WorldOptions = {
-    seed: drawUint32(random),
+    seed,
     configuration: drawFounding(random, firstNames(founders)),
     core: coreOptions({
       electionTimeoutMs: timeoutMs,
@@ -129,6 +131,7 @@ export function planMembers(
     storeDelay: drawInt(random, 2) === 0 ? fixedDelay(0) : { type: 'uniform', minMs: 0, maxMs: 3 },
     // A process announces its exit unless it is killed.
     exitNoticeDelayMs: pick(random, [0.2, Number.POSITIVE_INFINITY]),
+    exitSocketShare: drawExitSocketShare(seed),
     mailbox: { control: 1024, data: 1024 },
     ...(drawInt(random, 2) === 0 ? {} : { snapshotAfter: 2 + drawInt(random, 12) }),
   };

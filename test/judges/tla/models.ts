@@ -11,6 +11,8 @@ const trials = [
   ['Figure8', 'IsOfOwnTerm <- Always', 'LeaderCompleteness'],
   ['Disks', 'MayLeave <- Always', 'LeaderCompleteness'],
   ['Leases', 'OwesLease <- Never', 'LeasesProtect'],
+  ['Exits', 'HasExited <- Always', 'LeasesProtect'],
+  ['Exits', 'MayRelease <- Always', 'LeasesProtect'],
   ['Reads', 'IsProven <- Always', 'FreshReads'],
   ['Joint', 'IsQuorum <- IsNewMajority', 'ElectionSafety'],
   ['Founder', 'OwnsName <- Always', 'LeaderCompleteness'],

@@ -223,7 +223,11 @@ class Recorder implements WorldObserver {
   /** The specification derives all other messages itself. */
   #takeMessage(node: SimulatedNode, message: Message): void {
     const { to } = message;
-    if (message.type === 'timeoutNow') this.#add(node, 'HandOver', { to });
+    if (message.type === 'voteRequest' && message.token !== null) {
+      // The requests of a round follow the event that opened it.
+      const line = this.lines.at(-1);
+      if (line?.action === 'Stand') line['token'] = message.token.term;
+    } else if (message.type === 'timeoutNow') this.#add(node, 'HandOver', { to });
     else if (message.type === 'snapshotPartReply')
       this.#add(node, 'ConfirmSnapshot', { index: message.installed ? message.position.index : 0 });
     else if (message.type === 'appendEntries') {
@@ -241,7 +245,8 @@ class Recorder implements WorldObserver {
     switch (event.type) {
       case 'roundOpened':
         if (input.type === 'message' && input.message.type === 'timeoutNow') break;
-        this.#add(node, event.phase === 'vote' ? 'Stand' : 'AskPreVote');
+        if (event.phase === 'vote') this.#add(node, 'Stand', { token: 0 });
+        else this.#add(node, 'AskPreVote');
         break;
       case 'roundLost':
         if (!impliedReasons.has(event.reason)) this.#add(node, 'CloseRound');
