@@ -32,6 +32,7 @@ const slow = new Set([
   'idle-false-elections.js',
   'busy-false-elections.js',
   'cpu-starvation.js',
+  'killed-leader.js',
   'soak.js',
   'starved-replicas.js',
   'stress.js',

@@ -42,7 +42,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       .concat('replica/replacement.test.js'),
   mandate: ['simulation/replicas.test.js', 'mandate/lease-manager.test.js', 'mandate/mandates.test.js'],
   machine: ['sessions', 'state-machine-host', 'halt', 'outcomes'].map((name) => `machine/${name}.test.js`),
-  network: ['network/admission.test.js'],
+  network: ['network/admission.test.js', 'network/exit-socket.test.js'],
   replica: ['replica/replacement.test.js'],
   storage: [
     ...'wal/segment wal/log-writer wal/read-log wal/create-log snapshot-file memory-store'.split(' '),

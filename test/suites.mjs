@@ -47,6 +47,7 @@ const essential = [
   'package.long',
   'readme.long',
   'released/replicas.long',
+  'replica/exit-sockets.long',
   'replica/members.long',
   'replica/processes.long',
   'replica/recovery.long',

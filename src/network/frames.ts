@@ -4,6 +4,7 @@ import type { FlatMessage } from '../base/flat-entries.js';
 import { safeFrameBytes, maxFrameBytes, maxFrameDepth } from '../base/limits.js';
 import type { Term } from '../raft/brands.js';
 import { isCount, isRecord } from '../base/guards.js';
+import { isExitSocketRequest, type ExitSocketRequest } from './exit-socket/protocol.js';
 import { fillIn, type Version } from './versions.js';
 
 export type Frame =
@@ -17,6 +18,8 @@ export type Frame =
    * timeout.
    */
   | { readonly type: 'goodbye'; readonly incarnation: number; readonly term: Term }
+  /** Asks the receiver to open an exit socket. It is sent only to a peer whose hello has `exitSocket`. */
+  | { readonly type: 'exitSocket'; readonly request: ExitSocketRequest }
   /** A message to or from one of the remote node's ports. */
   | { readonly type: 'port'; readonly port: PortName; readonly data: unknown };
 
@@ -59,7 +62,7 @@ function frameOf(
   negotiated: string,
   known: readonly Version[],
 ): Frame | null {
-  const { type, messages, atMs, peerMs, incarnation, term, port, data } = value;
+  const { type, messages, atMs, peerMs, incarnation, term, request, port, data } = value;
   switch (type) {
     case 'deliver':
       return Array.isArray(messages) && messages.every(isDelivery)
@@ -77,6 +80,8 @@ function frameOf(
       return isTime(atMs) && isTime(peerMs) ? { type, atMs, peerMs } : null;
     case 'goodbye':
       return isCount(incarnation) && isCount(term) ? { type, incarnation, term: term as Term } : null;
+    case 'exitSocket':
+      return isExitSocketRequest(request) ? { type, request } : null;
     case 'port':
       return port === 'control' || port === 'requests' || port === 'events' ? { type, port, data } : null;
     default:

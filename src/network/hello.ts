@@ -10,6 +10,7 @@ import type { Generation } from '../raft/configuration.js';
 import type { LogPosition } from '../raft/log.js';
 import { isCount, isRecord } from '../base/guards.js';
 import { isGeneration, isPosition } from '../storage/parse-stored.js';
+import { isExitSocketSupport, type ExitSocketSupport } from './exit-socket/protocol.js';
 
 export interface Hello {
   readonly group: string;
@@ -23,6 +24,8 @@ export interface Hello {
    * it.
    */
   readonly life?: { readonly name: string; readonly term: Term };
+  /** Replicas only: the exit sockets that the sender can open. Older versions omit it. */
+  readonly exitSocket?: ExitSocketSupport;
   /** The client only wants the server's hello or refusal, and disconnects after the handshake. */
   readonly onlyAsks?: boolean;
   /** Set when a member of a recovered group connects to a process that the recovery may have excluded. */
@@ -75,6 +78,7 @@ function isHello(value: unknown): value is Hello {
     isAddress(value['address']) &&
     typeof value['store'] === 'string' &&
     (value['life'] === undefined || isLife(value['life'])) &&
+    (value['exitSocket'] === undefined || isExitSocketSupport(value['exitSocket'])) &&
     isCount(value['incarnation']) &&
     value['incarnation'] >= 1 &&
     (value['generation'] === undefined || isGeneration(value['generation'])) &&

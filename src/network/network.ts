@@ -3,6 +3,7 @@
  * opened and receives on those that its peers opened, so simultaneous connects never conflict. It runs in the
  * supervisor thread, so that a busy service cannot delay heartbeats.
  */
+import type { Socket } from 'node:net';
 import type { Delivery } from '../actor/protocol.js';
 import { sharedNowMs } from '../actor/clock.js';
 import { Throttle } from '../actor/throttle.js';
@@ -16,6 +17,7 @@ import { isSuperseded, refuseDuplicate } from './admission.js';
 import { callbackAddress } from './callback.js';
 import type { PeerHistory } from './peer-history.js';
 import { PeerServer, type GroupHealth, type InboundConnection } from './peer-server.js';
+import type { ExitSocketRequest, ExitSocketSupport } from './exit-socket/protocol.js';
 import type { Frame } from './frames.js';
 import type { Hello } from './hello.js';
 import { Peer, type LinkStatus } from './peer.js';
@@ -42,6 +44,8 @@ export interface NetworkInit {
   /** The addresses from the options. The process connects to all of them until it knows the membership. */
   readonly addresses?: Readonly<Record<string, string>>;
   readonly versions?: readonly Version[];
+  /** The exit sockets that the hello offers. */
+  readonly exitSocket?: ExitSocketSupport | undefined;
 }
 
 /** One incarnation of a node in another process, as a destination for the router. */
@@ -69,7 +73,11 @@ interface Listener {
    */
   onCall(inbound: InboundConnection, frame: Extract<Frame, { type: 'port' }>): void;
   onAnswer(from: NodeId, frame: Extract<Frame, { type: 'port' }>): void;
-  onConnected(id: NodeId, incarnation: number): void;
+  onConnected(id: NodeId, incarnation: number, hello: Hello): void;
+  /** Receives a peer's request that the current incarnation open an exit socket. */
+  onExitSocketRequest?(from: NodeId, request: ExitSocketRequest): void;
+  /** Takes over an inbound TCP exit socket. */
+  readonly onExitSocket?: (socket: Socket, greeting: string) => void;
   onLost(id: NodeId, why: string): void;
   /** Called when a peer reports that the local store is an old copy. */
   onOldCopy?(by: NodeId, detail: string): void;
@@ -117,6 +125,7 @@ export class Network {
       onRefused: (refusal) => this.#reportRefusal(refusal, null),
       introduce: listener.introduce,
       health: listener.health,
+      onExitSocket: listener.onExitSocket,
     });
   }
 
@@ -164,7 +173,7 @@ export class Network {
    * @param term The term in a replica's store.
    */
   join(incarnation: number, term?: Term): void {
-    const { group, id, store } = this.#init;
+    const { group, id, store, exitSocket } = this.#init;
     this.#disconnectAll();
     this.#hello = {
       group,
@@ -172,6 +181,7 @@ export class Network {
       address: this.#address,
       store,
       ...(term === undefined ? {} : { life: { name: crypto.randomUUID(), term } }),
+      ...(exitSocket === undefined ? {} : { exitSocket }),
       incarnation,
       configured: this.#members.position,
     };
@@ -218,7 +228,7 @@ export class Network {
         // If `#meet` found a different store, it closed this peer, whose other connection may still lead to
         // the old store. Reconnect.
         if (this.#peers.get(id) !== peer) this.#connect(id, peer.address);
-        else if (peer.isConnected) this.#listener.onConnected(id, met.incarnation);
+        else if (peer.isConnected) this.#listener.onConnected(id, met.incarnation, met);
       },
       onFrame: (frame) => {
         if (frame.type === 'port' && this.#peers.get(id) === peer) this.#listener.onAnswer(id, frame);
@@ -242,6 +252,13 @@ export class Network {
   /** Sends a message to a port of the peer's node. Returns false if the peer is not connected. */
   sendRequest(id: NodeId, frame: Extract<Frame, { type: 'port' }>): boolean {
     return this.#peers.get(id)?.sendUnbounded('bulk', frame) ?? false;
+  }
+
+  /** Asks a peer to open an exit socket. Returns false if the peer is not connected. */
+  requestExitSocket(id: NodeId, request: ExitSocketRequest): boolean {
+    const peer = this.#peers.get(id);
+    // A connection that is still being opened may lead to an older version, which does not know this frame.
+    return peer?.isConnected === true && peer.sendUnbounded('control', { type: 'exitSocket', request });
   }
 
   /**
@@ -411,6 +428,10 @@ export class Network {
       case 'goodbye':
         // A peer may only announce the end of the incarnation that opened this connection.
         if (frame.incarnation === incarnation) this.#listener.onGoodbye(inbound.hello, frame.term);
+        return;
+      case 'exitSocket':
+        if (frame.request.life === this.#hello?.life?.name)
+          this.#listener.onExitSocketRequest?.(id, frame.request);
         return;
       case 'port':
         return this.#listener.onCall(inbound, frame);

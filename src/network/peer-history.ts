@@ -7,7 +7,7 @@ import type { Delivery } from '../actor/protocol.js';
 import { isAddress } from '../options/address.js';
 import { maxNodes } from '../base/limits.js';
 import { isNodeId } from '../options/cluster-options.js';
-import type { NodeId } from '../raft/brands.js';
+import { asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSameStore } from '../raft/configuration.js';
 import { isCount, isRecord } from '../base/guards.js';
 import { isLife, type Hello } from './hello.js';
@@ -42,6 +42,11 @@ export class PeerHistory {
    */
   addressOf(id: NodeId, store: string | undefined): string | undefined {
     return this.#all.findLast((seen) => seen.id === id && isSameStore(seen.store, store))?.address;
+  }
+
+  /** The highest term that this store is known to have written. */
+  termOf(hello: Hello): Term {
+    return asTerm(this.#find(hello)?.term ?? 0);
   }
 
   /** Refuses a peer whose store is provably an old copy. Returns null otherwise. */

@@ -9,6 +9,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import { sharedNowMs } from '../actor/clock.js';
 import type { Address } from '../options/address.js';
 import { maxControlFrameBytes, maxFrameBytes, maxUnreadBytes } from '../base/limits.js';
+import { exitSocketPath, greetingHeader } from './exit-socket/protocol.js';
 import { readFrame, writeFrame, type Frame } from './frames.js';
 import { receiveFrames } from './receive-frames.js';
 import { helloHeader, pingsWith, readHello, writeHello, type Hello } from './hello.js';
@@ -46,6 +47,8 @@ interface ServerHooks {
   /** Handles a frame. Throws if it is malformed, which closes the connection. */
   onFrame(inbound: InboundConnection, frame: Frame): void;
   onRefused(refusal: Refusal): void;
+  /** Takes over a TCP exit socket, and must close it. If omitted, such connections are refused. */
+  readonly onExitSocket?: ((socket: Socket, greeting: string) => void) | undefined;
   /** Returns the response to `GET /` for a client with a trusted certificate. It may return a promise. */
   introduce(certified: CertifiedName | null): unknown;
   /**
@@ -124,6 +127,10 @@ export class PeerServer {
   }
 
   #handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    const { onExitSocket } = this.#hooks;
+    // The greeting holds a secret that only an accepted peer was sent.
+    if (request.url === exitSocketPath && onExitSocket !== undefined)
+      return onExitSocket(request.socket, String(request.headers[greetingHeader]));
     const endpoint = this.#endpoints.get(request.url);
     const hello = readHello(request.headers[helloHeader]);
     const refusal = this.#refuse(request, hello);

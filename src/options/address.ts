@@ -39,7 +39,7 @@ export function isAddress(value: unknown): value is string {
 }
 
 /** Returns null if the string is not a valid address. */
-function parseAddress(text: string): Address | null {
+export function parseAddress(text: string): Address | null {
   const found = /^(?:\[(?<six>[\da-f:.]+)\]|(?<name>[\w.-]+)):(?<port>\d{1,5})$/iu.exec(text)?.groups;
   // The URL parser rejects numeric hosts that are not valid IP addresses.
   if (found === undefined || !URL.canParse(`ws://${text}`)) return null;

@@ -286,8 +286,8 @@ const coreTable = {
         about: 'a candidate requests votes while it persists its own vote',
       },
       /**
-       * The supervisor notifies the other nodes when a node's thread exits, so they need not wait for the
-       * election timeout.
+       * The supervisor notifies the other nodes when a node's thread or a replica's process exits, so they
+       * need not wait for the election timeout.
        */
       exitNotice: {
         type: 'switch',

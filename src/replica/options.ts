@@ -91,6 +91,21 @@ const table = {
     defaultText: 'required',
   },
   /**
+   * How peers learn at once that this replica's process has died, instead of waiting for the election timeout.
+   * `'local'` uses a Unix socket or named pipe to the peers on the same machine. `'tcp'` also uses a direct TLS
+   * connection to the other peers that set it, and assumes that nothing between two machines forges the
+   * orderly end (FIN) of such a connection. `rules: { exitNotice: false }` turns both off.
+   *
+   * @default 'local'
+   */
+  exitSocket: {
+    type: 'choice',
+    of: ['local', 'tcp'],
+    default: 'local',
+    about:
+      'which peers notice the death of this process at once: local (the same machine) or tcp (also other machines)',
+  },
+  /**
    * How long the service may block its event loop before the replica gives up leadership, in ms.
    *
    * @default 10000
@@ -225,6 +240,8 @@ export interface ResolvedReplicaOptions {
   readonly listen: Address;
   /** The folder that holds the term, vote, log and snapshots. */
   readonly dataDir: string;
+  /** Whether exit sockets connect only peers on the same machine, or also other peers over TCP. */
+  readonly exitSocket: 'local' | 'tcp';
   /** How long the service may block its event loop before the replica gives up leadership, in ms. */
   readonly hostPatienceMs: number;
   /** How long the `lead` callback may run after its signal aborts in a graceful shutdown, in ms. */
@@ -257,6 +274,8 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
   const address = addresses.get(id);
   if (address === undefined)
     return refuseOption('id', id, `to be one of \`members\` (${[...addresses.keys()].join(', ')})`);
+  if (rest.exitSocket === 'tcp' && tls === null)
+    refuseOption('exitSocket', 'tcp', "to be 'local' without `tls`, where all members are on this machine");
   warnOfLoopback(addresses);
   const node = resolveClusterOptions({
     electionTimeoutMs: defaultTimeoutMs,

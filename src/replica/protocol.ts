@@ -2,6 +2,8 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { FromSupervisor } from '../cluster/protocol.js';
 import type { SupervisedNode } from '../cluster/protocol.js';
+import type { ExitSocketOrder } from '../network/exit-socket/holder.js';
+import type { ExitSocketKind } from '../network/exit-socket/protocol.js';
 import type { LinkStatus } from '../network/peer.js';
 import type { Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
@@ -28,6 +30,8 @@ export type FromReplica =
   | FromSupervisor
   /** A warning for the service's process to emit. */
   | { readonly type: 'warning'; readonly message: string }
+  /** The service's thread must open an exit socket. */
+  | { readonly type: 'openExitSocket'; readonly order: ExitSocketOrder }
   /** The service may act as leader of this term. */
   | { readonly type: 'mandateBegan'; readonly term: Term; readonly offsets: ClockOffsets }
   /** The service must stop acting as leader, and confirm that it has. */
@@ -39,6 +43,7 @@ export interface ProcessStatus {
   /** Why the node is not participating in the group, or null if it is. */
   readonly waitsFor: string | null;
   readonly links: readonly LinkStatus[];
+  readonly exitSockets: Readonly<Record<string, ExitSocketKind>>;
   /** The number of connections and frames that this replica has refused. */
   readonly refused: number;
   readonly version: string;

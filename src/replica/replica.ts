@@ -16,6 +16,7 @@ import { SupervisorThread, type SupervisorCall } from '../cluster/client/supervi
 import { ElectorateError } from '../base/errors.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import type { Applicant } from '../network/admission.js';
+import { ExitSocketHolder } from '../network/exit-socket/holder.js';
 import type { LinkStatus } from '../network/peer.js';
 import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
@@ -65,6 +66,11 @@ export interface ReplicaStatus {
   readonly supervised: SupervisedNode;
   /** The state of the connection to each peer. */
   readonly links: readonly LinkStatus[];
+  /**
+   * The peers whose death this replica would notice at once, by id, with the kind of their exit socket. For
+   * the other peers it waits for the election timeout.
+   */
+  readonly exitSockets: Readonly<Record<string, 'local' | 'tcp'>>;
   /** The number of connections and frames that this replica has refused. */
   readonly refused: number;
   /** The version of electorate that this replica runs. */
@@ -101,6 +107,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   readonly #mandates: Mandates;
   readonly #work: LeaderWork;
   readonly #nodes: Nodes;
+  readonly #exitSockets = new ExitSocketHolder();
   readonly #forgetExit: () => void;
   readonly #cancelWait: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   #forgetSignals: (() => void) | null = null;
@@ -129,6 +136,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
         onExited: (error) => {
           this.#forgetExit();
           this.#end(error);
+          // The signal has aborted and no mandate can follow, so the peers may elect a leader at once.
+          this.#exitSockets.close();
         },
       },
     );
@@ -461,6 +470,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
         return this.#addIncarnation(message);
       case 'warning':
         return process.emitWarning(message.message, 'ElectorateWarning');
+      case 'openExitSocket':
+        return void this.#exitSockets.open(message.order).catch(() => {});
       case 'mandateBegan':
         this.#mandates.begin(message.term, message.offsets);
         return this.#work.notify();

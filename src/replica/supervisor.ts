@@ -20,10 +20,13 @@ import { ElectorateError, messageOf } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import { fullDiskRetryMs } from '../base/limits.js';
 import type { Applicant } from '../network/admission.js';
+import { machineId, type ExitSocketRequest } from '../network/exit-socket/protocol.js';
+import { ExitWatcher } from '../network/exit-socket/watcher.js';
 import type { Hello } from '../network/hello.js';
 import { Keyring, trustingHost } from '../network/keyring.js';
 import { Network, type RemoteIncarnation } from '../network/network.js';
 import { PeerHistory } from '../network/peer-history.js';
+import { parseAddress } from '../options/address.js';
 import { coreOptions } from '../options/cluster-options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSoleVoter, type Configuration } from '../raft/configuration.js';
@@ -64,6 +67,8 @@ export class ReplicaSupervisor {
   readonly #waited: WaitOutcome;
   readonly #router: Router<RemoteIncarnation | NodeIncarnation>;
   readonly #network: Network;
+  /** Null if the rule `exitNotice` is off. */
+  readonly #exitWatcher: ExitWatcher | null;
   readonly #node: NodeSupervisor;
   readonly #generations: Generations;
   readonly #leaseManager: LeaseManager;
@@ -100,11 +105,7 @@ export class ReplicaSupervisor {
     this.#waited = waited;
     const { store, lease } = init;
     this.#keyring =
-      init.options.credentials &&
-      new Keyring(init.options.credentials, (member) => [
-        init.options.members[member],
-        this.#network.members.configuration.places?.[member]?.address,
-      ]);
+      init.options.credentials && new Keyring(init.options.credentials, (member) => this.#listedAt(member));
     const options = { ...init.options, credentials: this.#keyring };
     const { id, group, members, node, dataDir } = options;
     this.#init = { ...init, options };
@@ -156,8 +157,19 @@ export class ReplicaSupervisor {
     });
     const address = members[id] ?? '';
     const { credentials } = options;
+    const exitSocket = node.rules.exitNotice
+      ? { machine: machineId(), tcp: options.exitSocket === 'tcp' }
+      : undefined;
+    this.#exitWatcher =
+      exitSocket === undefined
+        ? null
+        : new ExitWatcher(exitSocket, {
+            request: (peer, request) => this.#network.requestExitSocket(peer, request),
+            onExit: (peer) =>
+              this.#node.peerExited(peer.id, peer.incarnation, sightings.termOf(peer), peer.store),
+          });
     this.#network = new Network(
-      { group, id, address, store, credentials, addresses: members, history: sightings },
+      { group, id, address, store, credentials, addresses: members, history: sightings, exitSocket },
       inForce(this.#founding),
       {
         onMet: (remote) => this.#meet(remote),
@@ -168,10 +180,14 @@ export class ReplicaSupervisor {
         },
         onCall: (inbound, frame) => this.#ports.call(inbound, frame),
         onAnswer: (from, frame) => this.#ports.answer(from, frame),
-        onConnected: (from, incarnation) => {
+        onConnected: (from, incarnation, hello) => {
           this.#emit({ type: 'connected' }, { node: from, incarnation });
           this.#ports.bridge(from, incarnation);
+          this.#exitWatcher?.watch(hello);
         },
+        onExitSocketRequest: (from, request) => this.#openExitSocket(from, request),
+        onExitSocket: (socket, greeting) =>
+          this.#exitWatcher === null ? socket.destroy() : this.#exitWatcher.acceptTcp(socket, greeting),
         onLost: (from, reason) => {
           this.#ports.unbridge(from);
           this.#emit({ type: 'disconnected', reason }, { node: from });
@@ -264,6 +280,7 @@ export class ReplicaSupervisor {
       node: this.#node.status,
       waitsFor: this.#waitsFor ?? halted ?? this.#stuckCall() ?? cutOff,
       links,
+      exitSockets: this.#exitWatcher?.sockets ?? {},
       refused,
       version: manifest.version,
       certificate,
@@ -352,6 +369,7 @@ export class ReplicaSupervisor {
     await this.#goodbye;
     this.#router.close();
     this.#ports.close();
+    this.#exitWatcher?.close();
     await this.#network.close();
     await this.#monitor?.close();
     this.#leaseManager.close();
@@ -364,6 +382,7 @@ export class ReplicaSupervisor {
    */
   async leave(goodbyeSent: Int32Array): Promise<void> {
     this.#router.close();
+    this.#exitWatcher?.close();
     if (this.#activeIncarnation !== null && !this.#isOldCopy)
       this.#network.sayGoodbye(
         this.#activeIncarnation.incarnation,
@@ -492,6 +511,26 @@ export class ReplicaSupervisor {
     for (const id of [...voters, ...(oldVoters ?? []), ...learners]) this.#router.add(id);
     this.#membersLearnedMs = sharedNowMs();
     this.#network.setMembers(members);
+  }
+
+  /** The addresses that an operator has given a member, in the options and in the log. */
+  #listedAt(member: string): (string | undefined)[] {
+    return [
+      this.#init.options.members[member],
+      this.#network.members.configuration.places?.[member]?.address,
+    ];
+  }
+
+  /** Has the service's thread open the exit socket that a peer has requested. */
+  #openExitSocket(watcher: NodeId, { secret, name }: ExitSocketRequest): void {
+    if (this.#exitWatcher === null) return;
+    if (name !== null)
+      return this.#post({ type: 'openExitSocket', order: { kind: 'local', watcher, secret, name } });
+    const { group, exitSocket } = this.#init.options;
+    const address = parseAddress(this.#network.links.find(({ id }) => id === watcher)?.address ?? '');
+    if (exitSocket !== 'tcp' || this.#keyring === null || address === null) return;
+    const target = { address, group, credentials: this.#keyring.current, listedAt: this.#listedAt(watcher) };
+    this.#post({ type: 'openExitSocket', order: { kind: 'tcp', watcher, secret, ...target } });
   }
 
   #meet(remote: RemoteIncarnation): void {

@@ -11,8 +11,11 @@
  * throw, `stop` shuts down gracefully, and `end HOW` exits without stopping the replica.
  */
 import { EventEmitter, once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
+import type { Worker } from 'node:worker_threads';
 import { sharedNowMs } from '../../src/actor/clock.js';
 import { ElectorateError, Replica, type Mandate, type ReplicaOptions } from '../../src/index.js';
 import type InOrder from './in-order.js';
@@ -35,6 +38,7 @@ const { now } = Date;
 let aheadMs = 0;
 Date.now = () => now() + aheadMs;
 
+const supervisor = once(process, 'worker') as Promise<[Worker]>;
 const replica = await Replica.start<InOrder>({
   ...options,
   stateMachine: new URL('in-order.js', import.meta.url),
@@ -102,14 +106,39 @@ async function count(): Promise<void> {
   }
 }
 
+function block(forMs: number): void {
+  const endMs = sharedNowMs() + forMs;
+  while (sharedNowMs() < endMs);
+  say('unblocked', sharedNowMs());
+}
+
+const descriptors: number[] = [];
+
+/** Takes every free file descriptor, also those that become free later, until `release`. */
+function exhaustDescriptors(): void {
+  takeDescriptors();
+  const timer = setInterval(() => (descriptors.length > 0 ? takeDescriptors() : clearInterval(timer)), 1);
+  say('exhausted');
+}
+
+function takeDescriptors(): void {
+  try {
+    for (;;) descriptors.push(openSync(devNull, 'r'));
+  } catch {
+    // The limit is reached.
+  }
+}
+
 async function listen(): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
     const [word, value = ''] = line.split(' ');
-    if (word === 'block') {
-      const endMs = sharedNowMs() + Number(value);
-      while (sharedNowMs() < endMs);
-      say('unblocked', sharedNowMs());
-    } else if (word === 'status') say('status', JSON.stringify(await replica.status()));
+    if (word === 'block') block(Number(value));
+    else if (word === 'lose-supervisor') {
+      void (await supervisor)[0].terminate();
+      block(Number(value));
+    } else if (word === 'exhaust') exhaustDescriptors();
+    else if (word === 'release') for (const descriptor of descriptors.splice(0)) closeSync(descriptor);
+    else if (word === 'status') say('status', JSON.stringify(await replica.status()));
     else if (word === 'count') say('counted', JSON.stringify(await replica.read(null)));
     else if (word === 'members') void changeMembers(JSON.parse(value) as Record<string, string>);
     else if (word === 'long')

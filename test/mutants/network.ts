@@ -16,6 +16,35 @@ export const network: MutantsByFile = {
       'false',
     ],
   ],
+  'network/exit-socket/watcher.ts': [
+    [
+      'exit socket: a reset is an exit',
+      "socket.on('error', () => {});",
+      "socket.on('error', () => this.#hooks.onExit(watch.peer));",
+    ],
+    ['exit socket: a reset with the greeting is an exit', ' || !watch.isOpen', ''],
+    ['exit socket: it need not be silent', "socket.on('data', () => socket.destroy());", 'socket.resume();'],
+    [
+      'exit socket: a proxy may carry it',
+      " || greeting !== tcpGreeting(watch.secret, socket, 'watcher')",
+      '',
+    ],
+    ['exit socket: TCP without consent of the watcher', ' && this.#own.tcp', ''],
+    ['exit socket: TCP without consent of the holder', 'exitSocket.tcp && ', ''],
+    ['exit socket: it outlives its incarnation', ' && known.life === life?.name', ''],
+    [
+      'exit socket: a lost one is not requested again',
+      'watch.socket === socket && this.#retry(watch)',
+      'null',
+    ],
+  ],
+  'network/exit-socket/local-listener.ts': [
+    ['exit socket: any local process may open it', 'greeting.toString() === secret', 'greeting !== null'],
+  ],
+  'network/exit-socket/tcp-holder.ts': [
+    ['exit socket: the holder ends it in order', 'socket.resetAndDestroy()', 'socket.destroy()'],
+    ['exit socket: the holder answers a FIN with a FIN', 'allowHalfOpen: true', 'allowHalfOpen: false'],
+  ],
   'network/ticker.ts': [
     ['a starved thread drops its connections as quickly', 'nowMs - dueMs > lateMs', 'false'],
   ],

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { Replica, type ReplicaOptions } from '../../src/index.js';
 import type Scripted from '../children/scripted.js';
 import { electorate } from '../cli/electorate.js';
-import { temporaryFolder, Watch } from '../cluster/support.js';
+import { eventually, temporaryFolder, Watch } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { growPastCopy, startWithCopy } from '../replica/old-copy.js';
-import { Processes } from '../replica/processes.js';
+import { endlessLeases, Processes } from '../replica/processes.js';
 import { testRequiring } from '../requirements.js';
 import { buildReleases, fileOf, history, importFrom, releases } from './builds.js';
 
@@ -55,6 +55,26 @@ for (const commit of [first, second])
       t.deepEqual(processes.overlaps, []);
     },
   );
+
+withRelease(
+  `a replica of ${second} has no exit socket, and votes at once for a peer that has one`,
+  async (t) => {
+    await using processes = await Processes.create(endlessLeases);
+    // The jitter keeps the older replica from winning the first election.
+    const older = { program: programOf(second), electionJitterMs: 600_000 };
+    await Promise.all(processes.ids.map((id) => processes.start(id, id === 'c' ? older : {})));
+    const { id: leader } = await processes.reigning();
+    const other = leader === 'a' ? 'b' : 'a';
+    await processes.untilWatched(other, { [leader]: 'local' });
+    for (const id of [other, 'c'])
+      await eventually(async () => (await processes.status(id)).leader?.id === leader);
+    const next = processes.until((_, [word]) => word === 'leads');
+    await processes.kill(leader);
+    await next;
+    t.is((await processes.status('c')).refused, 0);
+    t.deepEqual(processes.overlaps, []);
+  },
+);
 
 withRelease(`beside ${second}, a result that is not strict JSON is no error and no divergence`, async (t) => {
   t.timeout(120_000);

@@ -88,6 +88,18 @@ export class Hosts implements AsyncDisposable {
     );
   }
 
+  /** Makes a host's firewall answer all inbound TCP packets with a reset. */
+  async reject(id: string): Promise<void> {
+    const chain = 'add chain inet firewall inbound { type filter hook input priority 0; }';
+    const rule = 'add rule inet firewall inbound meta l4proto tcp reject with tcp reset';
+    await this.#on(id, `nft 'add table inet firewall; ${chain}; ${rule}'`);
+  }
+
+  /** Aborts a host's TCP connections, which sends a reset to the other end of each. Fails if it aborts none. */
+  async resetConnections(id: string): Promise<void> {
+    await this.#on(id, 'test -n "$(ss --no-header --kill --tcp state established)"');
+  }
+
   async heal(): Promise<void> {
     const chain = 'add chain bridge faults links { type filter hook forward priority 0; }';
     await this.#on('switch', `nft 'add table bridge faults; ${chain}; flush chain bridge faults links'`);

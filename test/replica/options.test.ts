@@ -44,6 +44,8 @@ test('each invalid option is named in its error', (t) => {
     ['rules.restartWait', { rules: { restartWait: false } }],
     ['rules.lease', { rules: { lease: false } }],
     ['hostPatienceMs', { hostPatienceMs: 0 }],
+    ['exitSocket', { exitSocket: 'unix' }],
+    ['exitSocket', { exitSocket: 'tcp' }],
     ['windUpMs', { windUpMs: -1 }],
     ['tls.ca', { tls: { cert: '', key: '' } }],
   ] as const)

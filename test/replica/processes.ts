@@ -4,13 +4,14 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { sharedNowMs } from '../../src/actor/clock.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { ReplicaStatus } from '../../src/replica/replica.js';
 import type { Counts } from '../children/in-order.js';
-import { temporaryFolder } from '../cluster/support.js';
+import { eventually, temporaryFolder } from '../cluster/support.js';
 import { Clients } from '../evidence/lives.js';
 import { freePorts } from '../network/support.js';
 
@@ -43,16 +44,21 @@ export interface Place {
   readonly command?: readonly string[];
 }
 
-async function onThisMachine(ids: readonly string[]): Promise<Readonly<Record<string, Place>>> {
-  const ports = await freePorts(3);
-  return Object.fromEntries(ids.map((id, at) => [id, { address: `127.0.0.1:${ports[at]}` }]));
-}
+/** With these options no lease expires during a test, so only an exit notice can replace a leader. */
+export const endlessLeases = {
+  electionTimeoutMs: 600_000,
+  heartbeatMs: 50,
+  electionJitterMs: 300,
+  voteTimeoutMs: 2_000,
+} as const;
 
 export class Processes implements AsyncDisposable {
   static readonly ids: readonly string[] = ['a', 'b', 'c'];
   readonly ids: readonly string[] = Processes.ids;
   readonly path: string;
   readonly reigns: Reign[] = [];
+  /** The replica of each `exitNoticed` event. */
+  readonly noticed: string[] = [];
   readonly #options: Options;
   readonly #places: Readonly<Record<string, Place>>;
   readonly credentials: ReadonlyMap<string, Credentials>;
@@ -75,13 +81,18 @@ export class Processes implements AsyncDisposable {
     this.#folder = folder;
   }
 
+  static async onThisMachine(): Promise<Readonly<Record<string, Place>>> {
+    const ports = await freePorts(3);
+    return Object.fromEntries(Processes.ids.map((id, at) => [id, { address: `127.0.0.1:${ports[at]}` }]));
+  }
+
   /** Prepares three processes with mutual TLS, without starting them. */
   static async create(options: Options = {}, places?: Readonly<Record<string, Place>>): Promise<Processes> {
     const authority = await makeAuthority('g', 1);
     const credentials = new Map<string, Credentials>();
     for (const id of Processes.ids)
       credentials.set(id, await makeCredentials(authority, { group: 'g', id, days: 1 }));
-    const found = places ?? (await onThisMachine(Processes.ids));
+    const found = places ?? (await Processes.onThisMachine());
     return new Processes(options, found, credentials, await temporaryFolder());
   }
 
@@ -187,6 +198,20 @@ export class Processes implements AsyncDisposable {
     return (await this.ask(id, 'status', 'status')) as ReplicaStatus;
   }
 
+  /** Waits until a replica has exactly these exit sockets. */
+  async untilWatched(id: string, sockets: ReplicaStatus['exitSockets']): Promise<void> {
+    await eventually(async () => isDeepStrictEqual((await this.status(id)).exitSockets, sockets));
+  }
+
+  /** Waits until each replica follows the leader and has an exit socket of this kind from every peer. */
+  async untilAllWatch(kind: 'local' | 'tcp'): Promise<void> {
+    for (const id of this.ids) {
+      const peers = this.ids.filter((other) => other !== id);
+      await this.untilWatched(id, Object.fromEntries(peers.map((peer) => [peer, kind])));
+      await eventually(async () => (await this.status(id)).node?.leaderId === this.leader);
+    }
+  }
+
   /** Lists the writes that are lost or applied twice, as read from this replica. A correct run has none. */
   async wrongWrites(id: string): Promise<string[]> {
     // The clients keep writing, so writes acknowledged from now on may be missing from the read.
@@ -266,6 +291,7 @@ export class Processes implements AsyncDisposable {
   #hear(id: string, words: readonly string[]): void {
     const [word, term, ms] = words;
     if (word === 'leads') this.reigns.push({ id, term: Number(term), fromMs: Number(ms), untilMs: Infinity });
+    if (word === 'noticed') this.noticed.push(id);
     if (word === 'acknowledged') this.#acknowledged.set(words[1] ?? '', words.join(' '));
     const ended = this.reigns.find((reign) => reign.id === id && reign.term === Number(term));
     if (word === 'lost' && ended !== undefined) ended.untilMs = Number(ms);

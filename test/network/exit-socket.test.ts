@@ -1,0 +1,274 @@
+/** Both ends of an exit socket in one thread, over real sockets. Only the holder's orderly end is an exit. */
+import { EventEmitter, on, once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import test from 'ava';
+import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import { ExitSocketHolder } from '../../src/network/exit-socket/holder.js';
+import { localAddress, tcpGreeting, type ExitSocketRequest } from '../../src/network/exit-socket/protocol.js';
+import { ExitWatcher } from '../../src/network/exit-socket/watcher.js';
+import { readFrame } from '../../src/network/frames.js';
+import type { Hello } from '../../src/network/hello.js';
+import { PeerServer } from '../../src/network/peer-server.js';
+import { versions } from '../../src/network/versions.js';
+import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
+import { eventually } from '../cluster/support.js';
+
+const host = '127.0.0.1';
+const authority = await makeAuthority('g', 1);
+const credentialsOf = (id: string): ReturnType<typeof makeCredentials> =>
+  makeCredentials(authority, { group: 'g', id, days: 1 });
+const [ofHolder, ofWatcher] = [await credentialsOf('a'), await credentialsOf('b')];
+
+const olderPeer: Hello = {
+  group: 'g',
+  id: asNodeId('a'),
+  address: `${host}:1`,
+  store: 's',
+  incarnation: 1,
+  life: { name: 'first', term: asTerm(0) },
+  configured: { term: asTerm(0), index: asLogIndex(0) },
+};
+const peers = {
+  local: { ...olderPeer, exitSocket: { machine: 'this', tcp: false } },
+  tcp: { ...olderPeer, exitSocket: { machine: 'other', tcp: true } },
+};
+
+/** Replica `b` watches replica `a`. The test carries the requests from one to the other. */
+class Pair implements AsyncDisposable {
+  readonly holder = new ExitSocketHolder();
+  readonly watcher: ExitWatcher;
+  readonly exits: Hello[] = [];
+  readonly requests: ExitSocketRequest[] = [];
+  readonly events = new EventEmitter();
+  /** Replaces the watcher as the receiver of TCP exit sockets. */
+  intercept: ((socket: Socket) => void) | null = null;
+  port = 0;
+  readonly #requests = on(this.events, 'request');
+  readonly #server: PeerServer;
+
+  constructor(tcp = true) {
+    this.watcher = new ExitWatcher(
+      { machine: 'this', tcp },
+      {
+        request: (_, request) => {
+          this.requests.push(request);
+          return this.events.emit('request', request);
+        },
+        onExit: (peer) => {
+          this.exits.push(peer);
+          this.events.emit('exit');
+        },
+      },
+    );
+    this.#server = new PeerServer(ofWatcher, {
+      hello: () => null,
+      versions,
+      validate: () => null,
+      onConnection: () => {},
+      onFrame: () => {},
+      onRefused: () => {},
+      introduce: () => null,
+      onExitSocket: (socket, greeting) => {
+        if (this.intercept === null) this.watcher.acceptTcp(socket, greeting);
+        else this.intercept(socket);
+        this.events.emit('socket', socket);
+      },
+    });
+  }
+
+  static async watch(peer: Hello): Promise<Pair> {
+    const pair = new Pair();
+    pair.port = await pair.#server.open({ host, port: 0 });
+    pair.watcher.watch(peer);
+    return pair;
+  }
+
+  async nextRequest(): Promise<ExitSocketRequest> {
+    return ((await this.#requests.next()).value as [ExitSocketRequest])[0];
+  }
+
+  async answer({ name, secret }: ExitSocketRequest, port = this.port): Promise<void> {
+    const target = { address: { host, port }, group: 'g', credentials: ofHolder, listedAt: [] };
+    const order = { watcher: asNodeId('b'), secret };
+    await this.holder.open(
+      name === null ? { ...order, kind: 'tcp', ...target } : { ...order, kind: 'local', name },
+    );
+  }
+
+  async untilOpen(): Promise<void> {
+    await eventually(async () => 'a' in this.watcher.sockets);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.watcher.close();
+    this.holder.close();
+    await this.#server.close();
+  }
+}
+
+/** Resolves with how the other end has closed the socket: `end`, or an error code. */
+async function endOf(socket: Socket): Promise<string> {
+  return await new Promise((resolve) => {
+    socket.once('end', () => resolve('end')).resume();
+    socket.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code ?? ''));
+  });
+}
+
+/** Returns both ends of a plain TCP connection, which a test can reset. */
+async function tcpConnection(): Promise<{ readonly holding: Socket; readonly watching: Socket }> {
+  const server = createServer({ allowHalfOpen: true }).listen(0, host);
+  await once(server, 'listening');
+  const holding = connect((server.address() as AddressInfo).port, host).on('error', () => {});
+  const [[watching]] = await Promise.all([once(server, 'connection'), once(holding, 'connect')]);
+  server.close();
+  return { holding, watching: watching as Socket };
+}
+
+for (const kind of ['local', 'tcp'] as const)
+  test.serial(`the orderly end of a ${kind} exit socket reports the exit of that incarnation`, async (t) => {
+    await using pair = await Pair.watch(peers[kind]);
+    await pair.answer(await pair.nextRequest());
+    await pair.untilOpen();
+    pair.watcher.watch({ ...peers[kind] });
+    t.deepEqual(pair.watcher.sockets, { a: kind }, 'a reconnect keeps the socket');
+    pair.holder.close();
+    await once(pair.events, 'exit');
+    t.deepEqual(pair.exits, [peers[kind]]);
+    t.deepEqual(pair.watcher.sockets, {});
+  });
+
+test.serial(
+  'no exit socket is requested from an older version, or over TCP unless both ends allow it',
+  async (t) => {
+    await using withTcp = new Pair(true);
+    await using withoutTcp = new Pair(false);
+    withTcp.watcher.watch(olderPeer);
+    withTcp.watcher.watch({ ...olderPeer, exitSocket: { machine: 'other', tcp: false } });
+    withoutTcp.watcher.watch(peers.tcp);
+    t.deepEqual([...withTcp.requests, ...withoutTcp.requests], []);
+  },
+);
+
+test.serial(
+  'a new incarnation gets a new exit socket, and closing the old one reports no exit',
+  async (t) => {
+    await using pair = await Pair.watch(peers.local);
+    await pair.answer(await pair.nextRequest());
+    await pair.untilOpen();
+    const restarted = { ...peers.local, incarnation: 2, life: { name: 'second', term: asTerm(1) } };
+    pair.watcher.watch(restarted);
+    const request = await pair.nextRequest();
+    t.is(request.life, 'second');
+    await pair.answer(request);
+    await pair.untilOpen();
+    pair.holder.close();
+    await once(pair.events, 'exit');
+    t.deepEqual(pair.exits, [restarted]);
+  },
+);
+
+test.serial(
+  'local connections without the secret are closed, and neither block nor fake an exit socket',
+  async (t) => {
+    await using pair = await Pair.watch(peers.local);
+    const request = await pair.nextRequest();
+    const { path, folder } = localAddress(request.name ?? '');
+    const wrong = connect(path);
+    wrong.write(crypto.randomUUID());
+    t.is(await endOf(wrong), 'end');
+    const silent = Array.from({ length: 20 }, () => endOf(connect(path)));
+    await Promise.race(silent);
+    t.deepEqual(pair.watcher.sockets, {});
+    await pair.answer(request);
+    await pair.untilOpen();
+    await Promise.all(silent);
+    t.regex(await endOf(connect(path)), /^(?:ECONNREFUSED|ENOENT)$/u, 'nothing listens any more');
+    t.false(folder !== null && existsSync(folder));
+    t.deepEqual(pair.exits, []);
+  },
+);
+
+test.serial(
+  'a TCP exit socket through a proxy is closed, because its ends see different ports',
+  async (t) => {
+    await using pair = await Pair.watch(peers.tcp);
+    const proxy = createServer((client) => {
+      const server = connect(pair.port, host);
+      for (const [from, to] of [
+        [client, server],
+        [server, client],
+      ] as const)
+        from.on('error', () => to.destroy()).pipe(to);
+    }).listen(0, host);
+    t.teardown(() => proxy.close());
+    await once(proxy, 'listening');
+    const arrived = once(pair.events, 'socket');
+    await pair.answer(await pair.nextRequest(), (proxy.address() as AddressInfo).port);
+    t.true(((await arrived)[0] as Socket).destroyed);
+  },
+);
+
+test.serial('a TCP exit socket with another secret is closed', async (t) => {
+  await using pair = await Pair.watch(peers.tcp);
+  const arrived = once(pair.events, 'socket');
+  await pair.answer({ ...(await pair.nextRequest()), secret: crypto.randomUUID() });
+  t.true(((await arrived)[0] as Socket).destroyed);
+});
+
+for (const [cause, disturb] of Object.entries({
+  'a reset': (socket: Socket) => socket.resetAndDestroy(),
+  'an end after further data': (socket: Socket) => socket.end('?'),
+}))
+  test.serial(`${cause} reports no exit, and the exit socket is requested again`, async (t) => {
+    await using pair = await Pair.watch(peers.tcp);
+    const { secret } = await pair.nextRequest();
+    const { holding, watching } = await tcpConnection();
+    pair.watcher.acceptTcp(watching, tcpGreeting(secret, holding, 'holder'));
+    await pair.untilOpen();
+    disturb(holding);
+    const again = await Promise.race([pair.nextRequest(), once(pair.events, 'exit')]);
+    t.deepEqual(pair.exits, []);
+    t.notDeepEqual(again, pair.requests[0], 'each request has its own secret');
+  });
+
+test.serial('a reset that arrives together with the greeting reports no exit', async (t) => {
+  await using pair = await Pair.watch(peers.tcp);
+  const { secret } = await pair.nextRequest();
+  const { holding, watching } = await tcpConnection();
+  const greeting = tcpGreeting(secret, watching, 'watcher');
+  watching.once('data', () => pair.watcher.acceptTcp(watching, greeting));
+  holding.write(greeting);
+  holding.resetAndDestroy();
+  await new Promise((resolve) => watching.on('error', () => {}).once('close', resolve));
+  t.deepEqual(pair.exits, []);
+});
+
+test.serial('the holder of a TCP exit socket answers an orderly end with a reset', async (t) => {
+  await using pair = await Pair.watch(peers.tcp);
+  pair.intercept = (socket) => socket.end();
+  const ended = once(pair.events, 'socket').then(([socket]) => endOf(socket as Socket));
+  await pair.answer(await pair.nextRequest());
+  t.is(await ended, 'ECONNRESET');
+});
+
+test.serial('the holder resets a TCP exit socket that a newer one replaces', async (t) => {
+  await using pair = await Pair.watch(peers.tcp);
+  const request = await pair.nextRequest();
+  const arrived = once(pair.events, 'socket');
+  await pair.answer(request);
+  const ended = endOf((await arrived)[0] as Socket);
+  await pair.untilOpen();
+  await pair.answer(request);
+  t.is(await ended, 'ECONNRESET');
+  t.deepEqual(pair.exits, []);
+});
+
+test('a request whose name or secret is not a UUID is malformed', (t) => {
+  const request = { life: 'first', secret: crypto.randomUUID(), name: crypto.randomUUID() };
+  const read = (fields: object): unknown =>
+    readFrame(JSON.stringify({ type: 'exitSocket', request: { ...request, ...fields } }), '', versions);
+  t.deepEqual(read({}), { type: 'exitSocket', request });
+  for (const fields of [{ name: '../other' }, { secret: 'two\r\nlines' }, { name: undefined }])
+    t.throws(() => read(fields), { message: /invalid fields/u });
+});
