@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { sharedNowMs } from '../src/actor/clock.js';
-import type { ReplicaOptions } from '../src/index.js';
+import type { ReplicaOptions } from '../src/replica/options.js';
 import { checkTarget, figure, printHeader, size } from './harness.js';
 
 /** The group without exit sockets takes one turn in this many, because its results vary little. */
@@ -99,7 +99,7 @@ else {
 
 /** Runs one replica in a child process. */
 async function serve(options: ReplicaOptions, workFile: string): Promise<void> {
-  const { Replica } = await import('../src/index.js');
+  const { Replica } = await import('../src/replica/replica.js');
   const work = openSync(workFile, 'a');
   process.once('disconnect', () => process.exit());
   const replica = await Replica.start(options);

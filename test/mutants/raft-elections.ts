@@ -138,8 +138,8 @@ export const raftElections: MutantsByFile = {
     ['any refusal ends a pre-vote that only the lost leader could win', "reason !== 'leaseLive'", 'false'],
     [
       'pitfall 26: a lost pre-vote is closed without a retry',
-      "'onlySilentLeft', armRetryWait(turn));",
-      "'onlySilentLeft', 0);",
+      'loss, armRetryWait(turn));',
+      'loss, null);',
     ],
     [
       'a lost pre-vote is not closed',
