@@ -136,16 +136,8 @@ export const raftElections: MutantsByFile = {
     ['a lost pre-vote stays open', 'isImpossible = isLost(round.ballot)', 'isImpossible = false'],
     ['a late lease makes a pre-vote wait for the lost leader', "reason !== 'leaseLive'", 'true'],
     ['any refusal ends a pre-vote that only the lost leader could win', "reason !== 'leaseLive'", 'false'],
-    [
-      'pitfall 26: a lost pre-vote is closed without a retry',
-      'loss, armRetryWait(turn));',
-      'loss, null);',
-    ],
-    [
-      'a lost pre-vote is not closed',
-      '  closeRound(turn);\n  reportLoss(turn, round, isImpossible',
-      '  reportLoss(turn, round, isImpossible',
-    ],
+    ['pitfall 26: a lost pre-vote is closed without a retry', 'loss, armRetryWait(turn));', 'loss, 0);'],
+    ['a lost pre-vote is not closed', '  closeRound(turn);\n  const loss', '  const loss'],
     [
       'rule earlyLoss is not read in a vote',
       '} else if (turn.state.options.rules.earlyLoss && isLost',
