@@ -22,15 +22,22 @@ export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
   if (cells.some(({ cell }) => cell.fault === 'transfer'))
     method.push('After a transfer, writes start once the new leader is observed.');
   const descriptions = new Set(systems.map(({ name, about }) => `${name}: ${about}.`));
-  const resolutions = [...new Set(systems.map(({ name }) => name))].flatMap((name) => {
-    const elections = cells.flatMap((each) => (each.cell.system?.name === name ? each.elections : []));
-    const spans = elections.flatMap(({ resolutionMs }) => resolutionMs ?? []);
-    if (spans.length === 0) return [];
-    const { p50, max } = summarize(spans);
-    return [`${inMs(p50)} for ${name} (max ${inMs(max)})`];
-  });
+  const resolutions = mediansOf(cells, 'resolutionMs');
   if (resolutions.length > 0) method.push(`The median polling error is at most ${listed(resolutions)}.`);
+  const costs = mediansOf(cells, 'observerCpuMs');
+  if (costs.length > 0) method.push(`The observer's median CPU time per election is ${listed(costs)}.`);
   return [...descriptions, `${method.join(' ')} Phases and votes are not observable.`].map((text) =>
     say(text),
   );
+}
+
+/** Returns the median and maximum of a figure for each system that has it. */
+function mediansOf(cells: readonly CellResult[], figure: 'resolutionMs' | 'observerCpuMs'): string[] {
+  return [...new Set(cells.flatMap(({ cell }) => cell.system?.name ?? []))].flatMap((name) => {
+    const elections = cells.flatMap((each) => (each.cell.system?.name === name ? each.elections : []));
+    const values = elections.flatMap((election) => election[figure] ?? []);
+    if (values.length === 0) return [];
+    const { p50, max } = summarize(values);
+    return [`${inMs(p50)} for ${name} (max ${inMs(max)})`];
+  });
 }

@@ -1,34 +1,48 @@
 /**
  * A replica that serves the HTTP requests of the benchmark adapter in `electorate.ts`. It uses only the
- * public API.
+ * public API. It does without `node:http` and `subscribe`, whose CPU time would delay the measured election.
  */
-import { createServer } from 'node:http';
+import { createServer, type Socket } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '../base/errors.js';
+import type { Leader } from '../cluster/leader-view.js';
 import type { ReplicaOptions } from '../replica/options.js';
 import { Replica } from '../replica/replica.js';
 
 /** Serves until the process is killed. */
 export async function serveMember(port: number, options: ReplicaOptions): Promise<void> {
   const replica = await Replica.start(options);
-  // Cache the role, because calling `status()` for every poll would keep the node's thread busy.
-  let leads: boolean | undefined;
-  replica.subscribe(({ node, type }) => {
-    if (node === replica.id && (type === 'elected' || type === 'steppedDown')) leads = type === 'elected';
-  });
-  const { node } = await replica.status();
-  leads ??= node?.role === 'leader';
-  const answer = async (path: string, signal: AbortSignal): Promise<unknown> => {
-    const [, verb, to] = path.split('/');
-    if (verb === 'write') return await replica.propose({ set: 'key', to: 'value' }, { signal });
-    if (verb === 'transfer') return await replica.transferLeadership(to, { signal });
-    return leads;
+  // `status()` would wake two threads for every poll. While there is no leader, all polls share one wait.
+  let leader: Promise<Leader> | null = null;
+  const leads = async (): Promise<boolean> => {
+    leader ??= replica.waitForLeader().finally(() => (leader = null));
+    return (await Promise.race([leader, setImmediate(null)]))?.id === replica.id;
   };
-  createServer(({ url = '' }, response) => {
+  createServer({ noDelay: true }, (socket) => {
     const gone = new AbortController();
-    response.once('close', () => response.writableEnded || gone.abort());
-    answer(url, gone.signal).then(
-      (value) => response.end(JSON.stringify(value)),
-      (error: unknown) => response.writeHead(503).end(messageOf(error)),
-    );
+    const { signal } = gone;
+    socket.on('error', () => {}).on('close', () => gone.abort());
+    onRequest(socket, (path) => {
+      const [, verb, to] = path.split('/');
+      if (verb === 'write') return replica.propose({ set: 'key', to: 'value' }, { signal });
+      return verb === 'transfer' ? replica.transferLeadership(to, { signal }) : leads();
+    });
   }).listen(port, '127.0.0.1');
+}
+
+/** Serves the adapter's requests, which come one at a time and all have the body `{}`. */
+function onRequest(socket: Socket, answer: (path: string) => Promise<unknown>): void {
+  const respond = (status: string, body: string): boolean =>
+    socket.write(`HTTP/1.1 ${status}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
+  let request = '';
+  socket.on('data', (data: Buffer) => {
+    request += data.toString('latin1');
+    if (!request.endsWith('\r\n\r\n{}')) return;
+    const [, path = ''] = request.split(' ', 2);
+    request = '';
+    answer(path).then(
+      (value) => respond('200 OK', JSON.stringify(value)),
+      (error: unknown) => respond('503 Service Unavailable', messageOf(error)),
+    );
+  });
 }

@@ -15,9 +15,10 @@ const member = fileURLToPath(new URL('../../workers/system-member.js', import.me
 export const electorate: System = {
   name: 'electorate',
   canTransfer: true,
+  waitsForTimeout: true,
 
   describe: ({ electionTimeoutMs, heartbeatMs }) =>
-    `version ${manifest.version}, \`electionTimeoutMs: ${electionTimeoutMs}\`, \`heartbeatMs: ${heartbeatMs}\`, no exit notice. ` +
+    `version ${manifest.version}, \`electionTimeoutMs: ${electionTimeoutMs}\`, \`heartbeatMs: ${heartbeatMs}\`, no exit notice or exit socket, so even a killed leader is detected only by the timeout. ` +
     `After the timeout, followers campaign in a fixed order, ${coreOptions().successorSlotMs} ms apart`,
 
   async start({ ids, electionTimeoutMs, heartbeatMs }, { folder, freePort, run, post }) {
@@ -31,6 +32,7 @@ export const electorate: System = {
         stateMachine: new URL('../machine/map.js', import.meta.url).href,
         electionTimeoutMs,
         heartbeatMs,
+        // Other systems get no proof of a leader's death either.
         rules: { exitNotice: false },
       };
       await run(id, process.execPath, [

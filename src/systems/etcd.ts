@@ -17,6 +17,7 @@ const env: Record<string, string> = process.arch === 'arm64' ? { ETCD_UNSUPPORTE
 export const etcd: System = {
   name: 'etcd',
   canTransfer: true,
+  waitsForTimeout: true,
 
   async describe(settings) {
     checkTimes(settings);

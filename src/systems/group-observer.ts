@@ -19,6 +19,9 @@ export const askEveryMs = 5;
 /** The timeout for one call, so that hanging calls do not exhaust the sockets. */
 const callLimitMs = 2000;
 
+/** Calls that start within this time share a signal, and so time out together. */
+const shareSignalMs = 200;
+
 const retryMs = 25;
 
 export interface Successor {
@@ -57,20 +60,24 @@ export class GroupObserver {
 
   /** Resolves with the first of these members that reports being the leader. */
   successor(ids: readonly string[], outer: AbortSignal): Promise<Successor> {
-    const ask = async (id: string, signal: AbortSignal): Promise<Successor> => {
-      let deniedMs: number | null = null;
-      for (let lateMs = 0; ;) {
-        const askedMs = sharedNowMs();
-        const leads = await this.#leads(id, signal);
-        const seenMs = sharedNowMs();
-        if (leads === true) return { id, seenMs, deniedMs, lateMs };
-        if (leads === false) deniedMs = askedMs;
-        const dueMs = Math.max(seenMs, askedMs + askEveryMs);
-        await pause(dueMs - seenMs, signal);
-        lateMs = Math.max(0, sharedNowMs() - dueMs - timerSlackMs());
+    const deniedMs = new Map<string, number>();
+    /** The signal of each member's outstanding poll. An adapter may ignore it and never respond. */
+    const outstanding = new Map<string, AbortSignal>();
+    const poll = async (id: string, { signal, lateMs, finish }: Tick<Successor>): Promise<void> => {
+      const askedMs = sharedNowMs();
+      outstanding.set(id, signal);
+      try {
+        if (await this.#group.leads(id, signal))
+          finish({ id, seenMs: sharedNowMs(), deniedMs: deniedMs.get(id) ?? null, lateMs });
+        else deniedMs.set(id, askedMs);
+      } catch (error) {
+        this.#note(`the leadership check on ${id}`, error);
       }
+      if (outstanding.get(id) === signal) outstanding.delete(id);
     };
-    return scoped(outer, (signal) => Promise.race(ids.map((id) => ask(id, signal))));
+    return everyTick(outer, (tick) => {
+      for (const id of ids) if (outstanding.get(id)?.aborted !== false) void poll(id, tick);
+    });
   }
 
   /**
@@ -79,16 +86,16 @@ export class GroupObserver {
    * ready.
    */
   firstWrite(ids: readonly string[], outer: AbortSignal): Promise<number> {
-    return scoped(outer, async (signal) => {
-      const ackedMs: number[] = [];
-      for (let turn = 0; ackedMs[0] === undefined; turn += 1) {
-        void this.#write(ids[turn % ids.length] as string, signal).then(
-          (atMs) => atMs === null || ackedMs.push(atMs),
-        );
-        await pause(askEveryMs, signal);
+    let turn = 0;
+    const write = async (id: string, { signal, finish }: Tick<number>): Promise<void> => {
+      try {
+        await this.#group.write(id, signal);
+        finish(sharedNowMs());
+      } catch (error) {
+        this.#note(`the write through ${id}`, error);
       }
-      return ackedMs[0];
-    });
+    };
+    return everyTick(outer, (tick) => void write(ids[turn++ % ids.length] as string, tick));
   }
 
   /** Requests a leadership transfer, and retries until the call succeeds. */
@@ -129,10 +136,47 @@ export class GroupObserver {
     try {
       return await scoped(signal, work, callLimitMs);
     } catch (error) {
-      if (!signal.aborted) this.lastProblem = `${what} failed: ${messageOf(error)}`;
+      if (!signal.aborted) this.#note(what, error);
       return null;
     }
   }
+
+  #note(what: string, error: unknown): void {
+    if (error !== over) this.lastProblem = `${what} failed: ${messageOf(error)}`;
+  }
+}
+
+interface Tick<T> {
+  /** For the calls that start in this tick. It aborts when they time out or are no longer needed. */
+  readonly signal: AbortSignal;
+  /** How late the timer fired. */
+  readonly lateMs: number;
+  finish(result: T): void;
+}
+
+/**
+ * Calls `step` now and then every `askEveryMs`, until one of its calls finishes. Many calls share one timer and
+ * one signal, because one of each per call would cost more CPU time than the request.
+ */
+function everyTick<T>(outer: AbortSignal, step: (tick: Tick<T>) => void): Promise<T> {
+  return scoped(outer, (running) => {
+    return new Promise<T>((finish) => {
+      let [signal, signalMs, dueMs] = [running, -Infinity, Infinity];
+      const tick = (): void => {
+        const nowMs = sharedNowMs();
+        if (nowMs - signalMs > shareSignalMs) {
+          signalMs = nowMs;
+          const hold = (limit: AbortSignal) => new Promise(() => (signal = limit));
+          scoped(running, hold, callLimitMs + shareSignalMs).catch(() => {});
+        }
+        step({ signal, lateMs: Math.max(0, nowMs - dueMs - timerSlackMs()), finish });
+        dueMs = nowMs + askEveryMs;
+      };
+      const timer = setInterval(tick, askEveryMs);
+      onAbort(running, () => clearInterval(timer));
+      tick();
+    });
+  });
 }
 
 /**

@@ -1,9 +1,9 @@
 /** Finds free local ports, and posts JSON to them over HTTP. */
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { Agent, request, type IncomingMessage } from 'node:http';
 import { createServer } from 'node:net';
-import { text } from 'node:stream/consumers';
+import { onAbort } from '../base/pending-calls.js';
+import { HttpConnection } from './http-connection.js';
 
 const host = '127.0.0.1';
 
@@ -15,8 +15,8 @@ const [firstPort, ports] = [20_000, 12_000];
 
 /** The ports and HTTP connections of one group. */
 export class Loopback implements Disposable {
-  /** A private agent, because the global one may follow proxy environment variables. */
-  readonly #agent = new Agent({ keepAlive: true });
+  /** The open connections, by port. */
+  readonly #connections = new Map<number, Set<HttpConnection>>();
   readonly #given = new Set<number>();
 
   async freePort(): Promise<number> {
@@ -33,19 +33,26 @@ export class Loopback implements Disposable {
   }
 
   async post(port: number, path: string, body: unknown, signal: AbortSignal): Promise<unknown> {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request({ host, port, path, method: 'POST', agent: this.#agent, signal }, resolve)
-        .on('error', reject)
-        .end(JSON.stringify(body));
-    });
-    const answer = await text(response);
-    if (response.statusCode !== 200)
-      throw new Error(`${path} returned HTTP ${response.statusCode} ${answer.trim()}`);
-    return JSON.parse(answer);
+    signal.throwIfAborted();
+    const connection = this.#idleConnection(port);
+    const forget = onAbort(signal, () => connection.close(signal.reason));
+    const response = await connection.post(path, JSON.stringify(body) ?? '').finally(forget);
+    if (response.status !== 200)
+      throw new Error(`${path} returned HTTP ${response.status} ${response.body.trim()}`);
+    return JSON.parse(response.body);
   }
 
   [Symbol.dispose](): void {
-    this.#agent.destroy();
+    for (const open of this.#connections.values()) for (const connection of open) connection.close();
+  }
+
+  #idleConnection(port: number): HttpConnection {
+    const open = this.#connections.get(port) ?? new Set();
+    this.#connections.set(port, open);
+    for (const connection of open) if (connection.isIdle) return connection;
+    const connection: HttpConnection = new HttpConnection(host, port, () => open.delete(connection));
+    open.add(connection);
+    return connection;
   }
 }
 

@@ -61,6 +61,13 @@ export interface System {
    * @default false
    */
   readonly canTransfer?: boolean;
+  /**
+   * Whether the members replace a killed or hung leader only after the election timeout. Polls and writes
+   * then start two heartbeat intervals before that timeout, instead of at the fault, which saves CPU time.
+   *
+   * @default false
+   */
+  readonly waitsForTimeout?: boolean;
 }
 
 /**

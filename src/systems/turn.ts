@@ -8,6 +8,7 @@ import { noCosts } from '../lab/analysis/analyse.js';
 import type { Task } from '../lab/run/cell-log.js';
 import { toMicrosecond, type Election } from '../lab/result/election.js';
 import { nextHeartbeatPhase } from '../lab/faults/heartbeat-phase.js';
+import { pause } from '../lab/faults/waiting.js';
 import type { Cell } from '../lab/result/result.js';
 import { maxDurationMs } from '../base/limits.js';
 import { plainText } from '../text/plain-text.js';
@@ -72,8 +73,12 @@ export async function takeTurn(system: System, cell: Cell, task: Task): Promise<
     throw new ElectorateError('trialTimedOut', plainText(why));
   };
 
+  // The last heartbeat precedes the fault by up to one interval, and a timeout that counts ticks, like etcd's,
+  // can be one more interval short.
+  const idleMs = system.waitsForTimeout === true ? electionTimeoutMs - 2 * heartbeatMs : 0;
   const injectFault = async (leader: string, others: readonly string[]) => {
     const lostMs = await processes.send(leader, fault === 'hang' ? 'SIGSTOP' : 'SIGKILL');
+    if (idleMs > 0) await pause(lostMs + idleMs - sharedNowMs(), signal);
     const [next, ackedMs] = await Promise.all([
       inTime((limit) => observer.successor(others, limit)),
       inTime((limit) => observer.firstWrite(others, limit)),
@@ -99,12 +104,20 @@ export async function takeTurn(system: System, cell: Cell, task: Task): Promise<
       const leader =
         (await inTime((limit) => observer.settle(ids, restMs, limit))) ?? timeOut('settle on one leader');
       const others = ids.filter((id) => id !== leader);
+      const cpuBefore = process.cpuUsage();
       const { lostMs, next, ackedMs } = await (fault === 'transfer' ? transferLeadership : injectFault)(
         leader,
         others,
       );
+      const { user, system: kernel } = process.cpuUsage(cpuBefore);
+      const observerCpuMs = (user + kernel) / 1000;
       const loss = { run: task.run, atMs: toMicrosecond(lostMs - beganMs), fault, leader: asNodeId(leader) };
-      const election: Election = { ...loss, ...figuresOf(lostMs, next, ackedMs), ...unobservable };
+      const election: Election = {
+        ...loss,
+        ...figuresOf(lostMs, next, ackedMs),
+        ...unobservable,
+        observerCpuMs,
+      };
       task.found({ election, costs: () => noCosts, timeline: () => null });
       if (held >= task.elections || task.isOver()) return;
       if (fault === 'hang') await processes.send(leader, 'SIGCONT');

@@ -72,7 +72,10 @@ for (const [system, program, faults] of [
       // etcd refuses to start if a setting is given both as a variable and as a flag.
       const { code, output, json } = await bench(t, line, { ETCD_NAME: 'other' });
       t.is(code, 0, output);
-      t.regex(output, /Election latency: .* client write outage .* Measured externally/u);
+      t.regex(
+        output,
+        /Election latency: .* client write outage .* Measured externally.* CPU time per election is \d/u,
+      );
       t.notRegex(output, /split vote|thread|niceness|undefined|null|NaN/u);
       const result = await readResult(json);
       t.like(result.cells[0]?.summary, {

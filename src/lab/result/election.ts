@@ -82,6 +82,11 @@ export interface Election {
    */
   readonly resolutionMs?: number | undefined;
   /**
+   * The CPU time in ms that the measuring process spent on this election of an external system. It excludes
+   * what the members spent on responding. Absent otherwise.
+   */
+  readonly observerCpuMs?: number | undefined;
+  /**
    * The time until the winner committed its first entry, in ms: the sum of all phases. Null without a winner.
    */
   readonly readyMs: number | null;

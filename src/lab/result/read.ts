@@ -207,9 +207,10 @@ const election: Shape<ReadElection> = object<ReadElection>({
     ),
   ),
   timeline: withDefault(null, orNull(timeline)),
-  // This field comes last because most elections lack it, and fields in the order of the file are read
+  // These fields come last because most elections lack them, and fields in the order of the file are read
   // faster.
   resolutionMs: maybe(number),
+  observerCpuMs: maybe(number),
 });
 
 function filledIn(read: ReadElection, faultOfCell: Cell['fault']): Election {
