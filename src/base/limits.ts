@@ -183,6 +183,8 @@ export const maxRedialMs = 320;
  * Backoff after a peer has refused the connection. It is long because a refusal usually needs an operator.
  */
 export const refusedRedialMs = 1_000;
+/** How long a replica waits before it records a peer's new term on disk. An election is over by then. */
+export const termRecordDelayMs = 200;
 /** The most bytes buffered for a slow peer. Further messages are dropped, as a network would drop them. */
 export const maxWaitingBytes: number = 4 * 2 ** 20;
 /**

@@ -25,13 +25,15 @@ export interface PeerRecord extends Pick<Hello, 'id' | 'store' | 'address' | 'in
  */
 const sentAfterWrite: ReadonlySet<string> = new Set(['appendEntries', 'appendEntriesReply', 'voteReply']);
 
+type OnChange = (all: readonly PeerRecord[], news: 'incarnation' | 'term') => void;
+
 export class PeerHistory {
   /** One record per store, with the most recently changed one last. */
   #all: readonly PeerRecord[];
-  readonly #onChange: (all: readonly PeerRecord[]) => void;
+  readonly #onChange: OnChange;
 
   /** @param onChange Called once for each new incarnation or term. It must not block. */
-  constructor(known: readonly PeerRecord[], onChange: (all: readonly PeerRecord[]) => void) {
+  constructor(known: readonly PeerRecord[], onChange: OnChange) {
     this.#all = known;
     this.#onChange = onChange;
   }
@@ -68,7 +70,7 @@ export class PeerHistory {
     const { id, store, address, incarnation, life } = hello;
     const known = this.#find(hello);
     if (known?.incarnation === incarnation && known.life?.name === life?.name) return;
-    this.#put({
+    this.#put('incarnation', {
       id,
       store,
       address,
@@ -84,17 +86,17 @@ export class PeerHistory {
     for (const { message } of messages)
       if (sentAfterWrite.has(message.type) && isCount(message.term)) term = Math.max(term, message.term);
     const known = this.#find(hello);
-    if (known !== undefined && term > known.term) this.#put({ ...known, term });
+    if (known !== undefined && term > known.term) this.#put('term', { ...known, term });
   }
 
   #find({ store }: Hello): PeerRecord | undefined {
     return this.#all.find((record) => record.store === store);
   }
 
-  #put(record: PeerRecord): void {
+  #put(news: Parameters<OnChange>[1], record: PeerRecord): void {
     const others = this.#all.filter(({ store }) => store !== record.store);
     this.#all = [...others, record].slice(-2 * maxNodes);
-    this.#onChange(this.#all);
+    this.#onChange(this.#all, news);
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import { recordReplica, recordReplicaInPool } from '../cluster/data-dir/data-dir.js';
 import type { ReplicaRecord } from '../cluster/data-dir/identity.js';
-import { fullDiskRetryMs } from '../base/limits.js';
+import { fullDiskRetryMs, termRecordDelayMs } from '../base/limits.js';
 
 export class MetadataWriter {
   readonly #dataDir: string;
@@ -13,6 +13,7 @@ export class MetadataWriter {
   #written = this.#wanted;
   #queue: Promise<void> = Promise.resolve();
   #retry: NodeJS.Timeout | undefined;
+  #postponed: NodeJS.Timeout | undefined;
   #isClosed = false;
 
   constructor(dataDir: string) {
@@ -26,6 +27,19 @@ export class MetadataWriter {
   }
 
   /**
+   * Like {@link add}, but writes the change only after a short delay, or with an earlier write. It is for
+   * changes that an election causes, whose flush would compete with the votes and the first commit.
+   */
+  addLater(change: Partial<ReplicaRecord>): void {
+    if (this.#isClosed) return;
+    this.#wanted = { ...this.#wanted, ...change };
+    this.#postponed ??= setTimeout(() => {
+      this.#postponed = undefined;
+      this.add({});
+    }, termRecordDelayMs).unref();
+  }
+
+  /**
    * Makes one last attempt to write the remaining changes. It is synchronous, because the peers learn of the
    * shutdown only afterwards, and the thread pool may be busy. Later changes are dropped, because another
    * process may own the folder by then.
@@ -33,6 +47,7 @@ export class MetadataWriter {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    clearTimeout(this.#postponed);
     clearTimeout(this.#retry);
     if (this.#wanted === this.#written) return;
     try {

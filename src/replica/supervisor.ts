@@ -115,8 +115,8 @@ export class ReplicaSupervisor {
     this.#waitsFor = record.oldCopy ?? null;
     this.#isOldCopy = this.#waitsFor !== null;
     this.#metadata = new MetadataWriter(dataDir);
-    const sightings = new PeerHistory(record.sightings ?? [], (all) =>
-      this.#metadata.add({ sightings: all }),
+    const sightings = new PeerHistory(record.sightings ?? [], (all, news) =>
+      this.#metadata[news === 'term' ? 'addLater' : 'add']({ sightings: all }),
     );
     this.#router = new Router([id], deriveSeed(node.seed, 1, 0), {
       nowMs: sharedNowMs,

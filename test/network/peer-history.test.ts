@@ -20,7 +20,7 @@ function helloOf(incarnation: number, term?: number, name = `life ${incarnation}
 }
 
 /** Returns a history in which b began incarnation 3 in term 5 and led term 7. */
-function seen(onChange = (): void => {}): PeerHistory {
+function seen(onChange: ConstructorParameters<typeof PeerHistory>[1] = () => {}): PeerHistory {
   const sightings = new PeerHistory([], onChange);
   sightings.observeHello(helloOf(3, 5));
   sightings.observeMessages(helloOf(3, 5), [deliveryOf('b', 'a', { term: 7 })]);
@@ -55,12 +55,12 @@ test('a candidate that crashed before it persisted its term is not an old copy',
 });
 
 test('the history is persisted for a new incarnation or term, but not for a heartbeat', (t) => {
-  let changes = 0;
-  const sightings = seen(() => void (changes += 1));
+  const changes: string[] = [];
+  const sightings = seen((_, news) => void changes.push(news));
   sightings.observeHello(helloOf(3, 5));
   for (const term of [7, 6, '9', 8.5])
     sightings.observeMessages(helloOf(3, 5), [deliveryOf('b', 'a', { term })]);
-  t.is(changes, 2);
+  t.deepEqual(changes, ['incarnation', 'term']);
 });
 
 test('a process that connects to an old copy does not mistake itself for one', async (t) => {

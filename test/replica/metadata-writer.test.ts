@@ -54,3 +54,16 @@ test('an update that failed to write is kept, and updates after close are ignore
   notes.close();
   t.is(findIdentity(back)?.replica?.oldCopy, 'in time');
 });
+
+test('a postponed update is written after its delay or at close', async (t) => {
+  await using folder = await temporaryFolder();
+  const { path } = await openDataDir(folder.path, members);
+  const notes = new MetadataWriter(path);
+  for (const oldCopy of ['first', 'second']) {
+    notes.addLater({ oldCopy });
+    await eventually(async () => findIdentity(path)?.replica?.oldCopy === oldCopy);
+  }
+  notes.addLater({ oldCopy: 'last' });
+  notes.close();
+  t.is(findIdentity(path)?.replica?.oldCopy, 'last');
+});
