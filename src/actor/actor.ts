@@ -79,7 +79,7 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
   // Measure now, because the thread is idle only until the other nodes learn that it has started.
   if (runtime.loop === nodeEventLoop) await learnTimerResolution(nodeEventLoop);
   const transport = new Transport(init);
-  const reporter = new Reporter(runtime.loop, init.eventPort, init.id, init.incarnation);
+  const reporter = new Reporter(runtime.loop, init.eventPort, init.id, init.incarnation, init.isReplica);
   try {
     const opened = await open(init, runtime);
     if (opened instanceof ElectorateError) {

@@ -15,7 +15,8 @@ const batchDelayMs = 3;
 
 /**
  * Events within an election round, and events of each write. Scripts cannot act on them, and `Cluster` and
- * `Replica` must not depend on them.
+ * `Replica` must not depend on them. The exception is a replica's own candidacy, to which its client
+ * sends the pending proposals.
  */
 const deferrable: ReadonlySet<string> = new Set<NodeEvent['type']>([
   'committed',
@@ -31,11 +32,15 @@ const deferrable: ReadonlySet<string> = new Set<NodeEvent['type']>([
   'written',
 ]);
 
+/** Events that a listener gets without delay, but that would otherwise wake two threads during a failover. */
+const onlyForListeners: ReadonlySet<string> = new Set<NodeEvent['type']>(['leaderKnown', 'established']);
+
 export class Reporter {
   readonly #port: MessagePort;
   readonly #node: NodeId;
   readonly #incarnation: number;
   readonly #loop: EventLoop;
+  readonly #isReplica: boolean;
   #lastId = 0;
   #waiting: NodeEvent[] = [];
   #cancel: Cancel | null = null;
@@ -46,7 +51,8 @@ export class Reporter {
    */
   #listeners: Int32Array | null = null;
 
-  constructor(loop: EventLoop, port: MessagePort, node: NodeId, incarnation: number) {
+  constructor(loop: EventLoop, port: MessagePort, node: NodeId, incarnation: number, isReplica = false) {
+    this.#isReplica = isReplica;
     this.#loop = loop;
     this.#port = port;
     this.#node = node;
@@ -60,7 +66,9 @@ export class Reporter {
 
   add(event: CoreEvent | ActorEvent, cause: Cause, atMs: number): void {
     this.#lastId += 1;
-    if (!this.hasListeners && deferrable.has(event.type)) return;
+    const isCandidacy = event.type === 'roundOpened' && event.phase === 'vote';
+    const isUrgent = !deferrable.has(event.type) || (isCandidacy && this.#isReplica);
+    if (!this.hasListeners && (!isUrgent || onlyForListeners.has(event.type))) return;
     this.#waiting.push({
       id: this.#lastId,
       cause,
@@ -70,7 +78,7 @@ export class Reporter {
       // Spread last: V8 is ten times slower when an object literal starts with a spread and then adds fields.
       ...event,
     });
-    if (!deferrable.has(event.type) && !this.#isUrgent) {
+    if (isUrgent && !this.#isUrgent) {
       this.#isUrgent = true;
       this.#cancel?.();
       this.#cancel = this.#loop.soon(() => this.#post());

@@ -54,7 +54,7 @@ export class LeaderView {
    * replaced.
    */
   #newestTerm = 0;
-  /** The target of the latest leadership transfer, and the term in which it is expected to lead. */
+  /** The latest transfer target or expected candidate, and the term in which it is expected to lead. */
   #successor: (Leader & { readonly isSuccessor: true }) | null = null;
 
   /**
@@ -68,8 +68,8 @@ export class LeaderView {
   }
 
   /**
-   * The node to send proposals to: the elected leader, or the target of a transfer, which buffers proposals
-   * until it is elected.
+   * The node to send proposals to: the elected leader, or a transfer target or candidate, which buffers
+   * proposals until it is elected.
    */
   get proposedTo(): Leader | null {
     const successor = this.#successor;
@@ -95,7 +95,7 @@ export class LeaderView {
         return;
       }
       case 'handedOver':
-        this.#successor = { id: event.to, term: asTerm(event.term + 1), isSuccessor: true };
+        this.expect({ id: event.to, term: asTerm(event.term + 1) });
         return;
       case 'steppedDown':
         if (event.from === 'leader') this.#leaderships.delete(event.node);
@@ -114,6 +114,11 @@ export class LeaderView {
       default:
       // Other events do not affect the leader.
     }
+  }
+
+  /** Directs proposals to a candidate until its term has a leader, or until the candidate refuses one. */
+  expect({ id, term }: Leader): void {
+    this.#successor = { id, term, isSuccessor: true };
   }
 
   /** Records the end of an incarnation. Callers may learn of it from a closed port, before any event. */

@@ -141,7 +141,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
         },
       },
     );
-    this.#nodes = new Nodes(options.node, this.#thread.keepAlive);
+    this.#nodes = new Nodes(options.node, this.#thread.keepAlive, options.id);
     this.#forgetExit = atExit(() => this.#endByExit());
   }
 

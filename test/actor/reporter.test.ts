@@ -66,6 +66,19 @@ test('without listeners only leader events are posted, and a new listener misses
   t.deepEqual(posted(), [['elected 2', 'termAdopted 3']]);
 });
 
+test("without listeners only a replica's candidacy is posted, and no pre-vote or `leaderKnown`", async (t) => {
+  const round = { incarnation: 1, counter: 1 };
+  for (const isReplica of [true, false]) {
+    const { reporter, due, posted, share } = prepare(t, isReplica);
+    await share(new Int32Array(new SharedArrayBuffer(4)));
+    reporter.add({ type: 'roundOpened', phase: 'preVote', term, round }, cause, 1);
+    reporter.add({ type: 'roundOpened', phase: 'vote', term, round }, cause, 2);
+    reporter.add({ type: 'leaderKnown', term, leaderId: asNodeId('n2') }, cause, 3);
+    t.deepEqual(due({ run: true }), isReplica ? ['soon'] : []);
+    t.deepEqual(posted(), isReplica ? [['roundOpened 2']] : []);
+  }
+});
+
 interface Prepared {
   share(listeners: Int32Array): Promise<unknown>;
   readonly reporter: Reporter;
@@ -75,7 +88,7 @@ interface Prepared {
   posted(): string[][];
 }
 
-function prepare(t: ExecutionContext): Prepared {
+function prepare(t: ExecutionContext, isReplica = false): Prepared {
   const { port1, port2 } = new MessageChannel();
   t.teardown(() => port1.close());
   const scheduled = new Map<() => void, number | 'soon'>();
@@ -89,7 +102,7 @@ function prepare(t: ExecutionContext): Prepared {
     soon: (run) => schedule(run, 'soon'),
   };
   return {
-    reporter: new Reporter(loop, port2, asNodeId('n1'), 1),
+    reporter: new Reporter(loop, port2, asNodeId('n1'), 1, isReplica),
     share(listeners) {
       port1.postMessage(listeners);
       return once(port2, 'message');

@@ -200,7 +200,7 @@ export const actor: MutantsByFile = {
     ['a short way: events are posted though nobody listens', '!this.hasListeners && ', 'false && '],
     [
       'a short way: nobody is told who leads',
-      '!this.hasListeners && deferrable.has(event.type)',
+      '!this.hasListeners && (!isUrgent || onlyForListeners.has(event.type))',
       '!this.hasListeners',
     ],
   ],

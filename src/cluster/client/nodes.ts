@@ -31,6 +31,7 @@ type CallOptions = Pick<RaceOptions, 'signal'>;
 export class Nodes {
   readonly #options: ResolvedClusterOptions;
   readonly #keepAlive: KeepAlive;
+  readonly #localId: NodeId | null;
   /** The calls that must fail when the supervisor thread exits. */
   readonly #pending = new PendingCalls();
   /** The current or most recent incarnation of each node. */
@@ -51,7 +52,12 @@ export class Nodes {
   /** Callbacks of the callers that wait for a leader. They run after each batch of events. */
   readonly #waiting = new Map<symbol, () => void>();
 
-  constructor(options: ResolvedClusterOptions, keepAlive: KeepAlive) {
+  /**
+   * @param localId The node of a replica. Its candidacy makes pending proposals fail with `outcomeUnknown`, so
+   * all of them must be proposed with `retry`.
+   */
+  constructor(options: ResolvedClusterOptions, keepAlive: KeepAlive, localId: NodeId | null = null) {
+    this.#localId = localId;
     this.#options = options;
     this.#keepAlive = keepAlive;
     this.#subscribers = new Subscribers(keepAlive);
@@ -110,6 +116,8 @@ export class Nodes {
         this.#remotes.get(event.node)?.incarnation === event.incarnation
       )
         void this.#recordStoreFailure(event.node, event.error);
+      else if (event.type === 'roundOpened' && event.phase === 'vote' && event.node === this.#localId)
+        this.#proposeToCandidate({ id: event.node, term: event.term });
     }
     this.#subscribers.emit(events);
     const leader = this.#view.current();
@@ -227,6 +235,16 @@ export class Nodes {
       const leader = this.#view.elected;
       return new ElectorateError('mailboxFull', why, { details: leader === null ? {} : { node: leader.id } });
     });
+  }
+
+  /**
+   * Moves the pending proposals to a candidate. If it wins, it commits them with the first entry of its term,
+   * which saves a round of replication. If it loses, it refuses them and they move on.
+   */
+  #proposeToCandidate(candidate: Leader): void {
+    this.#view.expect(candidate);
+    if (this.#view.proposedTo?.id !== candidate.id) return;
+    for (const [id, remote] of this.#remotes) if (id !== candidate.id) remote.abandonProposals();
   }
 
   #endIncarnation({ node, incarnation }: SupervisorEvent): void {

@@ -225,6 +225,11 @@ export class RemoteNode {
     this.#requests.abandon('forLeader');
   }
 
+  /** Rejects the pending proposals with `outcomeUnknown`, so that their sessions retry them elsewhere. */
+  abandonProposals(): void {
+    this.#requests.abandon('proposals');
+  }
+
   /** Rejects pending and future calls with this error. */
   end(error: ElectorateError): void {
     this.#pending.end(error);

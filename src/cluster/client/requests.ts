@@ -33,10 +33,12 @@ export type Answer =
   | Stuck
   | Halted;
 
+/** Only a leader can serve a proposal or a linearizable read. Any node can serve a query at a given index. */
+type Kind = 'proposal' | 'read' | 'query';
+
 interface Waiting {
   readonly bytes: number;
-  /** Whether only a leader can serve the request. */
-  readonly forLeader: boolean;
+  readonly kind: Kind;
   /** Null once the request is no longer pending. */
   settle: ((answer: Answer) => void) | null;
 }
@@ -68,7 +70,7 @@ export class Requests {
     // Refuse in the next event loop iteration, or a caller that retries at once would keep the responses out.
     if (this.#bytes + bytes > maxLaneBytes) return realImmediate().then(() => ({ type: 'mailboxFull' }));
     const { rows } = this.#outboxes.propose;
-    const answer = this.#wait(bytes, true, signal);
+    const answer = this.#wait(bytes, 'proposal', signal);
     rows.push(this.#lastId);
     pushPayload(rows, proposal);
     return answer;
@@ -76,7 +78,7 @@ export class Requests {
 
   /** Asks the leader for the read index: the log index that must be applied for a linearizable read. */
   readIndex(signal: AbortSignal | undefined): Promise<Answer> {
-    const answer = this.#wait(0, true, signal);
+    const answer = this.#wait(0, 'read', signal);
     this.#outboxes.readIndex.rows.push(this.#lastId);
     return answer;
   }
@@ -88,27 +90,28 @@ export class Requests {
    * determines the read index itself.
    */
   query(json: string, index: LogIndex | null, signal: AbortSignal | undefined): Promise<Answer> {
-    const answer = this.#wait(json.length, index === null, signal);
+    const answer = this.#wait(json.length, index === null ? 'read' : 'query', signal);
     this.#outboxes.query.rows.push(this.#lastId, json, index);
     return answer;
   }
 
-  /** Settles pending requests with `outcomeUnknown`: all of them, or those that only a leader can serve. */
-  abandon(which: 'all' | 'forLeader'): void {
+  /** Settles pending requests with `outcomeUnknown`: all, those that only a leader can serve, or the proposals. */
+  abandon(which: 'all' | 'forLeader' | 'proposals'): void {
     // The node's last replies may still be waiting in the port.
     drain(this.#port, (answers: Answers) => this.#settle(answers));
-    for (const [id, { forLeader }] of this.#waiting)
-      if (which === 'all' || forLeader) this.#take(id)?.({ type: 'outcomeUnknown' });
+    for (const [id, { kind }] of this.#waiting)
+      if (which === 'all' || kind === 'proposal' || (which === 'forLeader' && kind === 'read'))
+        this.#take(id)?.({ type: 'outcomeUnknown' });
   }
 
-  #wait(bytes: number, forLeader: boolean, signal: AbortSignal | undefined): Promise<Answer> {
+  #wait(bytes: number, kind: Kind, signal: AbortSignal | undefined): Promise<Answer> {
     this.#lastId += 1;
     const id = this.#lastId;
     if (this.#waiting.size === 0) this.#release = this.#keepAlive.acquire();
     this.#bytes += bytes;
     return new Promise((resolve, reject) => {
       if (signal === undefined) {
-        this.#waiting.set(id, { bytes, forLeader, settle: resolve });
+        this.#waiting.set(id, { bytes, kind, settle: resolve });
         return;
       }
       const abort = (): void => {
@@ -120,7 +123,7 @@ export class Requests {
         removeListener();
         resolve(answer);
       };
-      this.#waiting.set(id, { bytes, forLeader, settle });
+      this.#waiting.set(id, { bytes, kind, settle });
     });
   }
 
