@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import type { Credentials } from '../../src/network/credentials.js';
 import { ExitSocketHolder } from '../../src/network/exit-socket/holder.js';
 import { localAddress, tcpGreeting, type ExitSocketRequest } from '../../src/network/exit-socket/protocol.js';
 import { ExitWatcher } from '../../src/network/exit-socket/watcher.js';
@@ -15,10 +16,14 @@ import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { eventually } from '../cluster/support.js';
 
 const host = '127.0.0.1';
-const authority = await makeAuthority('g', 1);
-const credentialsOf = (id: string): ReturnType<typeof makeCredentials> =>
-  makeCredentials(authority, { group: 'g', id, days: 1 });
-const [ofHolder, ofWatcher] = [await credentialsOf('a'), await credentialsOf('b')];
+let ofHolder: Credentials;
+let ofWatcher: Credentials;
+
+test.before('create the certificates of both ends of an exit socket', async () => {
+  const authority = await makeAuthority('g', 1);
+  ofHolder = await makeCredentials(authority, { group: 'g', id: 'a', days: 1 });
+  ofWatcher = await makeCredentials(authority, { group: 'g', id: 'b', days: 1 });
+});
 
 const olderPeer: Hello = {
   group: 'g',
