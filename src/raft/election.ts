@@ -133,19 +133,18 @@ export function handlePreVoteReply(turn: Turn, message: PreVoteReply): void {
     winPreVote(turn, round);
     return;
   }
+  const { noticedLeader } = turn.state;
+  if (noticedLeader !== null && (message.reason === 'leaseLive' || message.reason === 'leaderActive')) {
+    // The voter has no exit notice, and would keep its lease until the timeout.
+    reportLoss(turn, closeRound(turn), 'onlySilentLeft', 0);
+    campaignAfterExit(turn, noticedLeader);
+    return;
+  }
   if (!turn.state.options.rules.earlyLoss) return;
   const isImpossible = isLost(round.ballot);
   if (!isImpossible && !dependsOnLostLeader(turn.state, round, message)) return;
   closeRound(turn);
-  const loss = isImpossible ? 'quorumImpossible' : 'onlySilentLeft';
-  const { noticedLeader } = turn.state;
-  if (noticedLeader !== null && (message.reason === 'leaseLive' || message.reason === 'leaderActive')) {
-    // The voter has no exit notice, and would keep its lease until the timeout.
-    reportLoss(turn, round, loss, 0);
-    campaignAfterExit(turn, noticedLeader);
-    return;
-  }
-  reportLoss(turn, round, loss, armRetryWait(turn));
+  reportLoss(turn, round, isImpossible ? 'quorumImpossible' : 'onlySilentLeft', armRetryWait(turn));
 }
 
 /**
@@ -242,7 +241,7 @@ function campaignAfterExit(turn: Turn, leaderId: NodeId): void {
  * Returns the delay before campaigning after an exit notice. Several followers may get the notice at once, so
  * higher-ranked successors go first.
  */
-function waitAfterExitNoticeMs({ options, random, successorWaitMs }: RaftState): number {
+export function waitAfterExitNoticeMs({ options, random, successorWaitMs }: RaftState): number {
   return successorWaitMs ?? drawBetween(random, 0, options.retryJitterMs);
 }
 

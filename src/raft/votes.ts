@@ -6,11 +6,12 @@ import type { PreVoteRequest, RefusalReason, VoteRequest } from './messages.js';
 import { dropLease, isBlockedByLease, isLeaderActive, leaseRemainingMs } from './lease.js';
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
+import { waitAfterExitNoticeMs } from './election.js';
 import { findPeer } from './progress.js';
 import { resume, sendHeartbeat } from './replicator.js';
 import { adoptTerm, becomeFollower, closeRound, reportLoss } from './roles.js';
 import type { RaftState } from './state.js';
-import { armElectionTimer, observe, send, type Turn } from './turn.js';
+import { armElectionTimer, armTimer, isVotingMember, observe, send, type Turn } from './turn.js';
 
 /** Handles a pre-vote request. On a follower or candidate, this changes no term, vote, leader or timer. */
 export function handlePreVoteRequest(turn: Turn, request: PreVoteRequest): void {
@@ -54,6 +55,10 @@ export function handleVoteRequest(turn: Turn, request: VoteRequest): void {
     state.hardStateDirty = true;
     armElectionTimer(turn);
   }
+  // The token shows that the leader is gone, and this node's own exit notice no longer matches the term. The
+  // candidate may need this vote, so take the next turn instead of waiting for the timeout.
+  if (reason === 'staleLog' && request.token !== null && state.round === null && isVotingMember(state))
+    armTimer(turn, 'election', waitAfterExitNoticeMs(state));
   sendVoteReply(turn, request, reason);
 }
 

@@ -136,8 +136,16 @@ export const raftElections: MutantsByFile = {
     ['a lost pre-vote stays open', 'isImpossible = isLost(round.ballot)', 'isImpossible = false'],
     ['a late lease makes a pre-vote wait for the lost leader', "reason !== 'leaseLive'", 'true'],
     ['any refusal ends a pre-vote that only the lost leader could win', "reason !== 'leaseLive'", 'false'],
-    ['pitfall 26: a lost pre-vote is closed without a retry', 'loss, armRetryWait(turn));', 'loss, 0);'],
-    ['a lost pre-vote is not closed', '  closeRound(turn);\n  const loss', '  const loss'],
+    [
+      'pitfall 26: a lost pre-vote is closed without a retry',
+      "'onlySilentLeft', armRetryWait(turn));",
+      "'onlySilentLeft', 0);",
+    ],
+    [
+      'a lost pre-vote is not closed',
+      '  closeRound(turn);\n  reportLoss(turn, round, isImpossible',
+      '  reportLoss(turn, round, isImpossible',
+    ],
     [
       'rule earlyLoss is not read in a vote',
       '} else if (turn.state.options.rules.earlyLoss && isLost',
@@ -418,6 +426,16 @@ export const raftElections: MutantsByFile = {
       'a vote is not repeated to the same candidate',
       'state.votedFor !== null && state.votedFor !== request.from',
       'state.votedFor !== null',
+    ],
+    [
+      'exit token: a voter with a newer log waits for its timeout',
+      "reason === 'staleLog' && request.token !== null",
+      'false',
+    ],
+    [
+      'exit token: any stale candidate makes a voter campaign',
+      "'staleLog' && request.token !== null",
+      "'staleLog'",
     ],
     [
       'pitfall 16: a vote for an older log',

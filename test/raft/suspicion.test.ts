@@ -346,11 +346,10 @@ test('exit notice: the first successor requests votes with a token, which releas
 });
 
 for (const reason of ['leaseLive', 'leaderActive'] as const)
-  test(`exit notice: a later successor whose pre-vote is lost to ${reason} campaigns with a token`, (t) => {
+  test(`exit notice: a later successor whose pre-vote is refused with ${reason} campaigns with a token`, (t) => {
     const node = followerOf('n2');
     node.exitOf('n2', { term: 1 });
     node.fire('election');
-    node.peer('n2').answersPreVote({ reason: 'staleLog' });
     const outcome = node.peer('n3').answersPreVote({ reason });
     t.like(outcome.event('roundLost'), { phase: 'preVote', retryInMs: 0 });
     t.like(outcome.sent[0], { type: 'voteRequest', term: 2, token: exitToken });

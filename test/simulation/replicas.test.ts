@@ -124,6 +124,23 @@ for (const count of [3, 5])
       t.true(group.msUntilActs(id) < 0.2 * T);
     });
 
+test('a voter that refuses a successor with a stale log campaigns next, although its own notice comes too late', (t) => {
+  const group = new Group(3);
+  group.world.setLink(n1, n2, { up: false });
+  group.world.propose(n1, 'only n3 gets this');
+  group.run(3);
+  group.world.crash(n1);
+  group.notifyExit(n2);
+  t.true(group.msUntilActs(n3) < 0.3 * T);
+});
+
+test('two later successors with notices do not wait for a voter that is down', (t) => {
+  const group = new Group(5);
+  for (const id of [asNodeId('n5'), n1]) group.world.crash(id);
+  for (const id of [n3, asNodeId('n4')]) group.notifyExit(id);
+  t.true(group.msUntilActs(n3) < 0.3 * T);
+});
+
 test('an exit notice for a leader that is merely cut off lets two services act: a closed connection is no proof', (t) => {
   const group = new Group(3);
   group.strike(cutFirst);
