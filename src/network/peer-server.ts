@@ -128,9 +128,12 @@ export class PeerServer {
 
   #handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const { onExitSocket } = this.#hooks;
-    // The greeting holds a secret that only an accepted peer was sent.
-    if (request.url === exitSocketPath && onExitSocket !== undefined)
+    if (request.url === exitSocketPath && onExitSocket !== undefined) {
+      const certified = refuseBrowser(request) ?? certifiedName(request);
+      if (certified !== null && 'reason' in certified) return this.#reject(socket, certified);
+      // Instead of a hello, the greeting holds a secret that only an accepted peer was sent.
       return onExitSocket(request.socket, String(request.headers[greetingHeader]));
+    }
     const endpoint = this.#endpoints.get(request.url);
     const hello = readHello(request.headers[helloHeader]);
     const refusal = this.#refuse(request, hello);

@@ -165,6 +165,11 @@ export class ReplicaSupervisor {
         ? null
         : new ExitWatcher(exitSocket, {
             request: (peer, request) => this.#network.requestExitSocket(peer, request),
+            onIndirect: (peer) =>
+              this.#post({
+                type: 'warning',
+                message: `The exit socket from ${peer.id} passes through a proxy or NAT and cannot be used. If ${peer.id} dies, ${id} waits for the election timeout`,
+              }),
             onExit: (peer) =>
               this.#node.peerExited(peer.id, peer.incarnation, sightings.termOf(peer), peer.store),
           });

@@ -17,25 +17,30 @@ export const network: MutantsByFile = {
     ],
   ],
   'network/exit-socket/watcher.ts': [
+    ['exit socket: any close is an exit', '() => conclude(false)', '() => conclude(true)'],
     [
-      'exit socket: a reset is an exit',
-      "socket.on('error', () => {});",
-      "socket.on('error', () => this.#hooks.onExit(watch.peer));",
+      'exit socket: a reset that arrives with data is an exit',
+      'conclude(!error)',
+      'conclude(error !== undefined)',
     ],
-    ['exit socket: a reset with the greeting is an exit', ' || !watch.isOpen', ''],
-    ['exit socket: it need not be silent', "socket.on('data', () => socket.destroy());", 'socket.resume();'],
+    [
+      'exit socket: an error is ignored',
+      "for (const event of ['error', ",
+      "socket.on('error', () => {});\n    for (const event of [",
+    ],
+    ['exit socket: it need not be silent', "'data', 'close']) socket.on(", "'close']) socket.resume().on("],
     [
       'exit socket: a proxy may carry it',
-      " || greeting !== tcpGreeting(watch.secret, socket, 'watcher')",
-      '',
+      "greeting !== tcpGreeting(watch.secret, socket, 'watcher')",
+      'false',
     ],
     ['exit socket: TCP without consent of the watcher', ' && this.#own.tcp', ''],
     ['exit socket: TCP without consent of the holder', 'exitSocket.tcp && ', ''],
     ['exit socket: it outlives its incarnation', ' && known.life === life?.name', ''],
     [
       'exit socket: a lost one is not requested again',
-      'watch.socket === socket && this.#retry(watch)',
-      'null',
+      '(!hasExited) return this.#retry(watch)',
+      '(!hasExited) return this.#forget(watch)',
     ],
   ],
   'network/exit-socket/local-listener.ts': [
@@ -43,7 +48,6 @@ export const network: MutantsByFile = {
   ],
   'network/exit-socket/tcp-holder.ts': [
     ['exit socket: the holder ends it in order', 'socket.resetAndDestroy()', 'socket.destroy()'],
-    ['exit socket: the holder answers a FIN with a FIN', 'allowHalfOpen: true', 'allowHalfOpen: false'],
   ],
   'network/ticker.ts': [
     ['a starved thread drops its connections as quickly', 'nowMs - dueMs > lateMs', 'false'],

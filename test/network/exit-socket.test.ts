@@ -2,15 +2,26 @@
 import { EventEmitter, on, once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
 import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import { ExitSocketHolder } from '../../src/network/exit-socket/holder.js';
-import { localAddress, tcpGreeting, type ExitSocketRequest } from '../../src/network/exit-socket/protocol.js';
+import {
+  exitSocketPath,
+  greetingHeader,
+  localAddress,
+  tcpGreeting,
+  type ExitSocketRequest,
+} from '../../src/network/exit-socket/protocol.js';
 import { ExitWatcher } from '../../src/network/exit-socket/watcher.js';
 import { readFrame } from '../../src/network/frames.js';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerServer } from '../../src/network/peer-server.js';
+import { clientOptions } from '../../src/network/tls.js';
 import { versions } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { eventually } from '../cluster/support.js';
@@ -44,6 +55,7 @@ class Pair implements AsyncDisposable {
   readonly holder = new ExitSocketHolder();
   readonly watcher: ExitWatcher;
   readonly exits: Hello[] = [];
+  readonly indirect: string[] = [];
   readonly requests: ExitSocketRequest[] = [];
   readonly events = new EventEmitter();
   /** Replaces the watcher as the receiver of TCP exit sockets. */
@@ -60,6 +72,7 @@ class Pair implements AsyncDisposable {
           this.requests.push(request);
           return this.events.emit('request', request);
         },
+        onIndirect: ({ id }) => void this.indirect.push(id),
         onExit: (peer) => {
           this.exits.push(peer);
           this.events.emit('exit');
@@ -103,6 +116,8 @@ class Pair implements AsyncDisposable {
 
   async untilOpen(): Promise<void> {
     await eventually(async () => 'a' in this.watcher.sockets);
+    // The holder reads the TLS session tickets in the next poll. Closing with unread data would send a reset.
+    for (let turn = 0; turn < 2; turn += 1) await setImmediate();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -118,16 +133,6 @@ async function endOf(socket: Socket): Promise<string> {
     socket.once('end', () => resolve('end')).resume();
     socket.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code ?? ''));
   });
-}
-
-/** Returns both ends of a plain TCP connection, which a test can reset. */
-async function tcpConnection(): Promise<{ readonly holding: Socket; readonly watching: Socket }> {
-  const server = createServer({ allowHalfOpen: true }).listen(0, host);
-  await once(server, 'listening');
-  const holding = connect((server.address() as AddressInfo).port, host).on('error', () => {});
-  const [[watching]] = await Promise.all([once(server, 'connection'), once(holding, 'connect')]);
-  server.close();
-  return { holding, watching: watching as Socket };
 }
 
 for (const kind of ['local', 'tcp'] as const)
@@ -221,32 +226,63 @@ test.serial('a TCP exit socket with another secret is closed', async (t) => {
   t.true(((await arrived)[0] as Socket).destroyed);
 });
 
-for (const [cause, disturb] of Object.entries({
-  'a reset': (socket: Socket) => socket.resetAndDestroy(),
-  'an end after further data': (socket: Socket) => socket.end('?'),
+/** Opens a TCP exit socket as a holder does, and returns the connection below TLS, as the network sees it. */
+async function openWire(pair: Pair): Promise<{ readonly wire: Socket; readonly secure: Socket }> {
+  const { secret } = await pair.nextRequest();
+  const wire = connect(pair.port, host).on('error', () => {});
+  await once(wire, 'connect');
+  // TLS would take over a real socket, after which nothing else could write to it.
+  const relay = new Duplex({ read: () => {}, write: (data, _, done) => void wire.write(data, () => done()) });
+  wire.on('data', (data) => relay.push(data));
+  const secure = connectTls({ ...clientOptions(ofHolder, 'g', 'b'), socket: relay }).on('error', () => {});
+  const greeting = `${greetingHeader}: ${tcpGreeting(secret, wire, 'holder')}`;
+  secure.write(`GET ${exitSocketPath} HTTP/1.1\r\nconnection: upgrade\r\nupgrade: x\r\n${greeting}\r\n\r\n`);
+  await pair.untilOpen();
+  return { wire, secure };
+}
+
+// libuv reports a reset that arrives together with data as an orderly end.
+for (const [cause, sent] of Object.entries({
+  'a reset': '',
+  'a reset after a part of a TLS record': '\u0017',
+  'a reset after the block page of a firewall': 'HTTP/1.1 403 Forbidden\r\n\r\n',
 }))
   test.serial(`${cause} reports no exit, and the exit socket is requested again`, async (t) => {
     await using pair = await Pair.watch(peers.tcp);
-    const { secret } = await pair.nextRequest();
-    const { holding, watching } = await tcpConnection();
-    pair.watcher.acceptTcp(watching, tcpGreeting(secret, holding, 'holder'));
-    await pair.untilOpen();
-    disturb(holding);
-    const again = await Promise.race([pair.nextRequest(), once(pair.events, 'exit')]);
+    const { wire } = await openWire(pair);
+    wire.write(sent);
+    wire.resetAndDestroy();
+    await Promise.race([pair.nextRequest(), once(pair.events, 'exit')]);
     t.deepEqual(pair.exits, []);
-    t.notDeepEqual(again, pair.requests[0], 'each request has its own secret');
+    t.not(pair.requests[1]?.secret, pair.requests[0]?.secret);
   });
 
-test.serial('a reset that arrives together with the greeting reports no exit', async (t) => {
+for (const through of ['wire', 'secure'] as const)
+  test.serial(`an orderly end after further data on the ${through} connection reports no exit`, async (t) => {
+    await using pair = await Pair.watch(peers.tcp);
+    const ends = await openWire(pair);
+    ends[through].write('HTTP/1.1 403 Forbidden\r\n\r\n', () => ends.wire.end());
+    await Promise.race([pair.nextRequest(), once(pair.events, 'exit')]);
+    t.deepEqual(pair.exits, []);
+  });
+
+test.serial('a client without a certificate cannot open a TCP exit socket', async (t) => {
   await using pair = await Pair.watch(peers.tcp);
-  const { secret } = await pair.nextRequest();
-  const { holding, watching } = await tcpConnection();
-  const greeting = tcpGreeting(secret, watching, 'watcher');
-  watching.once('data', () => pair.watcher.acceptTcp(watching, greeting));
-  holding.write(greeting);
-  holding.resetAndDestroy();
-  await new Promise((resolve) => watching.on('error', () => {}).once('close', resolve));
-  t.deepEqual(pair.exits, []);
+  const secure = connectTls({ host, port: pair.port, rejectUnauthorized: false });
+  secure.write(`GET ${exitSocketPath} HTTP/1.1\r\nconnection: upgrade\r\nupgrade: x\r\n\r\n`);
+  t.regex(await text(secure), /^HTTP\/1.1 403 .*untrusted/su);
+});
+
+test.serial('if both ends allow TCP, it replaces a local socket that fails', async (t) => {
+  await using pair = await Pair.watch({ ...olderPeer, exitSocket: { machine: 'this', tcp: true } });
+  const { name, secret } = await pair.nextRequest();
+  const broken = connect(localAddress(name ?? '').path).on('error', () => {});
+  broken.resume().write(secret);
+  await pair.untilOpen();
+  broken.write('?');
+  await pair.answer(await pair.nextRequest());
+  await pair.untilOpen();
+  t.deepEqual(pair.watcher.sockets, { a: 'tcp' });
 });
 
 test.serial('the holder of a TCP exit socket answers an orderly end with a reset', async (t) => {

@@ -83,6 +83,7 @@ withHosts('a firewall that rejects the connections of the leader causes no exit 
   await processes.untilAllWatch('tcp');
   const reign = await processes.reigning();
   const next = processes.until((id, [word]) => id !== reign.id && word === 'leads');
+  // This resets the peer connections at once. The silent exit sockets are not affected.
   await hosts.reject(reign.id);
   await next;
   await eventually(async () => reign.untilMs < Infinity);
@@ -135,13 +136,15 @@ withHostsAndProxy(
       Object.entries(hosts.places).map(([id, place]) => [id, { ...place, listen: '127.0.0.1:7401' }]),
     );
     await using processes = await Processes.create(
-      { ...endlessLeases, exitSocket: 'tcp', counts: true },
+      { ...endlessLeases, exitSocket: 'tcp', counts: true, mayFail: true },
       places,
     );
+    const warned = processes.until((_, words) => words.join(' ').includes('passes through a proxy or NAT'));
     await Promise.all(processes.ids.map((id) => processes.start(id)));
     for (let starts = 0; starts < 2; starts += 1)
       await behindProxies(processes, Object.values(places), async () => {
         for (const id of processes.ids) await processes.writes(id);
+        await warned;
         for (const id of processes.ids) t.deepEqual((await processes.status(id)).exitSockets, {});
       });
     t.deepEqual(processes.noticed, []);

@@ -210,6 +210,8 @@ export class Processes implements AsyncDisposable {
       await this.untilWatched(id, Object.fromEntries(peers.map((peer) => [peer, kind])));
       await eventually(async () => (await this.status(id)).node?.leaderId === this.leader);
     }
+    // Let the leader read the TLS session tickets. Dying with unread data would send a reset.
+    await this.status(this.leader);
   }
 
   /** Lists the writes that are lost or applied twice, as read from this replica. A correct run has none. */

@@ -39,8 +39,8 @@ export const greetingHeader = 'electorate-exit';
 export const keepAliveMs = 30_000;
 
 /**
- * Identifies the kernel and network namespace on Linux, and the host and user elsewhere. A wrong match costs
- * only a failed attempt to connect.
+ * Identifies the kernel and network namespace on Linux, and the host and user elsewhere. After a wrong match,
+ * the local socket merely fails to connect.
  */
 export function machineId(): string {
   const user = `${hostname()} ${process.getuid?.() ?? ''}`;

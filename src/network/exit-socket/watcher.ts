@@ -24,19 +24,24 @@ interface WatcherHooks {
   request(id: NodeId, request: ExitSocketRequest): boolean;
   /** Called when the incarnation with this hello has provably exited. */
   onExit(peer: Hello): void;
+  /** Called the first time that a peer's TCP socket arrives through a proxy or an address translation. */
+  onIndirect(peer: Hello): void;
+}
+
+/** What stays the same from one attempt to watch an incarnation to the next. */
+interface Target {
+  readonly peer: Hello;
+  readonly life: string;
+  /** The kind of socket to request, and the kind to request if that fails. */
+  readonly kinds: readonly [ExitSocketKind, ExitSocketKind];
 }
 
 /** One attempt to watch an incarnation of a peer. */
-interface Watch {
-  readonly peer: Hello;
-  readonly life: string;
-  readonly kind: ExitSocketKind;
+interface Watch extends Target {
   readonly secret: string;
   /** Aborts when a socket has greeted, or the attempt has ended. */
   readonly waiting: AbortController;
   socket: Socket | null;
-  /** Whether the end of the socket would prove the exit. */
-  isOpen: boolean;
   retryMs: number;
   timer: NodeJS.Timeout | undefined;
 }
@@ -45,6 +50,7 @@ export class ExitWatcher {
   readonly #own: ExitSocketSupport;
   readonly #hooks: WatcherHooks;
   readonly #watches = new Map<NodeId, Watch>();
+  readonly #indirect = new Set<NodeId>();
   #isClosed = false;
 
   constructor(own: ExitSocketSupport, hooks: WatcherHooks) {
@@ -54,8 +60,8 @@ export class ExitWatcher {
 
   /** The kind of each open socket, by the id of the watched peer. */
   get sockets(): Record<string, ExitSocketKind> {
-    const open = [...this.#watches].filter(([, { isOpen }]) => isOpen);
-    return Object.fromEntries(open.map(([id, { kind }]) => [id, kind]));
+    const open = [...this.#watches].filter(([, { socket }]) => socket !== null);
+    return Object.fromEntries(open.map(([id, { kinds }]) => [id, kinds[0]]));
   }
 
   /** Starts watching a connected peer, unless this incarnation is already watched. */
@@ -65,17 +71,26 @@ export class ExitWatcher {
     if (this.#isClosed || (known !== undefined && known.life === life?.name)) return;
     if (known !== undefined) this.#forget(known);
     if (life === undefined || exitSocket === undefined) return;
-    if (exitSocket.machine === this.#own.machine) this.#request(peer, life.name, 'local', firstRetryMs);
-    else if (exitSocket.tcp && this.#own.tcp) this.#request(peer, life.name, 'tcp', firstRetryMs);
+    const isLocal = exitSocket.machine === this.#own.machine;
+    const allowsTcp = exitSocket.tcp && this.#own.tcp;
+    if (!isLocal && !allowsTcp) return;
+    const kinds = [isLocal ? 'local' : 'tcp', allowsTcp ? 'tcp' : 'local'] as const;
+    this.#request({ peer, life: life.name, kinds }, firstRetryMs);
   }
 
   /** Takes over a TLS connection that asks to be an exit socket. Closes it unless it is requested and direct. */
   acceptTcp(socket: Socket, greeting: string): void {
     const watch = [...this.#watches.values()].find(
-      ({ kind, secret, waiting }) => kind === 'tcp' && !waiting.signal.aborted && greeting.startsWith(secret),
+      ({ kinds, secret, waiting }) =>
+        kinds[0] === 'tcp' && !waiting.signal.aborted && greeting.startsWith(secret),
     );
-    if (watch === undefined || greeting !== tcpGreeting(watch.secret, socket, 'watcher'))
+    if (watch === undefined) return void socket.destroy();
+    if (greeting !== tcpGreeting(watch.secret, socket, 'watcher')) {
+      if (!this.#indirect.has(watch.peer.id)) this.#hooks.onIndirect(watch.peer);
+      this.#indirect.add(watch.peer.id);
       return void socket.destroy();
+    }
+    socket.allowHalfOpen = true;
     socket.setKeepAlive(true, keepAliveMs);
     this.#adopt(watch, socket);
   }
@@ -85,17 +100,18 @@ export class ExitWatcher {
     for (const watch of this.#watches.values()) this.#forget(watch);
   }
 
-  #request(peer: Hello, life: string, kind: ExitSocketKind, retryMs: number): void {
+  #request(target: Target, retryMs: number): void {
+    const { peer, life, kinds } = target;
     const secret = crypto.randomUUID();
     const waiting = new AbortController();
     const timer = setTimeout(() => this.#retry(watch), introductionMs);
-    const watch: Watch = { peer, life, kind, secret, waiting, socket: null, isOpen: false, retryMs, timer };
+    const watch: Watch = { ...target, secret, waiting, socket: null, retryMs, timer };
     this.#watches.set(peer.id, watch);
     const send = (name: string | null): void => {
       // `watch` is called again when the peer reconnects.
       if (!this.#hooks.request(peer.id, { life, secret, name })) this.#forget(watch);
     };
-    if (kind === 'tcp') return send(null);
+    if (kinds[0] === 'tcp') return send(null);
     const name = crypto.randomUUID();
     listenLocally({
       name,
@@ -110,32 +126,28 @@ export class ExitWatcher {
     clearTimeout(watch.timer);
     watch.waiting.abort();
     watch.socket = socket;
-    const isCurrent = (): boolean => watch.socket === socket && !socket.destroyed;
-    // A reset, an error or further data proves nothing, and leaves the failover to the election timeout.
-    socket.on('error', () => {});
-    socket.on('data', () => socket.destroy());
-    socket.once('close', () => watch.socket === socket && this.#retry(watch));
-    socket.once('end', () => {
-      if (!isCurrent() || !watch.isOpen) return void socket.destroy();
+    watch.retryMs = firstRetryMs;
+    const conclude = (hasExited: boolean): void => {
+      if (watch.socket !== socket) return;
+      if (!hasExited) return this.#retry(watch);
       this.#forget(watch);
       this.#hooks.onExit(watch.peer);
+    };
+    // A reset, an error or further data proves nothing, and leaves the failover to the election timeout.
+    for (const event of ['error', 'data', 'close']) socket.on(event, () => conclude(false));
+    socket.once('end', () => {
+      if (watch.kinds[0] === 'local') return conclude(true);
+      // libuv also reports a reset as `end` if it arrives together with data. Only after a FIN is the
+      // connection still open for a write.
+      socket.write('?', (error) => conclude(!error));
     });
-    // libuv reports a reset that arrives together with data as an orderly end. The socket therefore counts
-    // only after it has survived another poll of the event loop, which runs between two immediates.
-    setImmediate(() =>
-      setImmediate(() => {
-        if (!isCurrent()) return;
-        watch.isOpen = true;
-        watch.retryMs = firstRetryMs;
-      }),
-    );
   }
 
   #retry(watch: Watch): void {
-    const { peer, life, kind, retryMs } = watch;
+    const { peer, life, kinds, retryMs } = watch;
     release(watch);
-    const nextMs = Math.min(2 * retryMs, longestRetryMs);
-    watch.timer = setTimeout(() => this.#request(peer, life, kind, nextMs), retryMs);
+    const next = { peer, life, kinds: [kinds[1], kinds[0]] } as const;
+    watch.timer = setTimeout(() => this.#request(next, Math.min(2 * retryMs, longestRetryMs)), retryMs);
   }
 
   #forget(watch: Watch): void {
@@ -150,5 +162,4 @@ function release(watch: Watch): void {
   watch.waiting.abort();
   watch.socket?.destroy();
   watch.socket = null;
-  watch.isOpen = false;
 }
