@@ -61,7 +61,8 @@ export function benchReport(result: Result, measured: CellResult): Report {
             ['election latency', summary.electedMs],
             ['client write outage', summary.outageMs],
           ])),
-      ...cellCurves([measured], expectedCurve(measured)),
+      // The curve sorts the elections, which takes little time if they are in order already.
+      ...cellCurves([{ ...measured, elections: won }], expectedCurve(measured)),
       ...onPage(
         {
           type: 'marks',

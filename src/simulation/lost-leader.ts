@@ -8,6 +8,7 @@ import type { Configuration } from '../raft/configuration.js';
 import type { Entry } from '../raft/log.js';
 import { createRandom, drawBetween } from '../raft/random.js';
 import { recordRoundTrip, slotMs } from '../raft/succession.js';
+import { internId } from './intern.js';
 import type { WorldObserver } from './observer.js';
 import { World } from './world.js';
 import type { InitialDisk, WorldOptions } from './world-options.js';
@@ -43,7 +44,7 @@ export class LostLeader {
   readonly #slotMs: number;
 
   constructor(options: LostLeaderOptions) {
-    const ids = Array.from({ length: options.voters }, (_, at) => asNodeId(`n${at + 1}`));
+    const ids = Array.from({ length: options.voters }, (_, at) => internId(`n${at + 1}`));
     this.#options = options;
     this.#slotMs = learntSlotMs(options);
     this.#configuration = { voters: ids, oldVoters: null, learners: [] };

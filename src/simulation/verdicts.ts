@@ -4,6 +4,7 @@ import { asNodeId, type NodeId } from '../raft/brands.js';
 import { standardRules, vanillaRules, type CoreOptions, type Rules } from '../raft/options.js';
 import { createRandom, drawUint32 } from '../raft/random.js';
 import { fixedDelay } from '../options/delay.js';
+import { internId } from './intern.js';
 import { isSettled } from './settled.js';
 import { situations } from './situations.js';
 import { World } from './world.js';
@@ -165,7 +166,7 @@ function highestTerm(world: World, among?: readonly NodeId[]): number {
 }
 
 function idsOf(count: number): NodeId[] {
-  return Array.from({ length: count }, (_, at) => asNodeId(`n${at + 1}`));
+  return Array.from({ length: count }, (_, at) => internId(`n${at + 1}`));
 }
 
 function optionsFor(rules: Rules): CoreOptions {

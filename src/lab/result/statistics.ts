@@ -60,7 +60,8 @@ export function summarize(samples: readonly number[]): Summary {
 
 /** The nearest-rank median, as in {@link Summary}. */
 export function median(samples: readonly number[]): number {
-  return summarize(samples).p50;
+  if (samples.length === 0) throw new RangeError('Expected at least one sample, got none');
+  return nearestRank(inOrder(samples), 0.5);
 }
 
 export function medianOrZero(samples: readonly number[]): number {

@@ -11,6 +11,7 @@ import type { PersistEffect } from '../../raft/effects.js';
 import type { CoreEvent } from '../../raft/events.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
+import { internId } from '../../simulation/intern.js';
 import { LostLeader } from '../../simulation/lost-leader.js';
 import type { SimulatedNode } from '../../simulation/node.js';
 import { isSettled } from '../../simulation/settled.js';
@@ -174,7 +175,7 @@ export function createWorld(cell: Cell, seed: number, observer: WorldObserver): 
   return new World(
     {
       seed,
-      configuration: { voters, oldVoters: null, learners: [] },
+      configuration: { voters: voters.map(internId), oldVoters: null, learners: [] },
       core: cell.cluster,
       ...delaysOf(cell),
       exitNoticeDelayMs: rules.exitNotice ? exitNoticeDelayMs : foreverMs,

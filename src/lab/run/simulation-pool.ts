@@ -32,9 +32,9 @@ interface PendingBatch<Input, Output> {
 }
 
 /** The intended duration of a batch. The calling thread yields between batches, so that an abort can take effect. */
-const batchMs = 10;
+const batchMs = 20;
 /** A worker thread gets batches in advance, because the calling thread refills its queue only between its own. */
-const batchesPerWorker = 4;
+const batchesPerWorker = 3;
 /** The calling thread collects all outputs, so further threads would add little but memory. */
 const maxThreads = 8;
 /** A worker thread needs about this long to load and compile the simulation, and slows the caller meanwhile. */
