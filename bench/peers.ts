@@ -1,0 +1,177 @@
+/**
+ * Compares electorate with the Go libraries etcd/raft and hashicorp/raft: `node dist/bench/peers.js [PART...]`. It
+ * builds the driver in `bench/peers/`, and then runs all sides in turns, so that noise on the machine affects them
+ * alike. Each side has all its nodes in one process, and a new cluster for each turn.
+ */
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { onExit } from 'signal-exit';
+import { Cluster } from '../src/cluster/cluster.js';
+import { burnInProcesses } from '../src/contention/burners.js';
+import { median, summarize } from '../src/lab/result/statistics.js';
+import { runExperiment } from '../src/lab/run/experiment.js';
+import { after, callAgain } from '../src/lab/run/throughput.js';
+import { figure, printHeader, size } from './harness.js';
+
+interface Timeouts {
+  readonly electionTimeoutMs: number;
+  readonly heartbeatMs: number;
+}
+
+/** One implementation of Raft. Each method takes one turn, and returns its samples. */
+interface Side {
+  readonly name: string;
+  /** Crashes the leader of five nodes repeatedly. Returns the time until each next leader is elected, in ms. */
+  readonly elect: (timeouts: Timeouts, elections: number) => Promise<number[]>;
+  /** Returns the number of elections among five healthy nodes. */
+  readonly watch: (timeouts: Timeouts, forMs: number) => Promise<number[]>;
+  /** Returns the 100-byte writes per second of closed-loop clients on three nodes. */
+  readonly write: (clients: number, forMs: number) => Promise<number[]>;
+}
+
+const source = fileURLToPath(new URL('../../bench/peers/', import.meta.url));
+/** Go would otherwise download a newer toolchain by itself. */
+const go = { cwd: source, env: { ...process.env, GOTOOLCHAIN: 'local' }, encoding: 'utf8' } as const;
+const standard: Timeouts = { electionTimeoutMs: 150, heartbeatMs: 30 };
+const short: Timeouts = { electionTimeoutMs: 12, heartbeatMs: 6 };
+const rounds = size(3, 1);
+/** The time before a count or a rate that does not count, in which V8 compiles the hot paths. */
+const warmUpMs = size(2500, 50);
+
+const parts: Readonly<Record<string, (sides: readonly Side[]) => Promise<void>>> = {
+  'latency-150': (sides) => compareLatency(sides, standard, size(25, 2)),
+  'latency-12': (sides) => compareLatency([...sides, electorate('disk')], short, size(100, 2)),
+  idle: (sides) => compareFalseElections(sides, 'idle'),
+  load: async (sides) => {
+    const loops = await burnInProcesses(4, 0);
+    await compareFalseElections(sides, 'beside 4 busy loops').finally(loops.end);
+  },
+  writes: compareThroughput,
+};
+
+const named = process.argv.slice(2).filter((word) => word !== '--smoke');
+const unknown = named.find((name) => !Object.hasOwn(parts, name));
+if (unknown !== undefined) {
+  console.error(`Expected PART to be one of ${Object.keys(parts).join(', ')}, got ${unknown}`);
+  process.exit(2);
+}
+const goVersion = requireGo();
+const folder = mkdtempSync(join(tmpdir(), 'electorate-peers-'));
+onExit(() => rmSync(folder, { recursive: true, force: true }));
+printHeader(`electorate vs. etcd/raft and hashicorp/raft (${goVersion}): ${rounds} rounds, in turns`);
+const driver = join(folder, process.platform === 'win32' ? 'peers.exe' : 'peers');
+execFileSync('go', ['build', '-buildvcs=false', '-o', driver, '.'], { ...go, stdio: 'inherit' });
+for (const name of named.length > 0 ? named : Object.keys(parts)) {
+  await parts[name]?.([electorate('memory'), goLibrary('etcd'), goLibrary('hashicorp')]);
+}
+
+/** Returns the version of Go. If it is missing or too old, prints a notice and exits successfully. */
+function requireGo(): string {
+  const needed = /^go (\S+)$/mu.exec(readFileSync(join(source, 'go.mod'), 'utf8'))?.[1] ?? '';
+  // An old Go cannot parse a newer `go.mod`, so ask outside the module.
+  const found = /go(\d+\.[\d.]+)/u.exec(
+    spawnSync('go', ['version'], { ...go, cwd: tmpdir() }).stdout ?? '',
+  )?.[1];
+  if (found !== undefined && found.localeCompare(needed, 'en', { numeric: true }) >= 0) return `Go ${found}`;
+  const problem = found === undefined ? '`go` is not on the PATH' : `this is Go ${found}`;
+  console.log(`Skipped: etcd/raft and hashicorp/raft need Go ${needed} or later, and ${problem}.`);
+  return process.exit(0);
+}
+
+async function compareLatency(sides: readonly Side[], timeouts: Timeouts, elections: number): Promise<void> {
+  console.log(`\nElection latency after a crash in ms: five nodes, timeout ${timeouts.electionTimeoutMs} ms`);
+  for (const [{ name }, samples] of await inTurns(sides, (side) => side.elect(timeouts, elections))) {
+    const { p50, p90, p99, max, count } = summarize(samples);
+    console.log(
+      `  ${name}: p50 ${figure(p50)}, p90 ${figure(p90)}, p99 ${figure(p99)}, max ${figure(max)} (${count} elections)`,
+    );
+  }
+}
+
+async function compareFalseElections(sides: readonly Side[], load: string): Promise<void> {
+  const forMs = size(10_000, 200);
+  console.log(
+    `\nFalse elections in ${(rounds * forMs) / 1000} s, ${load}: five nodes, timeout ${short.electionTimeoutMs} ms`,
+  );
+  for (const [{ name }, counts] of await inTurns(sides, (side) => side.watch(short, forMs))) {
+    console.log(`  ${name}: ${counts.reduce((sum, count) => sum + count)} (${counts.join(' + ')})`);
+  }
+}
+
+async function compareThroughput(sides: readonly Side[]): Promise<void> {
+  for (const clients of [1, 64, 1024]) {
+    console.log(`\nWrites per second: three nodes, ${clients === 1 ? 'one client' : `${clients} clients`}`);
+    for (const [{ name }, rates] of await inTurns(sides, (side) => side.write(clients, size(2000, 50)))) {
+      console.log(`  ${name}: ${figure(median(rates))} (median of ${rates.map(figure).join('; ')})`);
+    }
+  }
+}
+
+/** Collects the samples of each side. Each round starts with another side, so that none always runs first. */
+async function inTurns(
+  sides: readonly Side[],
+  turn: (side: Side) => Promise<number[]>,
+): Promise<Map<Side, number[]>> {
+  const samples = new Map(sides.map((side) => [side, [] as number[]]));
+  for (let round = 0; round < rounds; round += 1) {
+    const first = round % sides.length;
+    for (const side of [...sides.slice(first), ...sides.slice(0, first)])
+      samples.get(side)?.push(...(await turn(side)));
+  }
+  return samples;
+}
+
+function electorate(store: 'memory' | 'disk'): Side {
+  return {
+    name: `electorate, ${store}`,
+    elect: async (timeouts, elections) => {
+      // An experiment turns the exit notice off, so the followers have to time out, as in the Go libraries.
+      const { cells } = await runExperiment('bench', [{ elections, cluster: { ...timeouts, store } }]);
+      const crashes = cells.flatMap((cell) => cell.elections).filter(({ fault }) => fault !== null);
+      return crashes.map(({ electedMs }) => electedMs ?? Infinity);
+    },
+    watch: async (timeouts, forMs) => {
+      await using cluster = await Cluster.start({ nodes: 5, ...timeouts, store });
+      await cluster.waitForLeader();
+      let elections = 0;
+      cluster.subscribe(({ type }) => void (elections += Number(type === 'elected')));
+      await delay(warmUpMs);
+      elections = 0;
+      await delay(forMs);
+      return [elections];
+    },
+    write: async (clients, forMs) => {
+      await using cluster = await Cluster.start({ nodes: 3, ...standard, store });
+      await cluster.waitForLeader();
+      const value = 'x'.repeat(100);
+      const write = (): Promise<unknown> => cluster.propose(value);
+      await callAgain(clients, write, after(warmUpMs));
+      return [(await callAgain(clients, write, after(forMs))).perSecond];
+    },
+  };
+}
+
+function goLibrary(library: 'etcd' | 'hashicorp'): Side {
+  const run = async ({ electionTimeoutMs, heartbeatMs }: Timeouts, ...words: string[]): Promise<number[]> => {
+    const timing = [
+      `-timeout=${electionTimeoutMs}ms`,
+      `-heartbeat=${heartbeatMs}ms`,
+      `-warm-up=${warmUpMs}ms`,
+    ];
+    const { stdout } = await promisify(execFile)(driver, [`-library=${library}`, ...timing, ...words], {
+      timeout: 300_000,
+    });
+    return JSON.parse(stdout) as number[];
+  };
+  return {
+    name: `${library}/raft`,
+    elect: (timeouts, elections) => run(timeouts, `-elections=${elections}`),
+    watch: (timeouts, forMs) => run(timeouts, `-watch=${forMs}ms`),
+    write: (clients, forMs) => run(standard, '-nodes=3', `-clients=${clients}`, `-write=${forMs}ms`),
+  };
+}

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"log"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A benchmark takes the same measurements of any library.
+type benchmark struct {
+	settings
+	cluster  cluster
+	observer *observer
+}
+
+// electionLatency crashes a stable leader, and returns the time until another node becomes leader. It then restarts
+// the crashed node.
+func (b benchmark) electionLatency() time.Duration {
+	for {
+		leader := b.stableLeader()
+		before := b.observer.view()
+		// The crash falls anywhere between two heartbeats.
+		time.Sleep(rand.N(b.timeout))
+		if b.observer.view() != before {
+			continue
+		}
+		crashed := time.Now()
+		b.cluster.crash(leader)
+		b.waitFor("a new leader", func() bool { return b.observer.view().elections > before.elections })
+		latency := b.observer.electedAt(before.elections).Sub(crashed)
+		b.observer.follows(leader, nobody)
+		b.cluster.start(leader)
+		// A false election just before the crash is not the crash's election.
+		if latency > 0 {
+			return latency
+		}
+	}
+}
+
+// falseElections returns how many times a node becomes leader although no node fails.
+func (b benchmark) falseElections(warmUp, duration time.Duration) int {
+	b.waitFor("a leader", func() bool { return b.observer.view().elections > 0 })
+	time.Sleep(warmUp)
+	before := b.observer.view().elections
+	time.Sleep(duration)
+	return b.observer.view().elections - before
+}
+
+// writesPerSecond returns the throughput of clients that each send a write when their previous one completes.
+func (b benchmark) writesPerSecond(warmUp, duration time.Duration) float64 {
+	leader := b.stableLeader()
+	writeFor := func(duration time.Duration) float64 {
+		began := time.Now()
+		var writes atomic.Int64
+		var clients sync.WaitGroup
+		for client := range b.clients {
+			clients.Go(func() {
+				for time.Since(began) < duration {
+					check(b.cluster.write(leader, client))
+					writes.Add(1)
+				}
+			})
+		}
+		clients.Wait()
+		return float64(writes.Load()) / time.Since(began).Seconds()
+	}
+	writeFor(warmUp)
+	return writeFor(duration)
+}
+
+// stableLeader waits until all nodes have followed the same leader for one election timeout, and returns it.
+func (b benchmark) stableLeader() int {
+	last, since := b.observer.view(), time.Now()
+	b.waitFor("a stable leader", func() bool {
+		if now := b.observer.view(); now != last {
+			last, since = now, time.Now()
+		}
+		return last.leader != nobody && time.Since(since) >= b.timeout
+	})
+	return last.leader
+}
+
+// waitFor polls a condition. The interval does not limit the precision, because the observer takes the timestamps.
+func (b benchmark) waitFor(what string, holds func() bool) {
+	limit := 200*b.timeout + 20*time.Second
+	for began := time.Now(); !holds(); time.Sleep(2 * time.Millisecond) {
+		if time.Since(began) > limit {
+			log.Fatalf("Timed out after %v waiting for %s", limit, what)
+		}
+	}
+}
