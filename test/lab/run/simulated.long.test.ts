@@ -1,4 +1,5 @@
 /** Elections in virtual time, as an experiment measures them. */
+import type { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { fixedDelay } from '../../../src/options/delay.js';
 import type { CellOptions } from '../../../src/lab/run/cell.js';
@@ -200,4 +201,23 @@ test('an ideal latency exists for each fault that silences the leader at once', 
   }
   const { costs } = await simulate(100, { linkDelay: fixedDelay(0.25), cluster: { seed: 1 } });
   t.true(Math.abs(median(costs.message) - 0.25) < 0.001);
+});
+
+test.serial('a large simulation leaves no thread behind, whenever it is aborted', async (t) => {
+  const running = new Set<Worker>();
+  const track = (worker: Worker): void => {
+    running.add(worker.once('exit', () => running.delete(worker)));
+  };
+  process.on('worker', track);
+  t.teardown(() => void process.off('worker', track));
+  // The first aborts come while the pool is starting.
+  for (const abortAt of [1, 200, 10_000]) {
+    const controller = new AbortController();
+    const { cells } = await runExperiment('bench', [{ engine: 'simulation', elections: 100_000 }], {
+      signal: controller.signal,
+      onElection: ({ run }) => void (run === abortAt && controller.abort()),
+    });
+    t.is(cells[0]?.elections.length, abortAt);
+    t.is(running.size, 0);
+  }
 });
