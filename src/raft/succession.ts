@@ -101,7 +101,7 @@ export function detectionTimeout(state: RaftState): number {
   const { options, successorWaitMs, timeoutMs } = state;
   return successorWaitMs === null
     ? drawElectionTimeout(state)
-    : timeoutMs + leewayMs(options.successorSlotMs, timeoutMs) + successorWaitMs;
+    : timeoutMs + leewayMs(options.successorSlotMs) + successorWaitMs;
 }
 
 /**
@@ -143,9 +143,9 @@ export function firstTimeout({ id, log, options, random }: RaftState): number {
 }
 
 /**
- * Returns how far into its slot a successor campaigns: one eighth. Below an election timeout of 50 ms, this
- * shrinks in proportion, so that it stays a small part of the timeout.
+ * Returns how far into its slot a successor campaigns: one eighth. It does not shrink with a short election
+ * timeout, because a busy machine then has more false elections (docs/stress.md).
  */
-export function leewayMs(successorSlotMs: number, timeoutMs: number): number {
-  return (successorSlotMs / 8) * Math.min(1, timeoutMs / 50);
+export function leewayMs(successorSlotMs: number): number {
+  return successorSlotMs / 8;
 }

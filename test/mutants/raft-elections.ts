@@ -59,11 +59,15 @@ export const raftElections: MutantsByFile = {
     ['pitfall 17: learners are ranked', '    if (!isVoter(configuration, peer.id)) continue;\n', ''],
     [
       'all stand in the first slot',
-      'leewayMs(options.successorSlotMs, timeoutMs) + successorWaitMs',
-      'leewayMs(options.successorSlotMs, timeoutMs)',
+      'leewayMs(options.successorSlotMs) + successorWaitMs',
+      'leewayMs(options.successorSlotMs)',
     ],
-    ['a short timeout waits for a whole eighth of a slot', 'Math.min(1, timeoutMs / 50)', '1'],
-    ['who is first stands at T sharp', 'leewayMs(options.successorSlotMs, timeoutMs) + ', ''],
+    [
+      'a short timeout shrinks the eighth of a slot',
+      'timeoutMs + leewayMs(',
+      'timeoutMs + Math.min(1, timeoutMs / 50) * leewayMs(',
+    ],
+    ['who is first stands at T sharp', 'leewayMs(options.successorSlotMs) + ', ''],
     [
       'the slot does not follow the round trips',
       'Math.max(options.successorSlotMs, measuredMs)',

@@ -112,10 +112,10 @@ test('a follower times out after T, plus one slot per higher-ranked peer, plus a
   }
 });
 
-test('below a T of 50 ms the eighth of a slot shrinks with T, and the slots of the others do not', (t) => {
+test('a short T keeps the whole eighth of a slot, which prevents false elections under load', (t) => {
   const node = follower({ options: { electionTimeoutMs: 10, heartbeatMs: 2 } });
   node.peer('n2').appends({ term: 1, rank: 1 });
-  t.true(isNear(node.remainingMs('election'), 10 + slot + slot / 8 / 5));
+  t.true(isNear(node.remainingMs('election'), 10 + slot + slot / 8));
 });
 
 test('the newest rank counts, and without one a timeout is drawn from [T, T+R]', (t) => {

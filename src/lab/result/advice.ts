@@ -186,7 +186,7 @@ function detectionOf(input: IdealInput): IdealInput {
   if (!input.preVote) return input;
   return {
     ...input,
-    electionTimeoutMs: input.electionTimeoutMs + leewayMs(successorSlotMs(input), input.electionTimeoutMs),
+    electionTimeoutMs: input.electionTimeoutMs + leewayMs(successorSlotMs(input)),
     electionJitterMs: 0,
     inTurn: true,
   };

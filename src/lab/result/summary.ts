@@ -148,7 +148,7 @@ export function idealInput({ engine, fault, linkDelay, logs, cluster }: Cell, co
     : rules.rankedSuccessors
       ? // The first successor campaigns early in its slot and has no rival.
         {
-          electionTimeoutMs: electionTimeoutMs + leewayMs(successorSlotMs, timeoutMs),
+          electionTimeoutMs: electionTimeoutMs + leewayMs(successorSlotMs),
           electionJitterMs: 0,
           heartbeatMs,
         }
