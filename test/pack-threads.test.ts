@@ -5,10 +5,10 @@ import { bundledThreads } from '../tools/pack-threads.js';
 const folder = new URL('../workers/bundled/', import.meta.url);
 const textOf = (name: string): string => readFileSync(new URL(`${name}.js`, folder), 'utf8');
 
-test('a bundled thread requires only Node.js, ws and LevelDB, and imports only the certificate generator', (t) => {
+test('a bundled thread requires only Node.js and libraries, and imports only the certificate generator', (t) => {
   for (const text of bundledThreads.map(textOf)) {
     for (const [, from = ''] of text.matchAll(/\brequire\("(.*?)"\)/gu))
-      t.regex(from, /^(?:node:|ws$|classic-level$)/u);
+      t.regex(from, /^(?:node:|ws$|classic-level$|\.\/prom-client\.js$)/u);
     t.notRegex(text, /\bimport\("(?!node:|.*\/certificates\.js")/u);
   }
 });

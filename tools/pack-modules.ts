@@ -26,7 +26,7 @@ export async function bundleModules(options: BuildOptions, urlOf: UrlOf): Promis
     sourcesContent: false,
     logOverride: { 'empty-import-meta': 'error' },
     ...options,
-    plugins: [...(options.plugins ?? []), prepareModules(urlOf)],
+    plugins: [...(options.plugins ?? []), keepUrls(urlOf)],
     write: false,
   });
   for (const { path, text } of outputFiles)
@@ -40,20 +40,15 @@ export function specifierOf(folder: string, file: string): string {
     .replace(/^(?!\.\.\/)/u, './');
 }
 
-/**
- * Makes the URLs in each module lead to the same files as before. It also blanks the doc comments, which esbuild
- * would keep in classes, because every thread holds the text of its bundle in memory.
- */
-function prepareModules(urlOf: UrlOf): Plugin {
+/** Makes the URLs in each module lead to the same files as before. */
+function keepUrls(urlOf: UrlOf): Plugin {
   return {
-    name: 'prepare modules',
+    name: 'keep URLs',
     setup: ({ onLoad }) => {
       onLoad({ filter: /\.js$/ }, ({ path }) => ({
-        contents: readFileSync(path, 'utf8')
-          .replaceAll(/^ *\/\*\*[^]*?\*\//gmu, (comment) => comment.replaceAll(/./gu, ''))
-          .replaceAll(moduleUrl, (_, target?: string) =>
-            target === undefined ? `${urlOf(path)}.href` : urlOf(resolve(dirname(path), target)),
-          ),
+        contents: readFileSync(path, 'utf8').replaceAll(moduleUrl, (_, target?: string) =>
+          target === undefined ? `${urlOf(path)}.href` : urlOf(resolve(dirname(path), target)),
+        ),
       }));
     },
   };

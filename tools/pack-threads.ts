@@ -5,7 +5,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { Plugin } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { bundleModules } from './pack-modules.js';
 
 /** The entry points in `workers/` that are bundled. They cannot use `await` at the top level. */
@@ -18,10 +18,12 @@ export const bundledThreads: readonly string[] = [
   'replica',
 ];
 
-/** Few clusters issue certificates, and that module shares no class or state with the others. */
-const leaveCertificates: Plugin = {
-  name: 'leave certificates',
+/** Leaves out large libraries that few threads need, because a thread parses all of its bundle. */
+const leaveLibraries: Plugin = {
+  name: 'leave libraries',
   setup: ({ onResolve }) => {
+    onResolve({ filter: /^prom-client$/ }, () => ({ path: './prom-client.js', external: true }));
+    // This module is imported lazily, and shares no class or state with the others.
     const path = '../../src/network/certificates.js';
     onResolve({ filter: /\/certificates\.js$/ }, () => ({ path, external: true }));
   },
@@ -34,13 +36,22 @@ export async function packThreads(root: string): Promise<void> {
   // The extension `.cjs` would do too, but the file tracers of deployment tools follow only `.js`.
   writeFileSync(join(outdir, 'package.json'), '{ "type": "commonjs" }\n');
   pointToBundles(join(root, 'dist/src'));
+  await build({
+    absWorkingDir: root,
+    entryPoints: ['prom-client'],
+    outfile: join(outdir, 'prom-client.js'),
+    bundle: true,
+    platform: 'node',
+    minifyWhitespace: true,
+    lineLimit: 200,
+  });
   await bundleModules(
     {
       absWorkingDir: root,
       entryPoints: bundledThreads.map((name) => join(root, 'dist/workers', `${name}.js`)),
       outdir,
       format: 'cjs',
-      plugins: [leaveCertificates],
+      plugins: [leaveLibraries],
       banner: { js: "'use strict';const { pathToFileURL: __toUrl } = require('node:url');" },
     },
     (file) => `__toUrl(__dirname + ${JSON.stringify(`/${relative(outdir, file).replaceAll('\\', '/')}`)})`,

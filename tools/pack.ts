@@ -1,6 +1,7 @@
 /**
  * The last step of the build. It bundles every imported library that is not in `dependencies` into `dist`,
- * together with its licence, so that users do not have to install the chart and certificate libraries.
+ * together with its licence, so that users do not have to install the chart and certificate libraries. The other
+ * `pack-` files bundle our own modules.
  */
 import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,15 +20,23 @@ const { dependencies, exports } = JSON.parse(readFileSync(join(root, 'package.js
 const bare = /^import .*? from '(?<name>[^.'][^']*)';$/gmu;
 const isPacked = (name: string): boolean => !name.startsWith('node:') && !(name in dependencies);
 
-const files = ['dist/src', 'dist/workers']
+const modules = ['dist/src', 'dist/workers']
   .flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true }).map((name) => join(folder, String(name))),
+    readdirSync(join(root, folder), { recursive: true }).map((name) => join(root, folder, String(name))),
   )
-  .filter(
-    (file) =>
-      file.endsWith('.js') &&
-      [...readFileSync(join(root, file), 'utf8').matchAll(bare)].some(([, name = '']) => isPacked(name)),
+  .filter((file) => file.endsWith('.js'));
+const files = modules.filter((file) =>
+  [...readFileSync(file, 'utf8').matchAll(bare)].some(([, name = '']) => isPacked(name)),
+);
+
+// The sources and type declarations have the doc comments too, and a thread holds the text of its modules in
+// memory. Their lines stay, so that the source maps remain valid.
+for (const file of modules)
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8').replaceAll(/^ *\/\*\*[^]*?\*\//gmu, (text) => text.replaceAll(/./gu, '')),
   );
+await packThreads(root);
 
 /** Bundles those libraries, and leaves every other import of a compiled file unchanged. */
 const packLibraries: Plugin = {
@@ -98,7 +107,6 @@ const licences = [...packages].toSorted().map((folder) => {
 });
 writeFileSync(join(root, 'dist/src/packed/licences.txt'), licences.join(`\n${'-'.repeat(80)}\n\n`));
 
-await packThreads(root);
 await packCommonJs(root);
 await packMain(root);
 removeInternalTypes(
