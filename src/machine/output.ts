@@ -2,7 +2,6 @@
  * Carries what a state machine prints to the thread that started its cluster or replica. Node.js would pass it
  * through every thread in between, one acknowledged chunk at a time, and lose the rest when one of them ends.
  */
-import { randomUUID } from 'node:crypto';
 import { BroadcastChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 
 /** One write of a state machine to its standard output or standard error. */
@@ -27,7 +26,7 @@ export class OutputRelay {
 
   /** @param onPrinted Replaces the default, which writes to this thread's `stdout` or `stderr`. */
   constructor(onPrinted: (printed: Printed) => void = print) {
-    const name = randomUUID();
+    const name = crypto.randomUUID();
     this.env = { [variable]: name };
     this.#onPrinted = onPrinted;
     this.#channel = new BroadcastChannel(name);

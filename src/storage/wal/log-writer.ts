@@ -2,7 +2,6 @@
  * Appends to a write-ahead log. Every call is synchronous and returns only when its data is on the disk, so
  * a running node uses this class from its writer thread.
  */
-import { randomInt } from 'node:crypto';
 import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { flushFolder, writeAllAt } from '../../base/files.js';
@@ -179,6 +178,8 @@ function flushAgain(file: number, from: number, to: number): void {
 function createSegment(folder: string, number: number, summary: Summary): OpenSegment {
   const path = join(folder, segmentName(number));
   const draft = `${path}.new`;
+  // Loaded lazily, because `node:crypto` is slow to load and a restart creates no segment.
+  const { randomInt } = process.getBuiltinModule('node:crypto');
   const segment = { file: openSync(draft, 'w'), salt: randomInt(2 ** 32), end: saltBytes, size: saltBytes };
   try {
     const salt = Buffer.alloc(saltBytes);
