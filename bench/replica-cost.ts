@@ -124,7 +124,9 @@ async function measureFloor(): Promise<Samples> {
 }
 
 async function start(...words: string[]): Promise<Service> {
-  const child = fork(new URL('./replica-cost-service.js', import.meta.url), words);
+  // With this variable, any Node.js process spends tens of milliseconds on parsing certificates.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+  const child = fork(new URL('./replica-cost-service.js', import.meta.url), words, { env });
   return { child, started: await nextUsage(child) };
 }
 
