@@ -58,6 +58,8 @@ export function alarmAt(loop: EventLoop, dueMs: number, callback: () => void): C
 
 /** A tick that is more than this late, beyond the slack of coarse timers, counts as a stall of the thread. */
 const toleranceMs = 2;
+/** A long sleep may be late by this share of its length instead, so that a slight delay does not end idle mode. */
+const toleranceShare = 1 / 20;
 /** How long the clock keeps ticking at the full rate after a stall, because stalls tend to come in bursts. */
 const alertMs = 1_000;
 
@@ -113,7 +115,8 @@ export class NodeClock {
     const lastMs = this.#lastMs;
     this.#lastMs = nowMs;
     const slackMs = this.#loop.slackMs?.() ?? 0;
-    if (nowMs - lastMs > Math.max(this.#tickMs, this.#delayMs) + toleranceMs + slackMs) {
+    const sleepMs = Math.max(this.#tickMs, this.#delayMs);
+    if (nowMs - lastMs > sleepMs + Math.max(toleranceMs, toleranceShare * this.#delayMs) + slackMs) {
       this.#alertUntilMs = nowMs + alertMs;
       if (this.#excludesStalls) this.#lostMs += nowMs - lastMs - this.#tickMs;
       this.#onStall(lastMs, nowMs);
@@ -139,8 +142,10 @@ export function tickMsFor(heartbeatMs: number): number {
 
 /**
  * Returns the tick interval of an idle node, in ms. A stall can be mismeasured by this much, so it must be
- * too short to use up the default stall grace or to delay an election timeout.
+ * too short to use up the default stall grace or to delay an election timeout. Where the gap between two
+ * heartbeats uses up the grace anyway, as with a replica's defaults, ticks within that gap protect nothing.
  */
 export function idleTickMsFor({ electionTimeoutMs, heartbeatMs, stallGraceMs }: CoreOptions): number {
-  return Math.min(40, (electionTimeoutMs - heartbeatMs) / 3, electionTimeoutMs - stallGraceMs);
+  const longestMs = heartbeatMs > Math.max(40, stallGraceMs) ? 1.25 * heartbeatMs : 40;
+  return Math.min(longestMs, (electionTimeoutMs - heartbeatMs) / 3, electionTimeoutMs - stallGraceMs);
 }

@@ -13,15 +13,17 @@ export class ReadLimiter {
     this.#socket = socket;
   }
 
-  /** Counts one received frame, and pauses the socket until the next turn when the limit is reached. */
+  /**
+   * Counts one received frame, and pauses the socket until the next turn after each slice. A slice may span many
+   * turns, because a callback at the end of each turn would cost an idle replica more than the rare pause.
+   */
   count(): void {
-    if (this.#taken === 0) {
-      setImmediate(() => {
-        this.#taken = 0;
-        if (this.#socket.isPaused) this.#socket.resume();
-      });
-    }
     this.#taken += 1;
-    if (this.#taken === framesPerSlice) this.#socket.pause();
+    if (this.#taken !== framesPerSlice) return;
+    this.#socket.pause();
+    setImmediate(() => {
+      this.#taken = 0;
+      this.#socket.resume();
+    });
   }
 }

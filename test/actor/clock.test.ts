@@ -178,7 +178,13 @@ test('a stall that an idle clock misses leaves some of the grace period for the 
 });
 
 test('an idle clock that wakes slightly late delays the election timeout by no more than that', (t) => {
-  for (const times of [{}, { electionTimeoutMs: 100 }, { electionTimeoutMs: 50 }, { stallGraceMs: 150 }]) {
+  for (const times of [
+    {},
+    { electionTimeoutMs: 100 },
+    { electionTimeoutMs: 50 },
+    { stallGraceMs: 150 },
+    { electionTimeoutMs: 500 },
+  ]) {
     const options = coreOptions(times);
     const { electionTimeoutMs, stallGraceMs } = options;
     const ran = ranMs(options, (loop) => {
@@ -188,4 +194,32 @@ test('an idle clock that wakes slightly late delays the election timeout by no m
     });
     t.true(Math.min(...ran) >= Math.min(electionTimeoutMs, stallGraceMs), JSON.stringify(times));
   }
+});
+
+test('with a timeout of 500 ms an idle clock sleeps between heartbeats, and a long stall leaves some grace', (t) => {
+  const options = coreOptions({ electionTimeoutMs: 500 });
+  t.true(idleTickMsFor(options) > options.heartbeatMs);
+  const ran = ranMs(options, (loop) => {
+    loop.advance(45);
+    loop.stall(500);
+  });
+  t.true(Math.max(...ran) < options.stallGraceMs);
+});
+
+test('a sleep of 100 ms that ends 4 ms late is no stall, and one that ends 6 ms late is', (t) => {
+  const loop = new FakeLoop();
+  const clock = new NodeClock(
+    loop,
+    25,
+    true,
+    () => {},
+    () => 125,
+  );
+  const lostAfter = (gapMs: number): number => {
+    clock.allowSleep(100);
+    loop.advance(gapMs);
+    clock.read();
+    return clock.lostMs;
+  };
+  t.deepEqual([lostAfter(104), lostAfter(106)], [0, 81]);
 });
