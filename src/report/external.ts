@@ -17,7 +17,7 @@ export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
   const systems = cells.flatMap(({ cell }) => cell.system ?? []);
   if (systems[0] === undefined) return [];
   const method = [
-    `Measured externally: every ${systems[0].askEveryMs} ms, each surviving member is polled for leadership and a new write is sent.`,
+    `Measured externally: every ${systems[0].askEveryMs} ms, a surviving member is polled for leadership and a new write is sent.`,
   ];
   if (cells.some(({ cell }) => cell.fault === 'transfer'))
     method.push('After a transfer, writes start once the new leader is observed.');

@@ -11,8 +11,8 @@ import { pause } from '../lab/faults/waiting.js';
 import type { SystemGroup } from './system.js';
 
 /**
- * The interval between two polls of a member, and between two writes. A higher rate would take CPU time from
- * the election.
+ * The interval between two polls, and between two writes. A higher rate would take CPU time from the
+ * election.
  */
 export const askEveryMs = 5;
 
@@ -21,6 +21,9 @@ const callLimitMs = 2000;
 
 /** Calls that start within this time share a signal, and so time out together. */
 const shareSignalMs = 200;
+
+/** The number of connections that are opened before a fault. It covers 200 ms of writes that hang. */
+const spareConnections = 40;
 
 const retryMs = 25;
 
@@ -53,13 +56,19 @@ export class GroupObserver {
     for (;;) {
       for (const id of ids) while ((await this.#write(id, signal)) === null) await pause(retryMs, signal);
       const leader = await this.#onlyLeader(ids, signal);
+      if (leader !== null) await this.#openConnections(ids, signal);
       await pause(leader === null ? retryMs : restMs, signal);
       if (leader !== null && leader === (await this.#onlyLeader(ids, signal))) return leader;
     }
   }
 
-  /** Resolves with the first of these members that reports being the leader. */
-  successor(ids: readonly string[], outer: AbortSignal): Promise<Successor> {
+  /**
+   * Resolves with the first of these members that reports being the leader.
+   *
+   * @param perTick How many members are polled at a time, round-robin.
+   */
+  successor(ids: readonly string[], outer: AbortSignal, perTick: number = ids.length): Promise<Successor> {
+    let turn = 0;
     const deniedMs = new Map<string, number>();
     /** The signal of each member's outstanding poll. An adapter may ignore it and never respond. */
     const outstanding = new Map<string, AbortSignal>();
@@ -76,7 +85,10 @@ export class GroupObserver {
       if (outstanding.get(id) === signal) outstanding.delete(id);
     };
     return everyTick(outer, (tick) => {
-      for (const id of ids) if (outstanding.get(id)?.aborted !== false) void poll(id, tick);
+      for (let count = 0; count < perTick; count += 1) {
+        const id = ids[turn++ % ids.length] as string;
+        if (outstanding.get(id)?.aborted !== false) void poll(id, tick);
+      }
     });
   }
 
@@ -103,6 +115,12 @@ export class GroupObserver {
     const ask = async (limit: AbortSignal) => void (await this.#group.transfer?.(leader, to, limit));
     while ((await this.#call(`the transfer from ${leader}`, signal, ask)) === null)
       await pause(retryMs, signal);
+  }
+
+  /** Overlapping polls fill the client's pool, so that overlapping writes need not connect during the election. */
+  async #openConnections(ids: readonly string[], signal: AbortSignal): Promise<void> {
+    const polls = Math.ceil(spareConnections / ids.length);
+    await Promise.all(ids.flatMap((id) => Array.from({ length: polls }, () => this.#leads(id, signal))));
   }
 
   async #onlyLeader(ids: readonly string[], signal: AbortSignal): Promise<string | null> {

@@ -80,7 +80,8 @@ export async function takeTurn(system: System, cell: Cell, task: Task): Promise<
     const lostMs = await processes.send(leader, fault === 'hang' ? 'SIGSTOP' : 'SIGKILL');
     if (idleMs > 0) await pause(lostMs + idleMs - sharedNowMs(), signal);
     const [next, ackedMs] = await Promise.all([
-      inTime((limit) => observer.successor(others, limit)),
+      // One poll at a time is enough, because the first acknowledged write also bounds the election latency.
+      inTime((limit) => observer.successor(others, limit, 1)),
       inTime((limit) => observer.firstWrite(others, limit)),
     ]);
     return { lostMs, next, ackedMs };

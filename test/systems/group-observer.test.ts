@@ -35,19 +35,31 @@ test('a successor became leader between its last negative and first positive pol
 });
 
 test('a group has not settled while a member rejects writes, two members lead, or the leader changes during the wait', async (t) => {
-  const rounds = ['ab', 'a', 'b', 'b', 'b'];
-  let [asked, refusals] = [0, 2];
+  // Each attempt to settle starts with a write through a, and checks the leader before and after its wait.
+  const attempts = [['ab'], ['a', 'b'], ['b', 'b']];
+  let [attempt, asked, refusals] = [-1, 0, 2];
   const watch = new GroupObserver({
     leads: async (id) => {
       t.true(refusals < 0);
-      return rounds[Math.floor(asked++ / 2)]?.includes(id) === true;
+      return attempts[attempt]?.[asked++ < 2 ? 0 : 1]?.includes(id) === true;
     },
     write: async (id) => {
+      if (id === 'a') [attempt, asked] = [attempt + 1, 0];
       if (id === 'b' && refusals-- > 0) throw new Error('down');
     },
   });
   t.is(await watch.settle(['a', 'b'], 1, signal), 'b');
-  t.is(asked, 10);
+  t.is(attempt, 2);
+});
+
+test('members are polled in turn, and not again while a poll is outstanding', async (t) => {
+  let polled = '';
+  const leads = async (id: string): Promise<boolean> => {
+    polled += id;
+    return id === 'a' ? await never() : polled.length === 5;
+  };
+  const { id } = await new GroupObserver({ leads, write: never }).successor(['a', 'b', 'c'], signal, 1);
+  t.deepEqual([id, polled], ['c', 'abcbc']);
 });
 
 test('options that a system does not support are rejected by name', async (t) => {
