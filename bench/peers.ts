@@ -1,7 +1,7 @@
 /**
  * Compares electorate with the Go libraries etcd/raft and hashicorp/raft: `node dist/bench/peers.js [PART...]`. It
  * builds the driver in `bench/peers/`, and then runs all sides in turns, so that noise on the machine affects them
- * alike. Each side has all its nodes in one process, and a new cluster for each turn.
+ * alike. Each side has all its nodes in one process, logs in memory, and a new cluster for each turn.
  */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -26,7 +26,7 @@ interface Timeouts {
 /** One implementation of Raft. Each method takes one turn, and returns its samples. */
 interface Side {
   readonly name: string;
-  /** Crashes the leader of five nodes repeatedly. Returns the time until each next leader is elected, in ms. */
+  /** Stops the leader of five nodes repeatedly. Returns the time until each next leader is elected, in ms. */
   readonly elect: (timeouts: Timeouts, elections: number) => Promise<number[]>;
   /** Returns the number of elections among five healthy nodes. */
   readonly watch: (timeouts: Timeouts, forMs: number) => Promise<number[]>;
@@ -45,7 +45,7 @@ const warmUpMs = size(2500, 50);
 
 const parts: Readonly<Record<string, (sides: readonly Side[]) => Promise<void>>> = {
   'latency-150': (sides) => compareLatency(sides, standard, size(25, 2)),
-  'latency-12': (sides) => compareLatency([...sides, electorate('disk')], short, size(100, 2)),
+  'latency-12': (sides) => compareLatency(sides, short, size(100, 2)),
   idle: (sides) => compareFalseElections(sides, 'idle'),
   load: async (sides) => {
     const loops = await burnInProcesses(4, 0);
@@ -67,7 +67,7 @@ printHeader(`electorate vs. etcd/raft and hashicorp/raft (${goVersion}): ${round
 const driver = join(folder, process.platform === 'win32' ? 'peers.exe' : 'peers');
 execFileSync('go', ['build', '-buildvcs=false', '-o', driver, '.'], { ...go, stdio: 'inherit' });
 for (const name of named.length > 0 ? named : Object.keys(parts)) {
-  await parts[name]?.([electorate('memory'), goLibrary('etcd'), goLibrary('hashicorp')]);
+  await parts[name]?.([electorate(), goLibrary('etcd'), goLibrary('hashicorp')]);
 }
 
 /** Returns the version of Go. If it is missing or too old, prints a notice and exits successfully. */
@@ -84,7 +84,7 @@ function requireGo(): string {
 }
 
 async function compareLatency(sides: readonly Side[], timeouts: Timeouts, elections: number): Promise<void> {
-  console.log(`\nElection latency after a crash in ms: five nodes, timeout ${timeouts.electionTimeoutMs} ms`);
+  console.log(`\nElection latency in ms: five nodes, timeout ${timeouts.electionTimeoutMs} ms`);
   for (const [{ name }, samples] of await inTurns(sides, (side) => side.elect(timeouts, elections))) {
     const { p50, p90, p99, max, count } = summarize(samples);
     console.log(
@@ -126,14 +126,17 @@ async function inTurns(
   return samples;
 }
 
-function electorate(store: 'memory' | 'disk'): Side {
+function electorate(): Side {
+  const store = 'memory';
   return {
-    name: `electorate, ${store}`,
+    name: 'electorate',
     elect: async (timeouts, elections) => {
-      // An experiment turns the exit notice off, so the followers have to time out, as in the Go libraries.
-      const { cells } = await runExperiment('bench', [{ elections, cluster: { ...timeouts, store } }]);
-      const crashes = cells.flatMap((cell) => cell.elections).filter(({ fault }) => fault !== null);
-      return crashes.map(({ electedMs }) => electedMs ?? Infinity);
+      // To its followers, a hung leader is the same as a crash without notice, and it needs no new thread afterwards.
+      const { cells } = await runExperiment('bench', [
+        { fault: 'hang', elections, cluster: { ...timeouts, store } },
+      ]);
+      const induced = cells.flatMap((cell) => cell.elections).filter(({ fault }) => fault !== null);
+      return induced.map(({ electedMs }) => electedMs ?? Infinity);
     },
     watch: async (timeouts, forMs) => {
       await using cluster = await Cluster.start({ nodes: 5, ...timeouts, store });
