@@ -3,6 +3,7 @@
  * opened and receives on those that its peers opened, so simultaneous connects never conflict. It runs in the
  * supervisor thread, so that a busy service cannot delay heartbeats.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Socket } from 'node:net';
 import type { Delivery } from '../actor/protocol.js';
 import { sharedNowMs } from '../actor/clock.js';
@@ -190,6 +191,7 @@ export class Network {
 
   /** Updates the membership, and opens or closes connections to match it. */
   setMembers(members: ConfigurationInForce): void {
+    const isRepeated = isDeepStrictEqual(members.configuration, this.#members.configuration);
     this.#members = members;
     if (this.#hello === null) return;
     this.#hello = { ...this.#hello, configured: members.position };
@@ -200,7 +202,7 @@ export class Network {
     for (const [id, met] of this.#met)
       if (isSuperseded(met, members))
         this.#disconnect(id, 'the member was replaced by a process with another data folder');
-    this.#connectToMembers();
+    this.#connectToMembers(isRepeated);
   }
 
   /** Connects to a process, even if it is not a known member. */
@@ -331,7 +333,8 @@ export class Network {
     return elsewhere.length > 0 ? elsewhere : all;
   }
 
-  #connectToMembers(): void {
+  /** @param isRepeated Whether the membership is unchanged, as in the first entry of every leader. */
+  #connectToMembers(isRepeated = false): void {
     const { voters, oldVoters, learners } = this.#members.configuration;
     const members = new Set([...voters, ...(oldVoters ?? []), ...learners]);
     const called = members.size > 0 ? members : Object.keys(this.#init.addresses ?? {}).map(asNodeId);
@@ -343,8 +346,9 @@ export class Network {
         // A re-added member may have an empty store. A heartbeat queued for its old store would make it shut
         // down permanently.
         if (this.#leaving.delete(id)) peer.dropWaiting();
-        // Skip the backoff, because connections to this member may have been refused until now.
-        peer.reconnectNow();
+        // Skip the backoff, because connections to this member may have been refused until now. A new
+        // term does not revive the dead leader, and redialing it would delay the first commit.
+        if (!isRepeated || peer.wasRefused) peer.reconnectNow();
       }
       if (members.has(id) || this.#leaving.has(id)) continue;
       const leave = (): void => this.#disconnect(id, 'the peer is not a member of the group');

@@ -52,6 +52,8 @@ const largeFrameBytes = 128 * 1024;
 type Dial = (options: Pick<ClientOptions, 'finishRequest'>) => WebSocket;
 
 export class PeerConnection {
+  /** Whether the last attempt or connection ended because one process refused the other. */
+  wasRefused = false;
   readonly #dial: Dial;
   readonly #known: readonly Version[];
   readonly #listener: ConnectionListener;
@@ -278,6 +280,7 @@ export class PeerConnection {
     socket.once('close', () => {
       cancelTimeout?.();
       if (this.#closed) return;
+      this.wasRefused = refused;
       this.#redial = setTimeout(() => this.#retry(), refused ? refusedRedialMs : this.#redialMs);
       this.#redialMs = Math.min(4 * this.#redialMs, maxRedialMs);
       if (!refused) this.#listener.onLost(why);

@@ -138,6 +138,11 @@ export class Peer {
     return this.#connections.control.isOpen && this.#connections.bulk.isOpen;
   }
 
+  /** Whether the last attempt of a connection ended with a refusal by either process. */
+  get wasRefused(): boolean {
+    return this.#connections.control.wasRefused || this.#connections.bulk.wasRefused;
+  }
+
   get status(): LinkStatus {
     const { id, address, isConnected: connected } = this;
     return {

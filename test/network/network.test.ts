@@ -1,4 +1,5 @@
 /** Tests the network between replicas. Several networks share one process and use real sockets. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
@@ -247,4 +248,21 @@ test('a member removed and re-added while connecting gets no heartbeat that was 
   beat(0);
   await b.until(() => b.received.length > 0);
   t.like(b.received[0]?.message, { leaderCommit: 0 });
+});
+
+test('a new term does not redial a dead peer, but a change of the membership does', async (t) => {
+  const [one, two] = await freePorts(2);
+  const members = membersOf({ a: one, b: two });
+  await using a = await new End('a', one, members).open();
+  await a.until(() => a.lost.includes('b'));
+  const dialsFor = (configuration: ConfigurationInForce['configuration']): number => {
+    let dials = 0;
+    const count = (): void => void (dials += 1);
+    subscribe('net.client.socket', count);
+    a.network.setMembers({ position: { term: asTerm(2), index: asLogIndex(2) }, configuration });
+    unsubscribe('net.client.socket', count);
+    return dials;
+  };
+  t.is(dialsFor(structuredClone(members.configuration)), 0);
+  t.not(dialsFor({ ...members.configuration, voters: [asNodeId('b')] }), 0);
 });
