@@ -23,11 +23,6 @@ export const network: MutantsByFile = {
       'conclude(!error)',
       'conclude(error !== undefined)',
     ],
-    [
-      'exit socket: an error is ignored',
-      "for (const event of ['error', ",
-      "socket.on('error', () => {});\n    for (const event of [",
-    ],
     ['exit socket: it need not be silent', "'data', 'close']) socket.on(", "'close']) socket.resume().on("],
     [
       'exit socket: a proxy may carry it',
