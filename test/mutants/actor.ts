@@ -139,7 +139,7 @@ export const actor: MutantsByFile = {
   ],
   'actor/clock.ts': [
     ['a short way: a clock rests right after a stall', 'nowMs + alertMs', '0'],
-    ['a rest uses up the grace', '1.25 * heartbeatMs : 40', '1.25 * heartbeatMs : Infinity'],
+    ['a rest uses up the grace', 'longestMs, (electionTimeoutMs - heartbeatMs) / 3', '60'],
     ['an idle replica ticks between heartbeats', '? 1.25 * heartbeatMs', '? 40'],
     ['a rest puts a suspicion off', ', electionTimeoutMs - stallGraceMs', ''],
   ],
