@@ -48,12 +48,12 @@ function compareWithSimulator(): void {
 
 function compareWithBuild(folder: string): void {
   printHeader('Simulated commands: this build vs. another, in turns');
-  const { ours, theirs, speedUp } = race(folder, long, size(5, 1));
+  const { ours, theirs, speedUp } = race(folder, long, size(3, 1));
   console.log(`  elections per second: ${figure(elections / ours)} vs. ${figure(elections / theirs)}`);
   checkTarget('speed relative to the other build, if that is 0.1.0', speedUp, '≥', 1.6, 'times');
   // A short run must not pay for starting the pool.
-  race(folder, 'bench --engine simulation', size(5, 1));
-  for (const command of ['ablate', 'figure-16']) race(folder, command, size(3, 1));
+  race(folder, 'bench --engine simulation', size(3, 1));
+  for (const command of ['ablate', 'figure-16']) race(folder, command, 1);
 }
 
 /** Runs a command with both builds in alternating order. Prints and returns the medians. */
