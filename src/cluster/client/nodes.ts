@@ -260,11 +260,18 @@ export class Nodes {
    * and the wait for a leader has a timeout.
    */
   async #propose(proposal: Proposal, options: CallOptions, isRetry: boolean): Promise<Applied<unknown>> {
+    let leaderlessSinceMs: number | null = null;
     for (;;) {
       options.signal?.throwIfAborted();
-      const leader =
-        this.#view.proposedTo ??
-        (await (isRetry ? this.#findInTime(options) : this.#findProposalTarget(options)));
+      let leader = this.#view.proposedTo;
+      if (leader === null) {
+        leaderlessSinceMs ??= sharedNowMs();
+        leader = await (isRetry
+          ? this.#findInTime(options, leaderlessSinceMs)
+          : this.#findProposalTarget(options));
+      }
+      // A candidate is not a leader, or one that keeps losing would extend the wait forever.
+      if (leader === this.#view.elected) leaderlessSinceMs = null;
       try {
         return await this.remote(leader.id).propose(proposal, options);
       } catch (error) {
@@ -280,12 +287,12 @@ export class Nodes {
     }
   }
 
-  /** Waits for a node to propose to. Rejects if there is none within 100 election timeouts. */
-  async #findInTime({ signal }: CallOptions): Promise<Leader> {
+  /** Waits for a node to propose to. Rejects if there is none within 100 election timeouts of `sinceMs`. */
+  async #findInTime({ signal }: CallOptions, sinceMs: number): Promise<Leader> {
     const withinMs = Math.min(maxDurationMs, 100 * longestTimeout(this.#options));
     const late = new AbortController();
     const end = (): void => late.abort(signal?.reason);
-    const cancel = realTimeout(withinMs, () =>
+    const cancel = realTimeout(sinceMs + withinMs - sharedNowMs(), () =>
       late.abort(new Error(`No node became leader within ${withinMs} ms`)),
     );
     const removeListener = onAbort(signal, end);

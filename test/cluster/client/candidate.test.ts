@@ -1,5 +1,6 @@
 /** Tests where a client sends its proposals while a node campaigns. The nodes are stubs on this thread. */
 import { EventEmitter, once } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { nodeEventLoop } from '../../../src/actor/clock.js';
@@ -8,7 +9,7 @@ import type { Mail } from '../../../src/actor/mail.js';
 import type { NodeEvent, Reply } from '../../../src/actor/protocol.js';
 import { KeepAlive } from '../../../src/cluster/client/keep-alive.js';
 import { Nodes } from '../../../src/cluster/client/nodes.js';
-import { resolveClusterOptions } from '../../../src/options/cluster-options.js';
+import { resolveClusterOptions, type ClusterOptions } from '../../../src/options/cluster-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import type { Proposal } from '../../../src/raft/log.js';
 
@@ -21,9 +22,13 @@ interface Received {
 const committed = { type: 'committed', index: asLogIndex(1), term: asTerm(1), reaction: null } as const;
 
 /** Creates the client of replica b, or of a cluster, with one command pending at the leader a. */
-async function withPendingCommand(t: ExecutionContext, localId: string | null) {
+async function withPendingCommand(t: ExecutionContext, localId: string | null, options: ClusterOptions = {}) {
   const keepAlive = new KeepAlive({ ref: () => {}, unref: () => {} });
-  const nodes = new Nodes(resolveClusterOptions({}), keepAlive, localId === null ? null : asNodeId(localId));
+  const nodes = new Nodes(
+    resolveClusterOptions(options),
+    keepAlive,
+    localId === null ? null : asNodeId(localId),
+  );
   t.teardown(() => nodes.close());
   const arrivals = new EventEmitter();
   for (const node of ['a', 'b'].map(asNodeId)) {
@@ -70,6 +75,26 @@ test('a command returns to the leader if the candidate loses', async (t) => {
   t.like(returned, { node: 'a', proposal: pending.proposal });
   returned.answer(committed);
   await result;
+});
+
+test('candidacies that keep failing do not extend the wait for a leader', async (t) => {
+  const { result, pending, next, campaign } = await withPendingCommand(t, 'b', {
+    electionTimeoutMs: 5,
+    heartbeatMs: 1,
+  });
+  const failure = result.then(
+    () => null,
+    (error: unknown) => error,
+  );
+  const refusal = { type: 'notLeader', leaderId: null } as const;
+  pending.answer({ type: 'outcomeUnknown' });
+  (await next()).answer(refusal);
+  for (let term = 6; ; term += 1) {
+    await setTimeout(10);
+    campaign('vote', term);
+    const outcome = await Promise.race([failure, next().then((moved) => moved.answer(refusal))]);
+    if (outcome !== undefined) return void t.like(outcome, { code: 'outcomeUnknown' });
+  }
 });
 
 for (const [what, localId, phase, term] of [
