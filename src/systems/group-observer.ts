@@ -22,7 +22,7 @@ const callLimitMs = 2000;
 /** Calls that start within this time share a signal, and so time out together. */
 const shareSignalMs = 200;
 
-/** The number of connections that are opened before a fault. It covers 200 ms of writes that hang. */
+/** The number of connections that are opened before a fault. It covers at least 130 ms of writes that hang. */
 const spareConnections = 40;
 
 const retryMs = 25;

@@ -74,8 +74,9 @@ export async function takeTurn(system: System, cell: Cell, task: Task): Promise<
   };
 
   // The last heartbeat precedes the fault by up to one interval, and a timeout that counts ticks, like etcd's,
-  // can be one more interval short.
-  const idleMs = system.waitsForTimeout === true ? electionTimeoutMs - 2 * heartbeatMs : 0;
+  // is rounded down to whole intervals and can be one more interval short.
+  const intervals = Math.floor(electionTimeoutMs / heartbeatMs) - 2;
+  const idleMs = system.waitsForTimeout === true ? intervals * heartbeatMs : 0;
   const injectFault = async (leader: string, others: readonly string[]) => {
     const lostMs = await processes.send(leader, fault === 'hang' ? 'SIGSTOP' : 'SIGKILL');
     if (idleMs > 0) await pause(lostMs + idleMs - sharedNowMs(), signal);
