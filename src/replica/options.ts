@@ -92,9 +92,9 @@ const table = {
   },
   /**
    * How peers learn at once that this replica's process has died, instead of waiting for the election timeout.
-   * `'local'` uses a Unix socket or named pipe to the peers on the same machine. `'tcp'` also uses a direct TLS
-   * connection to the other peers that set it, and assumes that nothing between two machines forges the
-   * orderly end (FIN) of such a connection. `rules: { exitNotice: false }` turns both off.
+   * `'local'` uses a Unix socket or named pipe to the peers on the same machine. `'tcp'` needs `tls`, and also
+   * uses a direct connection to the other peers that set it. It assumes that nothing between two machines forges
+   * the orderly end (FIN) of such a connection. `rules: { exitNotice: false }` turns both off.
    *
    * @default 'local'
    */
@@ -103,7 +103,7 @@ const table = {
     of: ['local', 'tcp'],
     default: 'local',
     about:
-      'which peers notice the death of this process at once: local (the same machine) or tcp (also other machines)',
+      'which peers notice the death of this process at once: local (the same machine) or tcp (also other machines; needs `tls`). `rules.exitNotice: false` turns both off',
   },
   /**
    * How long the service may block its event loop before the replica gives up leadership, in ms.
