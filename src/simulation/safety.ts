@@ -499,6 +499,8 @@ function beginIncarnation(record: NodeRecord, state: RaftState, { nowMs }: Time)
   record.wasLeaderOf = 0;
   // A term that never reached the disk may be forgotten. A durable one is checked at the next write.
   record.term = 0;
+  // No reply left the node in such a term, so its leader relies on no lease.
+  record.promisedIn = Math.min(record.promisedIn, state.currentTerm);
   const { adaptiveTimeout, electionTimeoutMs, rules } = state.options;
   if (!rules.restartWait) record.promisedUntilMs = Number.NEGATIVE_INFINITY;
   else if (state.promise !== null)

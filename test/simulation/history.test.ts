@@ -89,3 +89,8 @@ test('a failure that needs no fault is shrunk to no faults, and a passing histor
   t.deepEqual(shrinkHistory(slow).faults, []);
   t.is(shrinkHistory(plan), plan);
 });
+
+test('a lease of a term that never reached the disk does not bind a restarted voter against a token', (t) => {
+  // The write of term 15 fails on n1. After its restart, it grants a vote with a token for term 14.
+  t.is(runHistory(planHistory(3_297_223_305, settings)).violation, null);
+});
