@@ -131,9 +131,11 @@ export class SafetyChecker {
     const record = this.#recordOf(node);
     if (record.incarnation !== state.incarnation) {
       // A sole voter is elected in the turn that writes its term. If a crash undid that write, no entry of
-      // the term left the node, so forget those entries.
-      if (record.wasLeaderOf > node.disk.hardState.currentTerm)
+      // the term left the node, so forget those entries and that leader.
+      if (record.wasLeaderOf > node.disk.hardState.currentTerm) {
         for (const byTerm of this.#seenEntries) byTerm?.delete(record.wasLeaderOf);
+        this.#leaders[record.wasLeaderOf] = undefined;
+      }
       beginIncarnation(record, state, time);
     }
     // Refresh the configuration here, because no event reports a change that affects only store IDs.

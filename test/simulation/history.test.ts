@@ -94,3 +94,8 @@ test('a lease of a term that never reached the disk does not bind a restarted vo
   // The write of term 15 fails on n1. After its restart, it grants a vote with a token for term 14.
   t.is(runHistory(planHistory(3_297_223_305, settings)).violation, null);
 });
+
+test('a sole voter whose election never reached the disk may vote for another leader of that term', (t) => {
+  // a1 crashes before it has written term 9. After its restart it elects c1, which does not know of its own removal.
+  t.is(runHistory(planHistory(56_051_567, { profile: 'members', nodes: [1, 2, 3, 4, 5] })).violation, null);
+});
