@@ -112,8 +112,16 @@ for (const [mode, settings] of [
     const edit = (file: string, change: (text: string) => string): void =>
       writeFileSync(join(project.path, file), change(readFileSync(join(project.path, file), 'utf8')));
     edit('ecosystem.config.cjs', (text) => text.replace("exec_mode: 'cluster'", settings));
+    // PM2 shows only what is printed after it has launched all instances, so the first must not start earlier.
+    const wait = 'await new Promise((resolve) => setTimeout(resolve, 20))';
+    edit(
+      'main.mjs',
+      (text) => `while (!process.getBuiltinModule('node:fs').existsSync('go')) ${wait};\n${text}`,
+    );
     if (settings.includes('wait_ready')) edit('main.mjs', (text) => `process.send('ready');\n${text}`);
     project.launch(startCommand);
+    await project.prints(/Continue to stream logs/gu, 1);
+    writeFileSync(join(project.path, 'go'), '');
     await project.prints(started, 3);
     await project.prints(token, 1);
     const before = Math.max(...project.matches(token).map(Number));
