@@ -74,7 +74,7 @@ interface Listener {
    */
   onCall(inbound: InboundConnection, frame: Extract<Frame, { type: 'port' }>): void;
   onAnswer(from: NodeId, frame: Extract<Frame, { type: 'port' }>): void;
-  onConnected(id: NodeId, incarnation: number, hello: Hello): void;
+  onConnected(peer: Hello): void;
   /** Receives a peer's request that the current incarnation open an exit socket. */
   onExitSocketRequest?(from: NodeId, request: ExitSocketRequest): void;
   /** Takes over an inbound TCP exit socket. */
@@ -230,7 +230,7 @@ export class Network {
         // If `#meet` found a different store, it closed this peer, whose other connection may still lead to
         // the old store. Reconnect.
         if (this.#peers.get(id) !== peer) this.#connect(id, peer.address);
-        else if (peer.isConnected) this.#listener.onConnected(id, met.incarnation, met);
+        else if (peer.isConnected) this.#listener.onConnected(met);
       },
       onFrame: (frame) => {
         if (frame.type === 'port' && this.#peers.get(id) === peer) this.#listener.onAnswer(id, frame);

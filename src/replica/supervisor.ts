@@ -116,7 +116,7 @@ export class ReplicaSupervisor {
     this.#isOldCopy = this.#waitsFor !== null;
     this.#metadata = new MetadataWriter(dataDir);
     const sightings = new PeerHistory(record.sightings ?? [], (all, news) =>
-      this.#metadata[news === 'term' ? 'addLater' : 'add']({ sightings: all }),
+      news === 'term' ? this.#metadata.addLater({ sightings: all }) : this.#metadata.add({ sightings: all }),
     );
     this.#router = new Router([id], deriveSeed(node.seed, 1, 0), {
       nowMs: sharedNowMs,
@@ -185,7 +185,8 @@ export class ReplicaSupervisor {
         },
         onCall: (inbound, frame) => this.#ports.call(inbound, frame),
         onAnswer: (from, frame) => this.#ports.answer(from, frame),
-        onConnected: (from, incarnation, hello) => {
+        onConnected: (hello) => {
+          const { id: from, incarnation } = hello;
           this.#emit({ type: 'connected' }, { node: from, incarnation });
           this.#ports.bridge(from, incarnation);
           this.#exitWatcher?.watch(hello);

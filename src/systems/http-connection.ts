@@ -4,7 +4,7 @@
  */
 import { connect, type Socket } from 'node:net';
 
-export interface HttpResponse {
+interface HttpResponse {
   readonly status: number;
   readonly body: string;
 }

@@ -17,7 +17,7 @@ export interface Job<Setting, Input, Output> {
 }
 
 /** Consecutive inputs of a job, of which the first is at position `from`. */
-export interface Batch<Setting, Input> {
+interface Batch<Setting, Input> {
   readonly setting: Setting;
   readonly inputs: readonly Input[];
   readonly from: number;
