@@ -59,9 +59,10 @@ for (const commit of [first, second])
 withRelease(
   `a replica of ${second} has no exit socket, and votes at once for a peer that has one`,
   async (t) => {
-    await using processes = await Processes.create(endlessLeases);
+    // TLS is off, because the older replica also counts a handshake as refused if the kill or a timeout cuts it short.
+    await using processes = await Processes.create({ ...endlessLeases, tls: undefined });
     // The jitter keeps the older replica from winning the first election.
-    const older = { program: programOf(second), electionJitterMs: 600_000 };
+    const older = { program: programOf(second), electionJitterMs: 100_000_000 };
     await Promise.all(processes.ids.map((id) => processes.start(id, id === 'c' ? older : {})));
     const { id: leader } = await processes.reigning();
     const other = leader === 'a' ? 'b' : 'a';
