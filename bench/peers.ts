@@ -16,6 +16,7 @@ import { burnInProcesses } from '../src/contention/burners.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
+import { counted } from '../src/report/words.js';
 import { figure, printHeader, size } from './harness.js';
 
 interface Timeouts {
@@ -63,7 +64,9 @@ if (unknown !== undefined) {
 const goVersion = requireGo();
 const folder = mkdtempSync(join(tmpdir(), 'electorate-peers-'));
 onExit(() => rmSync(folder, { recursive: true, force: true }));
-printHeader(`electorate vs. etcd/raft and hashicorp/raft (${goVersion}): ${rounds} rounds, in turns`);
+printHeader(
+  `electorate vs. etcd/raft and hashicorp/raft (${goVersion}): ${counted(rounds, 'round')}, in turns`,
+);
 const driver = join(folder, process.platform === 'win32' ? 'peers.exe' : 'peers');
 execFileSync('go', ['build', '-buildvcs=false', '-o', driver, '.'], { ...go, stdio: 'inherit' });
 for (const name of named.length > 0 ? named : Object.keys(parts)) {
