@@ -65,7 +65,7 @@ test('a host without a certificate accepts clients with its secret, and suggests
 });
 
 test('the secret of a host is readable only by its user, and is removed when the host closes', async (t) => {
-  const host = await openHost(anywhere, null, () => {});
+  await using host = await openHost(anywhere, null, () => {});
   const port = host.address.split(':').at(-1) ?? '';
   const folders = await findProcessFolders('host');
   const files = folders.map((folder) => join(folder, port)).filter((file) => existsSync(file));
@@ -122,7 +122,7 @@ for (const [what, more, named] of [
   });
 
 test.serial('a failed spawn gives one clear error and does not block the host’s shutdown', async (t) => {
-  const host = await openHost(anywhere, null, () => {});
+  await using host = await openHost(anywhere, null, () => {});
   const { execPath } = process;
   process.execPath = '/no/such/program';
   try {
@@ -155,7 +155,7 @@ for (const [what, answer, why] of [
 testRequiring('posix').serial(
   'a duplicate process number is rejected, and closing a host ends all its processes',
   async (t) => {
-    const host = await openHost(anywhere, null, () => {});
+    await using host = await openHost(anywhere, null, () => {});
     using guest = await Guest.visit(host);
     guest.say(startWith(), startWith());
     t.false(await guest.isHeard());

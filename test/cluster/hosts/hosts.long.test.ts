@@ -1,6 +1,6 @@
 /** Tests remote nodes. Local processes stand in for the other machines. */
 import { readdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
@@ -24,7 +24,10 @@ async function writeCertificates(path: string, group: string, ...ids: string[]):
 
 /** Lists the directories of the clusters that this process's hosts run nodes for. */
 async function storesHere(): Promise<string[]> {
-  const hosts = await findProcessFolders('host');
+  // Other test files run hosts at the same time. The name of a host's folder contains its process id.
+  const hosts = (await findProcessFolders('host')).filter((path) =>
+    basename(path).includes(`-${process.pid}-`),
+  );
   const names = (await Promise.all(hosts.map((folder) => readdir(folder)))).flat();
   return names.filter((name) => name.startsWith('cluster-'));
 }
@@ -36,7 +39,7 @@ test.serial('nodes on two hosts elect a leader, fail over, and restart with thei
   const told: string[] = [];
   const tell = (line: string): void => void told.push(line);
   await using one = await openHost(anywhere, readCertificate(certificateOf('one')), tell);
-  const two = await openHost(anywhere, readCertificate(certificateOf('two')), tell);
+  await using two = await openHost(anywhere, readCertificate(certificateOf('two')), tell);
   const options = {
     nodes: 3,
     hosts: [one.address, two.address],
