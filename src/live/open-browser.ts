@@ -35,7 +35,7 @@ function pageAt(address: string): string | null {
   return /\.html?$/iu.test(address) ? address.replaceAll('&', '%26') : null;
 }
 
-/** Deletes the redirect file. The server calls this once a browser has loaded the page. */
+/** Deletes the redirect file. The server calls this when a browser requests the page. */
 export function removeRedirectFile(): void {
   try {
     if (redirectFile !== null) rmSync(redirectFile, { force: true });

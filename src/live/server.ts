@@ -79,12 +79,12 @@ export async function servePage(
     if (request.method === 'GET' && streams.size === maxPages)
       return reject(response, 503, `This cluster is already open in ${maxPages} tabs. Close one of them.`);
     if (route === 'GET ') {
+      removeRedirectFile();
       response.writeHead(200, {
         'content-type': 'text/html; charset=utf-8',
         'referrer-policy': 'no-referrer',
       });
       response.end(page);
-      removeRedirectFile();
     } else if (route === 'GET story') {
       response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
       response.write(dataOf([{ atMs: timeline.firstMs, picture: timeline.first }, ...timeline.events]));
