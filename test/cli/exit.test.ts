@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import test from 'ava';
 import { exitStatusOf, wrapMessage } from '../../src/cli/exit.js';
 import { ElectorateError } from '../../src/base/errors.js';
+import { temporaryFolder } from '../cluster/support.js';
 import { shell } from './electorate.js';
 import { testRequiring } from '../requirements.js';
 
@@ -29,7 +30,8 @@ for (const [line, env, expected] of [
   testRequiring(need)(
     `exits with ${expected} and at most one line of explanation: ${line} ${JSON.stringify(env)}`,
     async (t) => {
-      const { code, stderr } = await shell(line, env);
+      await using folder = await temporaryFolder();
+      const { code, stderr } = await shell(line, { TMPDIR: folder.path, ...env });
       t.is(code, expected, stderr);
       t.regex(stderr, expected === 0 || line.includes('2>') ? /^$/u : /^error: [^\n]+\n$/u);
     },
