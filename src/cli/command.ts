@@ -107,8 +107,14 @@ function flagOf(
   const [long = ''] = flag.split(' ');
   if (!flag.includes('<')) return new Option(flag, about);
   const parse = (text: string): unknown => parseFlagValue(flag, spec, text);
+  // Assignments such as `n1=2,n2=1` are one value.
   const isList = (text: string): boolean =>
-    takesLists === true && text.includes(',') && type !== 'list' && type !== 'path' && type !== 'text';
+    takesLists === true &&
+    text.includes(',') &&
+    !text.includes('=') &&
+    type !== 'list' &&
+    type !== 'path' &&
+    type !== 'text';
   return new Option(flag, `${about} (default: ${defaultTexts[long] ?? defaultText})`).argParser(
     (text: string) =>
       isList(text) ? new ValueList(text.split(',').map((word) => parse(word.trim()))) : parse(text),

@@ -3,7 +3,6 @@ import { accessSync, constants, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { contentions } from '../contention/contentions.js';
-import type { Delay } from '../options/delay.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { tmpdirVariable } from '../base/files.js';
 import { ablate } from '../lab/experiments/ablate.js';
@@ -25,6 +24,7 @@ import { renderPictures } from '../report/pictures.js';
 import { reportOf } from '../report/report.js';
 import { describeElection } from '../report/words.js';
 import { measureSystems } from '../systems/measure.js';
+import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
 import { reserveStreams } from './destination.js';
 import { untilInterrupted } from './exit.js';
@@ -365,22 +365,8 @@ function without(table: OptionTable, ...names: readonly string[]): OptionTable {
   return Object.fromEntries(Object.entries(table).filter(([option]) => !names.includes(option)));
 }
 
-/** Drops the options that only the command line uses, and parses delay strings into distributions. */
+/** Drops the options that only the command line uses, and parses those that have a notation of their own. */
 function withoutOutputs(options: Options): Options {
   const left = Object.entries(options).filter(([name]) => !(name in outputTable || name in cliOnlyTable));
-  const read = left.map(([name, value]) => [name, name.endsWith('Delay') ? delayFrom(name, value) : value]);
-  return Object.fromEntries(read) as Options;
-}
-
-/** Parses a delay: a number of milliseconds, or a distribution such as `uniform:30:40`. */
-function delayFrom(option: string, word: unknown): Delay {
-  if (typeof word === 'number') return { type: 'fixed', ms: word };
-  const [, name, ...numbers] =
-    /^([a-z-]+):(\d+(?:\.\d+)?):(\d+(?:\.\d+)?)$/u.exec(String(word).toLowerCase()) ?? [];
-  const [first = 0, second = 0] = numbers.map(Number);
-  if (name === 'uniform') return { type: 'uniform', minMs: first, maxMs: second };
-  if (name === 'long-tailed') return { type: 'longTailed', minMs: first, maxMs: second };
-  if (name === 'lognormal') return { type: 'lognormal', medianMs: first, sigma: second };
-  const forms = 'uniform:30:40, long-tailed:1:50 or lognormal:0.5:1 (median and sigma)';
-  return refuseOption(option, word, `to be a number of milliseconds or a distribution: ${forms}`);
+  return parseCaseFlags(Object.fromEntries(left));
 }

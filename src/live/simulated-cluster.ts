@@ -7,7 +7,7 @@ import type { ClusterEvent, SupervisorObservation } from '../cluster/events.js';
 import { ElectorateError } from '../base/errors.js';
 import type { JsonValue } from '../base/json-value.js';
 import { breaksLink, isLinkEvent } from '../lab/analysis/broken-links.js';
-import type { Cell } from '../lab/result/result.js';
+import type { Cell } from '../lab/result/cell.js';
 import { createWorld, observerOf } from '../lab/run/simulated.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';

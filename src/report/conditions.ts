@@ -7,7 +7,8 @@ import { isFaultInduced } from '../lab/result/election.js';
 import { faults, type FaultName } from '../lab/faults/faults.js';
 import { listed } from '../text/format.js';
 import { raisedNiceness, type Machine } from '../lab/result/machine.js';
-import type { Cell, CellResult, Result } from '../lab/result/result.js';
+import type { Cell } from '../lab/result/cell.js';
+import type { CellResult, Result } from '../lab/result/result.js';
 import { onPage, say, type Block } from './blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeLogs, flushWarnings } from './storage.js';
@@ -153,7 +154,9 @@ export function conditions({ machine, cells, version }: Result): Block[] {
   const where = isReal ? ` Node.js ${node}, ${cores} × ${cpu}, load ${load.toFixed(1)}.` : '';
   const [first = [], ...others] = cells.map(({ cell }) =>
     flatten(
-      cell.system === undefined ? cell : { system: cell.system.name, fault: cell.fault, ...cell.cluster },
+      cell.system === undefined
+        ? { ...cell, varied: {} }
+        : { system: cell.system.name, fault: cell.fault, ...cell.cluster },
     ),
   );
   // Skip empty values: the only case of an experiment has an empty name.

@@ -2,7 +2,8 @@
  * Reproduces Figure 16 of the Raft paper: compares ten election timeout ranges with the paper's own samples.
  */
 import { raftFigure16 } from '../lab/result/published.js';
-import type { Cell, CellResult, Result } from '../lab/result/result.js';
+import type { Cell } from '../lab/result/cell.js';
+import type { CellResult, Result } from '../lab/result/result.js';
 import { differenceOf, kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
 import { figure16 } from '../simulation/figure-16.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';

@@ -3,7 +3,8 @@
  * figures.
  */
 import { isStalled } from '../lab/result/election.js';
-import type { Cell, CellResult, Result } from '../lab/result/result.js';
+import type { Cell } from '../lab/result/cell.js';
+import type { CellResult, Result } from '../lab/result/result.js';
 import { median } from '../lab/result/statistics.js';
 import { inMs } from '../text/format.js';
 import { plainText } from '../text/plain-text.js';
@@ -63,7 +64,7 @@ function machineOf({ machine }: Result): Facts {
  * These options do not affect timing, are derived from other options, or are already shown with the figures.
  */
 const ignoredOptions =
-  'name,seed,elections,runs,dataDir,keep,voteLog,certificate,unsafeCombination,profile'.split(',');
+  'name,varied,seed,elections,runs,dataDir,keep,voteLog,certificate,unsafeCombination,profile'.split(',');
 
 function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
   const { voters, learners, rules, ...options } = { ...cluster };

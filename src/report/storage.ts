@@ -1,7 +1,8 @@
 /** Says where the logs of a measurement were stored, and warns if that makes its write times misleading. */
 import type { FileSystem } from '../lab/result/file-system.js';
 import { writesLocalLogs } from '../lab/result/machine.js';
-import type { Cell, Result } from '../lab/result/result.js';
+import type { Cell } from '../lab/result/cell.js';
+import type { Result } from '../lab/result/result.js';
 import { say, type Block } from './blocks.js';
 
 /** Describes where the nodes of a case kept their logs, such as `logs on disk (ext4)`. */

@@ -4,7 +4,8 @@
  */
 import type { BlameCause, Election } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
-import type { CellResult, Result, Run } from '../lab/result/result.js';
+import type { Run } from '../lab/result/run.js';
+import type { CellResult, Result } from '../lab/result/result.js';
 import { median } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';

@@ -9,7 +9,7 @@ import type { Task } from '../lab/run/cell-log.js';
 import { toMicrosecond, type Election } from '../lab/result/election.js';
 import { nextHeartbeatPhase } from '../lab/faults/heartbeat-phase.js';
 import { pause } from '../lab/faults/waiting.js';
-import type { Cell } from '../lab/result/result.js';
+import type { Cell } from '../lab/result/cell.js';
 import { maxDurationMs } from '../base/limits.js';
 import { plainText } from '../text/plain-text.js';
 import { asNodeId } from '../raft/brands.js';

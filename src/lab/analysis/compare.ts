@@ -8,7 +8,8 @@ import {
   type Election,
   type Phases,
 } from '../result/election.js';
-import type { Cell, CellResult, Result } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
+import type { CellResult, Result } from '../result/result.js';
 import {
   differenceOf,
   kolmogorovSmirnov,
@@ -184,7 +185,15 @@ export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegr
 }
 
 /** Options that may differ between turns, because they do not affect latency. */
-const ofTurn: ReadonlySet<string> = new Set(['name', 'seed', 'elections', 'runs', 'durationMs', 'dataDir']);
+const ofTurn: ReadonlySet<string> = new Set([
+  'name',
+  'varied',
+  'seed',
+  'elections',
+  'runs',
+  'durationMs',
+  'dataDir',
+]);
 
 function optionsOf({ cells }: Result): string {
   return JSON.stringify(

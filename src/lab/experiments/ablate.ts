@@ -10,7 +10,8 @@ import { situations } from '../../simulation/situations.js';
 import type { CellOptions } from '../run/cell.js';
 import { partOf, resolveCells, runWithPool, type ExperimentRun } from '../run/experiment.js';
 import { SimulationPool } from '../run/simulation-pool.js';
-import type { Cell, JudgedSituation, Result } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
+import type { JudgedSituation, Result } from '../result/result.js';
 import { situationJob } from './situation-job.js';
 
 /**

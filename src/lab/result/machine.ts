@@ -6,7 +6,7 @@ import { nodeEventLoop } from '../../actor/clock.js';
 import { learnTimerResolution } from '../../actor/timer-resolution.js';
 import { priorityRefusal } from '../../cluster/priority.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';
-import type { Cell } from './result.js';
+import type { Cell } from './cell.js';
 
 /** The machine on which an experiment ran. */
 export interface Machine {

@@ -11,7 +11,9 @@ import { isRecord } from '../../base/guards.js';
 import { blameCauses, phaseNames, toMicrosecond, type Election, type Timeline } from './election.js';
 import { faultNames } from '../faults/faults.js';
 import { readLines } from './long-result.js';
-import type { Calls, Cell, CellResult, Costs, Result, Run } from './result.js';
+import type { Cell } from './cell.js';
+import type { Run } from './run.js';
+import type { Calls, CellResult, Costs, Result } from './result.js';
 import {
   boolean,
   listOf,

@@ -2,14 +2,12 @@
  * The result format, shared by all JSON files. A cell is one benchmark case. `bench`, figure 16, the
  * ablation, the advice and the stress test differ only in their cells.
  */
-import type { ClientLoad } from '../faults/clients.js';
-import type { Delay } from '../../options/delay.js';
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { Advice } from './advice.js';
+import type { Cell } from './cell.js';
 import type { Election, Lateness, Mark, Phases } from './election.js';
-import type { FaultName } from '../faults/faults.js';
 import type { Ideal } from './ideal.js';
 import type { Machine } from './machine.js';
+import type { Run } from './run.js';
 import type { Summary } from './statistics.js';
 
 /**
@@ -51,64 +49,6 @@ export interface AdviceTrial {
   readonly reasons: readonly string[];
 }
 
-/** The resolved options of one benchmark case, with all defaults filled in. */
-export interface Cell {
-  /** The label of the case, such as `without pre-vote`. Empty if none was given. */
-  readonly name: string;
-  /** Whether the nodes ran on real threads or in virtual time. */
-  readonly engine: 'threads' | 'simulation';
-  /**
-   * The fault that was injected into the leader. `start` means first elections of new clusters, and null
-   * means no fault.
-   */
-  readonly fault: FaultName | null;
-  /**
-   * Whether the surviving nodes had equal logs. With `different`, two of four can win, as in figure 16 of the
-   * Raft paper.
-   */
-  readonly logs: 'equal' | 'different';
-  /**
-   * The contention that was applied, such as `burners:4x`. `none` is a monitored baseline without contention.
-   * Null if the threads were not monitored.
-   */
-  readonly contention: string | null;
-  /** The workload of a throughput case, which writes and then reads. Null if the case measures elections. */
-  readonly writes: {
-    /** The number of concurrent clients. */
-    readonly clients: number;
-    /** The size of each value, in bytes. */
-    readonly valueBytes: number;
-    /**
-     * The total request rate per second (open loop). Absent if each client waits for its response (closed
-     * loop).
-     */
-    readonly perSecond?: number;
-  } | null;
-  /** The clients that wrote during the elections, or null if there were none. */
-  readonly clients: ClientLoad | null;
-  /** The one-way delay added to each message, or null for none. In a simulation it is the whole delay. */
-  readonly linkDelay: Delay | null;
-  /** The delay added to each durable write, or null for none. In a simulation it is the whole write time. */
-  readonly storeDelay: Delay | null;
-  /** The requested number of elections. Null if the case is limited by `durationMs` instead. */
-  readonly elections: number | null;
-  /** The requested number of contention or throughput runs. Null for other cases. */
-  readonly runs: number | null;
-  /** The duration of each run or, without runs, of the whole case, in ms. Null if `elections` is set. */
-  readonly durationMs: number | null;
-  /** Whether leader faults were injected for 10 s after the contention ended. */
-  readonly recovery: boolean;
-  /**
-   * The external system, such as etcd, whose processes were polled every `askEveryMs` ms. Absent for other
-   * cases. `about` gives its version and timeouts in its own terms. `cluster` then has only `voters`,
-   * `electionTimeoutMs`, `heartbeatMs` and `seed`.
-   */
-  readonly system?:
-    { readonly name: string; readonly about: string; readonly askEveryMs: number } | undefined;
-  /** The resolved options of the cluster, including the seed. */
-  readonly cluster: ResolvedClusterOptions;
-}
-
 /** One benchmark case and all its measurements. No outliers are discarded. */
 export interface CellResult {
   /** The resolved options of the case. */
@@ -123,6 +63,11 @@ export interface CellResult {
   readonly costs: Costs;
   /** Summary statistics of the case, so that scripts do not have to compute them. */
   readonly summary: CellSummary;
+  /**
+   * Why the case could not be measured to its end, such as a cluster that never got a stable leader. What was
+   * measured until then is kept. Absent if the case did not fail.
+   */
+  readonly failure?: { readonly code: string; readonly message: string } | undefined;
 }
 
 /** Samples of the operations that make up an election, in ms. */
@@ -174,58 +119,6 @@ export interface Calls {
    * number of refusals. Absent if there was none.
    */
   readonly refusedMs?: Summary | undefined;
-}
-
-/** One run under contention. Each run has its own cluster in its own process. */
-export interface Run {
-  /** The number of the run, starting at 1. */
-  readonly run: number;
-  /**
-   * Why the run has no measurements: `skipped` if this machine cannot apply the contention, `failed` if the
-   * process failed. Null if it was measured.
-   */
-  readonly missing: { readonly type: 'skipped' | 'failed'; readonly reason: string } | null;
-  /** The measured duration of the run, in ms. */
-  readonly durationMs: number;
-  /** Whether every part of the requested contention measurably took effect. */
-  readonly exerted: boolean;
-  /** A description of the measurements on which `exerted` is based. */
-  readonly evidence: string;
-  /** When the contention ended, in ms since the run began. Later elections measure recovery. */
-  readonly relievedMs: number;
-  /** The total time in which no leader was followed by a quorum, in ms. */
-  readonly withoutLeaderMs: number;
-  /** The number of heartbeat gaps that reached 80% of the election timeout. */
-  readonly nearMisses: number;
-  /** The number of safety violations, such as two leaders in one term. It must be 0. */
-  readonly violations: number;
-  /** Availability as seen by open-loop clients. Null without clients. */
-  readonly clients: {
-    /** The number of writes sent. */
-    readonly sent: number;
-    /** The number of writes acknowledged. */
-    readonly acknowledged: number;
-    /**
-     * The number of periods longer than the election timeout in which writes were due but none was
-     * acknowledged.
-     */
-    readonly outages: number;
-    /** The total duration of the outages, in ms. */
-    readonly outageMs: number;
-    /** The duration of the longest outage, in ms. */
-    readonly longestOutageMs: number;
-  } | null;
-  /**
-   * The gaps between two messages from the leader at a follower, as fractions of the current election
-   * timeout. Null if there were none.
-   */
-  readonly heartbeatGaps: Summary | null;
-  /** The cluster's election timeout over time. It has one entry unless the timeout is adaptive. */
-  readonly timeouts: readonly { readonly atMs: number; readonly electionTimeoutMs: number }[];
-  /** The durations of the 1000 longest stalls of node threads, in ms, longest first. */
-  readonly stallsMs: readonly number[];
-  /** The longest stall and the thread that had it, or null if there was none. */
-  readonly longestStall: { readonly thread: string; readonly ms: number } | null;
 }
 
 /**

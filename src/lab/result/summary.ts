@@ -17,7 +17,8 @@ import {
 } from './election.js';
 import { faults } from '../faults/faults.js';
 import { idealElection, type IdealInput } from './ideal.js';
-import type { Calls, CallsSummary, Cell, CellResult, CellSummary, Costs } from './result.js';
+import type { Cell } from './cell.js';
+import type { Calls, CallsSummary, CellResult, CellSummary, Costs } from './result.js';
 import { medianOrZero, summarize, type Summary } from './statistics.js';
 
 /** Summarises a cell. Elections after the end of a run's contention are counted separately, as recovery. */

@@ -4,7 +4,9 @@
  */
 import type { Cluster } from '../../cluster/cluster.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
-import type { Cell, CellResult, Costs, Run, Throughput } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
+import type { Run } from '../result/run.js';
+import type { CellResult, Costs, Throughput } from '../result/result.js';
 import { summarizeCell } from '../result/summary.js';
 
 /**

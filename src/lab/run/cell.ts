@@ -16,7 +16,7 @@ import {
   type ResolvedClusterOptions,
 } from '../../options/cluster-options.js';
 import { faultNames, faults, defaultFault } from '../faults/faults.js';
-import type { Cell } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
 
 const table = {
   /**

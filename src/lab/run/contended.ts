@@ -16,7 +16,8 @@ import { ElectorateError, messageOf } from '../../base/errors.js';
 import { invariant } from '../../raft/invariant.js';
 import type { ContendedReport, ContendedTask } from './contended-run.js';
 import type { Task } from './cell-log.js';
-import type { Cell, Run } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
+import type { Run } from '../result/run.js';
 import type { FromRun, ToRun } from './run-process.js';
 import { electionLimitMs } from '../faults/waiting.js';
 

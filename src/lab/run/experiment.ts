@@ -13,11 +13,13 @@ import { CellLog, type Task } from './cell-log.js';
 import { contend } from './contended.js';
 import type { Election } from '../result/election.js';
 import { describeMachine, observeMachine } from '../result/machine.js';
-import type { Cell, Result } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
+import type { Result } from '../result/result.js';
 import { simulateElections } from './simulated.js';
 import { SimulationPool } from './simulation-pool.js';
 import { measureElections } from './threads.js';
 import { measureThroughput } from './throughput.js';
+import { variedOptions } from './varied.js';
 import { abortOnStoreFailure } from '../faults/waiting.js';
 
 /** Progress callbacks and cancellation for an experiment. The callbacks must not throw. */
@@ -209,21 +211,15 @@ export function resolveCells(options: readonly CellOptions[]): Cell[] {
     refuseOption('cells', options.length, `to have 1 to ${maxCells} entries`);
   }
   const drawn = randomInt(2 ** 32);
-  const cells = options.map((given) => {
-    const cell = resolveCell({ ...given, cluster: { ...given.cluster, seed: given.cluster?.seed ?? drawn } });
-    const { dataDir, keep } = cell.cluster;
-    // The folder would already contain the stores of another cell.
-    if (options.length > 1 && dataDir !== null)
-      refuseOption('dataDir', dataDir, 'to be omitted in an experiment with several cases');
-    if (options.length > 1 && keep)
-      refuseOption('keep', keep, 'to be omitted in an experiment with several cases');
-    return cell;
-  });
+  const cells = options.map((given) =>
+    resolveCell({ ...given, cluster: { ...given.cluster, seed: given.cluster?.seed ?? drawn } }),
+  );
   const writing = cells.filter(({ writes }) => writes !== null).length;
   // A report shows either throughput or elections, never both.
   if (writing > 0 && writing < cells.length)
     refuseOption('writes', true, 'to be the same in all cases of an experiment');
-  return cells;
+  const varied = variedOptions(options, cells);
+  return cells.map((cell, at) => ({ ...cell, varied: varied[at] }));
 }
 
 function isSimulated({ engine }: Cell): boolean {

@@ -4,7 +4,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../cluster/events.js';
 import type { Pressure } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { Run } from '../result/result.js';
+import type { Run } from '../result/run.js';
 
 /** The polling interval. If a node crashes, its counts since the last poll are lost. */
 const pollMs = 500;

@@ -23,7 +23,7 @@ import type { Task } from './cell-log.js';
 import type { Job, SimulationPool } from './simulation-pool.js';
 import { faults } from '../faults/faults.js';
 import type { KeptEvent } from '../analysis/recorder.js';
-import type { Cell } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
 import { SimulatedClients } from '../faults/simulated-clients.js';
 import { timelineOf } from '../analysis/timeline.js';
 import { electionLimitMs } from '../faults/waiting.js';

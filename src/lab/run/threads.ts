@@ -25,7 +25,7 @@ import { findElections, withTimeline } from '../analysis/find-elections.js';
 import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { divergeLogs } from '../faults/diverge-logs.js';
 import { Recorder } from '../analysis/recorder.js';
-import type { Cell } from '../result/result.js';
+import type { Cell } from '../result/cell.js';
 import { settle, statusOf, type Settled } from '../faults/settle.js';
 import { timelineOf } from '../analysis/timeline.js';
 import { electionLimitMs, pause, within } from '../faults/waiting.js';

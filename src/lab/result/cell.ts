@@ -1,0 +1,68 @@
+/** A cell (one benchmark case) as a result records it. */
+import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
+import type { Delay } from '../../options/delay.js';
+import type { ClientLoad } from '../faults/clients.js';
+import type { FaultName } from '../faults/faults.js';
+
+/** The resolved options of one benchmark case, with all defaults filled in. */
+export interface Cell {
+  /** The label of the case, such as `without pre-vote`. Empty if none was given. */
+  readonly name: string;
+  /**
+   * The options in which the cases of the experiment differ, with the values of this case, such as
+   * `{ nodes: 3, linkDelay: 5 }`. Absent in results of earlier releases.
+   */
+  readonly varied?: Readonly<Record<string, string | number | boolean | null>> | undefined;
+  /** Whether the nodes ran on real threads or in virtual time. */
+  readonly engine: 'threads' | 'simulation';
+  /**
+   * The fault that was injected into the leader. `start` means first elections of new clusters, and null
+   * means no fault.
+   */
+  readonly fault: FaultName | null;
+  /**
+   * Whether the surviving nodes had equal logs. With `different`, two of four can win, as in figure 16 of the
+   * Raft paper.
+   */
+  readonly logs: 'equal' | 'different';
+  /**
+   * The contention that was applied, such as `burners:4x`. `none` is a monitored baseline without contention.
+   * Null if the threads were not monitored.
+   */
+  readonly contention: string | null;
+  /** The workload of a throughput case, which writes and then reads. Null if the case measures elections. */
+  readonly writes: {
+    /** The number of concurrent clients. */
+    readonly clients: number;
+    /** The size of each value, in bytes. */
+    readonly valueBytes: number;
+    /**
+     * The total request rate per second (open loop). Absent if each client waits for its response (closed
+     * loop).
+     */
+    readonly perSecond?: number;
+  } | null;
+  /** The clients that wrote during the elections, or null if there were none. */
+  readonly clients: ClientLoad | null;
+  /** The one-way delay added to each message, or null for none. In a simulation it is the whole delay. */
+  readonly linkDelay: Delay | null;
+  /** The delay added to each durable write, or null for none. In a simulation it is the whole write time. */
+  readonly storeDelay: Delay | null;
+  /** The requested number of elections. Null if the case is limited by `durationMs` instead. */
+  readonly elections: number | null;
+  /** The requested number of contention or throughput runs. Null for other cases. */
+  readonly runs: number | null;
+  /** The duration of each run or, without runs, of the whole case, in ms. Null if `elections` is set. */
+  readonly durationMs: number | null;
+  /** Whether leader faults were injected for 10 s after the contention ended. */
+  readonly recovery: boolean;
+  /**
+   * The external system, such as etcd, whose processes were polled every `askEveryMs` ms. Absent for other
+   * cases. `about` gives its version and timeouts in its own terms. `cluster` then has only `voters`,
+   * `electionTimeoutMs`, `heartbeatMs` and `seed`.
+   */
+  readonly system?:
+    { readonly name: string; readonly about: string; readonly askEveryMs: number } | undefined;
+  /** The resolved options of the cluster, including the seed. */
+  readonly cluster: ResolvedClusterOptions;
+}

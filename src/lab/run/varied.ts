@@ -1,0 +1,58 @@
+/** Finds the options in which the cases of an experiment differ. They label the axes of charts and the columns of a CSV. */
+import { isRecord } from '../../base/guards.js';
+import type { Cell } from '../result/cell.js';
+import type { CellOptions } from './cell.js';
+
+type Varied = NonNullable<Cell['varied']>;
+
+/**
+ * Returns the varied options of each case. Only an option that some case sets counts, so a default that follows
+ * from it, such as the heartbeat from the election timeout, does not.
+ * @param cells The resolved cases, which supply the value where a case leaves an option out.
+ */
+export function variedOptions(options: readonly CellOptions[], cells: readonly Cell[]): Varied[] {
+  const given = options.map(({ name: _, ...others }) => flatten(others));
+  const names = new Set(given.flatMap((values) => [...values.keys()]));
+  const columns = cells.map((cell, at) => new Map([...effectiveOptions(cell), ...(given[at] ?? [])]));
+  const varied = [...names].filter(
+    (name) => new Set(columns.map((values) => values.get(name) ?? null)).size > 1,
+  );
+  return columns.map((values) => Object.fromEntries(varied.map((name) => [name, values.get(name) ?? null])));
+}
+
+/** Returns the resolved values under the names by which a caller sets them. */
+function effectiveOptions({ writes, clients, cluster, ...cell }: Cell): Map<string, Varied[string]> {
+  return flatten({
+    ...cell,
+    clients: writes?.clients ?? clients?.count ?? 0,
+    clientIntervalMs: clients?.intervalMs,
+    valueBytes: writes?.valueBytes,
+    cluster: { ...cluster, nodes: cluster.voters.length },
+  });
+}
+
+/** The members of these groups have names that are unique without the group's. */
+const transparentGroups = new Set(['cluster', 'rules']);
+const namedGroups = new Set(['adaptiveTimeout', 'mailbox', 'restart']);
+
+function flatten(options: object, prefix = ''): Map<string, Varied[string]> {
+  return new Map(
+    Object.entries(options).flatMap(([name, value]: [string, unknown]) => {
+      if (isRecord(value) && transparentGroups.has(name)) return [...flatten(value)];
+      if (isRecord(value) && namedGroups.has(name)) return [...flatten(value, `${name}.`)];
+      return value === undefined ? [] : [[`${prefix}${name}`, scalarOf(value)] as const];
+    }),
+  );
+}
+
+/** Writes a value as on the command line: a fixed delay as a number, and another one as in `uniform:30:40`. */
+function scalarOf(value: unknown): Varied[string] {
+  if (value === null || typeof value === 'number' || typeof value === 'boolean') return value;
+  if (Array.isArray(value)) return value.map(scalarOf).join('+');
+  if (!isRecord(value) || value instanceof URL) return String(value);
+  const { type, ...parts } = value;
+  if (type === 'fixed') return scalarOf(parts['ms']);
+  if (typeof type === 'string') return [type, ...Object.values(parts).map(scalarOf)].join(':');
+  const assignments = Object.entries(value).map(([name, part]) => `${name}=${scalarOf(part)}`);
+  return assignments.length === 0 ? null : assignments.join(',');
+}
