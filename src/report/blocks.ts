@@ -41,6 +41,8 @@ export type Block = { readonly pageOnly?: boolean } & (
   | { readonly type: 'paste'; readonly text: string }
   /** A timeline drawing of one election. */
   | { readonly type: 'course'; readonly election: Election }
+  /** Details that the HTML report shows when the reader opens them. Other formats omit them. */
+  | { readonly type: 'fold'; readonly label: string; readonly blocks: readonly Block[] }
   | Chart
 );
 
@@ -53,6 +55,21 @@ export type Chart = {
   readonly x: string;
 } & (
   | { readonly type: 'lines'; readonly y: string; readonly lines: readonly Line[] }
+  /** A figure against a swept parameter, with one line for each variant. */
+  | {
+      readonly type: 'trend';
+      readonly y: string;
+      readonly lines: readonly {
+        readonly label: string;
+        /** The points, sorted by x. A band reaches from `y` up to `high`. Both can be infinite. */
+        readonly points: readonly {
+          readonly x: number;
+          readonly y: number;
+          readonly high: number;
+          readonly text: string;
+        }[];
+      }[];
+    }
   /** A scatter plot of elections, in one or more horizontal strips. */
   | {
       readonly type: 'marks';
@@ -111,6 +128,11 @@ export function say(text: string, tone: Extract<Block, { type: 'sentence' }>['to
 /** Marks blocks as HTML-only, so that terminal output omits them. */
 export function onPage(...blocks: readonly Block[]): Block[] {
   return blocks.map((block) => ({ ...block, pageOnly: true }));
+}
+
+/** Returns the blocks in reading order, with the contents of each fold in its place. */
+export function unfolded(blocks: readonly Block[]): Block[] {
+  return blocks.flatMap((block) => (block.type === 'fold' ? unfolded(block.blocks) : [block]));
 }
 
 export function isChart(block: Block): block is Block & Chart {

@@ -9,7 +9,7 @@ import { listed } from '../text/format.js';
 import { raisedNiceness, type Machine } from '../lab/result/machine.js';
 import type { Cell } from '../lab/result/cell.js';
 import type { CellResult, Result } from '../lab/result/result.js';
-import { onPage, say, type Block } from './blocks.js';
+import { say, type Block } from './blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeLogs, flushWarnings } from './storage.js';
 import { counted, percent } from './words.js';
@@ -167,10 +167,11 @@ export function conditions({ machine, cells, version }: Result): Block[] {
     ...describeExternalMethod(cells),
     ...coarseTimers(machine),
     say(`${settingOf(cells, machine)}${where}`, 'quiet'),
-    ...onPage(
-      { type: 'heading', text: 'Options and machine' },
-      { type: 'facts', facts: [...shared, ...flatten({ electorate: version, ...machine })] },
-    ),
+    {
+      type: 'fold',
+      label: 'Options and machine',
+      blocks: [{ type: 'facts', facts: [...shared, ...flatten({ electorate: version, ...machine })] }],
+    },
   ];
 }
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { deflateSync } from 'node:zlib';
 import type { Election } from '../lab/result/election.js';
 import type { CellResult } from '../lab/result/result.js';
-import { isChart, type Block, type Chart, type Report } from './blocks.js';
+import { isChart, unfolded, type Block, type Chart, type Report } from './blocks.js';
 import type { PageData } from './browser/data.js';
 import type { Drawn } from './draw/draw.js';
 import { drawTimeline, signDefs } from './draw/timeline.js';
@@ -32,7 +32,11 @@ export async function renderPage({ title, blocks, cells }: Report): Promise<stri
       .map((election) => ({ cell, election })),
   );
   const context: Context = {
-    drawn: new Map(blocks.filter(isChart).map((chart) => [chart, draw(chart)])),
+    drawn: new Map(
+      unfolded(blocks)
+        .filter(isChart)
+        .map((chart) => [chart, draw(chart)]),
+    ),
     numbers: new Map(detailed.map(({ election }, number) => [election, number])),
   };
   const data: PageData = {
@@ -99,6 +103,8 @@ function blockMarkup(block: Block, { drawn, numbers }: Context): Markup {
     }
     case 'paste':
       return markup`<pre tabindex="0">${block.text}</pre>`;
+    case 'fold':
+      return markup`<details><summary>${textMarkup(block.label)}</summary><section>${block.blocks.map((part) => blockMarkup(part, { drawn, numbers }))}</section></details>`;
     case 'course':
       return markup`${drawTimeline(block.election).map(
         ({ svg, height, legend }) =>

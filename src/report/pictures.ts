@@ -1,5 +1,5 @@
 /** Exports charts as standalone SVG files, each with its title, legend, and light and dark colours. */
-import { isChart, type Report } from './blocks.js';
+import { isChart, unfolded, type Report } from './blocks.js';
 import { drawTimeline, signDefs } from './draw/timeline.js';
 import type { Drawn } from './draw/draw.js';
 import { paletteCss, patternDefs } from './draw/palette.js';
@@ -8,13 +8,14 @@ import { escapeMarkup } from './browser/escape.js';
 const margin = 16;
 const legendHeight = 24;
 const width = 640;
+const maxNameLength = 120;
 
 /**
  * Returns one SVG document per chart, keyed by the title in kebab case, e.g. `election-latency-distribution`.
  */
 export async function renderPictures({ title, blocks }: Report): Promise<Map<string, string>> {
   const { draw } = await import('./draw/draw.js');
-  const pictures = blocks.flatMap((block) => {
+  const pictures = unfolded(blocks).flatMap((block) => {
     if (isChart(block)) {
       const { legend, drawings } = draw(block);
       const [{ svg, height }] = drawings as [Drawn['drawings'][number]];
@@ -22,15 +23,20 @@ export async function renderPictures({ title, blocks }: Report): Promise<Map<str
     }
     return block.type === 'course' ? [[title, pictureOf(title, drawTimeline(block.election))] as const] : [];
   });
-  return new Map(
-    pictures.map(([name, picture]) => [
-      name
+  const files = new Map<string, string>();
+  for (const [heading, picture] of pictures) {
+    const name =
+      heading
         .toLowerCase()
         .match(/[a-z0-9]+/gu)
-        ?.join('-') ?? '',
-      picture,
-    ]),
-  );
+        ?.join('-')
+        .slice(0, maxNameLength) ?? '';
+    // Titles contain the names of cases, which may differ only in signs that a file name drops.
+    let free = name;
+    for (let count = 2; files.has(free); count += 1) free = `${name}-${count}`;
+    files.set(free, picture);
+  }
+  return files;
 }
 
 /** Stacks the parts into one SVG document, each below its own legend. */

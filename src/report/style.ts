@@ -22,8 +22,11 @@ section { display: grid; grid-template-columns: minmax(0, 1fr); gap: 14px 40px; 
 section + section { margin-top: 48px; }
 @media (min-width: 1080px) {
   section { grid-template-columns: repeat(2, minmax(0, 1fr)); }
-  section > p, section > h1, section > h2, section > pre, section > .whole, dl.facts { grid-column: 1 / -1; }
+  section > p, section > h1, section > h2, section > pre, section > details, section > .whole, dl.facts { grid-column: 1 / -1; }
 }
+details { border-top: 1px solid var(--grid); padding-top: 12px; }
+summary { cursor: pointer; font-weight: 600; overflow-wrap: anywhere; }
+details > section { margin: 12px 0 16px; }
 figure { margin: 18px 0 0; max-width: 760px; min-width: 0; }
 .legend { display: flex; flex-wrap: wrap; gap: 3px 18px; list-style: none; margin: 8px 0 0; padding: 0; font-size: .88rem; font-variant-numeric: tabular-nums; }
 .swatch { width: 28px; height: 12px; vertical-align: -1px; overflow: visible; }

@@ -60,6 +60,8 @@ function linesOf(
       return [...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
     }
     case 'course':
+    case 'fold':
+    case 'trend':
     case 'marks':
     case 'bars':
       return [];

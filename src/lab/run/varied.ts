@@ -11,7 +11,7 @@ type Varied = NonNullable<Cell['varied']>;
  * @param cells The resolved cases, which supply the value where a case leaves an option out.
  */
 export function variedOptions(options: readonly CellOptions[], cells: readonly Cell[]): Varied[] {
-  const given = options.map(({ name: _, ...others }) => flatten(others));
+  const given = options.map((each) => flatten({ ...each, name: undefined }));
   const names = new Set(given.flatMap((values) => [...values.keys()]));
   const columns = cells.map((cell, at) => new Map([...effectiveOptions(cell), ...(given[at] ?? [])]));
   const varied = [...names].filter(

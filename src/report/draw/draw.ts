@@ -9,6 +9,7 @@ import { drawLines } from './lines.js';
 import { drawMarks } from './marks.js';
 import type { Plan } from './plan.js';
 import { drawBars, drawRanges } from './rows.js';
+import { drawTrend } from './trend.js';
 
 /**
  * A chart drawn at two widths. Phones get their own drawing, because scaling one down would make the text too
@@ -37,6 +38,8 @@ function planOf(chart: Chart, width: number): Plan {
   switch (chart.type) {
     case 'lines':
       return drawLines(chart);
+    case 'trend':
+      return drawTrend(chart, width);
     case 'marks':
       return drawMarks(chart, width);
     case 'bars':
