@@ -11,37 +11,49 @@ interface Writes {
   readonly ackedMs: readonly number[];
 }
 
-/**
- * The number, total duration and longest duration of the periods in which writes were due and none was
- * acknowledged.
- */
+/** The periods in which writes were due and none was acknowledged. */
 interface Outages {
   readonly outages: number;
   readonly outageMs: number;
   readonly longestOutageMs: number;
+  /** The longest period, even if it was too short to count as an outage. */
+  readonly longestWaitMs: number;
 }
 
 /**
- * An outage starts with the first write that is due after an acknowledgement, and ends with the next
- * acknowledgement of any write or with the measurement. It counts if it is longer than `leastMs`. Idle time
- * is therefore not an outage, and neither is one slow or lost write while others succeed.
+ * A longer wait is an outage. The limit is fixed, so that runs with different election timeouts can be
+ * compared.
  */
-export function outagesOf({ dueMs, ackedMs }: Writes, during: Span, leastMs: number): Outages {
+export const minOutageMs = 150;
+
+/** Sums up the waits. One counts as an outage if it is longer than `leastMs`. */
+export function outagesOf(writes: Writes, during: Span, leastMs: number): Outages {
+  const waitsMs = waitsOf(writes, during).map(({ fromMs, untilMs }) => untilMs - fromMs);
+  const outagesMs = waitsMs.filter((ms) => ms > leastMs);
+  const longestWaitMs = toMicrosecond(waitsMs.reduce((longest, ms) => Math.max(longest, ms), 0));
+  return {
+    outages: outagesMs.length,
+    outageMs: toMicrosecond(outagesMs.reduce((sum, ms) => sum + ms, 0)),
+    longestOutageMs: outagesMs.length === 0 ? 0 : longestWaitMs,
+    longestWaitMs,
+  };
+}
+
+/**
+ * A wait starts with the first write that is due after an acknowledgement, and ends with the next
+ * acknowledgement of any write or with the measurement. Idle time is therefore not a wait, and one slow or
+ * lost write does not prolong it while others succeed.
+ */
+export function waitsOf({ dueMs, ackedMs }: Writes, during: Span): Span[] {
   const due = inOrder(dueMs, during);
+  const waits: Span[] = [];
   let unanswered = 0;
-  let outages = 0;
-  let outageMs = 0;
-  let longestOutageMs = 0;
-  for (const atMs of [...inOrder(ackedMs, during), during.untilMs]) {
-    const waitedMs = atMs - (due[unanswered] ?? atMs);
-    if (waitedMs > leastMs) {
-      outages += 1;
-      outageMs += waitedMs;
-      longestOutageMs = Math.max(longestOutageMs, waitedMs);
-    }
-    while ((due[unanswered] ?? Number.POSITIVE_INFINITY) < atMs) unanswered += 1;
+  for (const untilMs of [...inOrder(ackedMs, during), during.untilMs]) {
+    const fromMs = due[unanswered] ?? untilMs;
+    if (fromMs < untilMs) waits.push({ fromMs, untilMs });
+    while ((due[unanswered] ?? Number.POSITIVE_INFINITY) < untilMs) unanswered += 1;
   }
-  return { outages, outageMs: toMicrosecond(outageMs), longestOutageMs: toMicrosecond(longestOutageMs) };
+  return waits;
 }
 
 function inOrder(moments: readonly number[], during: Span): number[] {

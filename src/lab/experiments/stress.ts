@@ -1,10 +1,10 @@
 /**
  * The stress test: measures a baseline and then each contention scenario, and diagnoses the false elections.
  */
-import { readContention } from '../../contention/contentions.js';
+import { readScenarios } from '../../contention/scenarios.js';
 import { checkNames, checkValue, refuseOption, type OptionTable } from '../../options/option-table.js';
 import { cellOptionTable, type CellOptions } from '../run/cell.js';
-import { runExperiment, type ExperimentRun } from '../run/experiment.js';
+import { resolveCells, runExperiment, type ExperimentRun } from '../run/experiment.js';
 import type { Result } from '../result/result.js';
 
 /**
@@ -40,6 +40,16 @@ interface StressOptions extends Pick<CellOptions, CellOption> {
   readonly contentions?: readonly string[] | undefined;
 }
 
+/** One entry of a list that is passed to {@link stress}, such as one of several election timeouts. */
+interface StressVariant extends StressOptions {
+  /**
+   * The label of this entry, such as `election timeout 50`. It follows the scenario in the name of each cell.
+   *
+   * @default the options in which the entries differ
+   */
+  readonly name?: string | undefined;
+}
+
 /** The option table of `stress`: the scenarios, and the cell options that they share. */
 export const stressOptionTable: OptionTable = {
   contentions: {
@@ -68,7 +78,8 @@ export const stressOptionTable: OptionTable = {
  * The result has one cell per scenario, after the baseline `none`. A scenario that this machine cannot apply
  * is skipped, with the reason in `runs[].missing`.
  *
- * @param options The scenarios and the cell options that they share.
+ * @param options The scenarios and the cell options that they share. With a list of such options, each
+ * scenario runs once per entry, and `cell.contention` and `cell.varied` identify a cell.
  * @param run Progress callbacks and an abort signal.
  * @throws {ElectorateError} `invalidOption` if a scenario is invalid or listed twice, and any error of {@link
  * runExperiment}.
@@ -80,23 +91,54 @@ export const stressOptionTable: OptionTable = {
  * for (const { cell, summary } of cells) console.log(cell.name, summary.falseElections);
  * ```
  */
-export async function stress(options: StressOptions = {}, run: ExperimentRun = {}): Promise<Result> {
+export async function stress(
+  options: StressOptions | readonly StressVariant[] = {},
+  run: ExperimentRun = {},
+): Promise<Result> {
+  const cells = isList(options) ? cellsOfVariants(options) : cellsOf(options);
+  return await runExperiment('stress', cells, run);
+}
+
+function isList(options: StressOptions | readonly StressVariant[]): options is readonly StressVariant[] {
+  return Array.isArray(options);
+}
+
+/** Returns one cell per scenario, named after it. */
+function cellsOf(options: StressOptions): CellOptions[] {
   checkNames('', options, Object.keys(stressOptionTable));
   const { contentions = defaultContentions, ...common } = options;
   checkValue('contentions', { type: 'list' }, contentions);
-  const texts = ['none', ...contentions.map((text) => text.trim()).filter((text) => text !== 'none')];
-  const shortest = texts.map((text) =>
-    readContention(text)
-      .generators.map((each) => each.text)
-      .join('+'),
-  );
-  const twice = texts.find((_, at) => shortest.indexOf(shortest[at] ?? '') !== at);
-  // The scenario is the cell's name, so it must be unique.
-  if (twice !== undefined)
-    refuseOption('contentions', texts, `to have no duplicates (\`${twice}\` appears twice)`);
   const { clients = 2, clientIntervalMs = clients === 0 ? undefined : 20 } = common;
-  const cells = texts.map((text) => ({ ...common, clients, clientIntervalMs, name: text, contention: text }));
-  return await runExperiment('stress', cells, run);
+  return readScenarios(contentions).map((text) => ({
+    ...common,
+    clients,
+    clientIntervalMs,
+    name: text,
+    contention: text,
+  }));
+}
+
+/** Returns the cells of all variants, grouped by scenario and named like `quota:50, election timeout 50`. */
+function cellsOfVariants(variants: readonly StressVariant[]): CellOptions[] {
+  if (variants.length === 0) refuseOption('options', variants, 'to have at least one entry');
+  const groups = variants.map((variant) => {
+    checkNames('', variant, ['name', ...Object.keys(stressOptionTable)]);
+    const { name = '', ...options } = variant;
+    return { name: checkValue('name', { type: 'text' }, name || ' ').trim(), cells: cellsOf(options) };
+  });
+  // The baselines differ in exactly the options in which the variants do.
+  const baselines = resolveCells(groups.flatMap(({ cells }) => cells.slice(0, 1)));
+  const named = groups.flatMap(({ name, cells }, at) => {
+    const varied = Object.entries(baselines[at]?.varied ?? {});
+    const label = name || varied.map(([option, value]) => `${option} ${value}`).join(', ');
+    return cells.map((cell) => (label === '' ? cell : { ...cell, name: `${cell.name}, ${label}` }));
+  });
+  const names = named.map(({ name }) => name);
+  const twice = names.find((name, at) => names.indexOf(name) !== at);
+  if (twice !== undefined)
+    refuseOption('name', twice, 'to occur once: give each entry other options or a name of its own');
+  const scenarios = [...new Set(named.map(({ contention }) => contention))];
+  return scenarios.flatMap((scenario) => named.filter(({ contention }) => contention === scenario));
 }
 
 function ofCells(changes: Readonly<Record<CellOption, object>>): OptionTable {

@@ -31,14 +31,19 @@ export interface Run {
     /** The number of writes acknowledged. */
     readonly acknowledged: number;
     /**
-     * The number of periods longer than the election timeout in which writes were due but none was
-     * acknowledged.
+     * The number of periods longer than 150 ms in which writes were due but none was acknowledged. Results
+     * without `longestWaitMs` count the periods longer than the election timeout.
      */
     readonly outages: number;
     /** The total duration of the outages, in ms. */
     readonly outageMs: number;
     /** The duration of the longest outage, in ms. */
     readonly longestOutageMs: number;
+    /**
+     * The longest time for which writes were due and none was acknowledged, in ms, however short. Absent in
+     * results of earlier releases.
+     */
+    readonly longestWaitMs?: number | undefined;
   } | null;
   /**
    * The gaps between two messages from the leader at a follower, as fractions of the current election

@@ -15,7 +15,7 @@ import { toMicrosecond, type Election } from '../result/election.js';
 import { defaultFault } from '../faults/faults.js';
 import { findElections, withTimeline } from '../analysis/find-elections.js';
 import { withoutLeaderMs } from '../analysis/leaderless.js';
-import { outagesOf } from '../analysis/outages.js';
+import { minOutageMs, outagesOf } from '../analysis/outages.js';
 import { abortOnStoreFailure, pause } from '../faults/waiting.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
@@ -143,7 +143,7 @@ export async function runUnderContention(
         ...outagesOf(
           { dueMs: clients.dueMs, ackedMs: clients.acknowledged.map(({ ackedMs }) => ackedMs) },
           during.measured,
-          cluster.options.electionTimeoutMs,
+          minOutageMs,
         ),
       },
       heartbeatGaps: counted.heartbeatGaps.length === 0 ? null : summarize(counted.heartbeatGaps),

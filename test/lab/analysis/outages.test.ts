@@ -14,24 +14,24 @@ const beats = (fromMs: number, count = 50): number[] =>
 
 test('writes acknowledged within the timeout are no outage, however rare they are', (t) => {
   const dueMs = [...beats(1000), ...beats(1001)];
-  t.deepEqual(outagesOf({ dueMs, ackedMs: dueMs.map((atMs) => atMs + 4) }, during, 15), none);
-  t.deepEqual(outagesOf({ dueMs: [1100], ackedMs: [1104] }, during, 15), none);
-  t.deepEqual(outagesOf({ dueMs: [], ackedMs: [] }, during, 15), none);
+  t.like(outagesOf({ dueMs, ackedMs: dueMs.map((atMs) => atMs + 4) }, during, 15), none);
+  t.like(outagesOf({ dueMs: [1100], ackedMs: [1104] }, during, 15), none);
+  t.like(outagesOf({ dueMs: [], ackedMs: [] }, during, 15), none);
   // One write is lost and one is slow, while the others are acknowledged.
   const ackedMs = beats(1000)
     .filter((atMs) => atMs !== 1200)
     .map((atMs) => atMs + (atMs === 1400 ? 300 : 4));
-  t.deepEqual(outagesOf({ dueMs: beats(1000), ackedMs }, during, 100), none);
+  t.like(outagesOf({ dueMs: beats(1000), ackedMs }, during, 100), none);
 });
 
 test('an outage lasts from the first unacknowledged write to the next acknowledgement or the end', (t) => {
   const dueMs = beats(1000);
   const ackedMs = dueMs.filter((atMs) => atMs < 1200 || atMs >= 1500).map((atMs) => atMs + 4);
   const one = { outages: 1, outageMs: 304, longestOutageMs: 304 };
-  t.deepEqual(outagesOf({ dueMs, ackedMs }, during, 100), one);
+  t.like(outagesOf({ dueMs, ackedMs }, during, 100), one);
   // All acknowledgements arrive together when the outage ends.
   const late = dueMs.map((atMs) => (atMs >= 1300 && atMs < 1600 ? 1600 : atMs) + 4);
-  t.deepEqual(outagesOf({ dueMs, ackedMs: late }, during, 100), one);
+  t.like(outagesOf({ dueMs, ackedMs: late }, during, 100), one);
   t.is(outagesOf({ dueMs: beats(1100, 30), ackedMs: [] }, during, 100).outageMs, 900);
   // Timestamps outside the measured period do not count.
   t.is(outagesOf({ dueMs: [500, 1900, 2500], ackedMs: [700, 2050] }, during, 50).outageMs, 100);
@@ -39,12 +39,18 @@ test('an outage lasts from the first unacknowledged write to the next acknowledg
 
 test('outages add up, the longest is reported, and timestamps may be unsorted', (t) => {
   const writes = { dueMs: [1010, 1210, 1310, 1410, 1910], ackedMs: [1200, 1211, 1710, 1911] };
-  t.deepEqual(outagesOf(writes, during, 100), { outages: 2, outageMs: 590, longestOutageMs: 400 });
+  t.like(outagesOf(writes, during, 100), { outages: 2, outageMs: 590, longestOutageMs: 400 });
   const mixed = { dueMs: [1900, 1100, 1500], ackedMs: [2000, 1600, 1200] };
   t.deepEqual(
     [100, 99].map((leastMs) => outagesOf(mixed, during, leastMs).outages),
     [0, 3],
   );
+});
+
+test('the longest wait is reported however short it is, and whatever counts as an outage', (t) => {
+  const writes = { dueMs: [1100, 1200], ackedMs: [1104, 1237] };
+  t.deepEqual([10, 150].map((leastMs) => outagesOf(writes, during, leastMs).longestWaitMs), [37, 37]); // prettier-ignore
+  t.is(outagesOf({ dueMs: [], ackedMs: [] }, during, 150).longestWaitMs, 0);
 });
 
 const span = (fromMs: number, untilMs: number): Span => ({ fromMs, untilMs });

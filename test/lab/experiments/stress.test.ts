@@ -1,0 +1,48 @@
+/** Tests the cells that `stress` plans. The signal is aborted from the start, so nothing runs. */
+import test from 'ava';
+import { stress } from '../../../src/lab/experiments/stress.js';
+import type { Cell } from '../../../src/lab/result/cell.js';
+
+async function planned(options: Parameters<typeof stress>[0]): Promise<Cell[]> {
+  const { cells } = await stress(options, { signal: AbortSignal.abort() });
+  return cells.map(({ cell }) => cell);
+}
+
+const contentions = ['quota:50'];
+
+test('stress runs each scenario once per entry of a list, and records what varies', async (t) => {
+  const cells = await planned([
+    { name: 'short', contentions, cluster: { electionTimeoutMs: 50 } },
+    { contentions, cluster: { electionTimeoutMs: 100 } },
+  ]);
+  t.deepEqual(
+    cells.map(({ name }) => name),
+    ['none, short', 'none, electionTimeoutMs 100', 'quota:50, short', 'quota:50, electionTimeoutMs 100'],
+  );
+  t.deepEqual(cells[2]?.varied, { contention: 'quota:50', electionTimeoutMs: 50 });
+});
+
+test('the cells of a single entry are named after their scenarios', async (t) => {
+  for (const cells of await Promise.all([planned({ contentions }), planned([{ name: '', contentions }])]))
+    t.deepEqual(cells.map(({ name }) => name), ['none', 'quota:50']); // prettier-ignore
+});
+
+test('stress refuses an empty list, equal entries, and entries that are no options', async (t) => {
+  for (const options of [[], [{}, {}], [null], [{ name: 5 }], [{ nodes: 3 }]])
+    await t.throwsAsync(planned(options as never), { code: 'invalidOption' }, JSON.stringify(options));
+});
+
+test('a list of levels after one kind is refused with the spelling that works', async (t) => {
+  for (const [written, meant] of [
+    ['burners:1,2,4', 'burners:1,burners:2,burners:4'],
+    ['none,quota:25,50,disk:20', 'none,quota:25,quota:50,disk:20'],
+    ['hog:100/500,200/500', 'hog:100/500@leader,hog:200/500@leader'],
+    ['hog:100/500,200/500@n2:n3', 'hog:100/500@n2:n3,hog:200/500@n2:n3'],
+    ['quota:50+burners:1,2x', 'quota:50+burners:1,quota:50+burners:2x'],
+  ] as const) {
+    for (const list of [written.split(','), [written]]) {
+      const { message } = await t.throwsAsync(planned({ contentions: list }), { code: 'invalidOption' });
+      t.true(message.includes(`(write ${meant})`), message);
+    }
+  }
+});
