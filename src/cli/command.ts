@@ -4,27 +4,20 @@
  */
 import { Command, Option } from 'commander';
 import { ElectorateError } from '../base/errors.js';
-import type { Block } from '../report/blocks.js';
-import { renderText } from '../report/text.js';
 import { optionLines, refuseOption, type OptionLine, type OptionTable } from '../options/option-table.js';
 import { manifest } from '../base/version.js';
 import { parseFlagValue } from './flag-values.js';
+import { addHelp, type HelpSpec } from './help.js';
 
 /** The definition of one subcommand. */
-export interface CommandSpec {
+export interface CommandSpec extends HelpSpec {
   /** The command name and its arguments, e.g. `explain <result>`. */
   readonly usage: string;
   /** A short phrase for the list of commands. */
   readonly summary: string;
   /** The text at the top of the command's `--help`. It should say how long the command takes. */
   readonly description: string;
-  /** Example command lines, without the leading `electorate`. */
-  readonly examples: readonly string[];
-  /** Extra help sections that explain option values, keyed by heading. */
-  readonly glossary?: Readonly<Record<string, readonly (readonly [word: string, about: string])[]>>;
   readonly options: OptionTable;
-  /** The flags that `--help` lists first, in this order. */
-  readonly first?: readonly string[];
   /** Overrides for the default that `--help` shows, keyed by flag. */
   readonly defaultTexts?: Readonly<Record<string, string>>;
   /**
@@ -57,7 +50,7 @@ export function createProgram(groups: Readonly<Record<string, readonly CommandSp
 }
 
 function addCommand(program: Command, spec: CommandSpec): void {
-  const { usage, summary, description, glossary = {}, options: table, first = [], takesLists } = spec;
+  const { usage, summary, description, options: table, first = [], takesLists } = spec;
   const command = program.command(usage).summary(summary).description(description);
   const rankOf = ({ long }: Option): number =>
     first.includes(long ?? '') ? first.indexOf(long ?? '') : first.length;
@@ -66,15 +59,7 @@ function addCommand(program: Command, spec: CommandSpec): void {
     if (first.length > 0 && rankOf(flag) === first.length) flag.helpGroup('More options:');
     command.addOption(flag);
   }
-  command.addHelpText('after', () => {
-    const blocks = Object.entries(glossary).flatMap(([heading, facts]): Block[] => [
-      { type: 'heading', text: `${heading}:` },
-      { type: 'facts', facts: facts.map(([word, about]) => [`  ${word}`, about]) },
-    ]);
-    const examples = spec.examples.map((line) => `  electorate ${line}`);
-    const example: Block = { type: 'paste', text: ['Examples:', ...examples].join('\n') };
-    return `\n${renderText({ blocks: [...blocks, example] }, { columns: process.stdout.columns })}`;
-  });
+  addHelp(command, spec);
   // Commander accepts excess arguments here so that the action can reject them with a clearer message.
   const takesMore = command.allowExcessArguments().registeredArguments.at(-1)?.variadic;
   command.action(async () => {

@@ -153,6 +153,6 @@ function helpOf(command: Command): string {
     getOutHelpWidth: () => 80,
     getOutHasColors: () => false,
   });
-  command.outputHelp();
+  command.setOptionValue('helpAll', true).outputHelp();
   return `\`\`\`text\n${help.trim()}\n\`\`\``;
 }

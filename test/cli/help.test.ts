@@ -1,0 +1,42 @@
+import test from 'ava';
+import { createProgram } from '../../src/cli/command.js';
+import { checks } from '../../src/cli/checks.js';
+import { measuring } from '../../src/cli/experiments.js';
+import { up } from '../../src/cli/up.js';
+
+const specs = [up, ...measuring, ...checks];
+
+/** Returns what commander prints for a command line that starts nothing, at 80 columns. */
+function printed(...words: string[]): string {
+  const program = createProgram({ 'Commands:': specs });
+  let text = '';
+  const write = (part: string): void => void (text += part);
+  for (const command of program.commands)
+    command.configureOutput({ writeOut: write, writeErr: write, getOutHelpWidth: () => 80 });
+  try {
+    program.parse(words, { from: 'user' });
+  } catch {
+    // Commander throws instead of exiting.
+  }
+  return text;
+}
+
+for (const { usage, first } of specs) {
+  const [name = ''] = usage.split(' ');
+  test(`${name} --help has about 50 lines, and --help-all has every flag`, (t) => {
+    const [short, all] = [printed(name, '--help'), printed(name, '--help-all')];
+    t.true(short.split('\n').length <= 62, short);
+    const { options = [] } =
+      createProgram({ 'Commands:': specs }).commands.find((each) => each.name() === name) ?? {};
+    for (const { flags } of options.filter(({ hidden }) => !hidden))
+      t.true(all.includes(`  ${flags}`), flags);
+    if (first === undefined) return void t.is(short, all);
+    t.deepEqual(short.match(/(?<=^ {2})--[\w-]+/gmu), [...first]);
+    t.regex(short, new RegExp(`electorate ${name} --help-all.*\\n$`, 'u'));
+  });
+}
+
+test('a typo of a flag that the short help omits still gets a suggestion', (t) => {
+  t.false(printed('bench', '--help').includes('--niceness'));
+  t.regex(printed('bench', '--nicenes', '3'), /Did you mean --niceness\?/u);
+});
