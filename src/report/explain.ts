@@ -1,5 +1,5 @@
 /**
- * Explains one election: a summary, then each step. `explain` prints this, and the HTML report shows it in a
+ * Explains one election: one sentence, the other findings, then each step. `explain` prints this, and the HTML report shows it in a
  * dialog.
  */
 import { countOrNull, type Election, type Phases } from '../lab/result/election.js';
@@ -26,9 +26,13 @@ export function electionTitle({ cell, elections }: CellResult, election: Electio
 }
 
 export function explanationBlocks(election: Election, measured: Pick<CellResult, 'costs'>): readonly Block[] {
-  const { sentence, steps } = explain(election, measured);
+  const { sentence, findings, steps } = explain(election, measured);
+  const others = findings.filter(({ text }) => !sentence.toLowerCase().includes(text.toLowerCase()));
   return [
     say(sentence, 'answer'),
+    ...(others.length === 0
+      ? []
+      : [{ type: 'table', head: ['Other findings'], rows: others.map(({ text }) => [text]) } as const]),
     { type: 'course', election },
     ...(steps.length === 0 ? [] : [stepsTable(steps)]),
     { type: 'facts', facts: factsOf(election) },

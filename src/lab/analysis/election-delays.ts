@@ -16,8 +16,20 @@ const minReportedMs = 1;
 /** The resolution of recorded times. */
 const resolutionMs = 0.001;
 
+/** The delays until the winner was elected, by what they held up. */
+export interface ElectionDelays {
+  /** The winner's wait between an exit notice and its campaign. */
+  readonly wait: readonly Finding[];
+  /** Delays of the timer that started the winning campaign. */
+  readonly timer: readonly Finding[];
+  /** Slow writes and messages in the winning campaign. */
+  readonly voting: readonly Finding[];
+  /** Stalls whose effect on the election is unknown. */
+  readonly stalls: readonly Finding[];
+}
+
 /** Returns the delays until the winner was elected. */
-export function electionDelays(election: Election, timeline: Timeline, typical: Costs): Finding[] {
+export function electionDelays(election: Election, timeline: Timeline, typical: Costs): ElectionDelays {
   const { leader, campaign } = victoryOf(election.winner, timeline);
   const voters = leader?.votes ?? [];
   const electedMs = election.electedMs ?? Number.POSITIVE_INFINITY;
@@ -28,13 +40,15 @@ export function electionDelays(election: Election, timeline: Timeline, typical: 
       atMs >= (campaign?.openedMs ?? electedMs) - resolutionMs &&
       atMs + tookMs <= electedMs + resolutionMs,
   );
-  return [
-    ...waitOf(election, timeline),
-    ...timerOf(campaign),
-    ...slowWrites(votes, [...typical.candidateWrite, ...typical.voterWrite], 'vote'),
-    ...slowMessage(campaign, voters, medianOrZero(typical.message)),
-    ...threadStalls(election, campaign),
-  ];
+  return {
+    wait: waitOf(election, timeline),
+    timer: timerOf(campaign),
+    voting: [
+      ...slowWrites(votes, [...typical.candidateWrite, ...typical.voterWrite], 'vote'),
+      ...slowMessage(campaign, voters, medianOrZero(typical.message)),
+    ],
+    stalls: threadStalls(election, campaign),
+  };
 }
 
 /** Returns the delays between the election and the new leader's first commit. */

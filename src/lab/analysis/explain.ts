@@ -5,14 +5,18 @@ import { faults } from '../faults/faults.js';
 import { electionDelays, slowFirstEntry } from './election-delays.js';
 import { lostCampaigns, victoryOf, type Finding } from './lost-campaigns.js';
 import type { CellResult } from '../result/result.js';
+import { mainCauses, splitVotesOf } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
 import { inMs, named, refusalClause, describeSilence, wallSilenceMs } from '../../text/format.js';
 
 /** A readable explanation of one election. */
 interface Explanation {
-  /** One sentence with the trigger, the three largest delays and the outcome. */
+  /**
+   * One short sentence with the outcome and its main cause: the part of the election that took longest or,
+   * for a false election, the diagnosed cause.
+   */
   readonly sentence: string;
-  /** All clauses of the explanation, including delays that the sentence omits. */
+  /** All clauses of the explanation, including those that the sentence omits. */
   readonly findings: readonly Finding[];
   /** The events of the election in time order. Empty if the election has no timeline. */
   readonly steps: readonly Step[];
@@ -38,43 +42,53 @@ interface Explanation {
 export function explain(election: Election, { costs }: Pick<CellResult, 'costs'>): Explanation {
   const { timeline } = election;
   const hasDetails = timeline !== null && isWon(election);
-  const beginning = beginningOf(election, timeline).map(clause);
-  const middle = hasDetails
-    ? [
-        ...lostCampaigns(election.winner, election.electedMs, timeline),
-        ...electionDelays(election, timeline, costs),
-      ]
-    : [];
-  const end = hasDetails ? endOf(election, timeline) : figuresOf(election).map(clause);
-  const behind = hasDetails ? slowFirstEntry(election, timeline, costs) : [];
+  const trigger = triggerOf(election, timeline);
+  const campaigns = hasDetails ? lostCampaigns(election.winner, election.electedMs, timeline) : [];
+  const delays = hasDetails
+    ? electionDelays(election, timeline, costs)
+    : { wait: [], timer: [], voting: [], stalls: [] };
+  const outcome = outcomeOf(election);
+  const causes = mainCauses(election, { trigger, campaigns, delays });
+  // A node id keeps its letter case.
+  const opening = outcome.replace(
+    /^(?:no|the) (?!was )/u,
+    (word) => `${word[0]?.toUpperCase()}${word.slice(1)}`,
+  );
+  const sentences = causes.map((cause) => `${opening}; ${cause}.`);
+  const { blame, fault } = election;
   return {
-    sentence: joined([...beginning, ...costliest(middle), ...end, ...behind].map(({ text }) => text)),
-    findings: [...beginning, ...middle, ...end, ...behind],
+    sentence:
+      sentences.find((text) => text.split(' ').length <= maxWords) ?? sentences.at(-1) ?? `${opening}.`,
+    findings: [
+      ...[...trigger, ...(blame === null || fault !== null ? [] : [blame.evidence])].map(clause),
+      ...campaigns,
+      ...delays.wait,
+      ...delays.timer,
+      ...delays.voting,
+      ...delays.stalls,
+      ...(hasDetails
+        ? [...endOf(election, timeline, outcome), ...slowFirstEntry(election, timeline, costs)]
+        : [outcome, ...figuresOf(election)].map(clause)),
+    ],
     steps: timeline === null ? [] : stepsOf(election, timeline),
   };
 }
 
-/** The sentence names at most this many delays, so that it stays readable. */
-const maxDelayClauses = 3;
+/** The sentence has the most detailed wording of the main cause that keeps it within this many words. */
+const maxWords = 32;
 
-/** Keeps the largest delays in their original order, and adds a clause that counts the omitted ones. */
-function costliest(findings: readonly Finding[]): Finding[] {
-  if (findings.length <= maxDelayClauses) return [...findings];
-  const byCost = findings.toSorted((a, b) => (b.lostMs ?? 0) - (a.lostMs ?? 0));
-  const kept = new Set(byCost.slice(0, maxDelayClauses));
-  const others = findings.length - maxDelayClauses;
-  const rest = clause(`${others} more ${others === 1 ? 'delay' : 'delays'}`);
-  return [...findings.filter((finding) => kept.has(finding)), rest];
+function outcomeOf({ outcome, winner, leader, fault, electedMs }: Election): string {
+  if (outcome === 'nobody') return 'no leader was elected';
+  if (outcome === 'saved') return `the pre-vote failed, so ${leader} remained leader`;
+  const elected = `${winner} was elected${outcome === 'returned' ? ' again' : ''}`;
+  const time = inMs(electedMs ?? 0);
+  if (fault === null || faults[fault].leader === 'givesWay') return `${elected} in ${time}`;
+  return `${elected} ${time} after the ${faults[fault].leader === 'none' ? 'start' : 'fault'}`;
 }
 
-/**
- * Describes the trigger: a leadership transfer, an exit notice or a timeout. For a false election it adds the
- * diagnosed cause.
- */
-function beginningOf(election: Election, timeline: Timeline | null): string[] {
-  const { leader, blame, fault, marks } = election;
-  const evidence = blame === null || fault !== null ? [] : [blame.evidence];
-  if (timeline === null) return evidence;
+/** Describes the trigger, if it was recorded: a leadership transfer, an exit notice or a timeout. */
+function triggerOf({ leader, marks }: Election, timeline: Timeline | null): string[] {
+  if (timeline === null) return [];
   const { suspicions, notices, takeovers, rounds } = timeline;
   const [takeover] = takeovers;
   if (takeover !== undefined) return [`${leader} transferred leadership to ${takeover.node}`];
@@ -89,33 +103,27 @@ function beginningOf(election: Election, timeline: Timeline | null): string[] {
     const { node, atMs } = suspicion;
     if (leader === null) return [`${node} waited ${inMs(wallSilenceMs(suspicion))} for a leader`];
     const early = atMs < 0 ? `, ${inMs(-atMs)} before the fault` : '';
-    return [`${node} timed out on leader ${leader} after ${describeSilence(suspicion)}${early}`, ...evidence];
+    return [`${node} timed out on leader ${leader} after ${describeSilence(suspicion)}${early}`];
   }
   const [first] = rounds;
   return leader === null && first !== undefined
     ? [`${first.node} campaigned ${inMs(first.openedMs)} after the start`]
-    : evidence;
+    : [];
 }
 
-function endOf(election: WonElection, timeline: Timeline): Finding[] {
-  const { winner, electedMs, phases, fault, marks } = election;
+function endOf(election: WonElection, timeline: Timeline, result: string): Finding[] {
+  const { winner, electedMs, phases, marks } = election;
   const { leader } = victoryOf(winner, timeline);
   const hasLosers = timeline.rounds.some(
     ({ outcome, openedMs }) => outcome !== 'won' && openedMs < electedMs,
   );
   const lost = phases.lostRounds > 0 && hasLosers;
   const by = leader?.votes.filter((id) => id !== winner) ?? [];
-  const leaderState = fault === null ? 'givesWay' : faults[fault].leader;
-  const since =
-    leaderState === 'givesWay' ? 'later' : leaderState === 'none' ? 'after the start' : 'after the fault';
-  const again = election.outcome === 'returned' ? ' again' : '';
   const next = timeline.leaders.find(({ term }) => leader !== undefined && term > leader.term);
   return [
     ...(lost ? [{ text: `failed rounds cost ${inMs(phases.lostRounds)}`, lostMs: phases.lostRounds }] : []),
-    {
-      text: `${winner} was elected${again} ${inMs(electedMs)} ${since}${by.length === 0 ? '' : ` by ${named(by)}`}`,
-      lostMs: null,
-    },
+    clause(result),
+    ...(by.length === 0 ? [] : [clause(`${named(by)} voted for ${winner}`)]),
     ...(marks.includes('winnerReplaced') && next !== undefined
       ? [{ text: `${next.node} replaced ${winner} before all nodes had heard from it`, lostMs: null }]
       : []),
@@ -124,19 +132,11 @@ function endOf(election: WonElection, timeline: Timeline): Finding[] {
 
 /** Describes an election from its counts alone, if it has no timeline or no winner. */
 function figuresOf(election: Election): string[] {
-  const { winner, leader, outcome, electedMs, rounds, splitVotes, refusals } = election;
+  const { rounds, refusals } = election;
   const reasons = Object.entries(refusals) as [RefusalReason, number][];
-  const end = {
-    elected: `${winner} was elected after ${inMs(electedMs ?? 0)}`,
-    returned: `${winner} was elected again after ${inMs(electedMs ?? 0)}`,
-    saved: `the pre-vote failed, so ${leader} remained leader`,
-    nobody: 'no leader was elected',
-  }[outcome];
   return [
-    rounds > 1 ? `${end}, in round ${rounds}` : end,
-    ...((countOrNull(splitVotes) ?? 0) === 0
-      ? []
-      : [`the vote was split ${splitVotes === 1 ? 'once' : `${splitVotes} times`}`]),
+    ...(rounds > 1 ? [`the nodes campaigned ${rounds} times`] : []),
+    ...splitVotesOf(election),
     ...(countOrNull(rounds) === null ? ['the cause is not visible from outside the processes'] : []),
     ...reasons.map(
       ([reason, times]) =>
@@ -147,17 +147,4 @@ function figuresOf(election: Election): string[] {
 
 function clause(text: string): Finding {
   return { text, lostMs: null };
-}
-
-/**
- * Joins the clauses into a sentence. If the first two are about the same node, the node is named only once.
- */
-function joined([beginning = '', second = '', ...others]: readonly string[]): string {
-  const [node = ''] = beginning.split(' ');
-  if (second === '') return `${beginning}.`;
-  const isOfOne = second.startsWith(`${node} `) && !second.startsWith(`${node} and `);
-  const first = isOfOne
-    ? `${beginning} and${second.slice(node.length)}`
-    : `${beginning}; ${second.startsWith(`${node}'s `) ? `its${second.slice(node.length + 2)}` : second}`;
-  return `${[first, ...others].join('; ')}.`;
 }

@@ -3,6 +3,7 @@ import type { Election, Timeline, TimelineRound } from '../../../src/lab/result/
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { explain } from '../../../src/lab/analysis/explain.js';
 import type { Costs } from '../../../src/lab/result/result.js';
+import { explanationBlocks } from '../../../src/report/explain.js';
 import { asNodeId, asTerm, type NodeId } from '../../../src/raft/brands.js';
 import type { RefusalReason } from '../../../src/raft/messages.js';
 
@@ -105,31 +106,38 @@ function afterLosing(...lost: readonly TimelineRound[]): [Partial<Timeline>, Par
   ];
 }
 
+/** Joins all findings, for assertions on what the first sentence may leave out. */
+function findingsOf(...given: Parameters<typeof explained>): string {
+  return explained(...given)
+    .findings.map(({ text }) => text)
+    .join('; ');
+}
+
 test('an uncontested win is explained in one sentence', (t) => {
   const { sentence, findings } = explained({});
   t.is(
     sentence,
-    'n3 timed out on leader n1 after 171 ms without a heartbeat and was elected 161 ms after the fault by n2 and n4.',
+    'n3 was elected 161 ms after the fault; failure detection took 160 ms of that: n3 timed out on leader n1 after 171 ms without a heartbeat.',
   );
-  t.is(findings.length, 2);
+  t.is(findings.at(-1)?.text, 'n2 and n4 voted for n3');
 });
 
-test('the explanation begins with an exit notice and the wait after it', (t) => {
+test('the explanation names an exit notice and the wait after it', (t) => {
   const phases = { detect: 0.4, lostRounds: 6, preVote: 0, vote: 1, establish: 2, ready: 0 };
   const noticed = { notices: [{ node: n3, atMs: 0.4 }], suspicions: [], rounds: [round(n3, 6.4, 5)] };
-  const { sentence } = explained(noticed, { electedMs: 7.4, phases });
-  t.regex(
-    sentence,
-    /^n3 was notified of n1's exit after 0\.4\d* ms and .*was elected 7\.4 ms after the fault/,
+  t.is(
+    explained(noticed, { electedMs: 7.4, phases }).sentence,
+    'n3 was elected 7.4 ms after the fault; the wait before the winning campaign took 6.0 ms of that.',
   );
+  t.regex(findingsOf(noticed, { electedMs: 7.4, phases }), /^n3 was notified of n1's exit after 0\.40 ms/);
 });
 
-test('the explanation begins with a leadership transfer, whatever requested it', (t) => {
+test('the explanation names a leadership transfer, whatever requested it', (t) => {
   const phases = { detect: 1, lostRounds: 0, preVote: 0, vote: 1, establish: 1, ready: 0 };
   const told = { takeovers: [{ node: n3, atMs: 0.5 }], suspicions: [], rounds: [round(n3, 0.5, 5)] };
   for (const fault of ['transfer', 'shutdown', null] as const) {
     const { sentence, steps } = explained(told, { fault, electedMs: 1.5, phases });
-    t.regex(sentence, /^n1 transferred leadership to n3; n3 was elected 1\.5 ms later by n2 and n4/);
+    t.regex(sentence, /^n3 was elected in 1\.5 ms; the handover took .*: n1 transferred leadership to n3\.$/);
     t.true(steps.some(({ node, text }) => node === n3 && text === 'receives a leadership transfer from n1'));
   }
 });
@@ -138,25 +146,25 @@ test('the heartbeat gap is reported in wall clock time, including the stall of t
   const suspicion = { node: n3, atMs: 160, silentMs: 109, sharedSilentMs: 158, timeoutMs: 150 };
   const { sentence, steps } = explained({ suspicions: [suspicion] });
   const silence = 'after 158 ms without a heartbeat (itself stalled for 49.0 ms)';
-  t.true(sentence.startsWith(`n3 timed out on leader n1 ${silence}`), sentence);
+  t.true(sentence.endsWith(`n3 timed out on leader n1 ${silence}.`), sentence);
   t.true(steps.some(({ text }) => text === `times out on leader n1 ${silence}; its timeout was 150 ms`));
 });
 
 test('a suspicion before the fault is reported as such, unless the node heard the leader again', (t) => {
   const early = { node: n3, atMs: -2, silentMs: 165, timeoutMs: 165 };
   const { sentence } = explained({ suspicions: [early] }, { marks: ['suspectedBefore'] });
-  t.regex(sentence, /^n3 timed out on leader n1 after 165 ms without a heartbeat, 2\.0 ms before the fault/);
+  t.regex(sentence, /: n3 timed out on leader n1 after 165 ms without a heartbeat, 2\.0 ms before the fault/);
   t.regex(
     explained({ suspicions: [early, ...straight.suspicions] }).sentence,
-    /^n3 timed out on leader n1 after 171 ms/,
+    /: n3 timed out on leader n1 after 171 ms/,
   );
 });
 
-test('the explanation of a cluster start begins with the first candidate', (t) => {
+test('the explanation of a cluster start names the first candidate', (t) => {
   const start = explained({ suspicions: [], heard: [] }, { leader: null, fault: 'start' });
   t.is(
     start.sentence,
-    'n3 campaigned 160 ms after the start and was elected 161 ms after the start by n2 and n4.',
+    'n3 was elected 161 ms after the start; the first timeout took 160 ms of that: n3 campaigned 160 ms after the start.',
   );
 });
 
@@ -166,10 +174,12 @@ test('under contention the thread to blame is part of the sentence', (t) => {
     {},
     { fault: null, blame: { ...blame, evidence: 'the event loop of n1 was blocked' } },
   );
-  t.regex(
-    sentence,
-    /^n3 timed out on leader n1 after 171 ms without a heartbeat; the event loop of n1 was blocked; n3 was elected 161 ms later/,
-  );
+  t.regex(sentence, /^n3 was elected in 161 ms; the event loop of n1 was blocked\.$/);
+  const delay = "n1's thread waited 140 ms for a CPU, n2's thread 90.0 ms and n3's thread 80.0 ms";
+  const evidence = `n1 stepped down because no quorum responded: during 150 ms without contact, ${delay}`;
+  const long = explained({}, { fault: null, blame: { ...blame, evidence } });
+  t.is(long.sentence, `n3 was elected in 161 ms; during 150 ms without contact, ${delay}.`);
+  t.true(long.findings.some(({ text }) => text === evidence));
 });
 
 const leases = (openedMs: number, leaseMs: number): TimelineRound => ({
@@ -212,7 +222,12 @@ for (const [text, rounds] of Object.entries(losses)) {
       findings.filter((finding) => finding.lostMs !== null && finding.text !== 'failed rounds cost 10.0 ms'),
       [{ text, lostMs: 10 }],
     );
-    t.regex(sentence, /n3 was elected 171 ms after the fault by n2 and n4\.$/);
+    t.regex(sentence, /^n3 was elected 171 ms after the fault; failure detection took 160 ms/);
+    const [timeline, election] = afterLosing(...rounds);
+    const phases = { detect: 2, lostRounds: 10, preVote: 0, vote: 1, establish: 2, ready: 0 };
+    const main = explained(timeline, { ...election, phases, rounds: 2 }).sentence;
+    t.regex(main, /; failed rounds took 10\.0 ms of that/);
+    t.true(main.split(' ').length <= 32, main);
   });
 }
 
@@ -267,23 +282,35 @@ test('the explanation lists only the delays that held up the election', (t) => {
   // A write that is slow on another disk.
   const slowDisk = { ...costs, candidateWrite: [7], voterWrite: [7] };
   const slow = { ...plain, electedMs: 169, timeline: { ...straight, writes: [write] } };
-  t.is(explain(slow, { costs: slowDisk }).findings.length, 2);
+  t.is(explain(slow, { costs: slowDisk }).findings.length, 3);
   // Slow writes that were not on the critical path.
   const writes = [
     { ...write, node: n5 },
     { ...write, atMs: 100 },
   ];
-  t.deepEqual(explained({ writes }).findings.length, 2);
+  t.deepEqual(explained({ writes }).findings.length, 3);
 });
 
-test('of many delays, the explanation lists the three longest and the total count', (t) => {
+test('of many delays, the sentence names the largest, and the report lists all others', (t) => {
   const late = { survivor: 7, router: 6, host: 9 };
-  const { sentence, findings } = explained(
-    { rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lateMs: 3.2 } })], writes: [write] },
-    { lateMs: late, electedMs: 169 },
+  const phases = { detect: 4, lostRounds: 0, preVote: 0, vote: 9, establish: 2, ready: 0 };
+  const timeline = { rounds: [round(n3, 160, 5, {}, { timer: { ...timer, lateMs: 3.2 } })], writes: [write] };
+  const election = { lateMs: late, electedMs: 169, phases };
+  const { sentence, findings } = explained(timeline, election);
+  t.is(
+    sentence,
+    'n3 was elected 169 ms after the fault; voting took 9.0 ms of that: n4 took 8.0 ms to write its vote.',
   );
-  t.regex(sentence, /; 2 more delays; n3 was elected/);
-  t.is(findings.length, 7);
+  t.is(findings.length, 8);
+  const [first, others] = explanationBlocks(
+    { ...plain, ...election, timeline: { ...straight, ...timeline } },
+    { costs },
+  );
+  t.like(first, { text: sentence });
+  t.deepEqual(
+    others?.type === 'table' && others.rows.flat(),
+    findings.map(({ text }) => text).filter((text) => !/was elected|to write its vote/.test(text)),
+  );
 });
 
 test('steps are in time order, with the last heartbeats, every request and its response', (t) => {
@@ -306,8 +333,9 @@ test('steps are in time order, with the last heartbeats, every request and its r
 
 test('without a timeline, the explanation uses the figures of the election', (t) => {
   const refusals: Partial<Record<RefusalReason, number>> = { leaseLive: 2 };
-  const { sentence, steps } = explain({ ...plain, timeline: null, refusals }, { costs });
-  t.regex(sentence, /^n3 was elected after 161 ms; 2 votes were refused: /);
+  const { sentence, findings, steps } = explain({ ...plain, timeline: null, refusals }, { costs });
+  t.is(sentence, 'n3 was elected 161 ms after the fault; failure detection took 160 ms of that.');
+  t.regex(findings.at(-1)?.text ?? '', /^2 votes were refused: /);
   t.deepEqual(steps, []);
   const nobody = {
     ...plain,
@@ -317,7 +345,13 @@ test('without a timeline, the explanation uses the figures of the election', (t)
     electedMs: null,
     timeline: null,
   } as const;
-  t.is(explain(nobody, { costs }).sentence, 'no leader was elected.');
+  const sentenceOf = (more: Partial<Election>): string =>
+    explain({ ...nobody, firstElectedMs: null, ...more }, { costs }).sentence;
+  t.is(
+    sentenceOf({ rounds: 9 }),
+    'No leader was elected; each of 9 campaigns got too few responses in time.',
+  );
+  t.is(sentenceOf({ rounds: 9, splitVotes: 4 }), 'No leader was elected; the vote was split 4 times.');
 });
 
 test('every simulated election is explained: each delay has a cause, and timelines stay small', async (t) => {
@@ -339,7 +373,8 @@ test('every simulated election is explained: each delay has a cause, and timelin
     if ((phases?.lostRounds ?? 0) > 0)
       t.regex(told[at]?.findings.map(({ text }) => text).join('; ') ?? '', reason);
   }
-  t.true(told.some(({ sentence }) => sentence.includes('split the vote')));
+  t.true(told.some(({ findings }) => findings.some(({ text }) => text.includes('split the vote'))));
+  for (const { sentence } of told) t.true(sentence.split(' ').length <= 32, sentence);
   const single = elections.filter(({ timeline }) => timeline?.rounds.length === 2);
   t.true(single.length > 10);
   for (const { timeline } of single) t.true(JSON.stringify(timeline).length < 3500);

@@ -1,0 +1,96 @@
+/** Picks the one cause that the first sentence of an explanation names. No side effects. */
+import type { RefusalReason } from '../../raft/messages.js';
+import { inMs, refusalClause } from '../../text/format.js';
+import { faults } from '../faults/faults.js';
+import { countOrNull, type Blame, type Election, type Phases } from '../result/election.js';
+import type { ElectionDelays } from './election-delays.js';
+import type { Finding } from './lost-campaigns.js';
+
+/** What the timeline of an election shows. The lists are empty without a timeline. */
+interface Evidence {
+  readonly trigger: readonly string[];
+  readonly campaigns: readonly Finding[];
+  readonly delays: ElectionDelays;
+}
+
+/** Returns clauses that name the main cause, from the most detailed wording to the shortest. */
+export function mainCauses(election: Election, evidence: Evidence): string[] {
+  const { fault, blame, phases, rounds, outcome } = election;
+  if (fault === null && blame !== null) return diagnosisOf(blame);
+  if (countOrNull(rounds) === null) return ['the cause is not visible from outside the processes'];
+  if (outcome === 'nobody') return [whyNobodyWon(election)];
+  // The time of a false election says nothing about why it began.
+  const isFalse = fault === null && (election.timeline?.takeovers.length ?? 0) === 0;
+  if (isFalse && evidence.trigger.length > 0) return [...evidence.trigger];
+  return phases === null ? refusalsOf(election) : longestPart(election, phases, evidence);
+}
+
+/** Counts the split votes, or returns nothing if there were none. */
+export function splitVotesOf({ splitVotes }: Election): string[] {
+  if ((countOrNull(splitVotes) ?? 0) === 0) return [];
+  return [`the vote was split ${splitVotes === 1 ? 'once' : `${splitVotes} times`}`];
+}
+
+/** Shortens the evidence step by step. Result files store it only as text. */
+function diagnosisOf({ cause, evidence }: Blame): string[] {
+  if (cause === 'unknown') return [evidence, 'no single delay explains the loss of contact'];
+  const delay = evidence.replace(/^.* without contact, /u, '');
+  return [evidence, evidence.replace(/^.*: (?=during )/u, ''), delay, delay.replace(/, .*/u, '')];
+}
+
+function whyNobodyWon(election: Election): string {
+  const { rounds, firstElectedMs } = election;
+  if (firstElectedMs !== null) return 'no winner of a vote committed its first entry';
+  if (rounds === 0) return 'no node campaigned';
+  const campaigns = rounds === 1 ? 'the only campaign' : `each of ${rounds} campaigns`;
+  return (
+    [...splitVotesOf(election), ...refusalsOf(election)][0] ?? `${campaigns} got too few responses in time`
+  );
+}
+
+/** Names the most frequent reason for a refused vote, if there is one. */
+function refusalsOf({ refusals }: Election): string[] {
+  return (Object.entries(refusals) as [RefusalReason, number][])
+    .toSorted(([, a], [, b]) => b - a)
+    .slice(0, 1)
+    .map(
+      ([reason, times]) =>
+        `${times} ${times === 1 ? 'vote was' : 'votes were'} refused: ${refusalClause(reason)}`,
+    );
+}
+
+/** Names the part that took the largest share of the election latency, and what happened in it. */
+function longestPart(election: Election, phases: Phases, { trigger, campaigns, delays }: Evidence): string[] {
+  const { detect, lostRounds } = phases;
+  const voting = phases.preVote + phases.vote;
+  if (detect >= Math.max(lostRounds, voting))
+    return part(detectionName(election), detect, [...largestOf(delays.timer, detect), ...trigger]);
+  if (voting >= lostRounds) return part('voting', voting, largestOf(delays.voting, voting));
+  if (election.rounds <= 1 || delays.wait.length > 0)
+    return part('the wait before the winning campaign', lostRounds, largestOf(delays.timer, lostRounds));
+  const splits = splitVotesOf(election);
+  return part('failed rounds', lostRounds, [
+    ...largestOf([...campaigns, ...delays.timer], lostRounds),
+    ...(splits.length > 0 ? splits : refusalsOf(election)),
+  ]);
+}
+
+function part(name: string, ms: number, details: readonly string[]): string[] {
+  const share = `${name} took ${inMs(ms)} of that`;
+  return [...details.map((detail) => `${share}: ${detail}`), share];
+}
+
+function detectionName({ fault }: Election): string {
+  const leader = fault === null ? 'givesWay' : faults[fault].leader;
+  if (leader === 'none') return 'the first timeout';
+  return leader === 'givesWay' ? 'the handover' : 'failure detection';
+}
+
+/** Returns the costliest finding if it explains more than half of `totalMs`, and otherwise nothing. */
+function largestOf(findings: readonly Finding[], totalMs: number): string[] {
+  return findings
+    .filter(({ lostMs }) => (lostMs ?? 0) > totalMs / 2)
+    .toSorted((a, b) => (b.lostMs ?? 0) - (a.lostMs ?? 0))
+    .slice(0, 1)
+    .map(({ text }) => text);
+}
