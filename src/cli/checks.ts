@@ -148,7 +148,7 @@ const simulate: CommandSpec = {
     ).finally(progress.stop);
     // An empty result is valid unless interrupted: a shard is empty when there are more shards than seeds.
     if (result.seeds === 0) signal.throwIfAborted();
-    print(historiesReport(result), screen);
+    print(historiesReport(result, signal.aborted ? 'The run was interrupted.' : null), screen);
     if (result.failedSeeds.length > 0) process.exitCode = 1;
     const written = { complete: !signal.aborted, ...result };
     if (json !== null) printPath(await writeResult(json, written, signal), screen);
@@ -212,11 +212,12 @@ const merge: CommandSpec = {
       next = options.firstSeed + seeds;
     }
     const merged = mergeHistories([first, ...rest]);
-    print(historiesReport(merged), screen);
-    if (missing.length > 0)
-      print({ title: '', cells: [], blocks: [say(`Missing seeds: ${missing.join(', ')}.`, 'bad')] }, screen);
+    // An interrupted shard before the last one has already left a gap.
+    if (!(rest.at(-1) ?? first).complete) missing.push(`those from ${next} on, whose run was interrupted`);
+    const gap = missing.length === 0 ? null : `Missing seeds: ${missing.join(', ')}.`;
+    print(historiesReport(merged, gap), screen);
     if (missing.length > 0 || merged.failedSeeds.length > 0) process.exitCode = 1;
-    const written = { complete: missing.length === 0, ...merged };
+    const written = { ...merged, complete: missing.length === 0 };
     if (json !== null) printPath(await writeResult(json, written), screen);
   },
 };
@@ -248,11 +249,11 @@ const histories: Shape<HistoriesResult> = object<HistoriesResult>({
 });
 
 /** @throws {ElectorateError} `resultUnreadable` if the file is not a result of `simulate`. */
-async function readHistories(file: string): Promise<HistoriesResult> {
+async function readHistories(file: string): Promise<HistoriesResult & { readonly complete: boolean }> {
   const value = parseJson(await readText(file), file);
   if (!isRecord(value) || value['schema'] !== 'electorate-histories/1')
     throw unreadable(file, `${file} is not a result file of \`simulate\``);
-  return readAs(histories, value, file);
+  return { ...readAs(histories, value, file), complete: value['complete'] !== false };
 }
 
 const exploreTable = {

@@ -11,8 +11,13 @@ import { comparedProfiles, type JudgedPartition } from '../simulation/verdicts.j
 import { say, type Block, type Report } from './blocks.js';
 import { counted, digits } from './words.js';
 
-/** Builds the report of the `simulate` command. */
-export function historiesReport(result: HistoriesResult): Report {
+/**
+ * Builds the report of the `simulate` and `merge` commands.
+ *
+ * @param gap A sentence on the seeds that should have run and did not, or null if all ran.
+ */
+export function historiesReport(result: HistoriesResult, gap: string | null = null): Report {
+  const rest = gap === null ? '' : ` ${gap}`;
   const { options, seeds, elapsedMs, steps, failedSeeds, failures } = result;
   const [first, last, seconds] = [options.firstSeed, options.firstSeed + seeds - 1, elapsedMs / 1000];
   const minutes = Math.ceil(result.virtualMs / 60_000);
@@ -21,9 +26,12 @@ export function historiesReport(result: HistoriesResult): Report {
     cells: [],
     blocks: [
       failedSeeds.length === 0
-        ? say(`No invariant violations in ${counted(seeds, 'seed')}.`, 'good')
+        ? say(
+            `No invariant violations in ${counted(seeds, 'seed')}.${rest}`,
+            gap === null ? 'good' : 'warning',
+          )
         : say(
-            `INVARIANT VIOLATED in ${failedSeeds.length} of ${counted(seeds, 'seed')}: ${failedSeeds.slice(0, 20).join(', ')}.`,
+            `INVARIANT VIOLATED in ${failedSeeds.length} of ${counted(seeds, 'seed')}: ${failedSeeds.slice(0, 20).join(', ')}.${rest}`,
             'bad',
           ),
       say(
@@ -74,8 +82,11 @@ export function explorationReport(result: ExplorationResult, seconds: number): R
       ...(violation === null
         ? [
             say(
-              `No invariant violations in ${counted(states, 'state')}${exhausted ? ' (all reachable states)' : ''}.`,
-              'good',
+              `No invariant violations in ${counted(states, 'state')}` +
+                (exhausted
+                  ? ' (all reachable states).'
+                  : '. The search ended before it had visited all reachable states.'),
+              exhausted ? 'good' : 'warning',
             ),
           ]
         : [
@@ -112,8 +123,7 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
   const partitions = situations.filter(({ expected }) => expected !== null);
   const profiles = Object.keys(comparedProfiles);
   const all = partitions.flatMap(({ expected }) => Object.keys(expected ?? {})).length;
-  const place =
-    cells.length === all ? 'In every partial partition' : `Ended early: in ${cells.length} of ${all} cases`;
+  const early = cells.length === all ? '' : `Ended early, after ${cells.length} of ${all} cases. `;
   const unexpected = cells
     .filter(({ outcome, expected }) => outcome !== expected)
     .map(({ scenario, profile }) => `${scenario} (${profile})`);
@@ -127,9 +137,12 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
     title: 'Partial partitions',
     cells: [],
     blocks: [
-      unexpected.length === 0
-        ? say(`${place}, each profile behaves as expected.`, 'good')
-        : say(`Unexpected outcome: ${unexpected.join(', ')}.`, 'bad'),
+      ...(unexpected.length === 0
+        ? [
+            say(`${early}${partitionFindings(cells)}`, 'answer'),
+            say("Each outcome is the known consequence of the profile's rules, so none indicates a bug."),
+          ]
+        : [say(`${early}Unexpected outcome: ${unexpected.join(', ')}. ${partitionFindings(cells)}`, 'bad')]),
       {
         type: 'table',
         head: ['Partition', ...profiles],
@@ -142,4 +155,26 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
       },
     ],
   };
+}
+
+/** Counts the deadlocks and livelocks, and the recoveries of each profile, starting with the best. */
+function partitionFindings(cells: readonly JudgedPartition[]): string {
+  const total = (outcome: 'deadlock' | 'livelock'): string =>
+    counted(cells.filter((cell) => cell.outcome === outcome).length, outcome);
+  const recoveries = [...new Set(cells.map(({ profile }) => profile))]
+    .map((profile) => {
+      const own = cells.filter((cell) => cell.profile === profile);
+      return {
+        profile,
+        of: own.length,
+        recovered: own.filter(({ outcome }) => outcome === 'recover').length,
+      };
+    })
+    .toSorted((a, b) => b.recovered - a.recovered)
+    .map(({ profile, recovered, of }, at) =>
+      at === 0
+        ? `${profile} profile recovers from ${recovered} of ${counted(of, 'partial partition')}`
+        : `${profile} from ${recovered} of ${of}`,
+    );
+  return `Found ${total('deadlock')} and ${total('livelock')} in ${counted(cells.length, 'case')}. The ${listed(recoveries)}.`;
 }

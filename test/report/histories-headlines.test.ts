@@ -1,0 +1,37 @@
+import test from 'ava';
+import { historiesReport, partitionsReport } from '../../src/report/histories.js';
+import { judgeInParts } from '../../src/simulation/verdicts.js';
+
+test('the headline of the partial partitions counts the deadlocks and livelocks in its table', (t) => {
+  const cells = [...judgeInParts({ seed: 1, seeds: 1 })].flatMap((cell) => cell ?? []);
+  const [headline] = partitionsReport(cells).blocks;
+  t.regex(
+    headline?.type === 'sentence' ? headline.text : '',
+    /Found 9 deadlocks and 4 livelocks in 48 cases\. The standard profile recovers from 11 of 12 /u,
+  );
+});
+
+test('the headline of a simulation with missing seeds says so and is not green', (t) => {
+  const counts = {
+    threads: 1,
+    elapsedMs: 1,
+    seeds: 5,
+    steps: 1,
+    virtualMs: 1,
+    faults: 1,
+    committed: 1,
+    operations: 1,
+  };
+  const options = { profile: 'mixed', nodes: [3], firstSeed: 0 } as const;
+  const result = {
+    schema: 'electorate-histories/1',
+    options,
+    ...counts,
+    failedSeeds: [],
+    failures: [],
+  } as const;
+  t.like(historiesReport(result, 'Missing seeds: 2 to 3.').blocks[0], {
+    text: 'No invariant violations in 5 seeds. Missing seeds: 2 to 3.',
+    tone: 'warning',
+  });
+});
