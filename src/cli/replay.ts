@@ -41,9 +41,11 @@ export const replay: CommandSpec = {
         refuseOption('picture', picture, 'to be omitted, because the recording contains no election');
       return await writePage(outputPath(picture), drawn);
     }
-    const lines = events.flatMap(({ atMs, text }) => {
-      return text === undefined ? [] : [`${(atMs / 1000).toFixed(3).padStart(9)}  ${text}`];
-    });
+    const lines = events
+      .toSorted((a, b) => a.atMs - b.atMs)
+      .flatMap(({ atMs, text }) => {
+        return text === undefined ? [] : [`${(atMs / 1000).toFixed(3).padStart(9)}  ${text}`];
+      });
     const address = pathToFileURL(resolve(file)).href;
     process.stdout.write(`${[...lines, '', `Open the recording: ${address}`].join('\n')}\n`);
     openBrowser(address);

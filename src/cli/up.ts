@@ -21,6 +21,7 @@ import { record } from '../live/recording.js';
 import { servePage } from '../live/server.js';
 import { SimulatedCluster } from '../live/simulated-cluster.js';
 import { startFeed, type EventFeed } from '../live/feed.js';
+import { TimeOrder } from '../live/time-order.js';
 import type { WatchedCluster } from '../live/watch-elections.js';
 import { startWriteLoad } from '../live/write-load.js';
 
@@ -174,7 +175,7 @@ async function watch(cluster: Cluster | SimulatedCluster, signal: AbortSignal): 
 }
 
 /**
- * Prints a line for each event until the signal aborts or the cluster fails. Rejects with the signal's reason
+ * Prints a line for each event, in time order, until the signal aborts or the cluster fails. Rejects with the signal's reason
  * or `clusterFailed`.
  */
 export async function printEvents(
@@ -184,13 +185,19 @@ export async function printEvents(
 ): Promise<never> {
   const failure = new AbortController();
   const end = AbortSignal.any([signal, failure.signal]);
+  const lines = new TimeOrder((line) => void stdout.write(`${line}\n`));
+  const flush = (): void => lines.flush();
+  // An uncaught exception exits without ending the wait below.
+  process.once('exit', flush);
   const stops = [
-    logEvents(cluster, (line) => void stdout.write(`${line}\n`)),
+    logEvents(cluster, (line, atMs) => lines.add(line, atMs)),
     cluster.subscribe((event) => {
       if (event.type === 'clusterFailed') failure.abort(new ElectorateError(event.type, event.reason));
     }),
   ];
   while (!end.aborted) await delay(60_000, undefined, { signal: end }).catch(() => {});
   for (const stop of stops) stop();
+  process.off('exit', flush);
+  flush();
   throw end.reason;
 }

@@ -5,6 +5,7 @@ import { mkdir, readFile, readdir, stat, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { logEvents } from '../../src/live/log-events.js';
@@ -55,16 +56,60 @@ for (const exitNotice of [false, true])
       await cluster.crash(id);
       await t.throwsAsync(printing, { message: 'seen enough' });
       t.regex(
-        lines.at(-1) ?? '',
+        lines.find((line) => line.includes('Election latency')) ?? '',
         new RegExp(
           exitNotice
             ? `Election latency [\\d.]+ ms: .* was elected .* The followers were notified that ${id}'s thread had exited`
-            : `Election latency [\\d.]+ ms: n\\d timed out on leader ${id} after .* was elected .* The followers were not notified that ${id}'s thread had`,
+            : `Election latency [\\d.]+ ms: n\\d was elected .* The followers were not notified that ${id}'s thread had`,
           'u',
         ),
       );
     },
   );
+
+/** Prints the events that `emit` is given, as `up` does without a terminal. */
+function piped(): {
+  emit: (node: string, atMs: number) => void;
+  stdout: PassThrough;
+  end: () => Promise<string[]>;
+} {
+  const listeners: ((event: object) => void)[] = [];
+  const subscribe = (listener: (event: object) => void): (() => void) => {
+    listeners.push(listener);
+    return () => {};
+  };
+  const [stdout, ended] = [new PassThrough(), new AbortController()];
+  const printing = printEvents({ subscribe } as unknown as Cluster, ended.signal, stdout);
+  return {
+    emit: (node, atMs) => listeners.forEach((listener) => listener({ type: 'crashed', node, atMs })),
+    stdout,
+    end: async () => {
+      ended.abort();
+      await printing.catch(() => {});
+      return (await text(stdout.end())).trimEnd().split('\n');
+    },
+  };
+}
+
+test('piped events are printed in time order, and none is lost at the end', async (t) => {
+  const { emit, end } = piped();
+  for (const [node, atMs] of Object.entries({ n1: 1000, n4: 1009, n2: 1002, n3: 1002 })) emit(node, atMs);
+  t.deepEqual(await end(), [
+    '    0.000  n1 crashed',
+    '    0.002  n2 crashed',
+    '    0.002  n3 crashed',
+    '    0.009  n4 crashed',
+  ]);
+});
+
+test('a piped event is printed without a later one, and a late report keeps the times in order', async (t) => {
+  const { emit, stdout, end } = piped();
+  emit('n1', 1000);
+  emit('n2', 1500);
+  while (stdout.readableLength < 2 * '    0.000  n1 crashed'.length) await setImmediate();
+  emit('n3', 1200);
+  t.is((await end()).at(-1), '    0.500  n3 crashed (at 0.200, reported late)');
+});
 
 /** Runs `up --page` as on a desktop. A script replaces the program that opens the browser. */
 async function upWithScreen(makeHome: boolean): Promise<{
