@@ -5,6 +5,7 @@
 import { inspect } from 'node:util';
 import { closeSync, openSync } from 'node:fs';
 import { resolveBurden, type Burden } from '../actor/burden.js';
+import { sharedNowMs } from '../actor/clock.js';
 import type { NodeStatus } from '../actor/protocol.js';
 import { resolveDelay, type Delay } from '../options/delay.js';
 import { ElectorateError } from '../base/errors.js';
@@ -22,6 +23,8 @@ import { asLogIndex, asNodeId, type NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
+import { explainingAbort } from './client/aborted-call.js';
+import { Conditions } from './client/conditions.js';
 import { overloadWarning } from './client/overload-warning.js';
 import { makeTemporaryDataDir, openDataDir, removeTemporary, type DataDir } from './data-dir/data-dir.js';
 import { newGroup } from './data-dir/identity.js';
@@ -32,7 +35,7 @@ import { resolveLinkPolicy, type LinkPolicy } from './link.js';
 import { checkListener, mayRetryElsewhere, Nodes } from './client/nodes.js';
 import { checkNiceness } from './priority.js';
 import { transferFailed, type Answered, type Applied, type LogEntry } from './client/remote-node.js';
-import type { ClusterStatus, FromSupervisor } from './protocol.js';
+import type { ClusterNode, ClusterStatus, FromSupervisor } from './protocol.js';
 import { checkRuntime } from './client/check-runtime.js';
 import { SupervisorThread, type SupervisorCall } from './client/supervisor-thread.js';
 
@@ -40,7 +43,8 @@ import { SupervisorThread, type SupervisorCall } from './client/supervisor-threa
 export interface CallOptions {
   /**
    * Cancels the call, which then rejects with the signal's reason. Work that has already started is not
-   * undone.
+   * undone. If the reason is the default one of `AbortSignal.timeout` or `abort()`, its message then says what
+   * the call was waiting for.
    *
    * A proposal that was already sent to a node rejects with `outcomeUnknown` instead, except in {@link
    * NodeHandle.propose}.
@@ -220,6 +224,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   readonly #dataDir: DataDir | null;
   readonly #thread: SupervisorThread;
   readonly #nodes: Nodes;
+  readonly #conditions = new Conditions(sharedNowMs);
   #stopped: Promise<void> | null = null;
 
   private constructor(options: ResolvedClusterOptions, dataDir: DataDir | null, entries: Entries) {
@@ -270,7 +275,8 @@ export class Cluster<M = undefined> implements AsyncDisposable {
     start: StartOptions = {},
   ): Promise<Cluster<M>> {
     checkNames('', start, ['onEvent', 'signal']);
-    return await Cluster.#start(options, { node: null, supervisor: null }, start);
+    const started = Cluster.#start<M>(options, { node: null, supervisor: null }, start);
+    return await explainingAbort(started, start.signal, () => 'The cluster had not finished starting.');
   }
 
   static {
@@ -333,7 +339,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
    */
   node(id: string): NodeHandle<M> {
     const known = this.#known(id);
-    return {
+    const handle: NodeHandle<M> = {
       id: known,
       status: async (options) => await this.#nodes.remote(known).status(options),
       log: async ({ from = 1, limit = maxLogPage, signal } = {}) => {
@@ -356,11 +362,21 @@ export class Cluster<M = undefined> implements AsyncDisposable {
         return (await this.#nodes.remote(known).query(json, index, options)) as Answered<AnswerOf<M>>;
       },
     };
+    const explained = <T>(call: Promise<T>, options: CallOptions | undefined): Promise<T> =>
+      this.#explained(call, options?.signal, `${known} had not responded.`);
+    return {
+      id: known,
+      status: (options) => explained(handle.status(options), options),
+      log: (options) => explained(handle.log(options), options),
+      propose: (value, options) => explained(handle.propose(value, options), options),
+      read: (query, options) => explained(handle.read(query, options), options),
+    };
   }
 
   /**
    * Resolves with the leader of the highest known term, once that leader is running and has committed an
-   * entry of its own term. There is no timeout: pass a `signal` to set one.
+   * entry of its own term. There is no timeout: pass a `signal` to set one. The error of a timeout says what
+   * each node was doing.
    *
    * An isolated leader still counts until it steps down or another node is elected. After `isolate` or
    * `partition`, pass `afterTerm` to wait for its successor.
@@ -386,7 +402,8 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   } = {}): Promise<Leader> {
     this.#nodes.checkRunning();
     checkValue('afterTerm', { type: 'count', min: 0 }, afterTerm);
-    return await this.#nodes.wait({ signal, afterTerm });
+    const what = `No leader${afterTerm === 0 ? '' : ` of a term after ${afterTerm}`} was found in time.`;
+    return await this.#diagnosed(this.#nodes.wait({ signal, afterTerm }), signal, what);
   }
 
   /**
@@ -412,7 +429,8 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   ): Promise<Applied<ResultOf<M>>> {
     checkValue('retry', { type: 'switch' }, retry);
     // `await` would throw each refusal once more, which is most of its cost under overload.
-    return this.#nodes.propose(value, options, retry) as Promise<Applied<ResultOf<M>>>;
+    const applied = this.#nodes.propose(value, options, retry) as Promise<Applied<ResultOf<M>>>;
+    return this.#explained(applied, options.signal, 'The proposal had no result yet.');
   }
 
   /**
@@ -425,7 +443,8 @@ export class Cluster<M = undefined> implements AsyncDisposable {
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
-    return this.#nodes.query(query, options) as Promise<AnswerOf<M>>;
+    const answer = this.#nodes.query(query, options) as Promise<AnswerOf<M>>;
+    return this.#explained(answer, options.signal, 'The read had no result yet.');
   }
 
   /**
@@ -442,14 +461,19 @@ export class Cluster<M = undefined> implements AsyncDisposable {
    * ```
    */
   async transferLeadership(to?: string, options: CallOptions = {}): Promise<Leader> {
-    const wanted = to === undefined ? null : this.#known(to);
-    const first = await this.waitForLeader(options);
+    const transfer = this.#transfer(to === undefined ? null : this.#known(to), options);
+    return await this.#diagnosed(transfer, options.signal, 'The leadership transfer had not finished.');
+  }
+
+  async #transfer(wanted: NodeId | null, options: CallOptions): Promise<Leader> {
+    this.#nodes.checkRunning();
+    const first = await this.#nodes.wait(options);
     const isWanted = ({ id }: Leader): boolean => (wanted === null ? id !== first.id : id === wanted);
-    for (let leader = first; ; leader = await this.waitForLeader(options)) {
+    for (let leader = first; ; leader = await this.#nodes.wait(options)) {
       if (isWanted(leader)) return leader;
       try {
         const successor = await this.#nodes.remote(leader.id).transfer(wanted, options);
-        const next = await this.waitForLeader({ ...options, afterTerm: leader.term });
+        const next = await this.#nodes.wait({ ...options, afterTerm: leader.term });
         if (isWanted(next)) return next;
         throw transferFailed(next.id, `the chosen successor ${successor} did not win the election`);
       } catch (error) {
@@ -886,19 +910,40 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   }
 
   /**
-   * Returns the supervisor's view of the cluster: the lifecycle of each node, and message counts. It also
-   * works while nodes hang or are down. For the Raft state of a node, use {@link NodeHandle.status}.
+   * Returns the leader, the lifecycle, role and term of each node, and message counts. It also works while nodes
+   * hang or are down, and it resets no counters. For the full Raft state of a node, use {@link
+   * NodeHandle.status}.
+   *
+   * Nodes that are connected and in the leader's term are not contacted. The others get 100 ms to respond.
    *
    * @throws {ElectorateError} `clusterStopped` or `clusterFailed` if the cluster is no longer running.
    * @example
    * ```js
-   * const { nodes, router } = await cluster.status();
-   * for (const { id, lifecycle } of nodes) console.log(id, lifecycle); // n1 up
-   * console.log(router.dropped.cut);
+   * const { leader, nodes, router } = await cluster.status();
+   * for (const { id, lifecycle, role, term } of nodes) console.log(id, lifecycle, role, term); // n1 up leader 1
+   * console.log(leader?.id, router.dropped.cut);
    * ```
    */
   async status(): Promise<ClusterStatus> {
-    return await this.#call((supervisor) => supervisor.status());
+    const { nodes, ...rest } = await this.#call((supervisor) => supervisor.status());
+    // Events reveal a leader, but a node reports a candidacy only if there is a listener.
+    const unsettled = nodes.filter(
+      ({ id, lifecycle, term }) =>
+        lifecycle === 'up' &&
+        (term !== this.#nodes.current?.term || this.#conditions.cutOff(id, this.#nodeIds).length > 0),
+    );
+    const statuses = await this.#nodes.peek(unsettled.map(({ id }) => id));
+    const withRole = (node: (typeof nodes)[number]): ClusterNode => {
+      const { id, lifecycle, incarnation } = node;
+      const status = statuses.get(id);
+      if (status?.incarnation === incarnation) return { ...node, role: status.role, term: status.term };
+      if (lifecycle !== 'up' && lifecycle !== 'hung') return { ...node, role: null };
+      const led = this.#nodes.termLedBy(id, incarnation);
+      return led !== null && led >= node.term
+        ? { ...node, role: 'leader', term: led }
+        : { ...node, role: 'follower' };
+    };
+    return { leader: this.#nodes.current, nodes: nodes.map(withRole), ...rest };
   }
 
   /**
@@ -929,8 +974,34 @@ export class Cluster<M = undefined> implements AsyncDisposable {
     return await this.#nodes.race(() => this.#thread.call(invoke));
   }
 
-  /** Runs one membership change at a time, because a change owns the nodes that it starts and stops. */
+  /** Adds the leader and the injected faults to the reason of an abort. It asks no node, so it adds no delay. */
+  #explained<T>(call: Promise<T>, signal: AbortSignal | undefined, what: string): Promise<T> {
+    return explainingAbort(call, signal, () => this.#describe(what, null));
+  }
+
+  /** Like `#explained`, but after a timeout it first asks the running nodes for their state. */
+  #diagnosed<T>(call: Promise<T>, signal: AbortSignal | undefined, what: string): Promise<T> {
+    return explainingAbort(call, signal, async (isTimeout) => {
+      const running = this.#nodeIds.filter((id) => this.#conditions.isRunning(id));
+      return this.#describe(what, isTimeout ? await this.#nodes.peek(running) : null);
+    });
+  }
+
+  #describe(what: string, statuses: ReadonlyMap<NodeId, NodeStatus> | null): string {
+    const nodeIds = this.#nodeIds;
+    const voters =
+      [...(statuses?.values() ?? [])].find(({ configuration }) => configuration.voters.length > 0)
+        ?.configuration.voters ?? nodeIds.filter((id) => !this.options.learners.includes(id));
+    return `${what} ${this.#conditions.describe({ nodeIds, voters, leader: this.#nodes.current, statuses })}`;
+  }
+
   async #changeMembers(targetOf: (known: Members) => Members, options: CallOptions): Promise<void> {
+    const change = this.#runChange(targetOf, options);
+    await this.#diagnosed(change, options.signal, 'The membership change had not finished.');
+  }
+
+  /** Runs one membership change at a time, because a change owns the nodes that it starts and stops. */
+  async #runChange(targetOf: (known: Members) => Members, options: CallOptions): Promise<void> {
     this.#nodes.checkRunning();
     if (this.#isChanging)
       throw new ElectorateError('changeInProgress', 'Another membership change is in progress');
@@ -984,7 +1055,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   async #tryTransfer(): Promise<void> {
     const limit = timeLimit(2 * longestTimeout(this.options));
     try {
-      await this.transferLeadership(undefined, { signal: limit });
+      await this.#transfer(null, { signal: limit });
     } catch (error) {
       if (!limit.aborted && !(error instanceof ElectorateError)) throw error;
     }
@@ -993,6 +1064,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   #receive(message: FromSupervisor): void {
     switch (message.type) {
       case 'event':
+        this.#conditions.observe(message.event, this.#nodeIds);
         return this.#nodes.publish([message.event]);
       case 'life':
         return this.#nodes.add(message, () => this.#nodes.endIncarnation(message.node, message.incarnation));

@@ -85,6 +85,12 @@ export class LeaderView {
     return null;
   }
 
+  /** Returns the term that this incarnation leads as far as it knows, or null if it does not lead. */
+  termLedBy(id: NodeId, incarnation: number): Term | null {
+    const leadership = this.#leaderships.get(id);
+    return leadership?.incarnation === incarnation ? leadership.term : null;
+  }
+
   observe(event: NodeEvent | SupervisorEvent): void {
     switch (event.type) {
       case 'elected':

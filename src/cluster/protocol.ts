@@ -2,7 +2,9 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { WireError } from '../base/errors.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
-import type { NodeId } from '../raft/brands.js';
+import type { NodeId, Term } from '../raft/brands.js';
+import type { Role } from '../raft/events.js';
+import type { Leader } from './leader-view.js';
 import type { SupervisorEvent } from './events.js';
 import type { Starts } from './data-dir/identity.js';
 import type { RouterMetrics } from './router-metrics.js';
@@ -82,10 +84,32 @@ export interface SupervisedNode {
   readonly failure: WireError | null;
 }
 
+/** One node in the result of {@link Cluster.status}: its lifecycle, role and term. */
+export interface ClusterNode extends SupervisedNode {
+  /**
+   * The node's own view of its role, or null unless its `lifecycle` is `'up'` or `'hung'`. A learner is a
+   * `'follower'`. A hung or isolated leader remains `'leader'` until it learns better, so two nodes can have that
+   * role in different terms. Any other node that does not respond counts as a `'follower'`.
+   */
+  readonly role: Role | null;
+  /** The node's current term or, if it is down or does not respond, the last term that it is known to have had. */
+  readonly term: Term;
+}
+
+/** The part of {@link ClusterStatus} that the supervisor knows. Each term is the highest that the node has sent. */
+export interface SupervisorStatus extends Omit<ClusterStatus, 'nodes' | 'leader'> {
+  readonly nodes: readonly Omit<ClusterNode, 'role'>[];
+}
+
 /** The result of {@link Cluster.status}. */
 export interface ClusterStatus {
-  /** The lifecycle of each node. */
-  readonly nodes: readonly SupervisedNode[];
+  /** The lifecycle, role and term of each node. */
+  readonly nodes: readonly ClusterNode[];
+  /**
+   * The leader that {@link Cluster.waitForLeader} would return now, or null if that call would wait. A hung or
+   * crashed leader does not count. An isolated one counts until it steps down or another node is elected.
+   */
+  readonly leader: Leader | null;
   /** Counts of delivered and dropped messages, and the router's lag. */
   readonly router: RouterMetrics;
   /** The operating system's id of the supervisor thread, or null on systems other than Linux. */

@@ -8,7 +8,9 @@ import type { CallOptions } from '../cluster/cluster.js';
 import { openDataDir } from '../cluster/data-dir/data-dir.js';
 import type { ClusterEvent } from '../cluster/events.js';
 import type { Leader } from '../cluster/leader-view.js';
-import { checkListener, Nodes } from '../cluster/client/nodes.js';
+import { explainingAbort } from '../cluster/client/aborted-call.js';
+import { describeStatus } from '../cluster/client/conditions.js';
+import { checkListener, Nodes, peekMs } from '../cluster/client/nodes.js';
 import type { SupervisedNode } from '../cluster/protocol.js';
 import { nodeDown, notLeader, transferFailed, type Applied } from '../cluster/client/remote-node.js';
 import { checkRuntime } from '../cluster/client/check-runtime.js';
@@ -160,6 +162,11 @@ export class Replica<M = undefined> implements AsyncDisposable {
     given: ReplicaOptions,
     { signal }: CallOptions = {},
   ): Promise<Replica<M>> {
+    const started = Replica.#start<M>(given, signal);
+    return await explainingAbort(started, signal, () => 'The replica had not finished starting.');
+  }
+
+  static async #start<M>(given: ReplicaOptions, signal: AbortSignal | undefined): Promise<Replica<M>> {
     signal?.throwIfAborted();
     // There is nothing to stop yet, but Linux drops a signal for PID 1 that has no listener, so remember it.
     const signalled = new AbortController();
@@ -247,7 +254,12 @@ export class Replica<M = undefined> implements AsyncDisposable {
   ): AsyncGenerator<Mandate, void, undefined> {
     this.#work.ask();
     for (let term = 0; ;) {
-      const mandate = await this.#thread.keepAlive.during(this.#work.after(term, signal));
+      const next = this.#diagnosed(
+        this.#work.after(term, signal),
+        signal,
+        `${this.id} had not become the leader.`,
+      );
+      const mandate = await this.#thread.keepAlive.during(next);
       if (mandate === null) return;
       ({ term } = mandate);
       // A loop body that only waits for the signal would not keep the process alive.
@@ -270,6 +282,11 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * voter is connected, or if a different replica is elected.
    */
   async transferLeadership(to?: string, options: CallOptions = {}): Promise<Leader> {
+    const transfer = this.#transfer(to, options);
+    return await this.#diagnosed(transfer, options.signal, 'The leadership transfer had not finished.');
+  }
+
+  async #transfer(to: string | undefined, options: CallOptions): Promise<Leader> {
     const { node, links } = await this.status();
     if (node?.role !== 'leader') throw notLeader(this.id, node?.leaderId ?? null);
     const successors = node.peers.filter(
@@ -296,7 +313,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    */
   async waitForLeader(options: CallOptions = {}): Promise<Leader> {
     this.#nodes.checkRunning();
-    return await this.#nodes.wait(options);
+    return await this.#diagnosed(this.#nodes.wait(options), options.signal, 'No leader was found in time.');
   }
 
   /**
@@ -307,7 +324,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * state machine's `apply` throws. `outcomeUnknown` if the value may or may not be committed.
    */
   async propose<T>(value: CommandOf<M, T>, options: CallOptions = {}): Promise<Applied<ResultOf<M>>> {
-    return this.#nodes.propose(value, options) as Promise<Applied<ResultOf<M>>>;
+    const applied = this.#nodes.propose(value, options) as Promise<Applied<ResultOf<M>>>;
+    return explainingAbort(applied, options.signal, () => this.#describe('The proposal had no result yet.'));
   }
 
   /**
@@ -318,7 +336,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
-    return this.#nodes.query(query, options) as Promise<AnswerOf<M>>;
+    const answer = this.#nodes.query(query, options) as Promise<AnswerOf<M>>;
+    return explainingAbort(answer, options.signal, () => this.#describe('The read had no result yet.'));
   }
 
   /**
@@ -336,7 +355,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
     const identify = (id: NodeId, address: string): Promise<Applicant> =>
       this.#nodes.race(() => this.#thread.call((supervisor) => supervisor.identify(id, address)), options);
     const caller = { id: this.id, store: this.#store, members: this.options.members, identify };
-    await changeMembers(members, this.#nodes, caller, options);
+    const change = changeMembers(members, this.#nodes, caller, options);
+    await this.#diagnosed(change, options.signal, 'The membership change had not finished.');
   }
 
   /**
@@ -422,6 +442,32 @@ export class Replica<M = undefined> implements AsyncDisposable {
     const term = this.#mandates.current?.term ?? (current?.id === this.id ? current.term : null);
     if (term !== null) this.#mandates.end(term, 'handedOver');
     return term;
+  }
+
+  /** Adds the known leader to the reason of an abort and, after a timeout, the state of the node and its links. */
+  #diagnosed<T>(call: Promise<T>, signal: AbortSignal | undefined, what: string): Promise<T> {
+    return explainingAbort(call, signal, async (isTimeout) => {
+      if (!isTimeout) return this.#describe(what);
+      const [statuses, supervised] = await Promise.all([
+        this.#nodes.peek([this.id]),
+        this.#nodes
+          .race(() => this.#thread.call((supervisor) => supervisor.status()), { signal: timeLimit(peekMs) })
+          .catch(() => null),
+      ]);
+      const { node, links = [], waitsFor = null } = supervised ?? {};
+      const lifecycle = node?.lifecycle ?? 'up';
+      return [
+        `${this.#describe(what)}${waitsFor === null ? '' : ` It waits for ${waitsFor}`}`,
+        `  ${this.id}: ${lifecycle === 'up' ? describeStatus(statuses.get(this.id)) : lifecycle}`,
+        ...links.map(({ id, connected }) => `  ${id}: ${connected ? 'connected' : 'not connected'}`),
+      ].join('\n');
+    });
+  }
+
+  #describe(what: string): string {
+    const leader = this.#nodes.current;
+    const known = leader === null ? 'no leader' : `${leader.id} as the leader of term ${leader.term}`;
+    return `${what} ${this.id} knows ${known}.`;
   }
 
   async #nodeStatus(): Promise<NodeStatus | null> {

@@ -4,7 +4,7 @@
  * no effect.
  */
 import { sharedNowMs } from '../../actor/clock.js';
-import type { NodeEvent } from '../../actor/protocol.js';
+import type { NodeEvent, NodeStatus } from '../../actor/protocol.js';
 import { ElectorateError } from '../../base/errors.js';
 import { maxDurationMs, maxProposalsAtOnce, maxWaitingCalls } from '../../base/limits.js';
 import { realSleep, realTimeout } from '../../base/real-timers.js';
@@ -12,7 +12,7 @@ import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { toJson } from '../../options/json.js';
 import { refuseOption } from '../../options/option-table.js';
 import { quorumValue } from '../../raft/ballot.js';
-import type { NodeId } from '../../raft/brands.js';
+import type { NodeId, Term } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import type { Proposal } from '../../raft/log.js';
 import { longestTimeout } from '../../raft/options.js';
@@ -22,11 +22,14 @@ import type { ClusterEvent, SupervisorEvent } from '../events.js';
 import type { KeepAlive } from './keep-alive.js';
 import { MachineWarnings } from './machine-warnings.js';
 import { LeaderView, type Leader } from '../leader-view.js';
-import { PendingCalls, onAbort, type RaceOptions } from '../../base/pending-calls.js';
+import { PendingCalls, onAbort, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
 import { nodeDown, outcomeUnknown, RemoteNode, type Applied } from './remote-node.js';
 import { Subscribers } from './subscribers.js';
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
+
+/** How long `peek` waits for the nodes to respond, in ms. */
+export const peekMs = 100;
 
 export class Nodes {
   readonly #options: ResolvedClusterOptions;
@@ -100,6 +103,20 @@ export class Nodes {
     const remote = this.#remotes.get(id);
     if (remote === undefined) throw nodeDown(id);
     return remote;
+  }
+
+  /** Returns the term that this incarnation leads according to its events, even if it is hung or replaced. */
+  termLedBy(id: NodeId, incarnation: number): Term | null {
+    return this.#view.termLedBy(id, incarnation);
+  }
+
+  /** Returns the status of those of the nodes that respond promptly. It resets no counters and never fails. */
+  async peek(ids: readonly NodeId[]): Promise<Map<NodeId, NodeStatus>> {
+    const statuses = new Map<NodeId, NodeStatus>();
+    if (ids.length === 0) return statuses;
+    const ask = async (id: NodeId): Promise<void> => void statuses.set(id, await this.remote(id).peek());
+    await this.race(() => Promise.allSettled(ids.map(ask)), { signal: timeLimit(peekMs) }).catch(() => {});
+    return statuses;
   }
 
   publish(events: readonly (NodeEvent | SupervisorEvent)[]): void {

@@ -1,7 +1,7 @@
 /** The client side of one incarnation of a node: sends calls to it and receives its events. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Remote } from 'comlink';
-import type { Halted, NodeControl, NodeEvent, NodeStatus } from '../../actor/protocol.js';
+import type { Halted, NodeControl, NodeEvent, NodeStatus, Strain } from '../../actor/protocol.js';
 import { callsTo } from '../../actor/remote-calls.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { JsonValue } from '../../base/json-value.js';
@@ -95,6 +95,9 @@ export class RemoteNode {
   readonly #ports: readonly MessagePort[];
   readonly #keepAlive: KeepAlive;
   readonly #requests: Requests;
+  /** The counters that `peek` has taken from the node, which belong to the next `status`. */
+  #strain: Strain | null = null;
+  #peek: Promise<NodeStatus> | null = null;
 
   constructor(
     origin: {
@@ -134,7 +137,25 @@ export class RemoteNode {
   }
 
   status(options?: RaceOptions): Promise<NodeStatus> {
-    return this.#call((node) => node.status(), options);
+    return this.#call(async (node) => {
+      const status = await node.status();
+      const strain = addStrain(this.#strain, status.strain);
+      this.#strain = null;
+      return { ...status, strain };
+    }, options);
+  }
+
+  /**
+   * Like `status`, but the next `status` still reports the counters that this request resets. It does not keep
+   * the process alive, and a node that does not respond has only one such request pending.
+   */
+  peek(): Promise<NodeStatus> {
+    const ask = async (node: Remote<NodeControl>): Promise<NodeStatus> => {
+      const status = await node.status();
+      this.#strain = addStrain(this.#strain, status.strain);
+      return status;
+    };
+    return (this.#peek ??= this.#pending.race(this.#calls(ask)).finally(() => (this.#peek = null)));
   }
 
   async log(from: number, limit: number, options?: RaceOptions): Promise<readonly LogEntry[]> {
@@ -258,6 +279,22 @@ export class RemoteNode {
     this.#check(options.signal);
     return await this.#keepAlive.during(this.#pending.race(this.#calls(invoke), options));
   }
+}
+
+/** Combines the counters of two consecutive periods. Like a node, it keeps the first 4096 heartbeat gaps. */
+function addStrain(earlier: Strain | null, later: Strain): Strain {
+  if (earlier === null) return later;
+  return {
+    ...later,
+    maxWaiting: {
+      control: Math.max(earlier.maxWaiting.control, later.maxWaiting.control),
+      data: Math.max(earlier.maxWaiting.data, later.maxWaiting.data),
+    },
+    maxAgeMs: Math.max(earlier.maxAgeMs, later.maxAgeMs),
+    blockedMs: earlier.blockedMs + later.blockedMs,
+    allocatedMb: earlier.allocatedMb + later.allocatedMb,
+    heartbeatGaps: [...earlier.heartbeatGaps, ...later.heartbeatGaps].slice(0, 4096),
+  };
 }
 
 function logEntryOf({ index, term, payload }: Entry, commitIndex: LogIndex): LogEntry {

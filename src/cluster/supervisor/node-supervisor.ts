@@ -75,6 +75,8 @@ export class NodeSupervisor {
   #lifecycle: SupervisedNode['lifecycle'] = 'down';
   #incarnation: number;
   #current: CurrentIncarnation | null = null;
+  /** The term of the last incarnation that has exited. */
+  #endedTerm = 0;
   #threadId: number | null = null;
   #failure: ElectorateError | null = null;
   /**
@@ -100,6 +102,13 @@ export class NodeSupervisor {
     this.id = id;
     this.#deps = deps;
     this.#incarnation = deps.previousIncarnations;
+  }
+
+  /** The highest term that the latest incarnation has started with or sent. */
+  get term(): Term {
+    const current = this.#current;
+    const sent = current?.thread.counters.highestSentTerm ?? 0;
+    return asTerm(Math.max(this.#endedTerm, current?.firstTerm ?? 0, sent));
   }
 
   get status(): SupervisedNode {
@@ -381,6 +390,7 @@ export class NodeSupervisor {
   #exited(current: CurrentIncarnation, reason: string, refused: ElectorateError | null): void {
     this.#closed(current);
     const { closed, planned, lastTerm } = current;
+    this.#endedTerm = this.term;
     this.#current = null;
     this.#threadId = null;
     const exit = this.#emit(

@@ -26,7 +26,7 @@ import { alarmsOn } from './delay-queue.js';
 import type { ResolvedLinkPolicy } from '../link.js';
 import { NodeSupervisor } from './node-supervisor.js';
 import { checkNiceness, setThreadPriority } from '../priority.js';
-import type { ClusterStatus, FromSupervisor, SupervisorInit } from '../protocol.js';
+import type { FromSupervisor, SupervisorInit, SupervisorStatus } from '../protocol.js';
 import { Router } from './router.js';
 import { deriveSeed } from './seeds.js';
 import { StartRecords } from './start-records.js';
@@ -195,8 +195,8 @@ export class Supervisor {
     for (const node of this.#nodes.values()) node.heal();
   }
 
-  status(): ClusterStatus {
-    const nodes = [...this.#nodes.values()].map((node) => node.status);
+  status(): SupervisorStatus {
+    const nodes = [...this.#nodes.values()].map((node) => ({ ...node.status, term: node.term }));
     return {
       nodes,
       router: this.#router.metrics(),
