@@ -510,7 +510,7 @@ class Actor {
     this.#maxAgeMs = 0;
     const maxWaiting = this.#mailbox.takeMaxWaiting();
     const strain = this.#burdens?.takeStrain() ?? { blockedMs: 0, allocatedMb: 0 };
-    return { maxWaiting, maxAgeMs, ...strain, heartbeatGaps: this.#gaps.take() };
+    return { maxWaiting, maxAgeMs, ...strain, ...this.#gaps.take() };
   }
 
   /**

@@ -362,6 +362,30 @@ export interface Strain {
    * follower's own stalls are excluded. At most the first 4096 intervals are kept.
    */
   readonly heartbeatGaps: readonly number[];
+  /**
+   * How punctual the leader's messages were, however many writes it replicated. Absent if the node runs an
+   * earlier release.
+   */
+  readonly heartbeats?: {
+    /** The time in which the leader's messages were at most a heartbeat interval apart, in ms. */
+    readonly onTimeMs: number;
+    /** The longer gaps, in no particular order. Of more than 1023, only the longest are kept. */
+    readonly late: readonly LateHeartbeat[];
+  };
+}
+
+/** A gap between two messages from the leader that was longer than the heartbeat interval. */
+export interface LateHeartbeat {
+  /** When the gap ended, in ms on the clock of the events. */
+  readonly atMs: number;
+  /** The term of the leader. */
+  readonly term: number;
+  /** The length of the gap in ms, excluding time in which the follower was stalled. */
+  readonly gapMs: number;
+  /** The length of the gap in ms, including time in which the follower was stalled. */
+  readonly sharedGapMs: number;
+  /** The follower's election timeout at that time, in ms. */
+  readonly timeoutMs: number;
 }
 
 /**

@@ -2,7 +2,7 @@
  * The table of contention kinds, and the parser for `--contention`. The syntax is `KIND:LEVEL`, with `+`
  * between loads that run together, or `none`.
  */
-import { availableParallelism } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { sharedNowMs } from '../actor/clock.js';
 import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs, maxFill, maxMegabytesPerSecond } from '../base/limits.js';
@@ -95,6 +95,11 @@ export const contentions: Readonly<Record<string, Kind>> = {
     about: 'the thread of a node runs at the lowest priority and competes with busy processes',
     read: (level) => {
       const [count, nodes] = [countOf(level), nodesOf(level, null)];
+      if (nodes === 'current-leader')
+        refuse(
+          level,
+          'to have a fixed target such as @leader, because only root can give a former leader its priority back',
+        );
       return {
         kind: 'starve',
         text: `starve:${count}${nodes === 'all' ? '@all' : nodesText(nodes)}`,
@@ -108,8 +113,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
     },
   },
   hog: {
-    forms: ['hog:100/500@leader'],
-    about: 'the event loop of a node is blocked for 100 ms of every 500 ms',
+    forms: ['hog:100/500@leader', 'hog:100/500@current-leader'],
+    about:
+      'the event loop of a node is blocked for 100 ms of every 500 ms; @leader stays on the first leader, @current-leader moves to each new one',
     read: (level) => {
       const [cycle, nodes] = [dutyCycleOf(level), nodesOf(level, null)];
       return {
@@ -263,7 +269,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   flushes: {
     forms: ['flushes:4'],
-    about: '4 other processes write and fsync files in the temporary folder',
+    about:
+      '4 other processes write and fsync files in the temporary folder, or in the data folder if one is given',
     read: (level) => {
       const count = countOf(untargeted(level));
       let others: Neighbours | null = null;
@@ -272,7 +279,11 @@ export const contentions: Readonly<Record<string, Kind>> = {
         text: `flushes:${count}`,
         nodes: null,
         takes: 'disk',
-        begin: async () => (others = await startNeighbours(count, { type: 'flush' })),
+        begin: async ({ cluster }) =>
+          (others = await startNeighbours(count, {
+            type: 'flush',
+            folder: cluster.options.dataDir ?? tmpdir(),
+          })),
         evaluate: ({ writesMs }) => {
           const flushes = others?.flushes() ?? 0;
           const evidence = `other processes flushed ${flushes} MB; ${writeEvidence(writesMs, 0).evidence}`;
@@ -292,6 +303,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
 export function readContention(text: string, cores: number = availableParallelism()): Contention {
   const written = text.trim();
   if (written === 'none') return { text: written, generators: [] };
+  if (written.includes(','))
+    refuseOption('contention', written, 'to be one scenario without commas (`+` combines loads)');
   const generators = written.split('+').map((part) => {
     const word = part.trim();
     const [, name = '', amount = '', target = null] = /^([^:]*):?([^@]*)(?:@(.*))?$/su.exec(word) ?? [];

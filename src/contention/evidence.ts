@@ -67,13 +67,14 @@ export function minBusyMs({ forMs, everyMs, random }: DutyCycle, durationMs: num
 
 /**
  * Whether every targeted node reached `min`. For `leader` and `follower` any one node is enough, because the
- * target is not known here.
+ * target is not known here. For `current-leader` the amounts of all nodes add up.
  */
 export function allHave(
   nodes: readonly { readonly node: string; readonly amount: number }[],
   choice: NodeChoice,
   min: number,
 ): boolean {
+  if (choice === 'current-leader') return nodes.reduce((sum, { amount }) => sum + amount, 0) >= min;
   const having = nodes.filter(({ amount }) => amount > 0 && amount >= min);
   if (choice === 'all') return nodes.length > 0 && having.length === nodes.length;
   if (typeof choice === 'string') return having.length > 0;

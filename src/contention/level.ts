@@ -4,8 +4,11 @@ import { refuseOption } from '../options/option-table.js';
 import { isNodeId } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 
-/** The nodes that a load targets. `leader` and `follower` are resolved once, when the load starts. */
-export type NodeChoice = 'leader' | 'follower' | 'all' | readonly NodeId[];
+/**
+ * The nodes that a load targets. `leader` and `follower` are resolved once, when the load starts, while
+ * `current-leader` moves to each new leader.
+ */
+export type NodeChoice = 'leader' | 'current-leader' | 'follower' | 'all' | readonly NodeId[];
 
 /**
  * A load that is active for `forMs` of every `everyMs`. With `random`, the intervals are random with the same
@@ -75,12 +78,16 @@ export function dutyCycleText({ forMs, everyMs, random }: DutyCycle): string {
 export function nodesOf(level: Level, otherwise: NodeChoice | null): NodeChoice {
   const { target } = level;
   if (target === null) {
-    return otherwise ?? refuse(level, 'to name a target: @leader, @follower, @all or nodes like @n1:n2');
+    return (
+      otherwise ??
+      refuse(level, 'to name a target: @leader, @current-leader, @follower, @all or nodes like @n1:n2')
+    );
   }
-  if (target === 'leader' || target === 'follower' || target === 'all') return target;
+  if (target === 'leader' || target === 'current-leader' || target === 'follower' || target === 'all')
+    return target;
   const ids = target.split(':');
   if (ids.every(isNodeId) && new Set(ids).size === ids.length) return ids;
-  return refuse(level, 'to name @leader, @follower, @all or distinct nodes like @n1:n2');
+  return refuse(level, 'to name @leader, @current-leader, @follower, @all or distinct nodes like @n1:n2');
 }
 
 export function nodesText(nodes: NodeChoice): string {

@@ -2,7 +2,6 @@
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { fsyncSync, openSync, unlinkSync, writeSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { spin } from './burn.js';
 
@@ -10,8 +9,8 @@ import { spin } from './burn.js';
 export type NeighbourLoad =
   /** Spins for `forMs`, then sleeps for `restMs`. */
   | { readonly type: 'burn'; readonly forMs: number; readonly restMs: number }
-  /** Writes one megabyte to a temporary file and calls fsync. */
-  | { readonly type: 'flush' }
+  /** Writes one megabyte to a temporary file in `folder` and calls fsync. */
+  | { readonly type: 'flush'; readonly folder: string }
   /** Spawns a process that exits at once. */
   | { readonly type: 'spawn' };
 
@@ -39,7 +38,7 @@ function actOf(load: NeighbourLoad): () => void {
     case 'spawn':
       return () => void spawnSync('true');
     case 'flush': {
-      const path = join(tmpdir(), `electorate-flush-${randomUUID()}`);
+      const path = join(load.folder, `electorate-flush-${randomUUID()}`);
       const file = openSync(path, 'wx');
       // Unlink the open file now, so that nothing is left behind however the process ends.
       unlinkSync(path);

@@ -12,14 +12,31 @@ import { passed, repeat, type RunningLoad } from './running-load.js';
 /** The `Cluster` methods used here. Their effects persist when a node restarts. */
 type BurdenedCluster = Pick<Cluster, 'burden' | 'slowDisk' | 'stallDisk'>;
 
+/** The loads that are in force. A node can only drop all its loads at once, so the others must be laid again. */
+const laid = new WeakMap<BurdenedCluster, Set<{ readonly id: NodeId; readonly one: Burden }>>();
+
 /** Injects a load into each of the nodes. */
 export function burden(
   cluster: BurdenedCluster,
   nodes: readonly NodeId[],
   one: Burden,
 ): Promise<RunningLoad> {
-  const lay = (what: Burden | null) => (id: NodeId) => cluster.burden(id, what);
-  return doToEach(nodes, lay(one), lay(null));
+  const all = laid.get(cluster) ?? new Set();
+  laid.set(cluster, all);
+  const own = nodes.map((id) => ({ id, one }));
+  for (const each of own) all.add(each);
+  const undo = async (id: NodeId): Promise<void> => {
+    for (const each of own) all.delete(each);
+    await cluster.burden(id, null);
+    await layAgain(cluster, id);
+  };
+  return doToEach(nodes, (id) => cluster.burden(id, one), undo);
+}
+
+/** Injects the loads that should be in force on a node. It does nothing if the node is down. */
+async function layAgain(cluster: BurdenedCluster, id: NodeId): Promise<void> {
+  const due = [...(laid.get(cluster) ?? [])].filter((each) => each.id === id);
+  await Promise.all(due.map(({ one }) => cluster.burden(id, one).catch(unlessDown)));
 }
 
 /** Makes each write of the nodes take `delayMs` longer. */
@@ -94,7 +111,7 @@ export function stallDisks(
   });
 }
 
-/** Ignores `nodeDown`. The experiment may have crashed the node, and then it has no writes to stall. */
-function unlessDown(error: unknown): void {
+/** Ignores `nodeDown`. The experiment may have crashed the node, and then it needs no load. */
+export function unlessDown(error: unknown): void {
   if (!(error instanceof ElectorateError && error.code === 'nodeDown')) throw error;
 }

@@ -3,6 +3,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Contention } from './contentions.js';
 import { waitEvidence } from './evidence.js';
+import { followLeader } from './follow-leader.js';
 import type { NodeChoice } from './level.js';
 import type { Pressure, Evidence } from './pressure.js';
 import { endAll, type RunningLoad } from './running-load.js';
@@ -26,8 +27,19 @@ export async function startContention(
   try {
     for (const [at, generator] of generators.entries()) {
       if (!('begin' in generator)) continue;
-      const nodes = chosenNodes(generator.nodes ?? 'all', leader, cluster.nodeIds);
-      running.push(await generator.begin({ cluster, nodes, seed: seed + at }));
+      const choice = generator.nodes ?? 'all';
+      let moves = 0;
+      running.push(
+        choice === 'current-leader'
+          ? await followLeader(cluster, leader, (id) =>
+              generator.begin({ cluster, nodes: [id], seed: seed + at + moves++ }),
+            )
+          : await generator.begin({
+              cluster,
+              nodes: chosenNodes(choice, leader, cluster.nodeIds),
+              seed: seed + at,
+            }),
+      );
     }
   } catch (error) {
     await endAll(running);
@@ -49,7 +61,11 @@ export async function startContention(
 }
 
 /** Resolves a target to node ids. `follower` is the first node that is not the leader. */
-function chosenNodes(choice: NodeChoice, leader: NodeId, ids: readonly NodeId[]): readonly NodeId[] {
+function chosenNodes(
+  choice: Exclude<NodeChoice, 'current-leader'>,
+  leader: NodeId,
+  ids: readonly NodeId[],
+): readonly NodeId[] {
   switch (choice) {
     case 'all':
       return ids;

@@ -397,6 +397,7 @@ test.serial(
       blockedMs: 0,
       allocatedMb: 0,
       heartbeatGaps: [],
+      heartbeats: { onTimeMs: 0, late: [] },
     });
   },
 );

@@ -13,6 +13,7 @@ function state(heardMs: number | null, changes: Partial<RaftState> = {}): RaftSt
     currentTerm: asTerm(3),
     contact: heardMs === null ? null : { nowMs: heardMs + 1000, runningMs: heardMs },
     timeoutMs: 100,
+    options: { heartbeatMs: 20 },
     ...changes,
   } as RaftState;
 }
@@ -20,7 +21,7 @@ function state(heardMs: number | null, changes: Partial<RaftState> = {}): RaftSt
 function gapsOf(states: readonly RaftState[]): readonly number[] {
   const gaps = new HeartbeatGaps();
   for (const each of states) gaps.observe(each);
-  return gaps.take();
+  return gaps.take().heartbeatGaps;
 }
 
 test('gaps are measured between two leader contacts on the running clock, as fractions of T', (t) => {
@@ -38,6 +39,34 @@ test('no gap spans a change of leader or term, or a period without a leader', (t
 test('gaps are reported only once, and unread gaps do not accumulate without limit', (t) => {
   const gaps = new HeartbeatGaps();
   for (let at = 0; at < 10_000; at += 1) gaps.observe(state(at));
-  t.is(gaps.take().length, 4096);
-  t.deepEqual(gaps.take(), []);
+  t.is(gaps.take().heartbeatGaps.length, 4096);
+  t.deepEqual(gaps.take(), { heartbeatGaps: [], heartbeats: { onTimeMs: 0, late: [] } });
+});
+
+test('the punctuality of heartbeats does not depend on how many writes arrive between them', (t) => {
+  for (const everyMs of [1, 5, 20]) {
+    const gaps = new HeartbeatGaps();
+    for (let atMs = 0; atMs <= 100; atMs += everyMs) gaps.observe(state(atMs));
+    gaps.observe(state(170));
+    t.deepEqual(gaps.take().heartbeats, {
+      onTimeMs: 100,
+      late: [{ atMs: 1170, term: 3, gapMs: 70, sharedGapMs: 70, timeoutMs: 100 }],
+    });
+  }
+});
+
+test('a gap that the running clock hides, because the follower stalled, is a late heartbeat', (t) => {
+  const gaps = new HeartbeatGaps();
+  gaps.observe(state(0));
+  gaps.observe(state(5, { contact: { nowMs: 1400, runningMs: 5 } }));
+  t.like(gaps.take().heartbeats?.late[0], { gapMs: 5, sharedGapMs: 400 });
+});
+
+test('the longest late heartbeats survive a full buffer', (t) => {
+  const gaps = new HeartbeatGaps();
+  let atMs = 0;
+  for (let at = 0; at < 10_000; at += 1) gaps.observe(state((atMs += at === 10 || at === 9000 ? 95 : 30)));
+  const late = gaps.take().heartbeats?.late ?? [];
+  t.true(late.length < 1024);
+  t.is(late.filter(({ gapMs }) => gapMs === 95).length, 2);
 });

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import { getPriority } from 'node:os';
+import { getPriority, tmpdir } from 'node:os';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { burnInProcesses, burnInThreads, startNeighbours } from '../../src/contention/burners.js';
@@ -87,7 +87,7 @@ onLinux.serial('burners run at the given priority, or fail to start with the rea
 });
 
 test.serial('other programs write and fsync files', async (t) => {
-  const flushing = await startNeighbours(1, { type: 'flush' });
+  const flushing = await startNeighbours(1, { type: 'flush', folder: tmpdir() });
   t.teardown(flushing.end);
   await t.notThrowsAsync(eventually(async () => flushing.flushes() > 1));
 });

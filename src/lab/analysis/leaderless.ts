@@ -1,6 +1,7 @@
-/** Measures how long a cluster had no leader with a quorum of followers. No side effects. */
+/** Finds out who led a cluster when, and how long no leader had a quorum of followers. No side effects. */
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { KeptEvent } from './recorder.js';
+import { lengthOf, type Span } from './spans.js';
 import type { WatchedRun } from './watched-run.js';
 
 /** The leader that a node follows. A leader follows itself. */
@@ -9,29 +10,41 @@ interface Following {
   readonly term: Term;
 }
 
+/** A period with one leader, or without any. */
+interface Leadership extends Span {
+  readonly leader: NodeId | null;
+}
+
+/** Returns the total time in which a majority of voters followed no leader. */
+export function withoutLeaderMs(run: WatchedRun): number {
+  return lengthOf(leadershipsOf(run).filter(({ leader }) => leader === null));
+}
+
 /**
- * Returns the total time without a leader that a majority of voters, including itself, follows in its term. A
- * voter follows a leader from its first message until the voter times out, adopts another term or exits.
+ * Divides the measured period by the leader that a majority of voters, including itself, follows in its term.
+ * A voter follows a leader from its first message until the voter times out, adopts another term or exits.
  */
-export function withoutLeaderMs({ cluster, events, measured }: WatchedRun): number {
+export function leadershipsOf({ cluster, events, measured }: WatchedRun): Leadership[] {
   const following = new Map<NodeId, Following>();
-  let leaderless = 0;
-  let sinceMs = measured.fromMs;
-  const pass = (untilMs: number): void => {
-    const toMs = Math.min(Math.max(untilMs, sinceMs), measured.untilMs);
-    if (!isLed(following, cluster.voters)) leaderless += toMs - sinceMs;
-    sinceMs = toMs;
+  const leaderships: { leader: NodeId | null; fromMs: number; untilMs: number }[] = [];
+  const pass = (atMs: number): void => {
+    const last = leaderships.at(-1);
+    const [fromMs, untilMs] = [last?.untilMs ?? measured.fromMs, Math.min(atMs, measured.untilMs)];
+    if (untilMs <= fromMs) return;
+    const leader = leaderOf(following, cluster.voters) ?? null;
+    if (last?.leader === leader) last.untilMs = untilMs;
+    else leaderships.push({ leader, fromMs, untilMs });
   };
   for (const event of events) {
     pass(event.atMs);
     follow(following, event);
   }
   pass(measured.untilMs);
-  return leaderless;
+  return leaderships;
 }
 
-function isLed(following: ReadonlyMap<NodeId, Following>, voters: readonly NodeId[]): boolean {
-  return voters.some((candidate) => {
+function leaderOf(following: ReadonlyMap<NodeId, Following>, voters: readonly NodeId[]): NodeId | undefined {
+  return voters.find((candidate) => {
     const own = following.get(candidate);
     if (own?.leader !== candidate) return false;
     const behind = voters.filter((id) => {

@@ -20,7 +20,7 @@ export interface Run {
   readonly relievedMs: number;
   /** The total time in which no leader was followed by a quorum, in ms. */
   readonly withoutLeaderMs: number;
-  /** The number of heartbeat gaps that reached 80% of the election timeout. */
+  /** The number of heartbeats that arrived in time, but after at least 80% of the election timeout. */
   readonly nearMisses: number;
   /** The number of safety violations, such as two leaders in one term. It must be 0. */
   readonly violations: number;
@@ -46,14 +46,52 @@ export interface Run {
     readonly longestWaitMs?: number | undefined;
   } | null;
   /**
-   * The gaps between two messages from the leader at a follower, as fractions of the current election
-   * timeout. Null if there were none.
+   * The times for which a follower heard nothing from its leader, as fractions of the current election
+   * timeout. They include gaps that ended in a timeout, and exclude those that an injected fault caused. A
+   * heartbeat interval without a late message counts as one gap of that length, however many writes arrived
+   * in it. A follower's own stalls count only if it timed out because of them. Null if there were no gaps.
    */
   readonly heartbeatGaps: Summary | null;
+  /** How many of the heartbeat gaps ended in a timeout. Absent in results of earlier releases. */
+  readonly timedOutGaps?: number | undefined;
+  /** The course of the run over time. Absent if it was not measured, and in results of earlier releases. */
+  readonly series?: RunSeries | undefined;
   /** The cluster's election timeout over time. It has one entry unless the timeout is adaptive. */
   readonly timeouts: readonly { readonly atMs: number; readonly electionTimeoutMs: number }[];
-  /** The durations of the 1000 longest stalls of node threads, in ms, longest first. */
+  /** The durations of the 1000 longest stalls of node threads in ms, longest first, without injected hangs. */
   readonly stallsMs: readonly number[];
   /** The longest stall and the thread that had it, or null if there was none. */
   readonly longestStall: { readonly thread: string; readonly ms: number } | null;
+}
+
+/** A run in at most 200 steps of equal length. Each list has one value per step. */
+export interface RunSeries {
+  /** The length of a step, in ms. */
+  readonly stepMs: number;
+  /** The effects of the load, each in per cent of the step. */
+  readonly load: {
+    /** How long the thread of the worst node was stalled, for any reason. */
+    readonly stalled: readonly number[];
+    /** How long the thread of the worst node waited for a CPU. Only Linux reports it. */
+    readonly cpuWait: readonly number[];
+    /** How long the CPU quota was exhausted. */
+    readonly throttled: readonly number[];
+    /** How long the worst node was writing to its store. */
+    readonly writing: readonly number[];
+    /** How long the main thread, on which the clients run, was using a CPU. Only Linux reports it. */
+    readonly mainBusy: readonly number[];
+  };
+  /** The longest heartbeat gap that ended in the step, in ms. Null if there was no leader and no gap. */
+  readonly gapMs: readonly (number | null)[];
+  /** Like `gapMs`, but including the time in which the follower itself was stalled. */
+  readonly sharedGapMs: readonly (number | null)[];
+  /** The longest heartbeat gap that ended in a timeout, in ms. Null if no follower timed out. */
+  readonly timedOutMs: readonly (number | null)[];
+  /**
+   * The latency of the slowest write that was acknowledged in the step or, if longer, the time for which
+   * clients had been waiting for any acknowledgement, in ms. Null if no write was under way.
+   */
+  readonly clientMs: readonly (number | null)[];
+  /** The node that a quorum followed for most of the step, or null if none did. */
+  readonly leader: readonly (string | null)[];
 }

@@ -13,9 +13,9 @@ import type { NodeId } from '../../raft/brands.js';
 import { Clients } from '../faults/clients.js';
 import { toMicrosecond, type Election } from '../result/election.js';
 import { defaultFault } from '../faults/faults.js';
-import { findElections, withTimeline } from '../analysis/find-elections.js';
+import { findElections, withTimeline, type InjectedLeaderFault } from '../analysis/find-elections.js';
 import { withoutLeaderMs } from '../analysis/leaderless.js';
-import { minOutageMs, outagesOf } from '../analysis/outages.js';
+import { minOutageMs, outagesOf, waitsOf } from '../analysis/outages.js';
 import { abortOnStoreFailure, pause } from '../faults/waiting.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
@@ -24,7 +24,8 @@ import type { Costs } from '../result/result.js';
 import { RunWatch } from './run-watch.js';
 import { settle } from '../faults/settle.js';
 import { slicesOf, suspensionsOf } from '../analysis/slices.js';
-import { summarize } from '../result/statistics.js';
+import { heartbeatGapsOf } from '../analysis/heartbeat-gaps.js';
+import { seriesOf, type NodeSpan } from '../analysis/run-series.js';
 import { injectLeaderFaults } from './leader-faults.js';
 import { optionsToStart } from './threads.js';
 import { timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
@@ -55,6 +56,10 @@ export interface ParentProcess {
 const recoveryMs = 10_000;
 /** The number of slowest elections per run that keep their timelines. */
 const maxTimelines = 20;
+/** The maximum number of stalls in the result. */
+const maxStalls = 1_000;
+/** An injected hang begins at most this long after the time at which it is recorded. */
+const hangDelayMs = 100;
 
 /**
  * Performs one run. The measurement starts once the cluster is stable and before the contention starts, so
@@ -120,6 +125,9 @@ export async function runUnderContention(
     // the recovery.
     .filter(({ analysis: { loss } }) => loss.atMs <= untilMs || loss.atMs >= relievedMs);
   const during = { ...seen, measured: { fromMs, untilMs } };
+  const { long: gaps, ...gapFigures } = heartbeatGapsOf(during, counted.heartbeats, injected);
+  const stalls = counted.stalls.filter((stall) => !isInjected(stall, injected));
+  const writes = { dueMs: clients?.dueMs ?? [], ackedMs: acknowledged?.map(({ ackedMs }) => ackedMs) ?? [] };
   return {
     found: withTimelines(found),
     run: {
@@ -135,23 +143,39 @@ export async function runUnderContention(
               .join('; '),
       relievedMs: toMicrosecond(relievedMs - fromMs),
       withoutLeaderMs: toMicrosecond(withoutLeaderMs(during)),
-      nearMisses: counted.nearMisses,
       violations: counted.violations + sharedTerms(during),
       clients: clients && {
         sent: clients.dueMs.length,
         acknowledged: clients.acknowledged.length,
-        ...outagesOf(
-          { dueMs: clients.dueMs, ackedMs: clients.acknowledged.map(({ ackedMs }) => ackedMs) },
-          during.measured,
-          minOutageMs,
-        ),
+        ...outagesOf(writes, during.measured, minOutageMs),
       },
-      heartbeatGaps: counted.heartbeatGaps.length === 0 ? null : summarize(counted.heartbeatGaps),
+      ...gapFigures,
       timeouts: timeoutsOf(during),
-      stallsMs: counted.stallsMs.map(toMicrosecond),
-      longestStall: counted.longestStall,
+      ...stallFigures(stalls),
+      series: seriesOf(during, {
+        stalls,
+        writes: counted.writes,
+        gaps,
+        acknowledged: acknowledged ?? [],
+        waits: waitsOf(writes, during.measured),
+      }),
     },
   };
+}
+
+/** Whether the stall is a hang that was injected as a fault, and so no effect of the contention. */
+function isInjected({ node, fromMs, untilMs }: NodeSpan, injected: readonly InjectedLeaderFault[]): boolean {
+  return injected.some(
+    ({ fault, leader, atMs }) =>
+      fault === 'hang' && leader === node && fromMs <= atMs + hangDelayMs && atMs < untilMs,
+  );
+}
+
+function stallFigures(stalls: readonly NodeSpan[]): Pick<Run, 'stallsMs' | 'longestStall'> {
+  const longest = stalls
+    .map(({ node, fromMs, untilMs }) => ({ thread: node, ms: toMicrosecond(untilMs - fromMs) }))
+    .toSorted((a, b) => b.ms - a.ms);
+  return { stallsMs: longest.slice(0, maxStalls).map(({ ms }) => ms), longestStall: longest[0] ?? null };
 }
 
 /** Starts sampling the CPU statistics of each node's thread under the node's id, and follows restarts. */

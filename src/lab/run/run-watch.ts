@@ -1,17 +1,18 @@
 /** Counts a cluster's events during a contention run, and polls the status of its nodes twice a second. */
-import type { NodeStatus } from '../../actor/protocol.js';
+import { sharedNowMs } from '../../actor/clock.js';
+import type { LateHeartbeat, NodeStatus } from '../../actor/protocol.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../cluster/events.js';
 import type { Pressure } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { Heartbeats } from '../analysis/heartbeat-gaps.js';
+import type { NodeSpan } from '../analysis/run-series.js';
 import type { Run } from '../result/run.js';
 
 /** The polling interval. If a node crashes, its counts since the last poll are lost. */
 const pollMs = 500;
 /** How long the final poll waits for a node, which may be hung. */
 const lastPollTimeoutMs = 2_000;
-/** The maximum number of stalls in the result. */
-const maxStalls = 1_000;
 
 interface NodeCounts {
   blockedMs: number;
@@ -20,10 +21,11 @@ interface NodeCounts {
   readonly dropped: Map<number, number>;
 }
 
-type Counted = Pick<Run, 'nearMisses' | 'violations' | 'stallsMs' | 'longestStall'> &
+type Counted = Pick<Run, 'violations'> &
   Pick<Pressure, 'burdened' | 'mailbox' | 'writesMs'> & {
-    /** The gaps between two messages from the leader, as fractions of the election timeout. */
-    readonly heartbeatGaps: readonly number[];
+    readonly heartbeats: Heartbeats;
+    readonly stalls: readonly NodeSpan[];
+    readonly writes: readonly NodeSpan[];
   };
 
 /**
@@ -37,12 +39,13 @@ export class RunWatch {
   readonly #timer: NodeJS.Timeout;
   readonly #pendingPolls = new Map<NodeId, Promise<void>>();
   readonly #ended = new AbortController();
-  readonly #gaps: number[] = [];
+  readonly #onTime: Heartbeats['onTime'][number][] = [];
+  readonly #late: LateHeartbeat[] = [];
+  readonly #nearMisses: Heartbeats['nearMisses'][number][] = [];
+  readonly #writes: NodeSpan[] = [];
   readonly #writesMs: number[] = [];
-  readonly #stallsMs: number[] = [];
-  #longestStall: Run['longestStall'] = null;
+  readonly #stalls: NodeSpan[] = [];
   #fullest = 0;
-  #nearMisses = 0;
   #violations = 0;
 
   private constructor(cluster: Cluster) {
@@ -79,10 +82,9 @@ export class RunWatch {
     clearTimeout(limit);
     const dropped = [...this.#tallies.values()].flatMap((tally) => [...tally.dropped.values()]);
     return {
-      nearMisses: this.#nearMisses,
       violations: this.#violations,
-      stallsMs: this.#stallsMs.toSorted((a, b) => b - a).slice(0, maxStalls),
-      longestStall: this.#longestStall,
+      stalls: this.#stalls,
+      writes: this.#writes,
       burdened: [...this.#tallies].map(([node, { blockedMs, allocatedMb }]) => ({
         node,
         blockedMs,
@@ -90,22 +92,26 @@ export class RunWatch {
       })),
       mailbox: { fullest: this.#fullest, dropped: dropped.reduce((sum, messages) => sum + messages, 0) },
       writesMs: this.#writesMs,
-      heartbeatGaps: this.#gaps,
+      heartbeats: { onTime: this.#onTime, late: this.#late, nearMisses: this.#nearMisses },
     };
   }
 
   #see(event: ClusterEvent): void {
     switch (event.type) {
       case 'stalled':
-        this.#stallsMs.push(event.durationMs);
-        if (event.durationMs > (this.#longestStall?.ms ?? 0))
-          this.#longestStall = { thread: event.node, ms: event.durationMs };
+        this.#stalls.push(spanOf(event));
         return;
       case 'written':
+        this.#writes.push(spanOf(event));
         this.#writesMs.push(event.durationMs);
         return;
       case 'heartbeatNearMiss':
-        this.#nearMisses += 1;
+        this.#nearMisses.push({ atMs: event.atMs, term: event.term });
+        return;
+      case 'elected':
+        // An injected fault may crash the new leader before the next poll, with the gaps that it saw as a
+        // follower.
+        this.#pollOnce(event.node);
         return;
       case 'invariantViolated':
         this.#violations += 1;
@@ -115,11 +121,14 @@ export class RunWatch {
   }
 
   #pollAll(): void {
-    for (const [id, tally] of this.#tallies) {
-      if (this.#pendingPolls.has(id)) continue;
-      const asked = this.#poll(id, tally).finally(() => this.#pendingPolls.delete(id));
-      this.#pendingPolls.set(id, asked);
-    }
+    for (const id of this.#tallies.keys()) this.#pollOnce(id);
+  }
+
+  #pollOnce(id: NodeId): void {
+    const tally = this.#tallies.get(id);
+    if (tally === undefined || this.#pendingPolls.has(id)) return;
+    const asked = this.#poll(id, tally).finally(() => this.#pendingPolls.delete(id));
+    this.#pendingPolls.set(id, asked);
   }
 
   async #poll(id: NodeId, tally: NodeCounts): Promise<void> {
@@ -137,6 +146,15 @@ export class RunWatch {
     tally.blockedMs += strain.blockedMs;
     tally.allocatedMb += strain.allocatedMb;
     tally.dropped.set(incarnation, mailbox.droppedControl + mailbox.droppedData);
-    for (const gap of strain.heartbeatGaps) this.#gaps.push(gap);
+    this.#onTime.push({ atMs: sharedNowMs(), forMs: strain.heartbeats?.onTimeMs ?? 0 });
+    this.#late.push(...(strain.heartbeats?.late ?? []));
   }
+}
+
+function spanOf({
+  node,
+  atMs,
+  durationMs,
+}: Extract<ClusterEvent, { type: 'stalled' | 'written' }>): NodeSpan {
+  return { node, fromMs: atMs - durationMs, untilMs: atMs };
 }

@@ -64,3 +64,18 @@ test.serial('the warning about a combined contention names the part that had no 
     /run: main:50\/100: the main thread was blocked[^;]*; quota:50 had no effect: throttled in 0 of 3 periods\.$/u,
   );
 });
+
+test.serial(
+  'a load that follows the leadership deposes several leaders, with gaps that reach the timeout',
+  async (t) => {
+    const cluster = { nodes: 3, store: 'memory', electionTimeoutMs: 100 } as const;
+    const cell = resolveCell({ contention: 'hog:400/500@current-leader', durationMs: 4000, cluster });
+    const holder = { exert: async () => {}, relieve: async () => [] };
+    const report = await runUnderContention({ cell, run: 1, seed: 7 }, holder, new AbortController().signal);
+    const { exerted, evidence, heartbeatGaps, series } = report.run;
+    t.true(exerted, evidence);
+    t.true(report.found.filter(({ election }) => election.outcome === 'elected').length >= 2);
+    t.true((heartbeatGaps?.max ?? 0) >= 1);
+    t.true(series?.timedOutMs.some((ms) => ms !== null));
+  },
+);
