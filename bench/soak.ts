@@ -12,6 +12,7 @@ import { readContention } from '../src/contention/contentions.js';
 import { startContention } from '../src/contention/start-contention.js';
 import { ElectorateError } from '../src/base/errors.js';
 import { faults } from '../src/lab/faults/faults.js';
+import { InjectedSettings } from '../src/lab/faults/injected-settings.js';
 import { settle } from '../src/lab/faults/settle.js';
 import type { NodeId } from '../src/raft/brands.js';
 import type { LogEntry } from '../src/cluster/client/remote-node.js';
@@ -127,7 +128,8 @@ async function injectFaultsFor(ms: number): Promise<number> {
     await setTimeout(drawBetween(random, 300, 900));
     const [fault, victim] = [pick(faultKinds), pick(cluster.nodeIds)];
     const inject = fault === 'bad links' ? null : faults[fault].inject;
-    const target = { cluster, leader: victim, linkDelay: null };
+    using settings = new InjectedSettings(cluster);
+    const target = { cluster, leader: victim, settings };
     if (inject === null) await setLinks(victim, badLink);
     const undone = await inject?.(target);
     await setTimeout(drawBetween(random, 200, 1000));

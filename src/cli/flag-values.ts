@@ -45,12 +45,42 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
     case 'choice':
       return knownWord(spec.of, typed);
     case 'custom':
+      if (placeholderOf(flag) === 'priorities') return parsePriorities(flag, text);
       return parseNumber(flag, typed) ?? text;
     case 'path':
     case 'text':
     case 'group':
       return text;
   }
+}
+
+/** Splits assignments such as `n1=2,n2=1`, or returns null if the text has another form. */
+export function parseAssignments(option: string, text: string): [name: string, value: string][] | null {
+  const parts = text.split(',').map((part) => part.split('=').map((word) => word.trim()));
+  if (parts.some((words) => words.length !== 2 || words.includes(''))) return null;
+  const names = parts.map(([name]) => name);
+  const twice = names.find((name, at) => names.indexOf(name) !== at);
+  if (twice !== undefined) refuseOption(option, text, `to name ${twice} only once`);
+  return parts as [string, string][];
+}
+
+function parsePriorities(flag: string, text: string): Record<string, unknown> {
+  const assignments =
+    parseAssignments(flag, text) ?? refuseOption(flag, text, 'to give nodes a number each, as in n1=2,n2=1');
+  return Object.fromEntries(assignments.map(([id, word]) => [id, parseNumber(flag, word) ?? word]));
+}
+
+/** Parses a time such as `40` or `1.5s` into milliseconds, or returns null. */
+export function parseMs(text: string): number | null {
+  return parseNumber('<ms>', text.trim());
+}
+
+/** Parses a range of times such as `150-300` or `30..40ms`, or returns null. */
+export function parseRange(text: string): { readonly minMs: number; readonly maxMs: number } | null {
+  const [, low, lowUnit, high, unit] =
+    /^([\d.]+?) ?([a-z]*) ?(?:[-–−‑:]|\.\.) ?([\d.]+) ?([a-z]*)$/iu.exec(text.trim()) ?? [];
+  const [minMs, maxMs] = [parseMs(`${low}${lowUnit || unit}`), parseMs(`${high}${unit}`)];
+  return minMs === null || maxMs === null || maxMs < minMs ? null : { minMs, maxMs };
 }
 
 /** Returns null if the text is not a number, or has a unit that this flag does not accept. */
@@ -62,6 +92,16 @@ function parseNumber(flag: string, text: string): number | null {
 }
 
 function refuseNumber(flag: string, text: string): never {
+  const range = parseRange(text);
+  if (range !== null && flag.startsWith('--election-timeout ')) {
+    const flags = `--election-timeout ${range.minMs} --election-jitter ${range.maxMs - range.minMs}`;
+    refuseOption(
+      flag,
+      text,
+      `to be one number (for this range, write ${flags}; the Raft paper's rules are --profile vanilla)`,
+    );
+  }
+  if (range !== null) refuseOption(flag, text, 'to be a number and not a range');
   const units = Object.keys(unitsOf[placeholderOf(flag)] ?? {}).join(', ');
   const rule = units === '' ? 'to be a number' : `to be a number with an optional unit (${units})`;
   return refuseOption(flag, text, /\d,\d/u.test(text) ? 'to be a number without a comma' : rule);

@@ -47,6 +47,12 @@ const policyTable = {
    * @default false
    */
   entriesLost: { type: 'switch', default: false, about: 'drop messages that carry log entries' },
+  /**
+   * Delivers delayed messages even if their sender crashes or exits meanwhile, as a real network does.
+   *
+   * @default false
+   */
+  outlivesSender: { type: 'switch', about: 'deliver delayed messages after their sender has exited' },
   /** Holds back some messages, so that later ones can overtake them. All other messages keep their order. */
   reordering: {
     type: 'group',

@@ -239,7 +239,8 @@ const coreTable = {
     type: 'custom',
     default: {} as Readonly<Record<string, number>>,
     defaultText: '0 for each',
-    about: 'leadership priority by voter id; the highest leads',
+    flag: '--priorities <priorities>',
+    about: 'leadership priority by voter id, e.g. n1=2,n2=1; the highest leads',
   },
   /** Turns single protocol features on or off. Each defaults to its value in `profile`. */
   rules: {
@@ -469,7 +470,8 @@ export const clusterTable = {
       `disk (flushed before every acknowledgement) or memory (up to ${memoryStoreMb} MB per node)` as string,
   },
   /**
-   * Folder for the disk stores. It is kept when the cluster stops, and a later cluster continues from it.
+   * Folder for the disk stores. It is kept when the cluster stops, and a later cluster continues from it. In
+   * an experiment, each cluster gets a new subfolder instead.
    *
    * @default null: a temporary folder that is removed when the cluster stops
    */

@@ -64,6 +64,22 @@ export function resolveDelay(option: string, delay: Delay): Delay {
   }
 }
 
+/** Returns the median of a delay, in ms. */
+export function medianDelayMs(delay: Delay): number {
+  switch (delay.type) {
+    case 'fixed':
+      return delay.ms;
+    case 'uniform':
+      return (delay.minMs + delay.maxMs) / 2;
+    case 'lognormal':
+      return delay.medianMs;
+    case 'longTailed':
+      return Math.min(delay.maxMs, delay.minMs * Math.SQRT2);
+    case 'sampled':
+      return delay.ms.toSorted((a, b) => a - b)[Math.floor(delay.ms.length / 2)] ?? 0;
+  }
+}
+
 /** Draws a delay in whole nanoseconds. A fixed delay does not advance `random`. */
 export function drawDelayNs(delay: Delay, random: RandomState): number {
   return Math.round(drawDelayMs(delay, random) * 1e6);

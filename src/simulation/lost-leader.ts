@@ -17,8 +17,9 @@ interface LostLeaderOptions extends Pick<
   WorldOptions,
   'core' | 'linkDelay' | 'storeDelay' | 'termStoreDelay'
 > {
-  /** The number of voters including the leader. At least 3. */
-  readonly voters: number;
+  /** The voters, with the leader first: a count or their ids. At least 3. */
+  readonly voters: number | readonly NodeId[];
+  readonly mailbox?: WorldOptions['mailbox'];
   /**
    * With `different`, each survivor has one more entry than the previous one, so that those with short logs
    * cannot win. Defaults to `equal`.
@@ -32,7 +33,7 @@ interface LostLeaderOptions extends Pick<
 }
 
 export class LostLeader {
-  readonly id: NodeId = asNodeId('n1');
+  readonly id: NodeId;
   /** The term of the crashed leader. */
   readonly term: Term = asTerm(1);
   readonly survivors: readonly NodeId[];
@@ -44,7 +45,11 @@ export class LostLeader {
   readonly #slotMs: number;
 
   constructor(options: LostLeaderOptions) {
-    const ids = Array.from({ length: options.voters }, (_, at) => internId(`n${at + 1}`));
+    const { voters } = options;
+    const names =
+      typeof voters === 'number' ? Array.from({ length: voters }, (_, at) => `n${at + 1}`) : voters;
+    const ids = names.map(internId);
+    this.id = ids[0] ?? asNodeId('n1');
     this.#options = options;
     this.#slotMs = learntSlotMs(options);
     this.#configuration = { voters: ids, oldVoters: null, learners: [] };
@@ -78,7 +83,7 @@ export class LostLeader {
         // Without the rule, send no exit notice, because a notice would drop the leader's last messages in
         // flight.
         exitNoticeDelayMs: core.rules.exitNotice ? exitNoticeDelayMs : never,
-        mailbox: { control: 1024, data: 1024 },
+        mailbox: this.#options.mailbox ?? { control: 1024, data: 1024 },
         disks: this.#disks,
       },
       observer,

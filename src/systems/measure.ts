@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { tmpdirVariable } from '../base/files.js';
 import type { CellOptions } from '../lab/run/cell.js';
 import { resolveCells, runCells, type ExperimentRun } from '../lab/run/experiment.js';
 import type { Cell } from '../lab/result/cell.js';
@@ -64,8 +65,15 @@ function cellOptionsOf({ system, cluster = {}, ...cell }: SystemOptions): CellOp
   if (process.platform === 'win32')
     refuseOption('system', system, 'to be left out on Windows, which has no signals');
   const { rules, adaptiveTimeout, ...others } = cluster;
+  if (cluster.dataDir !== undefined)
+    refuseOption(
+      'dataDir',
+      cluster.dataDir,
+      `to be left out with \`system\`, whose data is always temporary (set ${tmpdirVariable} to choose its disk)`,
+    );
   for (const [option, value] of Object.entries({ ...cell, ...others, ...rules, ...adaptiveTimeout }))
-    if (!shared.has(option)) refuseOption(option, value, 'to be left out with `system`');
+    if (!shared.has(option))
+      refuseOption(option, value, 'to be left out with `system`, which is measured as a black box');
   if (cluster.electionTimeoutMs === 'adaptive')
     refuseOption('electionTimeoutMs', 'adaptive', 'to be a number with `system`');
   // For a process, `crash` means the same as `kill`.

@@ -247,14 +247,18 @@ export class Router<
 
   /**
    * Delivers messages in one batch per receiver. A message is dropped if its sender or receiver has been
-   * disconnected in the meantime.
+   * disconnected in the meantime, unless the link's messages outlive their sender.
    */
   #deliver(routed: readonly Routed[]): void {
     const batches = new Map<C, Delivery[]>();
     for (const { link, delivery } of routed) {
       const to = this.#connected.get(link.to);
       const from = this.#connected.get(link.from);
-      if (to === undefined || from?.incarnation !== delivery.message.incarnation) {
+      const isSenderGone =
+        from === undefined
+          ? link.policy.outlivesSender !== true
+          : from.incarnation !== delivery.message.incarnation;
+      if (to === undefined || isSenderGone) {
         this.#meter.dropped.dead += 1;
       } else {
         this.#meter.routed += 1;

@@ -4,10 +4,10 @@
  */
 import { randomInt } from 'node:crypto';
 import { refuseOption } from '../../options/option-table.js';
-import { resolveClusterOptions, type ClusterOptions } from '../../options/cluster-options.js';
+import type { ClusterOptions } from '../../options/cluster-options.js';
 import type { Rules } from '../../raft/options.js';
 import { situations } from '../../simulation/situations.js';
-import type { CellOptions } from '../run/cell.js';
+import { resolveCell, type CellOptions } from '../run/cell.js';
 import { partOf, resolveCells, runWithPool, type ExperimentRun } from '../run/experiment.js';
 import { SimulationPool } from '../run/simulation-pool.js';
 import type { Cell } from '../result/cell.js';
@@ -71,7 +71,7 @@ export async function ablate(options: CellOptions = {}, run: ExperimentRun = {})
     refuseOption('rules.exitNotice', true, 'to be off in an ablation, which enables it in a case of its own');
   }
   const base: ClusterOptions = { electionJitterMs: 20, ...given, seed: given.seed ?? randomInt(2 ** 32) };
-  const { rules } = resolveClusterOptions({ ...base, rules: { ...base.rules, exitNotice: false } });
+  const { rules } = resolveCell({ ...options, engine, cluster: base }).cluster;
   // Skip variants that equal the cluster's own rules, because they would show no difference.
   const sides = Object.entries(variants).filter(([, changed]) =>
     (Object.keys(changed) as (keyof Rules)[]).some((name) => changed[name] !== rules[name]),

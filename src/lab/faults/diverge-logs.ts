@@ -3,9 +3,12 @@
  * three, two and one of its four followers, so only two followers have a log that can win an election.
  */
 import type { Cluster } from '../../cluster/cluster.js';
-import type { Delay } from '../../options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
+import { lastIndexOf } from '../../raft/log.js';
 import { drawBetween, type RandomState } from '../../raft/random.js';
+import type { SimulatedNode } from '../../simulation/node.js';
+import type { World } from '../../simulation/world.js';
+import type { InjectedSettings } from './injected-settings.js';
 import { statusOf, type Settled } from './settle.js';
 import { pause, within } from './waiting.js';
 
@@ -16,7 +19,8 @@ const replicationLimitMs = 10_000;
 
 /**
  * Proposes entries one at a time, each reaching one follower fewer. Heartbeats still reach all followers.
- * @param delay The link delay to keep while the links drop entries.
+ * The caller restores the leader's links afterwards.
+ * @param settings The link policies to keep while the links drop entries.
  * @returns False if the leader was replaced meanwhile.
  */
 export async function divergeLogs(
@@ -24,7 +28,7 @@ export async function divergeLogs(
   { leader, term }: Pick<Settled, 'leader' | 'term'>,
   random: RandomState,
   signal: AbortSignal,
-  delay: Delay | null = null,
+  settings?: InjectedSettings,
 ): Promise<boolean> {
   const followers = shuffle(
     cluster.options.voters.filter((id) => id !== leader),
@@ -45,7 +49,7 @@ export async function divergeLogs(
     }
   };
   for (const [at, behind] of followers.slice(0, -1).entries()) {
-    await cluster.setLink(leader, behind, { entriesLost: true, ...(delay === null ? {} : { delay }) });
+    await cluster.setLink(leader, behind, { ...settings?.link(leader, behind), entriesLost: true });
     // The last entry reaches no quorum, so its proposal never commits and must not be awaited.
     const proposed = cluster.node(leader).propose(at, { signal });
     proposed.catch(() => {});
@@ -53,6 +57,23 @@ export async function divergeLogs(
       return false;
   }
   return true;
+}
+
+/** Like {@link divergeLogs}, in virtual time. */
+export function simulateDivergence(world: World, leader: SimulatedNode, random: RandomState): boolean {
+  const followers = shuffle(
+    world.nodes.filter((node) => node !== leader).map(({ id }) => id),
+    random,
+  );
+  const before = lastIndexOf(leader.state.log);
+  const lengthOf = (id: NodeId): number => lastIndexOf(world.node(id).state.log) - before;
+  return followers.slice(0, -1).every((behind, at) => {
+    world.setLink(leader.id, behind, { entriesLost: true });
+    world.propose(leader.id, at);
+    return world.run(replicationLimitMs, () =>
+      followers.every((id, rank) => lengthOf(id) === Math.min(rank, at + 1)),
+    );
+  });
 }
 
 function shuffle(ids: readonly NodeId[], random: RandomState): NodeId[] {

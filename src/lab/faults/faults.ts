@@ -7,12 +7,12 @@ import { sharedNowMs } from '../../actor/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Direction } from '../../cluster/events.js';
-import type { Delay } from '../../options/delay.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { configurationInForce } from '../../raft/log.js';
 import type { World } from '../../simulation/world.js';
+import type { InjectedSettings } from './injected-settings.js';
 import { electionLimitMs } from './waiting.js';
 
 /** The fault names, as used by `--fault`. */
@@ -69,10 +69,7 @@ interface FaultDefinition {
    * it does.
    */
   readonly refusal?: (cluster: ResolvedClusterOptions) => string | false;
-  /**
-   * Set if the fault starts new nodes, which have no injected link or disk delays and are not reached by
-   * contention.
-   */
+  /** Set if the fault starts new nodes, which contention does not reach. */
   readonly bringsNodes?: true;
   /**
    * Set if the survivors can start from prepared logs, either to make them differ or to skip the first
@@ -84,8 +81,8 @@ interface FaultDefinition {
 interface FaultTarget {
   readonly cluster: Cluster;
   readonly leader: NodeId;
-  /** The delay to restore on the leader's links afterwards, or null for none. */
-  readonly linkDelay: Delay | null;
+  /** What was injected into the cluster before the fault. Undoing the fault restores it. */
+  readonly settings: InjectedSettings;
 }
 
 interface InjectedFault {
@@ -140,8 +137,12 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     about: 'remove the leader from the cluster; it is added back between elections',
     verb: 'is removed',
     leader: 'givesWay',
-    inject: async ({ cluster, leader }) => {
-      return { atMs: await remove(cluster, leader), end: () => addAgain(cluster, leader) };
+    inject: async ({ cluster, leader, settings }) => {
+      const end = async (): Promise<void> => {
+        await addAgain(cluster, leader);
+        await settings.restoreNode(leader);
+      };
+      return { atMs: await remove(cluster, leader), end };
     },
     simulate: simulateRemoveFault,
     bringsNodes: true,
@@ -264,21 +265,10 @@ async function addAgain(cluster: Cluster, id: NodeId): Promise<void> {
 }
 
 function isolateLeader(direction: Direction): (victim: FaultTarget) => Promise<InjectedFault> {
-  return async (victim) => {
-    return {
-      ...(await victim.cluster.isolate(victim.leader, { direction })),
-      end: () => restoreLinks(victim),
-    };
+  return async ({ cluster, leader, settings }) => {
+    const end = settings.saveLinks(leader);
+    return { ...(await cluster.isolate(leader, { direction })), end };
   };
-}
-
-/** Restores the links to and from the leader, including their configured delay. */
-async function restoreLinks({ cluster, leader, linkDelay }: FaultTarget): Promise<void> {
-  const policy = linkDelay === null ? {} : { delay: linkDelay };
-  const peers = cluster.nodeIds.filter((id) => id !== leader);
-  await Promise.all(
-    peers.flatMap((id) => [cluster.setLink(id, leader, policy), cluster.setLink(leader, id, policy)]),
-  );
 }
 
 async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFault> {

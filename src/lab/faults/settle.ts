@@ -3,6 +3,9 @@ import type { NodeStatus } from '../../actor/protocol.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { ElectorateError, fromWire } from '../../base/errors.js';
 import type { NodeId, Term } from '../../raft/brands.js';
+import { timedOut } from '../analysis/no-leader.js';
+import type { Cell } from '../result/cell.js';
+import { heartbeatsToLearnLinks, preferredLeader } from './network.js';
 import { pause, within } from './waiting.js';
 
 export interface Settled {
@@ -16,12 +19,32 @@ export interface Settled {
 const heartbeatsToSettle = 2;
 
 /**
+ * Like {@link settle}, with the leader that the case prefers. Its error also says why the case may be unable to
+ * keep a leader.
+ */
+export async function settleCase(cluster: Cluster, cell: Cell, signal: AbortSignal): Promise<Settled> {
+  const heartbeats = cell.regions === undefined ? heartbeatsToSettle : heartbeatsToLearnLinks;
+  try {
+    return await settle(cluster, signal, preferredLeader(cell), heartbeats);
+  } catch (error) {
+    const isTimeout = error instanceof ElectorateError && error.code === 'trialTimedOut' && !signal.aborted;
+    throw isTimeout ? timedOut(cell, error.message) : error;
+  }
+}
+
+/**
  * Resolves when all voters follow one leader in one term with equal logs, no restart wait is running, and
- * every voter has since acknowledged two heartbeats. Polls the nodes twice per heartbeat interval.
+ * every voter has since acknowledged two heartbeats. Polls the nodes twice per heartbeat interval. With
+ * priorities, that leader is the preferred one.
  * @throws {ElectorateError} `trialTimedOut`, with the state of each voter. Also throws the error of a failed
  * voter, or the signal's reason.
  */
-export async function settle(cluster: Cluster, signal: AbortSignal): Promise<Settled> {
+export async function settle(
+  cluster: Cluster,
+  signal: AbortSignal,
+  preferred: NodeId | null = preferredLeader({ cluster: cluster.options }),
+  heartbeats: number = heartbeatsToSettle,
+): Promise<Settled> {
   const { voters, heartbeatMs, electionTimeoutMs, electionJitterMs } = cluster.options;
   const limitMs = 10_000 + 50 * (electionTimeoutMs + electionJitterMs);
   let statuses: readonly NodeStatus[] = [];
@@ -30,14 +53,33 @@ export async function settle(cluster: Cluster, signal: AbortSignal): Promise<Set
       statuses = await statusOf(cluster, voters, limit);
       const steady = findSteadyState(voters, statuses);
       if (steady === null) await checkVoters(cluster);
-      if (steady === null || since === null || steady.leader !== since.leader || steady.term !== since.term)
+      if (steady !== null && preferred !== null && steady.leader !== preferred)
+        await tryTransfer(cluster, preferred, limit);
+      else if (
+        steady === null ||
+        since === null ||
+        steady.leader !== since.leader ||
+        steady.term !== since.term
+      )
         since = steady;
-      else if (steady.heartbeatsAnswered >= since.heartbeatsAnswered + heartbeatsToSettle) return steady;
+      else if (steady.heartbeatsAnswered >= since.heartbeatsAnswered + heartbeats) return steady;
     }
   });
   if (settled !== null) return { leader: settled.leader, term: settled.term, statuses };
   const what = `The cluster did not settle within ${limitMs} ms: ${describeVoters(voters, statuses)}`;
   throw new ElectorateError('trialTimedOut', what);
+}
+
+/**
+ * Moves leadership to the preferred node now. The leader would do so itself, but only after ten election
+ * timeouts. The caller repeats a transfer that failed.
+ */
+async function tryTransfer(cluster: Cluster, to: NodeId, signal: AbortSignal): Promise<void> {
+  try {
+    await cluster.transferLeadership(to, { signal });
+  } catch (error) {
+    if (signal.aborted || !(error instanceof ElectorateError)) throw error;
+  }
 }
 
 /**

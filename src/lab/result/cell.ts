@@ -1,6 +1,7 @@
 /** A cell (one benchmark case) as a result records it. */
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { Delay } from '../../options/delay.js';
+import type { NodeId } from '../../raft/brands.js';
 import type { ClientLoad } from '../faults/clients.js';
 import type { FaultName } from '../faults/faults.js';
 
@@ -44,8 +45,20 @@ export interface Cell {
   } | null;
   /** The clients that wrote during the elections, or null if there were none. */
   readonly clients: ClientLoad | null;
-  /** The one-way delay added to each message, or null for none. In a simulation it is the whole delay. */
+  /**
+   * The one-way delay added to each message, or null for none. In a simulation it is the whole delay. With
+   * `regions`, it applies only within a region.
+   */
   readonly linkDelay: Delay | null;
+  /** The probability that a message between two nodes is lost. Absent if the case does not set it. */
+  readonly linkLoss?: number | undefined;
+  /** The nodes of each region, by the region's name. Absent if the case has no regions. */
+  readonly regions?: Readonly<Record<string, readonly NodeId[]>> | undefined;
+  /**
+   * The one-way delay between regions: one for all pairs, or one for each pair, such as `eu-us`. A pair
+   * applies to both directions unless its reverse is also listed. Absent if the case has no regions.
+   */
+  readonly regionDelay?: Delay | Readonly<Record<string, Delay>> | undefined;
   /** The delay added to each durable write, or null for none. In a simulation it is the whole write time. */
   readonly storeDelay: Delay | null;
   /** The requested number of elections. Null if the case is limited by `durationMs` instead. */

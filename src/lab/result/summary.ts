@@ -16,6 +16,7 @@ import {
   type WonElection,
 } from './election.js';
 import { faults } from '../faults/faults.js';
+import { hasPlainLinks } from '../faults/network.js';
 import { idealElection, type IdealInput } from './ideal.js';
 import type { Cell } from './cell.js';
 import type { Calls, CallsSummary, CellResult, CellSummary, Costs } from './result.js';
@@ -110,10 +111,12 @@ function countMarks(elections: readonly Election[]): Partial<Record<Mark, number
 }
 
 /**
- * Whether the analytical model applies. It assumes a leader that stops sending, no contention, and no client
- * writes, which would act as extra heartbeats.
+ * Whether the analytical model applies. It assumes a leader that stops sending, no contention, equal links that
+ * lose nothing, and no client writes, which would act as extra heartbeats.
  */
-function hasIdeal({ fault, clients, contention }: Cell): boolean {
+function hasIdeal(cell: Cell): boolean {
+  const { fault, clients, contention } = cell;
+  if (!hasPlainLinks(cell)) return false;
   if (fault === null || clients !== null || (contention ?? 'none') !== 'none') return false;
   return faults[fault].leader === 'ended' || faults[fault].leader === 'silent';
 }

@@ -1,5 +1,6 @@
 /** The options of a cell (one benchmark case), and the checks for options that conflict. */
 import { isDeepStrictEqual } from 'node:util';
+import { isRecord } from '../../base/guards.js';
 import { checkNiceness } from '../../cluster/priority.js';
 import { checkNodes, readContention } from '../../contention/contentions.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../options/delay.js';
@@ -11,12 +12,16 @@ import {
   type ResolvedOptions,
 } from '../../options/option-table.js';
 import {
+  clusterOptionTable,
   resolveClusterOptions,
   type ClusterOptions,
   type ResolvedClusterOptions,
 } from '../../options/cluster-options.js';
 import { faultNames, faults, defaultFault } from '../faults/faults.js';
+import { preferredLeader } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';
+import { checkDataDir } from './data-folders.js';
+import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 
 const table = {
   /**
@@ -155,7 +160,8 @@ const table = {
   },
   /**
    * The one-way network delay between any two nodes, such as `{ type: 'uniform', minMs: 30, maxMs: 40 }`. On
-   * threads it is added to the real delay. Cannot be combined with `contention`.
+   * threads it is added to the real delay. With `regions`, it applies only within a region. Cannot be combined
+   * with `contention`.
    *
    * @default none on threads, a fixed 0.1 ms in a simulation
    */
@@ -165,6 +171,46 @@ const table = {
     defaultText: 'none; 0.1 in a simulation',
     flag: '--link-delay <delay>',
     about: 'one-way network delay between nodes in ms, e.g. 5 or uniform:30:40',
+  },
+  /**
+   * The probability that a message between two nodes is lost, from 0 to below 1. Each message is dropped
+   * independently, as a datagram would be. Cannot be combined with `contention`.
+   *
+   * @default 0
+   */
+  linkLoss: {
+    type: 'custom',
+    default: null as number | null,
+    defaultText: '0',
+    flag: '--link-loss <share>',
+    about: 'share of the messages between nodes that is lost, e.g. 1%',
+  },
+  /**
+   * The nodes of each region, as a count or a list of ids: `{ eu: 2, us: 2, asia: 1 }` or `{ eu: ['n1', 'n2'],
+   * us: ['n3'] }`. Counts take the nodes in order. The regions also set `cluster.nodes` if you omit it. Each
+   * fault hits the first voter with the highest of `cluster.priorities`. Needs `regionDelay`; cannot be combined
+   * with `contention`.
+   *
+   * @default null
+   */
+  regions: {
+    type: 'custom',
+    default: null as Readonly<Record<string, number | readonly string[]>> | null,
+    flag: '--regions <regions>',
+    about: 'nodes of each region, e.g. eu=2,us=2,asia=1 or eu=n1+n2,us=n3',
+  },
+  /**
+   * The one-way delay between regions, as a number of ms or in the form of `linkDelay`. Give one for all pairs,
+   * or one for each pair: `{ 'eu-us': 40, 'eu-asia': 110, 'us-asia': 70 }`. A pair applies to both directions
+   * unless its reverse is also listed. Needs `regions`.
+   *
+   * @default null
+   */
+  regionDelay: {
+    type: 'custom',
+    default: null as number | Delay | Readonly<Record<string, number | Delay>> | null,
+    flag: '--region-delay <delay>',
+    about: 'one-way delay between regions in ms, e.g. 40 or eu-us=40,eu-asia=110,us-asia=70',
   },
   /**
    * The delay of each durable write, in the same form as `linkDelay`. On threads it is added to the real
@@ -255,10 +301,11 @@ export interface CellOptions extends OptionsOf<typeof table> {}
  * @throws {ElectorateError} `invalidOption`
  */
 export function resolveCell(options: CellOptions): Cell {
+  checkNesting(options);
   const given = resolveOptions(table, options);
   const { name, engine, logs, recovery } = given;
   const contention = given.contention === null ? null : readContention(given.contention);
-  const cluster = resolveClusterOptions(withoutNotice(given.cluster));
+  const cluster = resolveClusterOptions(withoutNotice(withNodesOfRegions(given.cluster, given.regions)));
   const writes = given.writes
     ? {
         clients: given.clients ?? 64,
@@ -296,10 +343,20 @@ export function resolveCell(options: CellOptions): Cell {
     isContended: contention !== null,
   });
   if (why !== null) refuseOption(why.option, Reflect.get(given, why.option), `to be omitted ${why.where}`);
-  if (contention !== null) {
-    checkNodes(contention, [...cluster.voters, ...cluster.learners]);
-    if (cluster.dataDir !== null) refuseOption('dataDir', cluster.dataDir, 'to be omitted under contention');
-  }
+  if (contention !== null) checkNodes(contention, [...cluster.voters, ...cluster.learners]);
+  if (definition?.leader === 'none' && preferredLeader({ cluster }) !== null)
+    refuseOption(
+      'priorities',
+      cluster.priorities,
+      "to be omitted with the fault 'start', because priorities do not affect the first election",
+    );
+  if (contention !== null && cluster.keep)
+    refuseOption(
+      'keep',
+      true,
+      'to be omitted under contention, where only `dataDir` keeps the data of a run',
+    );
+  if (cluster.dataDir !== null) checkDataDir(cluster.dataDir);
   const isSimulated = engine === 'simulation';
   const hasRuns = contention !== null || writes !== null;
   const delayOf = (option: 'linkDelay' | 'storeDelay', simulatedMs: number): Delay | null => {
@@ -319,6 +376,7 @@ export function resolveCell(options: CellOptions): Cell {
         ? null
         : { count: given.clients ?? 0, intervalMs: given.clientIntervalMs ?? 10 },
     linkDelay: delayOf('linkDelay', 0.1),
+    ...resolveNetwork(given, cluster),
     storeDelay: delayOf('storeDelay', 0.2),
     elections:
       hasRuns || given.durationMs !== undefined ? null : (given.elections ?? (isSimulated ? 1000 : 60)),
@@ -327,6 +385,21 @@ export function resolveCell(options: CellOptions): Cell {
     recovery,
     cluster,
   };
+}
+
+/** Refuses a cluster option outside `cluster` and a case option inside it, and says where it belongs. */
+function checkNesting(options: unknown): void {
+  if (!isRecord(options)) return;
+  const { cluster = {} } = options;
+  if (!isRecord(cluster)) refuseOption('cluster', cluster, 'to be an object');
+  for (const [name, value] of Object.entries(options)) {
+    if (Object.hasOwn(clusterOptionTable, name))
+      refuseOption(name, value, `to be inside \`cluster\`, as in { cluster: { ${name}: … } }`);
+  }
+  for (const [name, value] of Object.entries(cluster)) {
+    if (name !== 'cluster' && Object.hasOwn(table, name))
+      refuseOption(name, value, `to be outside \`cluster\`, as in { ${name}: …, cluster: { … } }`);
+  }
 }
 
 function withoutNotice(cluster: ClusterOptions): ClusterOptions {
@@ -345,7 +418,7 @@ const defaultWritingMs = 2000;
 function checkWrites(
   { clients, valueBytes, perSecond = 0 }: NonNullable<Cell['writes']>,
   durationMs: number | undefined,
-  { maxValueBytes, dataDir, stateMachine }: ResolvedClusterOptions,
+  { maxValueBytes, stateMachine }: ResolvedClusterOptions,
 ): void {
   if (clients === 0) refuseOption('clients', clients, 'to be at least 1 with `writes`');
   const most = maxValueBytes - commandOverheadBytes;
@@ -365,7 +438,6 @@ function checkWrites(
       perSecond,
       `to be at most ${maxPerSecond} for this duration (a run makes at most ${maxCalls} requests)`,
     );
-  if (dataDir !== null) refuseOption('dataDir', dataDir, 'to be omitted with `writes`');
   if (stateMachine !== null)
     refuseOption('stateMachine', stateMachine, 'to be omitted with `writes`, which uses the built-in map');
 }
@@ -378,6 +450,7 @@ function findInapplicableOption(
   const { fault, isSimulated, isContended } = cell;
   const isStart = fault !== null && faults[fault].leader === 'none';
   const preparing = faultNames.filter((name) => faults[name].takesPreparedLogs);
+  const injected = ['linkDelay', 'linkLoss', 'regions', 'storeDelay'] as const;
   const rules: readonly (readonly [
     applies: boolean,
     where: string,
@@ -391,11 +464,20 @@ function findInapplicableOption(
     [!isContended && !given.writes, 'without `contention` or `writes`', ['runs']],
     [given.durationMs !== undefined, 'with `durationMs`', ['elections']],
     [!isContended, 'without `contention`', ['recovery']],
-    [isContended, 'under contention', ['elections', 'linkDelay', 'storeDelay']],
+    [isContended, 'under contention', ['elections', ...injected]],
+    [isContended && given.logs === 'different', 'under contention', ['logs']],
+    [
+      isGiven(given.clients) && given.logs === 'different',
+      'with `clients`, whose writes change the logs',
+      ['logs'],
+    ],
     [isSimulated, 'in a simulation', ['contention', 'writes', 'durationMs']],
     [isStart, "with the fault 'start'", ['clients']],
-    // The first election begins while the cluster starts, before any delay can be injected.
-    [isStart && !isSimulated, "with the fault 'start' on threads", ['linkDelay', 'storeDelay']],
+    [
+      isStart && !isSimulated,
+      "with the fault 'start' on threads, where the election begins before links and disks can be changed",
+      injected,
+    ],
     [
       !preparing.some((name) => name === fault) && given.logs === 'different',
       `with a fault other than '${preparing.join("' or '")}'`,
@@ -413,7 +495,7 @@ function isGiven(value: unknown): boolean {
   return value !== undefined && value !== null && value !== false && value !== 0;
 }
 
-/** Cluster options that concern threads, ports and files. They have no effect in a simulation. */
+/** Cluster options that concern threads, ports, files and state machines. They have no effect in a simulation. */
 const realClusterOptions = [
   'learners',
   'store',
@@ -426,13 +508,21 @@ const realClusterOptions = [
   'niceness',
   'restart',
   'voteLog',
+  'stateMachine',
+  'stateMachineTimeoutMs',
+  'snapshotAfter',
+  'maxValueBytes',
 ] as const satisfies readonly (keyof ResolvedClusterOptions)[];
 
 function checkSimulated(cluster: ResolvedClusterOptions): void {
   const defaults = resolveClusterOptions();
   for (const option of realClusterOptions) {
     if (!isDeepStrictEqual(cluster[option], defaults[option])) {
-      refuseOption(option, cluster[option], 'to be omitted in a simulation');
+      refuseOption(
+        option,
+        cluster[option],
+        'to be omitted in a simulation, which models only voters, links and write delays',
+      );
     }
   }
 }

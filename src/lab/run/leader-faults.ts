@@ -5,6 +5,7 @@ import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { faults, type FaultName } from '../faults/faults.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
+import { InjectedSettings } from '../faults/injected-settings.js';
 import { pause, pausePrecisely, within } from '../faults/waiting.js';
 
 const everyMs = 1_000;
@@ -26,6 +27,7 @@ export async function injectLeaderFaults(
   const { inject } = faults[fault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
   const random = createRandom(seed);
+  using settings = new InjectedSettings(cluster);
   const injected: InjectedLeaderFault[] = [];
   const leaderAfter = (afterTerm: number): Promise<Leader | null> =>
     within(electionTimeLimitMs, signal, (limit) => cluster.waitForLeader({ afterTerm, signal: limit }));
@@ -35,7 +37,7 @@ export async function injectLeaderFaults(
     const leader = await leaderAfter(0);
     if (leader !== null) {
       await pausePrecisely(drawBetween(random, 0, cluster.options.heartbeatMs), signal);
-      const { atMs, end } = await inject({ cluster, leader: leader.id, linkDelay: null });
+      const { atMs, end } = await inject({ cluster, leader: leader.id, settings });
       injected.push({ fault, leader: leader.id, atMs });
       await pause(minFaultMs, signal);
       // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there

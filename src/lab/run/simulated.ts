@@ -5,7 +5,6 @@
 import { causeOf, type Cause } from '../../actor/cause.js';
 import type { ActorEvent, EventStamp } from '../../actor/protocol.js';
 import { fixedDelay } from '../../options/delay.js';
-import { ElectorateError } from '../../base/errors.js';
 import { asTerm } from '../../raft/brands.js';
 import type { PersistEffect } from '../../raft/effects.js';
 import type { CoreEvent } from '../../raft/events.js';
@@ -17,10 +16,20 @@ import type { SimulatedNode } from '../../simulation/node.js';
 import { isSettled } from '../../simulation/settled.js';
 import type { WorldObserver } from '../../simulation/observer.js';
 import { World } from '../../simulation/world.js';
+import type { WorldOptions } from '../../simulation/world-options.js';
+import { timedOut } from '../analysis/no-leader.js';
 import { ElectionAnalysis, noCosts, type LeaderLoss } from '../analysis/analyse.js';
 import { isWon, type Election } from '../result/election.js';
 import type { Task } from './cell-log.js';
 import type { Job, SimulationPool } from './simulation-pool.js';
+import { simulateDivergence } from '../faults/diverge-logs.js';
+import {
+  delayBetween,
+  hasPlainLinks,
+  heartbeatsToLearnLinks,
+  pairsOf,
+  preferredLeader,
+} from '../faults/network.js';
 import { faults } from '../faults/faults.js';
 import type { KeptEvent } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
@@ -53,6 +62,7 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
   const random = createRandom(task.seed);
   const seeds = Array.from({ length: task.elections }, () => drawUint32(random));
   const simulate = simulationOf(cell);
+  checkHope(cell, seeds, (seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
   const work = { setting: { cell, run: task.run }, inputs: seeds };
   await pool.run(electionJob, work, task.signal, (election, seed) =>
     task.found({
@@ -69,6 +79,24 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
   );
 }
 
+/** A case is given up if this many elections in a row, from its start, elect no leader. */
+const hopelessAfter = 20;
+
+/**
+ * Gives up a case that elects nobody, because each such election is simulated up to its time limit.
+ * @throws {ElectorateError} `trialTimedOut`
+ */
+function checkHope(cell: Cell, seeds: readonly number[], hasWinner: (seed: number) => boolean): void {
+  // Figure 16, which has different logs, measures how often votes split for ever.
+  if (cell.logs === 'different' || seeds.length <= hopelessAfter) return;
+  if (seeds.slice(0, hopelessAfter).some(hasWinner)) return;
+  const limitMs = electionLimitMs(cell.cluster);
+  throw timedOut(
+    cell,
+    `None of the first ${hopelessAfter} simulated elections had a winner within ${limitMs} ms`,
+  );
+}
+
 interface ObservedElection {
   readonly analysis: ElectionAnalysis;
   readonly log: WorldLog;
@@ -81,18 +109,20 @@ function simulationOf(cell: Cell): (seed: number, log: WorldLog) => ObservedElec
   const { fault, clients, cluster, logs } = cell;
   const definition = fault === null ? null : faults[fault];
   if (definition?.simulate === null) return (seed, log) => simulateStart(cell, seed, log);
-  // An adaptive timeout needs the full simulation, because the leader learns the timeout only by running.
-  const adapts = cluster.adaptiveTimeout !== null && logs === 'equal';
-  if (!definition?.takesPreparedLogs || clients !== null || adapts)
-    return (seed, log) => simulateLoss(cell, seed, log);
+  // A prepared state has no history. An adaptive timeout is learnt and messages are lost before the fault, and
+  // only a running leader ranks its successors by priority.
+  const needsHistory =
+    clients !== null ||
+    cluster.adaptiveTimeout !== null ||
+    !hasPlainLinks(cell) ||
+    preferredLeader(cell) !== null;
+  if (!definition?.takesPreparedLogs || needsHistory) return (seed, log) => simulateLoss(cell, seed, log);
   const lost = new LostLeader({
-    voters: cluster.voters.length,
+    voters: cluster.voters,
+    mailbox: cluster.mailbox,
     logs,
     core: cluster,
     ...delaysOf(cell),
-    // Only figure 16 uses different logs. In its model, a write that only adopts a term takes no time, so
-    // that without jitter the same candidates collide forever.
-    ...(logs === 'different' ? { termStoreDelay: fixedDelay(0) } : {}),
     exitNoticeDelayMs,
   });
   const { id: leader, term, survivors } = lost;
@@ -129,7 +159,13 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
     replied: (_node, requestId, outcome) => clients?.replied(requestId, outcome),
   });
   const leader = settledLeader(world, cell, random);
+  const startOver = (): ObservedElection => simulateLoss(cell, drawUint32(random), new WorldLog(log.isFull));
   log.forget();
+  if (cell.logs === 'different') {
+    if (!simulateDivergence(world, leader, random)) return startOver();
+    // As on threads, one more heartbeat reaches all followers.
+    world.run(cluster.heartbeatMs);
+  }
   if (load !== null) {
     // Start the clients only after the cluster is stable, because logs are never equal while clients write.
     const times = { delay: delaysOf(cell).linkDelay, exitMs: exitNoticeDelayMs };
@@ -138,7 +174,7 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
   }
   (clients ?? world).run(drawBetween(random, 0, cluster.heartbeatMs));
   // As on threads, start over if the leader changed before the fault could be injected.
-  if (leader !== world.leader()) return simulateLoss(cell, drawUint32(random), new WorldLog(log.isFull));
+  if (leader !== world.leader()) return startOver();
   const term = leader.state.currentTerm;
   const survivors = cluster.voters.filter((id) => id !== leader.id);
   inject(world, leader.id, clients ?? world);
@@ -152,27 +188,35 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
 }
 
 /**
- * Runs the world until a leader has stayed stable for three heartbeats. Retries if another leader takes over
- * in that time.
+ * Runs the world until a leader has stayed stable for three heartbeats, or has learnt the links between
+ * regions. Retries if another leader takes over in that time. As on threads, a preferred leader gets the
+ * leadership by a transfer.
  * @throws {ElectorateError} `trialTimedOut`. With some delays and timeouts, no leader is elected or none
  * lasts.
  */
 function settledLeader(world: World, cell: Cell, random: RandomState): SimulatedNode {
   const limitMs = electionLimitMs(cell.cluster);
+  const preferred = preferredLeader(cell);
+  const heartbeats = cell.regions === undefined ? 3 : heartbeatsToLearnLinks;
   while (world.nowMs < limitMs) {
     runUntil(world, cell, () => isSettled(world));
     const leader = world.leader();
-    world.run(3 * cell.cluster.heartbeatMs + drawBetween(random, 0, cell.cluster.heartbeatMs));
+    if (leader !== undefined && preferred !== null && leader.id !== preferred) {
+      world.transfer(leader.id, preferred);
+      world.run(leader.state.timeoutMs, () => world.leader() !== leader);
+      continue;
+    }
+    world.run(heartbeats * cell.cluster.heartbeatMs + drawBetween(random, 0, cell.cluster.heartbeatMs));
     if (leader !== undefined && leader === world.leader() && isSettled(world)) return leader;
   }
-  const what = `The simulated cluster did not settle within ${limitMs} ms. Check that the election timeout is well above the link and store delays.`;
-  throw new ElectorateError('trialTimedOut', what);
+  const advice = 'Check that the election timeout is well above the link and store delays.';
+  throw timedOut(cell, `The simulated cluster did not settle within ${limitMs} ms`, advice);
 }
 
 /** Creates a simulated cluster with the options of a cell. All nodes start at time 0. */
 export function createWorld(cell: Cell, seed: number, observer: WorldObserver): World {
   const { voters, rules, mailbox } = cell.cluster;
-  return new World(
+  const world = new World(
     {
       seed,
       configuration: { voters: voters.map(internId), oldVoters: null, learners: [] },
@@ -183,14 +227,23 @@ export function createWorld(cell: Cell, seed: number, observer: WorldObserver): 
     },
     observer,
   );
+  if (hasPlainLinks(cell)) return world;
+  for (const [from, to] of pairsOf(voters)) {
+    const delay = delayBetween(cell, from, to) ?? world.options.linkDelay;
+    world.setLink(from, to, { delay, loss: cell.linkLoss ?? 0 });
+  }
+  return world;
 }
 
-function delaysOf({ linkDelay, storeDelay }: Pick<Cell, 'linkDelay' | 'storeDelay'>): {
-  readonly linkDelay: NonNullable<Cell['linkDelay']>;
-  readonly storeDelay: NonNullable<Cell['storeDelay']>;
-} {
+function delaysOf({
+  linkDelay,
+  storeDelay,
+  logs,
+}: Cell): Pick<WorldOptions, 'linkDelay' | 'storeDelay' | 'termStoreDelay'> {
   invariant(linkDelay !== null && storeDelay !== null, 'a simulated case has a link delay and a store delay');
-  return { linkDelay, storeDelay };
+  // Only figure 16 uses different logs. In its model, a write that only adopts a term takes no time, so that
+  // without jitter the same candidates collide forever.
+  return { linkDelay, storeDelay, ...(logs === 'different' ? { termStoreDelay: fixedDelay(0) } : {}) };
 }
 
 /**

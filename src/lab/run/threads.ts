@@ -26,7 +26,10 @@ import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-p
 import { divergeLogs } from '../faults/diverge-logs.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
-import { settle, statusOf, type Settled } from '../faults/settle.js';
+import { InjectedSettings } from '../faults/injected-settings.js';
+import { heartbeatsToLearnLinks } from '../faults/network.js';
+import { freshSubfolder } from './data-folders.js';
+import { settleCase, statusOf, type Settled } from '../faults/settle.js';
 import { timelineOf } from '../analysis/timeline.js';
 import { electionLimitMs, pause, within } from '../faults/waiting.js';
 import type { WatchedRun } from '../analysis/watched-run.js';
@@ -51,15 +54,15 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
     signal: task.signal,
     onEvent: (event) => recorder.see(event),
   });
+  using settings = new InjectedSettings(cluster);
   task.began(cluster);
   const random = createRandom(task.seed);
-  const context = { cluster, monitor, beganMs, random };
+  const context = { cluster, settings, monitor, beganMs, random };
   let heartbeatPhase = drawBetween(random, 0, 1);
-  await setDelays(cluster, cell);
-  // The leader was elected before the links were slowed, and needs about twenty responses to learn their new
-  // delay.
-  if (cell.linkDelay !== null) await pause(12 * cell.cluster.heartbeatMs, task.signal);
-  let settled = await settle(cluster, task.signal);
+  await settings.addCase(cell);
+  // The leader was elected before the links were slowed, and has yet to learn their new delay.
+  if (cell.linkDelay !== null) await pause(heartbeatsToLearnLinks * cell.cluster.heartbeatMs, task.signal);
+  let settled = await settleCase(cluster, cell, task.signal);
   reportFalseElections(recorder, task, context, null);
   for (let found = 0; found < task.elections && (found === 0 || !task.isOver());) {
     recorder = new Recorder();
@@ -68,7 +71,7 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
     // If the leader had just been replaced, the fault caused no election and is repeated.
     if (wasInjected) found += 1;
     const { leader: id, term } = settled;
-    settled = await settle(cluster, task.signal);
+    settled = await settleCase(cluster, cell, task.signal);
     reportFalseElections(recorder, task, context, wasInjected ? null : { id, term });
   }
 }
@@ -107,7 +110,10 @@ function reportFalseElections(
   }
 }
 
-/** Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. */
+/**
+ * Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. Each
+ * call names a new subfolder of `dataDir`, so that no cluster continues from the data of another.
+ */
 export function optionsToStart(
   { voters, adaptiveTimeout, dataDir, restart, ...same }: ResolvedClusterOptions,
   seed: number,
@@ -117,7 +123,7 @@ export function optionsToStart(
     nodes: voters,
     electionTimeoutMs: adaptiveTimeout === null ? same.electionTimeoutMs : 'adaptive',
     adaptiveTimeout: adaptiveTimeout ?? undefined,
-    dataDir: dataDir ?? undefined,
+    dataDir: dataDir === null ? undefined : freshSubfolder(dataDir),
     restart: restart ?? false,
     seed,
   };
@@ -155,6 +161,7 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
 
 interface RunContext {
   readonly cluster: Cluster;
+  readonly settings: InjectedSettings;
   readonly monitor: StallMonitor;
   readonly beganMs: number;
   readonly random: RandomState;
@@ -171,7 +178,7 @@ async function loseLeader(
   context: RunContext & { readonly recorder: Recorder; readonly heartbeatPhase: number },
   { leader, term, statuses }: Settled,
 ): Promise<boolean> {
-  const { cluster, monitor, beganMs, random, recorder, heartbeatPhase } = context;
+  const { cluster, settings, monitor, beganMs, random, recorder, heartbeatPhase } = context;
   const { signal } = task;
   const { voters, heartbeatMs } = cluster.options;
   const survivors = voters.filter((id) => id !== leader);
@@ -180,8 +187,9 @@ async function loseLeader(
   const firstWrite = async (limit: AbortSignal): Promise<unknown> => clients?.first(0, 0, limit);
   await within(electionLimitMs(cluster.options), signal, firstWrite);
   const hasDivergentLogs = cell.logs === 'different';
-  if (hasDivergentLogs && !(await divergeLogs(cluster, { leader, term }, random, signal, cell.linkDelay))) {
-    await setDelays(cluster, cell);
+  const restoreLinks = settings.saveLinks(leader);
+  if (hasDivergentLogs && !(await divergeLogs(cluster, { leader, term }, random, signal, settings))) {
+    await restoreLinks();
     return false;
   }
   // With divergent logs, followers that got the last entries heard from the leader later than the others.
@@ -194,9 +202,9 @@ async function loseLeader(
   const before = await cluster.status();
   await monitor.longestMs();
   const ownLateness = watchThisThread();
-  const { inject, bringsNodes } = faults[cell.fault ?? defaultFault];
+  const { inject } = faults[cell.fault ?? defaultFault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
-  const { atMs, end } = await inject({ cluster, leader, linkDelay: cell.linkDelay });
+  const { atMs, end } = await inject({ cluster, leader, settings });
   const loss: LeaderLoss = { fault: cell.fault, leader, term, atMs, survivors };
   const analysis = await follow(loss, recorder, cluster, signal);
   const host = await monitor.longestMs();
@@ -210,7 +218,7 @@ async function loseLeader(
   const survivor = longestStallMs(statuses, await statusOf(cluster, survivors, signal));
   const observer = ownLateness();
   await end();
-  if (hasDivergentLogs || bringsNodes) await setDelays(cluster, cell);
+  if (hasDivergentLogs) await restoreLinks();
   if (analysis.wasTooLate) return false;
   deliver(analysis, recorder, task, {
     run: task.run,
@@ -253,21 +261,6 @@ function deliver(analysis: ElectionAnalysis, recorder: Recorder, { found }: Task
     costs: () => analysis.costs,
     timeline: () => timelineOf(analysis.loss, events),
   });
-}
-
-/** Sets the link and disk delays of the cell, replacing any earlier settings. */
-export async function setDelays(cluster: Cluster, { linkDelay, storeDelay, logs }: Cell): Promise<void> {
-  const ids = cluster.nodeIds;
-  if (storeDelay !== null) {
-    // With different logs, follow figure 16: writes of votes and entries are delayed, but writes of only a
-    // term are not.
-    const termsToo = logs === 'equal';
-    await Promise.all(ids.map((id) => cluster.slowDisk(id, storeDelay, { termsToo })));
-  }
-  if (linkDelay === null && logs === 'equal') return;
-  const policy = linkDelay === null ? {} : { delay: linkDelay };
-  const pairs = ids.flatMap((from) => ids.filter((to) => to !== from).map((to) => [from, to] as const));
-  await Promise.all(pairs.map(([from, to]) => cluster.setLink(from, to, policy)));
 }
 
 /**

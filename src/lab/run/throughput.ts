@@ -5,16 +5,17 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { timerSlackMs } from '../../actor/timer-resolution.js';
 import { Cluster } from '../../cluster/cluster.js';
-import { ElectorateError } from '../../base/errors.js';
 import type ReplicatedMap from '../../machine/map.js';
 import { invariant } from '../../raft/invariant.js';
+import { timedOut } from '../analysis/no-leader.js';
 import type { Task } from './cell-log.js';
 import { faults } from '../faults/faults.js';
 import type { Cell } from '../result/cell.js';
 import type { Calls, Throughput } from '../result/result.js';
-import { settle } from '../faults/settle.js';
+import { InjectedSettings } from '../faults/injected-settings.js';
+import { settleCase } from '../faults/settle.js';
 import { summarize } from '../result/statistics.js';
-import { optionsToStart, setDelays } from './threads.js';
+import { optionsToStart } from './threads.js';
 import { electionLimitMs, pause, within } from '../faults/waiting.js';
 
 /** The warm-up time, during which V8 still compiles the hot paths. */
@@ -33,25 +34,31 @@ export async function measureThroughput(
   const stateMachine = new URL('../../machine/map.js', import.meta.url);
   const options = { ...optionsToStart(cell.cluster, seed), stateMachine };
   await using cluster = await Cluster.start(options, { signal });
+  using settings = new InjectedSettings(cluster);
   began(cluster);
   const limitMs = 4 * (warmUpMs + (cell.durationMs ?? 0)) + 2 * electionLimitMs(cluster.options);
   // Requests get no abort signal, because that would slow them down. Pending ones end when the cluster stops.
   const measured = await within(limitMs, signal, (limit) =>
-    Promise.race([measure(cluster, cell, limit), untilAborted(limit)]),
+    Promise.race([measure(cluster, settings, cell, limit), untilAborted(limit)]),
   );
   if (measured === null)
-    throw new ElectorateError(
-      'trialTimedOut',
+    throw timedOut(
+      cell,
       `The throughput run timed out: not all writes and reads completed within ${limitMs} ms`,
     );
   wrote({ run, ...measured });
 }
 
-async function measure(cluster: Cluster, cell: Cell, signal: AbortSignal): Promise<Omit<Throughput, 'run'>> {
-  const { writes, durationMs, fault, linkDelay } = cell;
+async function measure(
+  cluster: Cluster,
+  settings: InjectedSettings,
+  cell: Cell,
+  signal: AbortSignal,
+): Promise<Omit<Throughput, 'run'>> {
+  const { writes, durationMs, fault } = cell;
   invariant(writes !== null && durationMs !== null, 'a throughput case has `writes` and a duration');
-  await setDelays(cluster, cell);
-  const { term } = await settle(cluster, signal);
+  await settings.addCase(cell);
+  const { term } = await settleCase(cluster, cell, signal);
   const map = cluster as Cluster<unknown> as Cluster<ReplicatedMap<string>>;
   const to = 'x'.repeat(writes.valueBytes);
   const { clients, perSecond } = writes;
@@ -70,7 +77,7 @@ async function measure(cluster: Cluster, cell: Cell, signal: AbortSignal): Promi
     const { inject } = faults[fault];
     invariant(inject !== null, 'the fault can be injected into a running cluster');
     const { id: leader } = await cluster.waitForLeader({ signal });
-    const { end } = await inject({ cluster, leader, linkDelay });
+    const { end } = await inject({ cluster, leader, settings });
     // Keep writing for half the duration after the fault, however long the injection took.
     isWritten = after(durationMs / 2);
     await writing;

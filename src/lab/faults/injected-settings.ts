@@ -1,0 +1,143 @@
+/**
+ * Tracks the link policies, slow disks and load that are injected into a cluster, whether by the case or by a
+ * script's `onCluster`. A cluster has no method that returns them, so they are read from its events.
+ */
+import { setImmediate } from 'node:timers/promises';
+import type { Burden, WriteDelay } from '../../actor/burden.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { ClusterEvent } from '../../cluster/events.js';
+import type { LinkPolicy } from '../../cluster/link.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Cell } from '../result/cell.js';
+import { delayBetween, pairsOf } from './network.js';
+
+/** Ends the wait for a script that never stops changing settings. */
+const maxCatchUpRounds = 1000;
+
+/** Knows the settings that were injected since its construction. */
+export class InjectedSettings implements Disposable {
+  readonly #cluster: Cluster;
+  readonly #links = new Map<string, LinkPolicy>();
+  readonly #disks = new Map<NodeId | null, WriteDelay>();
+  readonly #burdens = new Map<NodeId | null, readonly Burden[]>();
+  readonly #unsubscribe: () => void;
+  #changes = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#unsubscribe = cluster.subscribe((event) => this.#see(event));
+  }
+
+  /** Returns the current policy of one direction of a link. */
+  link(from: NodeId, to: NodeId): LinkPolicy {
+    return this.#links.get(`${from} ${to}`) ?? {};
+  }
+
+  /** Injects the network and the write delay of a case. Settings that the case does not mention remain. */
+  async addCase(cell: Cell): Promise<void> {
+    const cluster = this.#cluster;
+    const { storeDelay, linkLoss = 0, logs, regions, fault } = cell;
+    await this.#catchUp();
+    // With different logs, follow figure 16: writes of votes and entries are delayed, but writes of only a
+    // term are not.
+    const termsToo = logs === 'equal';
+    if (storeDelay !== null)
+      await Promise.all(cluster.nodeIds.map((id) => cluster.slowDisk(id, storeDelay, { termsToo })));
+    // As in the simulation, a leader's last heartbeats still reach other regions, and a removed leader's last
+    // message still reaches its successor. An exit notice voids such messages in both engines.
+    const outlivesSender = (regions !== undefined || fault === 'remove') && !cell.cluster.rules.exitNotice;
+    await Promise.all(
+      pairsOf(cluster.nodeIds).map(async ([from, to]) => {
+        const delay = delayBetween(cell, from, to);
+        if (delay === null && linkLoss === 0) return;
+        await cluster.setLink(from, to, {
+          ...this.link(from, to),
+          ...(delay === null ? {} : { delay }),
+          ...(linkLoss === 0 ? {} : { loss: linkLoss }),
+          ...(outlivesSender ? { outlivesSender } : {}),
+        });
+      }),
+    );
+    await this.#catchUp();
+  }
+
+  /** Returns a function that gives the links from and to a node the policies that they have now. */
+  saveLinks(id: NodeId): () => Promise<void> {
+    const saved = this.#pairsWith(id).map(([from, to]) => [from, to, this.link(from, to)] as const);
+    return async () => {
+      await Promise.all(saved.map((link) => this.#cluster.setLink(...link)));
+      await this.#eventsSoFar();
+    };
+  }
+
+  /** Gives a node that was removed and added again its slow disk and its load. Its links were kept. */
+  async restoreNode(id: NodeId): Promise<void> {
+    const disk = this.#disks.get(id);
+    if (disk !== undefined) await this.#cluster.slowDisk(id, disk.delay, { termsToo: disk.termsToo });
+    await Promise.all((this.#burdens.get(id) ?? []).map((burden) => this.#cluster.burden(id, burden)));
+  }
+
+  [Symbol.dispose](): void {
+    this.#unsubscribe();
+  }
+
+  /** Waits until a script has made its settings. `onCluster` is not awaited, and may make them one by one. */
+  async #catchUp(): Promise<void> {
+    for (let round = 0, known = -1; known !== this.#changes && round < maxCatchUpRounds; round += 1) {
+      known = this.#changes;
+      await this.#eventsSoFar();
+    }
+  }
+
+  /** Waits for the events of all calls so far. They arrive on another port, at most one loop turn after a response. */
+  async #eventsSoFar(): Promise<void> {
+    await this.#cluster.status();
+    await setImmediate();
+    await setImmediate();
+  }
+
+  #see(event: ClusterEvent): void {
+    switch (event.type) {
+      case 'linkSet':
+        this.#links.set(`${event.from} ${event.to}`, event.policy);
+        break;
+      case 'linkCut':
+        this.#setCut(event.from, event.to, true);
+        if (!event.oneWay) this.#setCut(event.to, event.from, true);
+        break;
+      case 'isolated':
+        for (const [from, to] of this.#pairsWith(event.node))
+          if (event.direction !== (from === event.node ? 'in' : 'out')) this.#setCut(from, to, true);
+        break;
+      case 'partitioned': {
+        const groupOf = (id: NodeId): number => event.groups.findIndex((group) => group.includes(id));
+        for (const [from, to] of pairsOf(this.#cluster.nodeIds))
+          this.#setCut(from, to, groupOf(from) !== groupOf(to));
+        break;
+      }
+      case 'diskSlowed':
+        this.#disks.set(event.node, event.delay);
+        break;
+      case 'burdened': {
+        const { node, burden } = event;
+        const others = (this.#burdens.get(node) ?? []).filter(({ type }) => type !== burden?.type);
+        this.#burdens.set(node, burden === null ? [] : [...others, burden]);
+        break;
+      }
+      case 'healed':
+        for (const settings of [this.#links, this.#disks, this.#burdens]) settings.clear();
+        break;
+      default:
+        return;
+    }
+    this.#changes += 1;
+  }
+
+  #setCut(from: NodeId, to: NodeId, cut: boolean): void {
+    this.#links.set(`${from} ${to}`, { ...this.link(from, to), cut });
+  }
+
+  #pairsWith(id: NodeId | null): (readonly [NodeId, NodeId])[] {
+    return pairsOf(this.#cluster.nodeIds).filter(([from, to]) => from === id || to === id);
+  }
+}

@@ -1,0 +1,50 @@
+/** The network of a benchmark case: the delay and the loss of each link. Both engines read it from here. */
+import type { Delay } from '../../options/delay.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Cell } from '../result/cell.js';
+
+/** Returns every ordered pair of different nodes, that is, both directions of every link. */
+export function pairsOf<T>(ids: readonly T[]): (readonly [from: T, to: T])[] {
+  return ids.flatMap((from) => ids.filter((to) => to !== from).map((to) => [from, to] as const));
+}
+
+/** Returns the one-way delay from one node to another, or null if the case adds none. */
+export function delayBetween(
+  { linkDelay, regions = {}, regionDelay }: Cell,
+  from: NodeId,
+  to: NodeId,
+): Delay | null {
+  const [here, there] = [from, to].map((id) =>
+    Object.keys(regions).find((name) => regions[name]?.includes(id)),
+  );
+  if (regionDelay === undefined || here === there) return linkDelay;
+  if (isOneDelay(regionDelay)) return regionDelay;
+  return regionDelay[`${here}-${there}`] ?? regionDelay[`${there}-${here}`] ?? null;
+}
+
+/** Whether one delay applies between all regions. The name of a pair contains a hyphen, so it is never `type`. */
+export function isOneDelay(delay: NonNullable<Cell['regionDelay']>): delay is Delay {
+  return 'type' in delay;
+}
+
+/** Whether all links have the same delay and lose no message. */
+export function hasPlainLinks({ linkLoss = 0, regions }: Cell): boolean {
+  return linkLoss === 0 && regions === undefined;
+}
+
+/**
+ * Returns the node that must lead before each fault: the first voter with the highest priority. Returns null
+ * if all voters are alike, so that it does not matter which one fails.
+ */
+export function preferredLeader({ cluster, regions }: Pick<Cell, 'cluster' | 'regions'>): NodeId | null {
+  const given = new Map(Object.entries(cluster.priorities));
+  const priorities = cluster.voters.map((id) => given.get(id) ?? 0);
+  if (regions === undefined && new Set(priorities).size === 1) return null;
+  return cluster.voters[priorities.indexOf(Math.max(...priorities))] ?? null;
+}
+
+/**
+ * The number of heartbeats in which a leader learns the round trip of slow links, which sets the distance
+ * between its successors.
+ */
+export const heartbeatsToLearnLinks = 12;
