@@ -62,7 +62,6 @@ test('options that have no effect or conflict are rejected by name', (t) => {
     ['contention', { contention: 'nun' }],
     ['contention', { contention: 'hog:1/2@n9' }],
     ['contention', { engine: 'simulation', contention: 'none' }],
-    ['dataDir', { contention: 'none', cluster: { dataDir: 'x' } }],
     ['nodes', { cluster: { nodes: 2 } }],
     ['election', { election: 5 }],
     ['valueBytes', { valueBytes: 10 }],
@@ -78,7 +77,6 @@ test('options that have no effect or conflict are rejected by name', (t) => {
     ['contention', { writes: true, contention: 'none' }],
     ['valueBytes', { writes: true, valueBytes: 1000, cluster: { maxValueBytes: 1000 } }],
     ['durationMs', { writes: true, durationMs: 60_001 }],
-    ['dataDir', { writes: true, cluster: { dataDir: 'x' } }],
     ['stateMachine', { writes: true, cluster: { stateMachine: 'file:///x.js' } }],
     ['nodes', { writes: true, fault: 'crash', cluster: { nodes: 2 } }],
     ...Object.entries({
@@ -103,12 +101,10 @@ test('options that have no effect or conflict are rejected by name', (t) => {
   t.notThrows(() => resolveCell({ engine: 'simulation', cluster: usual }));
 });
 
-test('an invalid case, or one directory for all cases, is rejected before anything is measured', async (t) => {
+test('an invalid case is rejected before anything is measured', async (t) => {
   let begun = false;
   for (const [option, cells] of [
     ['nodes', [{ elections: 1 }, { cluster: { nodes: 2 } }]],
-    ['dataDir', [{ cluster: { dataDir: 'x' } }, {}]],
-    ['keep', [{ cluster: { keep: true } }, {}]],
     ['writes', [{ writes: true }, {}]],
     ['cells', []],
     ['cells', {} as []],
