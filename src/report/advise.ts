@@ -22,13 +22,15 @@ export function adviceReport(result: Result): Report {
   const { electionTimeoutMs, heartbeatMs, predicted } = advice;
   // Leave out the cases that measured message and write latency, because they ran with other timeouts.
   const advised = cells.filter(({ cell }) => cell.cluster.electionTimeoutMs === electionTimeoutMs);
-  const where =
-    advice.given.length === 0 ? 'Recommended for this machine' : 'Recommended for the given values';
+  const contention = cells.map(({ cell }) => cell.contention ?? 'none').find((text) => text !== 'none');
+  const subject = advice.given.length === 0 ? 'this machine' : 'the given values';
+  const where = `Recommended for ${subject}${contention === undefined ? '' : ` under ${contention}`}`;
   return {
     title,
     cells,
     blocks: [
       ...warnings(result),
+      ...idleLoadWarning(cells),
       say(
         `${where}: election timeout ${electionTimeoutMs} ms, heartbeat ${heartbeatMs} ms. Expected election latency: ${inMs(predicted.meanMs)}.`,
         'answer',
@@ -41,11 +43,20 @@ export function adviceReport(result: Result): Report {
       },
       { type: 'facts', facts: settingsForOtherRafts(advice) },
       { type: 'heading', text: 'Basis of the recommendation' },
-      { type: 'facts', facts: reasonsOf(advice) },
+      { type: 'facts', facts: reasonsOf(advice, cells) },
       ...onPage(...cellCurves(advised)),
       ...conditions(result),
     ],
   };
+}
+
+/** Warns if the load did not take effect while the stalls were measured, so that the advice may not cover it. */
+function idleLoadWarning(cells: Result['cells']): Block[] {
+  const { cell, runs = [] } = cells.find((each) => each.cell.name === 'stalls') ?? {};
+  const idle = runs.find(({ exerted }) => !exerted);
+  if (idle === undefined) return [];
+  const text = `The contention ${cell?.contention} did not fully take effect, so these timeouts may be too short for a load that does: ${idle.evidence}.`;
+  return [say(text, 'warning')];
 }
 
 function verdictOf(
@@ -54,7 +65,13 @@ function verdictOf(
 ): Block {
   const trial = cells.find(({ cell }) => cell.name === 'tried');
   const count = trial?.summary.electedMs?.count ?? 0;
-  const where = trial?.cell.engine === 'simulation' ? 'in virtual time' : 'on this machine';
+  const load = trial?.cell.contention ?? null;
+  const where =
+    trial?.cell.engine === 'simulation'
+      ? 'in virtual time'
+      : load === null
+        ? 'on this machine'
+        : `under ${load}`;
   const tried = `Tested ${where} with ${counted(count, 'election')}`;
   if (holds && count >= minElectionsToValidate)
     return say(
@@ -125,7 +142,8 @@ function settingsForOtherRafts({ electionTimeoutMs, electionJitterMs, heartbeatM
   ];
 }
 
-function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
+function reasonsOf(advice: NonNullable<Result['advice']>, cells: Result['cells']): Facts {
+  const watchedMs = cells.find(({ cell }) => cell.name === 'stalls')?.runs[0]?.durationMs;
   const { expected, given, predicted, electionTimeoutMs, heartbeatMs } = advice;
   const { costs, wishes, leastTimeoutMs } = advice.basis;
   const { delayMs, writeMs, stalls } = costs;
@@ -138,7 +156,7 @@ function reasonsOf(advice: NonNullable<Result['advice']>): Facts {
       'thread stalls',
       stalls === null
         ? `up to ${inMs(wishes.toleratedStallMs)}, given`
-        : `${stalls.lengthsMs.length === 0 ? `none above ${inMs(stalls.leastMs)}` : `up to ${inMs(Math.max(...stalls.lengthsMs))}`} in ${Number((stalls.watchedMs / wishes.nodes / 1000).toFixed(1))} s, measured`,
+        : `${stalls.lengthsMs.length === 0 ? `none above ${inMs(stalls.leastMs)}` : `up to ${inMs(Math.max(...stalls.lengthsMs))}`} in ${Number(((watchedMs ?? stalls.watchedMs / wishes.nodes) / 1000).toFixed(1))} s, measured`,
     ],
     [
       'election timeout',

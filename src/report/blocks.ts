@@ -4,6 +4,7 @@
  */
 import type { BlameCause, Election, Phases } from '../lab/result/election.js';
 import type { CellResult } from '../lab/result/result.js';
+import type { Run, RunSeries } from '../lab/result/run.js';
 import type { Summary } from '../lab/result/statistics.js';
 
 /** A report. The headline is the first block, unless a warning must be read before it. */
@@ -67,6 +68,32 @@ export type Chart = {
           readonly y: number;
           readonly high: number;
           readonly text: string;
+        }[];
+      }[];
+    }
+  /** One contention run as panels on one time axis: the load, heartbeat gaps, client latency and the leader. */
+  | {
+      readonly type: 'run';
+      readonly series: RunSeries;
+      readonly timeouts: Run['timeouts'];
+      /** The elections of the run, including those that pre-vote averted. */
+      readonly elections: readonly Election[];
+    }
+  /** A heat map. The terminal shows it as a table. */
+  | {
+      readonly type: 'grid';
+      /** What the rows are. */
+      readonly y: string;
+      readonly columns: readonly string[];
+      readonly rows: readonly {
+        readonly label: string;
+        /** One tile per column. A `value` of 0 is good, more is worse, and null means that it is unknown. */
+        readonly tiles: readonly {
+          readonly value: number | null;
+          readonly text: string;
+          /** The tooltip. */
+          readonly about: string;
+          readonly election?: Election | undefined;
         }[];
       }[];
     }

@@ -5,34 +5,33 @@
 import type { BlameCause, Election } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
 import type { Run } from '../lab/result/run.js';
-import type { CellResult, Result } from '../lab/result/result.js';
-import { median } from '../lab/result/statistics.js';
-import { inMs, listed } from '../text/format.js';
-import { onPage, say, type Block, type Line, type Report } from './blocks.js';
+import type { Result } from '../lab/result/result.js';
+import { listed } from '../text/format.js';
+import { onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './conditions.js';
-import { cellCurves, rangesChart, timesTable } from './shared.js';
+import { cellCurves, timesTable } from './shared.js';
+import { describeProof, judge, worstFirst, type Contended } from './stress-cases.js';
+import { gridChart, gridOf, shortNameOf, smallestTimeouts, wordsFor, type Grid } from './stress-grid.js';
+import { runBlocks } from './stress-runs.js';
 import { causeWords, counted, digits, outcomeWords, percent } from './words.js';
 
-/** One benchmark case with its completed runs. */
-interface Contended {
-  readonly name: string;
-  readonly of: CellResult;
-  readonly runs: readonly Run[];
-  /** The elections that started without an injected fault. */
-  readonly falseElections: readonly Election[];
-}
+/** The number of false elections that the report explains in words. */
+const maxExplained = 3;
+/** Next to a grid, a table of more cases is folded. */
+const maxOpenRows = 12;
 
 export function stressReport(result: Result): Report {
-  const cells = result.cells.map((of): Contended => ({
-    name: of.cell.name,
-    of,
-    runs: of.runs.filter(({ missing }) => missing === null),
-    falseElections: of.elections.filter(({ fault }) => fault === null),
-  }));
+  const cells = result.cells.map(judge);
   const measured = cells.filter(({ runs }) => runs.length > 0);
   const broken = cells
     .filter(({ runs }) => runs.some(({ violations }) => violations > 0))
     .map(({ name }) => name);
+  const grid = measured.length === 0 ? null : gridOf(cells);
+  const smallest = grid && smallestTimeouts(grid, result.complete);
+  const figures = eventsTable(measured, grid);
+  const isFolded = grid !== null && measured.length > maxOpenRows;
+  const faulted = measured.filter(({ of }) => of.cell.fault !== null).map(({ of }) => of);
+  const { worst, others } = runBlocks(measured);
   return {
     title: 'Leader stability under contention',
     cells: result.cells,
@@ -41,137 +40,236 @@ export function stressReport(result: Result): Report {
         ? []
         : [say(`SAFETY VIOLATION: two leaders in one term under ${listed(broken)}.`, 'bad')]),
       ...warnings(result),
-      say(headline(measured), 'answer'),
-      ...cells.flatMap(ineffectiveContentionWarnings),
-      eventsTable(measured),
-      causesTable(measured),
+      say(smallest?.headline ?? headline(cells), 'answer'),
+      ...untestedWarnings(cells),
+      ...(grid === null
+        ? [...figures, ...worst, ...proofOf(cells)]
+        : [
+            gridChart(grid),
+            ...(smallest === null ? [] : [smallest.table]),
+            ...proofOf(cells),
+            ...worst,
+            ...(isFolded ? [] : figures),
+          ]),
       ...worstTable(measured),
-      ...(measured.some(({ of }) => of.cell.fault !== null) ? [say(describeFault(result.cells))] : []),
+      ...causesTable(measured),
+      ...(faulted.length > 0 ? [say(describeFault(faulted))] : []),
       ...timesTable(
         'Election latency after a fault, ms',
         measured.flatMap(({ name, of }) => [
           [name, of.summary.electedMs],
-          [name === 'none' ? 'none, recovery period' : `${name}, recovery period`, of.summary.recoveredMs],
+          [`${name}, recovery period`, of.summary.recoveredMs],
         ]),
       ),
-      ...heartbeatGapChart(measured),
-      ...onPage(
-        ...(measured.some(({ falseElections }) => falseElections.length > 0)
-          ? [marksChart(measured), causesChart(measured)]
-          : []),
-        ...cellCurves(result.cells),
-        ...timeoutsChart(measured),
-        {
-          type: 'table',
-          head: ['Contention', 'longest stall', 'measured effect'],
-          rows: measured.map(({ name, runs }) => [name, longestStall(runs), runs[0]?.evidence ?? '']),
-        },
-      ),
+      ...onPage(...cellCurves(result.cells)),
+      ...(measured.length === 0 ? [] : onPage({ type: 'heading', text: 'Each case in detail' })),
+      ...(isFolded ? [{ type: 'fold', label: 'Figures of all cases', blocks: figures } as const] : []),
+      ...others,
       ...conditions(result),
     ],
   };
 }
 
 function headline(cells: readonly Contended[]): string {
+  if (cells.every(({ runs }) => runs.length === 0)) return 'Nothing was measured.';
   const sum = (of: 'falseElections' | 'byHost'): number =>
     cells.reduce((all, each) => all + each.of.summary[of], 0);
   const [worst] = cells.toSorted((a, b) => b.of.summary.falseElections - a.of.summary.falseElections);
-  if (worst === undefined) return 'Nothing was measured.';
-  const [all, most, byHost] = [sum('falseElections'), worst.of.summary.falseElections, sum('byHost')];
-  if (all === 0) {
-    const effective = cells.filter(
-      ({ name, runs }) => name !== 'none' && runs.some(({ exerted }) => exerted),
-    );
-    const names = effective.length > 3 ? `any of ${effective.length} kinds of contention` : listed(effective.map(({ name }) => name)); // prettier-ignore
-    return effective.length === 0
+  const untested = cells.filter(({ verdict }) => verdict === 'ineffective' || verdict === 'unmeasured');
+  const caveat =
+    untested.length === 0 ? '' : ` Not fully tested: ${namesOf(untested, counted(untested.length, 'case'))}.`;
+  const [all, most, byHost] = [sum('falseElections'), worst?.of.summary.falseElections, sum('byHost')];
+  if (all === 0 || worst === undefined) {
+    const held = cells.filter(({ contention, verdict }) => contention !== 'none' && verdict === 'held');
+    if (held.length > 0) {
+      const kinds =
+        new Set(held.map(({ contention }) => contention)).size === held.length
+          ? 'kinds of contention'
+          : 'cases with contention';
+      return `No false elections under ${namesOf(held, `${untested.length === 0 ? 'any of ' : ''}${held.length} ${kinds}`)}.${caveat}`;
+    }
+    return untested.length === 0
       ? 'No false elections (no contention was in effect).'
-      : `No false elections under ${names}.`;
+      : `Inconclusive.${caveat}`;
   }
-  const where = `${most === all ? '' : `${most} of them `}${worst.name === 'none' ? 'without contention' : `under ${worst.name}`}`;
+  const place =
+    worst.contention === 'none'
+      ? `without contention${worst.name === 'none' ? '' : ` (${worst.name})`}`
+      : `under ${worst.name}`;
   const host = byHost === 0 ? '' : ` Machine stalls caused ${byHost} of ${all}.`;
-  return `${counted(all, 'false election')}, ${where}.${host}`;
+  return `${counted(all, 'false election')}, ${most === all ? '' : `${most} of them `}${place}.${host}${caveat}`;
+}
+
+/** Says what the cases without a false election prove, unless only the baseline of a load is among them. */
+function proofOf(cells: readonly Contended[]): Block[] {
+  const loaded = cells.filter(({ contention }) => contention !== 'none');
+  const quiet = (loaded.length > 0 ? loaded : cells).filter(
+    ({ verdict }) => verdict === 'held' || verdict === 'ineffective',
+  );
+  return quiet.length === 0 ? [] : [say(describeProof(Math.min(...quiet.map(({ minutes }) => minutes))))];
+}
+
+/** Lists the names of a few cases, and returns `summary` for more. */
+function namesOf(cells: readonly Contended[], summary: string): string {
+  const hasCommas = cells.some(({ name }) => name.includes(','));
+  return cells.length > (hasCommas ? 1 : 3) ? summary : listed(cells.map(({ name }) => name));
 }
 
 /**
  * Warns about runs that failed or whose contention did not take effect, so that they do not look like runs
- * that the cluster withstood.
+ * that the cluster withstood. The cases of one contention share their warnings.
  */
-function ineffectiveContentionWarnings({ name, of, runs }: Contended): Block[] {
-  const missing = of.runs.flatMap((run) => run.missing?.reason ?? []);
-  const idle = name === 'none' ? [] : runs.filter(({ exerted }) => !exerted).map(({ evidence }) => evidence);
-  const warn = (what: string, reasons: readonly string[]): Block[] =>
-    reasons.length === 0
-      ? []
-      : [
-          say(
-            `${name}: ${what} in ${reasons.length} of ${counted(of.runs.length, 'run')}: ${reasons[0]}.`,
-            'warning',
-          ),
-        ];
+function untestedWarnings(cells: readonly Contended[]): Block[] {
+  return [...new Set(cells.map(({ contention }) => contention))].flatMap((contention) => {
+    const own = cells.filter((each) => each.contention === contention);
+    const runs = own.flatMap(({ of }) => of.runs);
+    const name = own.length === 1 ? own[0]?.name : contention;
+    const warn = (what: string, reasons: readonly string[], remedy = ''): Block[] =>
+      reasons.length === 0
+        ? []
+        : [
+            say(
+              `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.${remedy}`,
+              'warning',
+            ),
+          ];
+    const missing = runs.flatMap((run) => run.missing?.reason ?? []);
+    const idle = runs
+      .filter((run) => contention !== 'none' && run.missing === null && !run.exerted)
+      .map(({ evidence }) => evidence);
+    return [
+      ...[...new Set(missing)].slice(0, maxExplained).flatMap((reason) =>
+        warn(
+          'nothing was measured',
+          missing.filter((each) => each === reason),
+        ),
+      ),
+      ...warn(
+        contention.includes('+')
+          ? 'at least one part of the contention did not take effect'
+          : 'the contention stayed below its target level',
+        idle,
+        /^quota:[^+]*$/iu.test(contention)
+          ? ` The cluster alone needs less CPU than the quota allows. If your service uses the quota up, test that with \`--contention ${contention}+burners:2\`.`
+          : '',
+      ),
+    ];
+  });
+}
+
+/** A column of the table of figures. Without `isKept`, it is left out if it is 0 or empty in every case. */
+interface Column {
+  readonly head: string;
+  readonly note: string;
+  readonly of: (each: Contended) => string;
+  readonly isKept?: true;
+}
+
+function sumOf({ runs }: Contended, part: (run: Run) => number): string {
+  return digits(runs.reduce((all, run) => all + part(run), 0));
+}
+
+const columns: readonly Column[] = [
+  {
+    head: 'false elections',
+    note: 'False election: an election with no fault injected.',
+    of: ({ of }) => digits(of.summary.falseElections),
+    isKept: true,
+  },
+  {
+    head: 'averted by pre-vote',
+    note: 'Averted by pre-vote: a follower timed out, but its pre-vote failed.',
+    of: ({ of }) => digits(of.summary.saved),
+  },
+  {
+    head: 'near misses',
+    note: 'Near miss: a heartbeat arrived in time, but after 80 % or more of the election timeout.',
+    of: (each) => sumOf(each, (run) => run.nearMisses),
+  },
+  {
+    head: 'max gap, % of timeout',
+    note: 'Gap: how long a follower ran without hearing from the leader; * if a gap ended in a timeout.',
+    of: longestGap,
+  },
+  {
+    head: 'no leader, ms',
+    note: 'No leader: total time in which no leader had a quorum.',
+    of: (each) => sumOf(each, (run) => run.withoutLeaderMs),
+  },
+  { head: 'max client wait, ms', note: '', of: longestWait },
+];
+
+/** Tabulates the figures of each case, without the columns that hold only zeros. */
+function eventsTable(cells: readonly Contended[], grid: Grid | null): Block[] {
+  if (cells.length === 0) return [];
+  const shown = columns.filter(
+    ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
+  );
+  const notes = shown.map(({ note }) => note).filter((note) => note !== '');
+  if (cells.some(({ of }) => of.cell.fault !== null))
+    notes.push(
+      'The injected faults add to the time without a leader and to the client wait, but not to the gaps.',
+    );
   return [
-    ...warn('nothing was measured', missing),
-    ...warn(
-      name.includes('+')
-        ? 'at least one part of the contention did not take effect'
-        : 'the contention stayed below its target level',
-      idle,
-    ),
+    {
+      type: 'table',
+      head: [
+        grid === null ? 'Contention' : `Contention, ${wordsFor(grid.option)}`,
+        ...shown.map(({ head }) => head),
+      ],
+      rows: cells.map((each) => [
+        grid === null ? each.name : shortNameOf(each, grid),
+        ...shown.map(({ of }) => of(each)),
+      ]),
+      note: notes.join(' '),
+    },
   ];
 }
 
-function eventsTable(cells: readonly Contended[]): Block {
-  const hasClients = cells.some(({ of }) => of.cell.clients !== null);
-  return {
-    type: 'table',
-    head: ['Contention', 'false elections', 'averted by pre-vote', 'near misses', 'no leader, ms'].concat(
-      hasClients ? 'max client wait, ms' : [],
-    ),
-    rows: cells.map(({ name, of, runs }) => {
-      const sum = (part: (run: Run) => number): number => runs.reduce((all, run) => all + part(run), 0);
-      const longestWaitMs = Math.max(...runs.map(({ clients }) => clients?.longestOutageMs ?? 0));
-      // Client waits shorter than the election timeout are not recorded.
-      const wait = longestWaitMs === 0 ? `<${of.cell.cluster.electionTimeoutMs}` : digits(longestWaitMs);
-      const counts = [
-        of.summary.falseElections,
-        of.summary.saved,
-        sum((run) => run.nearMisses),
-        sum((run) => run.withoutLeaderMs),
-      ];
-      return [name, ...counts.map(digits), ...(hasClients ? [wait] : [])];
-    }),
-    note:
-      'False election: an election with no fault injected. Averted by pre-vote: a follower timed out, but its pre-vote failed. ' +
-      'Near miss: a heartbeat arrived in time, but after 80 % or more of ' +
-      'the election timeout. No leader: total time in which no leader had a quorum, even if the same leader then continued.',
-  };
+function longestGap({ runs, suspicions }: Contended): string {
+  // Earlier releases left out the gaps that ended in a timeout.
+  if (suspicions.length > 0 && runs.some(({ timedOutGaps }) => timedOutGaps === undefined)) return '';
+  const share = Math.max(...runs.map(({ heartbeatGaps }) => heartbeatGaps?.max ?? 0));
+  return `${Math.round(100 * share)}${runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0) ? '*' : ''}`;
 }
 
-/**
- * Names the thread with the longest stall. Even without a false election, this shows which thread came
- * closest to causing one.
- */
-function longestStall(runs: readonly Run[]): string {
-  const [longest] = runs.flatMap((run) => run.longestStall ?? []).toSorted((a, b) => b.ms - a.ms);
-  return longest === undefined ? 'none' : `${longest.thread}, ${inMs(longest.ms)}`;
+function longestWait({ runs, of }: Contended): string {
+  const all = runs.flatMap(({ clients }) => clients ?? []);
+  if (all.length === 0) return '';
+  const ms = Math.max(...all.map(({ longestWaitMs, longestOutageMs }) => longestWaitMs ?? longestOutageMs));
+  // Earlier releases recorded only the waits that were longer than the election timeout.
+  const isUnknown = ms === 0 && all.some(({ longestWaitMs }) => longestWaitMs === undefined);
+  return isUnknown ? `<${of.cell.cluster.electionTimeoutMs}` : digits(ms);
 }
 
-function causesTable(cells: readonly Contended[]): Block {
-  const elections = cells.flatMap(({ falseElections }) => falseElections);
+/** Counts the causes of the false elections, unless they are so few that `worstTable` explains them all. */
+function causesTable(cells: readonly Contended[]): Block[] {
+  const elections = cells.flatMap(({ suspicions }) => suspicions);
   const outcomes = Object.entries(outcomeWords).filter(([outcome]) =>
     elections.some((each) => each.outcome === outcome),
   );
-  if (elections.length === 0) return say('No follower suspected a healthy leader.', 'good');
-  return {
-    type: 'table',
-    head: ['Why the leader was suspected', ...outcomes.map(([, words]) => words), 'share'],
-    rows: causesOf(elections).map((cause) => {
-      const own = elections.filter(({ blame }) => blame?.cause === cause);
-      const counts = outcomes.map(([outcome]) =>
-        String(own.filter((each) => each.outcome === outcome).length),
-      );
-      return [causeWords[cause][1], ...counts, percent(own.length / elections.length)];
-    }),
-  };
+  if (elections.length <= maxExplained) return [];
+  const causes = causesOf(elections);
+  const [only] = causes;
+  if (only !== undefined && causes.length === 1)
+    return [
+      say(
+        `The leader was suspected ${elections.length} times, always for the same reason: ${causeWords[only][1]}.`,
+      ),
+    ];
+  return [
+    {
+      type: 'table',
+      head: ['Why the leader was suspected', ...outcomes.map(([, words]) => words), 'share'],
+      rows: causes.map((cause) => {
+        const own = elections.filter(({ blame }) => blame?.cause === cause);
+        const counts = outcomes.map(([outcome]) =>
+          String(own.filter((each) => each.outcome === outcome).length),
+        );
+        return [causeWords[cause][1], ...counts, percent(own.length / elections.length)];
+      }),
+    },
+  ];
 }
 
 /** Returns the causes that occurred, most frequent first, with `unknown` last. */
@@ -182,92 +280,22 @@ function causesOf(elections: readonly Election[]): BlameCause[] {
     .toSorted((a, b) => Number(a === 'unknown') - Number(b === 'unknown') || count(b) - count(a));
 }
 
-/** Lists the three worst false elections: leader changes first, then by how long the cause lasted. */
+/** Explains the worst false elections. Each row opens its timeline. */
 function worstTable(cells: readonly Contended[]): Block[] {
   const worst = cells
-    .flatMap(({ name, of, falseElections }) => falseElections.map((election) => ({ name, of, election })))
-    .toSorted((a, b) => rankOf(a.election) - rankOf(b.election))
-    .slice(0, 3);
+    .flatMap(({ name, of, suspicions }) => suspicions.map((election) => ({ name, of, election })))
+    .toSorted((a, b) => worstFirst(a.election, b.election))
+    .slice(0, maxExplained);
   if (worst.length === 0) return [];
   return [
     {
       type: 'table',
-      head: ['Worst cases', 'contention', 'what happened'],
+      head: ['Worst cases', 'what happened'],
       rows: worst.map(({ name, of, election }) => [
         `Election ${of.elections.indexOf(election) + 1}`,
-        name,
-        explain(election, of).sentence,
+        `${name}: ${explain(election, of).sentence}`,
       ]),
       opens: worst.map(({ election }) => election),
     },
   ];
-}
-
-function rankOf({ outcome, blame }: Election): number {
-  return 1e9 * Object.keys(outcomeWords).indexOf(outcome) - (blame?.forMs ?? 0);
-}
-
-function marksChart(cells: readonly Contended[]): Block {
-  return {
-    type: 'marks',
-    title: 'When the leader was suspected',
-    note: 'The shape shows the outcome. The letter and colour show the cause.',
-    x: 's into the run',
-    y: null,
-    strips: cells.map(({ name, falseElections }) => ({
-      label: name,
-      marks: falseElections.map((election) => ({ x: election.atMs / 1000, election })),
-    })),
-  };
-}
-
-function causesChart(cells: readonly Contended[]): Block {
-  const parts = causesOf(cells.flatMap(({ falseElections }) => falseElections));
-  return {
-    type: 'bars',
-    title: 'Why the leader was suspected',
-    note: 'Injected faults are excluded.',
-    x: 'times',
-    parts,
-    bars: cells.map(({ name, falseElections }) => ({
-      label: name,
-      sizes: parts.map((part) => falseElections.filter(({ blame }) => blame?.cause === part).length),
-    })),
-  };
-}
-
-function heartbeatGapChart(cells: readonly Contended[]): Block[] {
-  return rangesChart({
-    title: 'Gaps between heartbeats at the followers',
-    note: 'A gap longer than the election timeout can start an election.',
-    x: '% of the election timeout',
-    limit: { at: 100, label: 'election timeout' },
-    rows: cells.flatMap(({ name, runs }) => {
-      const gaps = runs.flatMap(({ heartbeatGaps }) => heartbeatGaps ?? []);
-      if (gaps.length === 0) return [];
-      const all = (of: 'p50' | 'p90' | 'max'): number[] => gaps.map((gap) => 100 * gap[of]);
-      const p50 = median(all('p50'));
-      // Start the range at the median, because short heartbeat gaps are of no interest.
-      const summary = { min: p50, p50, p90: Math.max(...all('p90')), max: Math.max(...all('max')) };
-      return [{ label: name, summary }];
-    }),
-  });
-}
-
-/**
- * Charts the adaptive election timeout during the first run of each case. Returns nothing if the timeout is
- * fixed.
- */
-function timeoutsChart(cells: readonly Contended[]): Block[] {
-  if (cells.every(({ of }) => of.cell.cluster.adaptiveTimeout === null)) return [];
-  const lines = cells.map(({ name, runs: [run] }, series): Line => {
-    const points =
-      run?.timeouts.map(({ atMs, electionTimeoutMs }) => [atMs / 1000, electionTimeoutMs] as const) ?? [];
-    return { label: name, series, origin: 'measured', points };
-  });
-  const [title, note] = [
-    'Adaptive election timeout over time',
-    'The timeout rises when delays are observed, then decays slowly.',
-  ];
-  return [{ type: 'lines', title, note, x: 's into the run', y: 'ms', lines }];
 }

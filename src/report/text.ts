@@ -59,6 +59,15 @@ function linesOf(
       const quiet = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
       return [...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
     }
+    case 'grid': {
+      const { title, note, x, y, columns: heads, rows } = block;
+      const cells = rows.map(({ label, tiles }) => [label, ...tiles.map(({ text }) => text)]);
+      return [
+        ...wrap(`${title}, by ${x}`, columns).map((line) => paint('bold', line)),
+        ...linesOf({ type: 'table', head: [y, ...heads], rows: cells, note }, columns, paint),
+      ];
+    }
+    case 'run':
     case 'course':
     case 'fold':
     case 'trend':
@@ -95,7 +104,7 @@ export function withUnits(text: string): string {
 
 /** Whether a column is numeric and should be right-aligned. */
 export function holdsFigures(rows: readonly (readonly string[])[], column: number): boolean {
-  return rows.every((row) => /^(?:–|[-+−<]?\d[\d.,]*(?: %| \(.*\))?)?$/u.test(row[column] ?? ''));
+  return rows.every((row) => /^(?:–|[-+−<]?\d[\d.,]*(?: %| \(.*\)|\*)?)?$/u.test(row[column] ?? ''));
 }
 
 /** Lays out a table and returns the lines of each row. If the table is too wide, the widest columns wrap. */

@@ -1,8 +1,11 @@
 /** Tests the blocks of the `stress` report. */
 import test from 'ava';
-import type { Election } from '../../src/lab/result/election.js';
-import type { Result } from '../../src/lab/result/result.js';
-import type { Block, Report } from '../../src/report/blocks.js';
+import type { CellResult, Result } from '../../src/lab/result/result.js';
+import type { Run, RunSeries } from '../../src/lab/result/run.js';
+import { summarize } from '../../src/lab/result/statistics.js';
+import { unfolded, type Block, type Report } from '../../src/report/blocks.js';
+import { renderPage } from '../../src/report/page.js';
+import { renderPictures } from '../../src/report/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { curveOf } from '../../src/report/shared.js';
 import { renderText } from '../../src/report/text.js';
@@ -12,7 +15,9 @@ function blocksOf<K extends Block['type']>(
   { blocks }: Report,
   type: K,
 ): Extract<Block, { readonly type: K }>[] {
-  return blocks.filter((block): block is Extract<Block, { readonly type: K }> => block.type === type);
+  return unfolded(blocks).filter(
+    (block): block is Extract<Block, { readonly type: K }> => block.type === type,
+  );
 }
 
 /** The cells of a table by the names of its rows. */
@@ -50,26 +55,30 @@ const contended = (changes: Partial<Result> = {}): Report =>
   );
 
 test('contention: false elections are counted separately from those that pre-vote prevented', (t) => {
-  t.deepEqual(rowsOf(contended(), /near misses/u)['burners:4x'], ['2', '1', '8', '200']);
+  t.deepEqual(rowsOf(contended(), /near misses/u)['burners:4x'], ['2', '1', '8', '', '200']);
   t.true(blocksOf(contended(), 'sentence')[0]?.text.includes('burners:4x'));
 });
 
-test('the longest wait of a client without an outage is shown as below the timeout, not as zero', (t) => {
+test('the longest client wait is shown however short, and as below the timeout in earlier results', (t) => {
   const clients = { sent: 9, acknowledged: 9, outages: 0, outageMs: 0, longestOutageMs: 0 };
-  const cells = [clients, { ...clients, outages: 1, outageMs: 300, longestOutageMs: 300 }].map((each, at) =>
+  const all = [clients, { ...clients, longestOutageMs: 300 }, { ...clients, longestWaitMs: 12 }];
+  const cells = all.map((each, at) =>
     cellOf({ contention: `burners:${at + 1}`, clients: 1 }, [], [runOf({ clients: each })]),
   );
   const rows = Object.values(rowsOf(reportOf(resultOf('stress', cells)), /near misses/u));
-  t.deepEqual(rows.map((row) => row.at(-1)), ['<150', '300']); // prettier-ignore
+  t.deepEqual(rows.map((row) => row.at(-1)), ['<150', '300', '12']); // prettier-ignore
 });
 
-test('the thread with the longest stall is named, whether or not a leader was suspected', (t) => {
-  const runs = [{ thread: 'n2', ms: 40 }, { thread: 'n4', ms: 90 }].map((longestStall) => runOf({ longestStall })); // prettier-ignore
+test('each run shows its own longest stall and measured effect', (t) => {
+  const runs = [
+    runOf({ longestStall: { thread: 'n2', ms: 40 }, evidence: 'first' }),
+    runOf({ run: 2, longestStall: { thread: 'n4', ms: 90 }, evidence: 'second' }),
+  ];
   const rows = rowsOf(
     reportOf(resultOf('stress', [cellOf({ contention: 'none' }, [], runs)])),
     /longest stall/u,
   );
-  t.regex(rows['none']?.[0] ?? '', /^n4\b.*90/u);
+  t.deepEqual(rows, { 1: ['n2, 40.0 ms', 'first'], 2: ['n4, 90.0 ms', 'second'] });
 });
 
 test('false elections are not counted as injected losses, and every table counts all of them', (t) => {
@@ -89,8 +98,8 @@ test('false elections are not counted as injected losses, and every table counts
   t.is(curveOf(elections, '').points.length, 4);
   const report = reportOf(resultOf('stress', [cell]));
   t.is(rowsOf(report, /near misses/u)['burners:4x']?.[0], '4');
-  t.is(Object.values(rowsOf(report, /share/u))[0]?.[0], '4');
   const told = blocksOf(report, 'sentence').map(({ text }) => text);
+  t.true(told.some((text) => text.includes('suspected 4 times')));
   t.true(told.some((text) => text.includes('1 of 5')));
   t.true(told.some((text) => text.includes('(5 times)')));
 });
@@ -101,28 +110,18 @@ test('contention that had no effect, or was not measured, is not reported as wit
   t.true(warnings.every(({ text }) => text.includes('quota:50/100')));
 });
 
-/** Returns the false election charts in a report of these elections. */
-function chartsOf(elections: readonly Election[]): string[] {
-  const { blocks } = reportOf(resultOf('stress', [cellOf({ contention: 'none' }, elections, [runOf()])]));
-  return blocks.flatMap(({ type }) => (type === 'marks' || type === 'bars' ? [type] : []));
-}
-
-test('without a false election, there is no chart of times and causes', (t) => {
-  t.deepEqual(chartsOf([]), []);
-  t.deepEqual(chartsOf([needlessOf('runQueue')]), ['marks', 'bars']);
-});
-
 test('a stress run in which every process failed still gets a report', (t) => {
   const failed = runOf({ missing: { type: 'failed', reason: 'no space left' }, heartbeatGaps: null });
   const report = reportOf(resultOf('stress', [cellOf({ contention: 'none' }, [], [failed])]));
   t.true(renderText(report).includes('no space left'));
 });
 
-test('causes of false elections are sorted by frequency, with unknown last', (t) => {
-  t.deepEqual(Object.values(rowsOf(contended(), /averted by.*share/u)), [['1', '1', '67 %'], ['1', '0', '33 %']]); // prettier-ignore
-  const [chart] = blocksOf(contended(), 'bars');
-  t.deepEqual(chart?.parts, ['runQueue', 'unknown']);
-  t.deepEqual(chart?.bars.map(({ sizes }) => sizes), [[0, 0], [2, 1], [0, 0]]); // prettier-ignore
+test('causes of false elections are sorted by frequency, with unknown last, unless each election is explained', (t) => {
+  const causes = ['unknown', 'unknown', 'flush', 'runQueue', 'runQueue'] as const;
+  const cell = cellOf({ contention: 'none' }, causes.map((cause) => needlessOf(cause)), [runOf()]); // prettier-ignore
+  const rows = Object.values(rowsOf(reportOf(resultOf('stress', [cell])), /share/u));
+  t.deepEqual(rows, [['2', '40 %'], ['1', '20 %'], ['2', '40 %']]); // prettier-ignore
+  t.deepEqual(rowsOf(contended(), /share/u), {});
 });
 
 test('two leaders in one term are reported above everything else', (t) => {
@@ -136,4 +135,131 @@ test('the text of a stress report has no identifiers or formula symbols for opti
   const text = renderText(contended()).replaceAll(/by (?:runQueue|unknown)/gu, '');
   t.notRegex(text.replaceAll('Node.js', ''), /\b[a-z]+[A-Z]\w*/u);
   t.notRegex(text, /\b[TRhr] \d/u);
+});
+
+function headlineOf(report: Report): string {
+  return blocksOf(report, 'sentence').find(({ tone }) => tone === 'answer')?.text ?? '';
+}
+
+/** The runs of a case for each letter: it held, broke, had no effect, was skipped, or failed in one of two runs. */
+const outcomes: Readonly<Record<string, readonly Run[]>> = {
+  h: [runOf()],
+  b: [runOf()],
+  i: [runOf({ exerted: false })],
+  s: [runOf({ missing: { type: 'skipped', reason: 'no cgroup' } })],
+  f: [runOf(), runOf({ run: 2, missing: { type: 'failed', reason: 'out of memory' } })],
+};
+
+function caseOf(contention: string, letter: string, varied: CellResult['cell']['varied'] = {}): CellResult {
+  const name = [contention, ...Object.values(varied)].join(', ');
+  const of = cellOf({ name, contention }, letter === 'b' ? [needlessOf('runQueue')] : [], outcomes[letter]);
+  return { ...of, cell: { ...of.cell, varied: { contention, ...varied } } };
+}
+
+function headlineFor(letters: string): string {
+  const cells = [...letters].map((letter, at) => caseOf(`burners:${at + 1}`, letter));
+  return headlineOf(reportOf(resultOf('stress', [caseOf('none', 'h'), ...cells])));
+}
+
+test('the headline claims no false elections only for loads that were fully tested', (t) => {
+  t.is(headlineFor('h'), 'No false elections under burners:1.');
+  for (const letter of 'isf') {
+    t.is(headlineFor(letter), 'Inconclusive. Not fully tested: burners:1.');
+    t.is(headlineFor(`h${letter}`), 'No false elections under burners:1. Not fully tested: burners:2.');
+  }
+});
+
+test('columns that hold only zeros are left out, except the false elections', (t) => {
+  const cell = cellOf({ contention: 'none' }, [], [runOf({ nearMisses: 0, withoutLeaderMs: 0 })]);
+  const [table] = blocksOf(reportOf(resultOf('stress', [cell])), 'table');
+  t.deepEqual(table?.head, ['Contention', 'false elections', 'max gap, % of timeout']);
+});
+
+/** Reports the timeouts 25, 50, 100 and 200 ms, given in reverse, under quota:50. A space is a case without data. */
+function sweepOf(letters: string, changes: Partial<Result> = {}): Report {
+  const cells = [25, 50, 100, 200].flatMap((electionTimeoutMs, at) => [
+    caseOf('none', 'h', { electionTimeoutMs }),
+    caseOf('quota:50', letters[at] ?? '', { electionTimeoutMs }),
+  ]);
+  return reportOf(resultOf('stress', cells.toReversed(), changes));
+}
+
+test('a timeout held only if it and all larger ones ran under their load without a false election', (t) => {
+  for (const [letters, expected] of [
+    ['hhhh', /held under quota:50 is 25 ms/u],
+    ['bbhh', /held under quota:50 is 100 ms/u],
+    ['hbhh', /held under quota:50 is 100 ms/u],
+    ['hhsh', /held under quota:50 is 200 ms/u],
+    ['hfhh', /held under quota:50 is 100 ms/u],
+    ['ihhh', /held under quota:50 is 50 ms/u],
+    ['hhhb', /^No election timeout up to 200 ms held under quota:50/u],
+    ['ssss', /^No election timeout is confirmed under quota:50/u],
+    ['bhii', /^No false elections under quota:50 from 50 ms up, but .* no timeout is confirmed/u],
+  ] as const)
+    t.regex(headlineOf(sweepOf(letters)), expected, letters);
+  t.regex(headlineOf(sweepOf('bhh ', { complete: false })), /^No election timeout is confirmed/u);
+});
+
+test('the grid has false elections per minute by timeout, and marks what was not tested', (t) => {
+  const report = sweepOf('bhis');
+  const [grid] = blocksOf(report, 'grid');
+  t.deepEqual(grid?.columns, ['25', '50', '100', '200']);
+  const tiles = grid?.rows.find(({ label }) => label === 'quota:50')?.tiles ?? [];
+  t.deepEqual(tiles.map(({ value, text }) => [value, text]), [[3, '3'], [0, '0'], [null, '0*'], [null, '–']]); // prettier-ignore
+  const text = renderText(report);
+  t.regex(text, /^quota:50 +3 +0 +0\* +–$/mu);
+  t.true(text.split('\n').every(({ length }) => length <= 80));
+  t.regex(text.replaceAll('\n', ' '), /in 20 s shows only that the rate is below 9 per minute.*3 hours/u);
+  t.regex(text.replaceAll('\n', ' '), /--contention quota:50\+burners:2/u);
+});
+
+function gridFor(variants: readonly Record<string, string | number>[]): string[][] {
+  const report = reportOf(resultOf('stress', variants.map((varied) => caseOf('disk:20', 'h', varied)))); // prettier-ignore
+  return blocksOf(report, 'grid').flatMap(({ columns, rows }) => [
+    [...columns],
+    rows.map(({ label }) => label),
+  ]);
+}
+
+test('other options get a grid too, and split the rows of a grid of timeouts', (t) => {
+  t.deepEqual(gridFor([{ nodes: 5 }, { nodes: 3 }]), [['3', '5'], ['disk:20']]);
+  const crossed = [3, 5].flatMap((nodes) =>
+    ['adaptive', 50].map((electionTimeoutMs) => ({ nodes, electionTimeoutMs })),
+  );
+  t.deepEqual(gridFor(crossed), [['50', 'adaptive'], ['disk:20, nodes 3', 'disk:20, nodes 5']]); // prettier-ignore
+  const paired = [50, 100].map((ms) => ({ heartbeatMs: ms / 10, electionTimeoutMs: ms }));
+  t.deepEqual(gridFor(paired), [['50', '100'], ['disk:20']]);
+});
+
+const idle = [0, 0, 0];
+const series: RunSeries = {
+  stepMs: 1000,
+  load: { stalled: [0, 100, 0], cpuWait: idle, throttled: idle, writing: idle, mainBusy: idle },
+  gapMs: [30, 160, null],
+  sharedGapMs: [30, 160, null],
+  timedOutMs: [null, 160, null],
+  clientMs: [2, 170, null],
+  leader: ['<n1>', null, 'n2'],
+};
+
+test('the worst run is charted over time, the other cases are folded, and all are exported', async (t) => {
+  const broken = runOf({ run: 2, series, timedOutGaps: 1, heartbeatGaps: summarize([1.07]) });
+  const election = needlessOf('eventLoop', { run: 2 });
+  const cells = [
+    cellOf({ contention: 'none' }, [], [runOf({ series })]),
+    cellOf(
+      { name: '<b>hog', contention: 'hog:1/2@leader' },
+      [election],
+      [runOf({ series, timedOutGaps: 0 }), broken],
+    ),
+  ];
+  const report = reportOf(resultOf('stress', cells));
+  const open = report.blocks.filter((block) => block.type === 'run');
+  t.like(open, [{ title: 'Over time: <b>hog', elections: [election] }]);
+  t.is(open.length, 1);
+  t.true(rowsOf(report, /max gap/u)['<b>hog']?.includes('107*'));
+  const pictures = await renderPictures(report);
+  t.deepEqual([...pictures.keys()], ['over-time-b-hog', 'over-time-none']);
+  t.regex(pictures.get('over-time-b-hog') ?? '', /a follower timed out.*Client latency/su);
+  for (const text of [await renderPage(report), ...pictures.values()]) t.notRegex(text, /<b>|<n1>|NaN/u);
 });

@@ -26,17 +26,20 @@ const notable = 1.5;
 /**
  * Compares the measured election latency with the prediction, and lists possible reasons for a miss.
  * @param assumed The message and write latencies on which the advice was based.
+ * @param stability A run with the advised timeouts and without faults, and the accepted false elections per hour.
  */
 export function validateAdvice(
   predicted: AdviceTrial['predicted'],
   tried: CellResult,
   assumed: KnownCosts,
+  stability?: { readonly of: CellResult; readonly perHour: number },
 ): Omit<AdviceTrial, 'given'> {
   const won = tried.elections.filter(isFaultInduced).filter(isWon);
   const { mean, p99 } = summarize(won.map(({ electedMs }) => electedMs));
   const meanError = mean / predicted.meanMs - 1;
   const p99Error = p99 / predicted.p99Ms - 1;
-  const holds =
+  const unstable = stability === undefined ? [] : falseElectionsIn(stability.of, stability.perHour);
+  const isAccurate =
     Math.abs(meanError) <= tolerance.mean &&
     (won.length < minElectionsToValidate || Math.abs(p99Error) <= tolerance.p99);
   const reasons = [
@@ -48,11 +51,22 @@ export function validateAdvice(
   const unexplained = 'No cause for the deviation was observed; the sample may be too small.';
   return {
     predicted,
-    holds,
+    holds: isAccurate && unstable.length === 0,
     meanError,
     p99Error,
-    reasons: holds ? [] : reasons.length > 0 ? reasons : [unexplained],
+    reasons: [...unstable, ...(isAccurate ? [] : reasons.length > 0 ? reasons : [unexplained])],
   };
+}
+
+function falseElectionsIn({ runs, summary: { falseElections } }: CellResult, perHour: number): string[] {
+  const watchedMs = runs.reduce((sum, { durationMs }) => sum + durationMs, 0);
+  const accepted = (perHour * watchedMs) / 3_600_000;
+  // Allow three standard deviations of a Poisson count.
+  if (falseElections <= accepted + 3 * Math.sqrt(accepted)) return [];
+  const count = falseElections === 1 ? '1 false election' : `${falseElections} false elections`;
+  return [
+    `With these timeouts the cluster had ${count} in ${Math.round(watchedMs / 1000)} s, but the accepted rate is ${perHour} per hour.`,
+  ];
 }
 
 function stallsIn({ elections, summary: { quietMs } }: CellResult): string[] {

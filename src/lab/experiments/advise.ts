@@ -4,6 +4,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { timerSlackMs } from '../../actor/timer-resolution.js';
+import { readContention } from '../../contention/contentions.js';
 import { fixedDelay, type Delay } from '../../options/delay.js';
 import { ElectorateError } from '../../base/errors.js';
 import {
@@ -15,6 +16,7 @@ import {
 } from '../../options/option-table.js';
 import { clusterTable, type ClusterOptions } from '../../options/cluster-options.js';
 import { advise, type Advice } from '../result/advice.js';
+import { isFaultInduced, isWon } from '../result/election.js';
 import type { CellOptions } from '../run/cell.js';
 import { partOf, runExperiment, type ExperimentRun } from '../run/experiment.js';
 import { validateAdvice, writesOf, type KnownCosts } from '../analysis/validate-advice.js';
@@ -73,6 +75,18 @@ const table = {
     defaultText: 'derived from measured stalls',
     flag: '--loop-lag <ms>',
     about: 'longest event-loop stall that must not trigger an election',
+  },
+  /**
+   * The CPU, memory or disk contention under which the machine is measured and the recommended timeouts are
+   * validated, such as `'quota:50+burners:2'`. Cannot be combined with `loopLagMs` or `hosts`.
+   *
+   * @default 'none'
+   */
+  contention: {
+    type: 'text',
+    default: 'none',
+    flag: '--contention <load>',
+    about: 'measure and validate under this load, as for stress, e.g. quota:50+burners:2',
   },
   /**
    * The acceptable number of false elections per hour, given the measured stalls. Cannot be combined with
@@ -137,7 +151,8 @@ const table = {
    */
   certificate: clusterTable.certificate as typeof clusterTable.certificate,
   /**
-   * The number of leader crashes that validate the recommended timeouts.
+   * The number of leader crashes that validate the recommended timeouts. Under `contention` they happen once
+   * a second, and their number is approximate.
    *
    * @default 100, or 2000 in a simulation
    */
@@ -190,7 +205,7 @@ const minStallMs = 3;
  * @returns A result with the recommendation in `advice` and one cell per measurement step. `advice` is null
  * after an abort.
  * @throws {ElectorateError} `invalidOption` if an option is invalid or no timeout meets the requirements on
- * this machine, `startFailed` if stalls cannot be measured, and any error of {@link runExperiment}.
+ * this machine, `startFailed` if stalls cannot be measured or the contention cannot be applied, and any error of {@link runExperiment}.
  * @example
  * ```js
  * import { adviseTimeouts } from 'electorate/lab';
@@ -201,9 +216,10 @@ const minStallMs = 3;
  */
 export async function adviseTimeouts(options: AdviseOptions = {}, run: ExperimentRun = {}): Promise<Result> {
   const settings = resolveAdviseOptions(options);
-  const { given, engine, nodes, profile, seed, watchMs } = settings;
+  const { given, engine, nodes, profile, seed, watchMs, contention } = settings;
   const { store, hosts, certificate } = settings;
   const placement = { store, hosts, certificate };
+  const isAborted = (): boolean => run.signal?.aborted === true;
   const cells: CellResult[] = [];
   let last: Result | null = null;
   /** Runs one step, and reports its progress as the range from `fromShare` to `untilShare`. */
@@ -219,6 +235,7 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
     const result = await runExperiment('advise', steps, part);
     last = { ...result, machine: last?.machine ?? result.machine };
     cells.push(...result.cells);
+    if (!isAborted()) result.cells.forEach(checkMeasured);
     return [...result.cells];
   };
   const resultWith = (advice: Result['advice'], complete: boolean): Result => {
@@ -227,23 +244,31 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
     return { ...last, complete, cells, advice };
   };
 
-  const isAborted = (): boolean => run.signal?.aborted === true;
+  /** A step that crashes leaders. Under contention it is limited by time, with one crash per second. */
+  const crashes = (elections: number, timeoutMs: number): CellOptions =>
+    contention === 'none'
+      ? { elections }
+      : { contention, fault: 'crash', ...runsLasting(elections * Math.max(1000, 1.5 * timeoutMs)) };
 
+  // Under contention clients write, as in a stress test, because a slow disk has no effect on an idle cluster.
+  const watched: CellOptions = {
+    contention,
+    durationMs: watchMs,
+    ...(contention === 'none' ? {} : { clients: 2, clientIntervalMs: 20 }),
+  };
   const here: ClusterOptions = { nodes, ...placement, seed, ...quick };
   const wanted: CellOptions[] = [
     ...(given.includes('roundTripMs') && given.includes('flushMs')
       ? []
-      : [{ name: 'messages and writes', elections: 20, cluster: here }]),
-    ...(given.includes('loopLagMs')
-      ? []
-      : [{ name: 'stalls', contention: 'none', durationMs: watchMs, cluster: here }]),
+      : [{ name: 'messages and writes', ...crashes(20, quick.electionTimeoutMs), cluster: here }]),
+    ...(given.includes('loopLagMs') ? [] : [{ name: 'stalls', ...watched, cluster: here }]),
   ];
   const measured = wanted.length === 0 ? [] : await measure(0, 0.25, ...wanted);
   if (isAborted()) return resultWith(null, false);
 
   const costs = costsOf(settings, measured);
   const advice = advise(
-    { delayMs: median(costs.message), writeMs: median(costs.write), stalls: stallsOf(measured, nodes) },
+    { delayMs: median(costs.message), writeMs: median(costs.write), stalls: stallsOf(measured, settings) },
     settings.wishes,
   );
   const { electionTimeoutMs, electionJitterMs, heartbeatMs, retryJitterMs, successorSlotMs, expected } =
@@ -270,15 +295,17 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
     cluster: advised,
   });
   const isReal = engine === 'threads';
-  const [tried] = isReal
+  const [tried, leftAlone] = isReal
     ? await measure(
         0.3,
         1,
-        { name: 'tried', elections: settings.elections, cluster: { ...advised, ...placement } },
+        {
+          name: 'tried',
+          ...crashes(settings.elections, electionTimeoutMs),
+          cluster: { ...advised, ...placement },
+        },
         // Stalls can only be measured on this machine's threads.
-        ...(hosts === null
-          ? [{ name: 'left alone', contention: 'none', durationMs: watchMs, cluster: { ...advised, store } }]
-          : []),
+        ...(hosts === null ? [{ name: 'left alone', ...watched, cluster: { ...advised, store } }] : []),
       )
     : await measure(0.3, 1, {
         ...simulated,
@@ -292,7 +319,8 @@ export async function adviseTimeouts(options: AdviseOptions = {}, run: Experimen
   const predicted = isReal
     ? expectationOf(prediction)
     : { meanMs: expected.meanMs, p99Ms: expected.p99Ms, splitVotes: expected.splitVoteProbability };
-  return resultWith({ ...advice, ...validateAdvice(predicted, tried, costs), given }, true);
+  const stability = leftAlone && { of: leftAlone, perHour: settings.wishes.falseElectionsPerHour };
+  return resultWith({ ...advice, ...validateAdvice(predicted, tried, costs, stability), given }, true);
 }
 
 interface Settings extends ResolvedOptions<typeof table> {
@@ -328,6 +356,7 @@ function resolveAdviseOptions(options: AdviseOptions): Settings {
       'to be omitted in a simulation with `loopLagMs`, which measures no stalls',
     );
   }
+  const contention = resolveContention(resolved);
   if (resolved.hosts !== null && loopLagMs === undefined) {
     const rule = 'to be set with `hosts`, because stalls can only be measured on this machine';
     refuseOption('loopLagMs', loopLagMs, rule);
@@ -345,6 +374,7 @@ function resolveAdviseOptions(options: AdviseOptions): Settings {
       falseElectionsPerHour: falseElectionsPerHour ?? 1,
       toleratedStallMs: loopLagMs ?? 0,
     },
+    contention,
     given,
     engine,
     elections: resolved.elections ?? (engine === 'threads' ? 100 : 2000),
@@ -352,8 +382,54 @@ function resolveAdviseOptions(options: AdviseOptions): Settings {
   };
 }
 
+/**
+ * Validates the contention.
+ * @throws {ElectorateError} `invalidOption`, also if the contention could not influence the advice.
+ */
+function resolveContention({
+  contention,
+  hosts,
+  loopLagMs,
+  store,
+  flushMs,
+}: ResolvedOptions<typeof table>): string {
+  const { text, generators } = readContention(contention);
+  if (generators.length === 0) return text;
+  const refuse = (rule: string): never => refuseOption('contention', text, rule);
+  if (hosts !== null) refuse('to be omitted with `hosts`, because load can only be applied on this machine');
+  if (loopLagMs !== undefined)
+    refuse('to be omitted with `loopLagMs`, which replaces the stalls that the load would cause');
+  if (generators.every(({ nodes }) => nodes === 'follower'))
+    refuse('not to target only @follower, because the timeouts follow from the stalls of the leader');
+  if (flushMs !== undefined && generators.every(({ takes }) => takes === 'disk'))
+    refuse('not to load only the disk with `flushMs`, which replaces the measured write time');
+  if (store === 'memory' && generators.every(({ kind }) => kind === 'flushes'))
+    refuse("not to be only `flushes` with the store 'memory', which uses no disk");
+  return text;
+}
+
+/** Divides a duration into runs of at most an hour, the limit of one run. */
+function runsLasting(totalMs: number): CellOptions {
+  const runs = Math.ceil(totalMs / 3_600_000);
+  return { runs, durationMs: totalMs / runs };
+}
+
+/**
+ * @throws {ElectorateError} `startFailed` if a run was skipped or failed, or if the load kept the cluster from
+ * electing any leader.
+ */
+function checkMeasured({ cell, runs, elections }: CellResult): void {
+  const what = cell.contention === 'none' ? 'thread stalls' : `under the contention ${cell.contention}`;
+  const reason =
+    runs.find(({ missing }) => missing !== null)?.missing?.reason ??
+    (runs.length > 0 && cell.fault !== null && !elections.filter(isFaultInduced).some(isWon)
+      ? `no leader was elected with an election timeout of ${cell.cluster.electionTimeoutMs} ms`
+      : null);
+  if (reason !== null) throw new ElectorateError('startFailed', `Could not measure ${what}: ${reason}`);
+}
+
 function costsOf({ roundTripMs, flushMs }: Settings, measured: readonly CellResult[]): KnownCosts {
-  const [costs] = measured.filter(({ cell }) => cell.contention === null).map((each) => each.costs);
+  const [costs] = measured.filter(({ cell }) => cell.fault !== null).map((each) => each.costs);
   return {
     message: roundTripMs === undefined ? (costs?.message ?? []) : [roundTripMs / 2],
     write: flushMs === undefined ? writesOf(costs) : [flushMs],
@@ -362,18 +438,19 @@ function costsOf({ roundTripMs, flushMs }: Settings, measured: readonly CellResu
 
 /**
  * Returns the measured stalls, or null if there was no such measurement. Heartbeats depend only on the
- * leader's thread, so the average over all nodes stands in for it.
+ * leader's thread, so the average over all nodes stands in for it. If a load targets some nodes, their
+ * stalls are not averaged with the calm of the others.
  */
-function stallsOf(measured: readonly CellResult[], nodes: number): StallSample | null {
-  const run = measured.flatMap(({ runs }) => runs)[0];
+function stallsOf(measured: readonly CellResult[], { nodes, contention }: Settings): StallSample | null {
+  const run = measured.find(({ cell }) => cell.fault === null)?.runs[0];
   if (run === undefined) return null;
-  if (run.missing !== null) {
-    throw new ElectorateError('startFailed', `Could not measure thread stalls: ${run.missing.reason}`);
-  }
+  const targeted = readContention(contention).generators.map(({ nodes: choice }) =>
+    choice === null || choice === 'all' ? nodes : typeof choice === 'string' ? 1 : choice.length,
+  );
   return {
     lengthsMs: run.stallsMs.toSorted((a, b) => a - b),
     leastMs: minStallMs + timerSlackMs(),
-    watchedMs: run.durationMs * nodes,
+    watchedMs: run.durationMs * Math.min(nodes, ...targeted),
   };
 }
 

@@ -5,10 +5,12 @@
 import * as Plot from '@observablehq/plot';
 import { parseHTML } from 'linkedom';
 import type { Chart } from '../blocks.js';
+import { drawGrid } from './grid.js';
 import { drawLines } from './lines.js';
 import { drawMarks } from './marks.js';
 import type { Plan } from './plan.js';
 import { drawBars, drawRanges } from './rows.js';
+import { drawRun } from './run.js';
 import { drawTrend } from './trend.js';
 
 /**
@@ -40,6 +42,10 @@ function planOf(chart: Chart, width: number): Plan {
       return drawLines(chart);
     case 'trend':
       return drawTrend(chart, width);
+    case 'run':
+      return drawRun(chart, width);
+    case 'grid':
+      return drawGrid(chart, width);
     case 'marks':
       return drawMarks(chart, width);
     case 'bars':
@@ -81,7 +87,7 @@ function drawingOf(width: number, { options, points }: Plan): Drawn['drawings'][
     },
     y: { ticks: 5, labelArrow: 'none', ...options.y },
     marks: [
-      Plot.gridX(grid),
+      ...(options.x?.axis === null ? [] : [Plot.gridX(grid)]),
       ...(options.y?.axis === null ? [] : [Plot.gridY(grid)]),
       ...(options.marks ?? []),
     ],

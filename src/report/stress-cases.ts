@@ -1,0 +1,74 @@
+/** Judges the cases of a stress test: whether the cluster held, broke, or was not put to the test. */
+import type { Election } from '../lab/result/election.js';
+import type { CellResult } from '../lab/result/result.js';
+import type { Run } from '../lab/result/run.js';
+import { outcomeWords } from './words.js';
+
+/** One benchmark case with its completed runs. */
+export interface Contended {
+  readonly name: string;
+  readonly contention: string;
+  readonly of: CellResult;
+  readonly runs: readonly Run[];
+  /** The total duration of the completed runs. */
+  readonly minutes: number;
+  /** The elections that started without an injected fault, including those that pre-vote averted. */
+  readonly suspicions: readonly Election[];
+  /**
+   * `held` needs every planned run, each with its load in effect and without a false election. Without a
+   * false election, a case is otherwise `unmeasured` (a run is missing) or `ineffective`.
+   */
+  readonly verdict: 'held' | 'broke' | 'ineffective' | 'unmeasured';
+}
+
+export function judge(of: CellResult): Contended {
+  const runs = of.runs.filter(({ missing }) => missing === null);
+  return {
+    name: of.cell.name,
+    contention: of.cell.contention ?? 'none',
+    of,
+    runs,
+    minutes: runs.reduce((sum, { durationMs }) => sum + durationMs, 0) / 60_000,
+    suspicions: of.elections.filter(({ fault }) => fault === null),
+    verdict: verdictOf(of, runs),
+  };
+}
+
+function verdictOf(
+  { cell, summary, failure, runs: all }: CellResult,
+  runs: readonly Run[],
+): Contended['verdict'] {
+  if (summary.falseElections > 0 || runs.some(({ violations }) => violations > 0)) return 'broke';
+  if (failure !== undefined || runs.length < Math.max(all.length, cell.runs ?? 1)) return 'unmeasured';
+  return (cell.contention ?? 'none') === 'none' || runs.every(({ exerted }) => exerted)
+    ? 'held'
+    : 'ineffective';
+}
+
+/** Orders false elections from the worst: leader changes first, then by how long the cause lasted. */
+export function worstFirst(a: Election, b: Election): number {
+  return rankOf(a) - rankOf(b);
+}
+
+function rankOf({ outcome, blame }: Election): number {
+  return 1e9 * Object.keys(outcomeWords).indexOf(outcome) - (blame?.forMs ?? 0);
+}
+
+/** Formats a number of events per minute with two significant digits, or as a whole number. */
+export function formatRate(perMinute: number): string {
+  return String(perMinute >= 10 ? Math.round(perMinute) : Number(perMinute.toPrecision(2)));
+}
+
+/**
+ * Says what runs without a false election prove. By the rule of three, an event that did not occur in a time T
+ * has a rate below 3/T, with 95 % confidence.
+ */
+export function describeProof(minutes: number): string {
+  const length = minutes < 2 ? `${formatRate(60 * minutes)} s` : `${formatRate(minutes)} minutes`;
+  const isLong = minutes >= 180;
+  const bound =
+    minutes > 3 ? `${formatRate(180 / minutes)} per hour` : `${formatRate(3 / minutes)} per minute`;
+  const longer =
+    ' To show fewer than one per hour, a case must run for 3 hours (`--duration 3600000 --runs 3`).';
+  return `No false election in ${length} shows${isLong ? '' : ' only'} that the rate is below ${bound}, with 95 % confidence.${isLong ? '' : longer}`;
+}

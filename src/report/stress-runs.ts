@@ -1,0 +1,85 @@
+/** The part of the `stress` report that shows the course of each run over time. */
+import type { Run } from '../lab/result/run.js';
+import { inMs } from '../text/format.js';
+import { say, type Block } from './blocks.js';
+import type { Contended } from './stress-cases.js';
+import { counted } from './words.js';
+
+/** A chart adds about 50 kB to the page. Beyond this number, only the worst cases get one. */
+const maxCharts = 50;
+
+/**
+ * Returns the chart of the worst run of all, and one fold per case with the chart of its worst run and the
+ * measured effect of each run.
+ */
+export function runBlocks(cells: readonly Contended[]): {
+  readonly worst: Block[];
+  readonly others: Block[];
+} {
+  const ranked = cells
+    .flatMap((each) =>
+      each.runs
+        .toSorted((a, b) => compare([each, a], [each, b]))
+        .slice(0, 1)
+        .map((run) => [each, run] as const),
+    )
+    .toSorted(compare);
+  const charts = new Map(ranked.slice(0, maxCharts).map(([each, run]) => [each, chartOf(each, run)]));
+  const worst = ranked[0]?.[0];
+  const worstChart = (worst && charts.get(worst)) ?? [];
+  return {
+    worst: worstChart,
+    others: cells.map((each) => ({
+      type: 'fold',
+      label: `${each.name}: ${counted(each.of.summary.falseElections, 'false election')}${each.verdict === 'ineffective' || each.verdict === 'unmeasured' ? ', not fully tested' : ''}`,
+      blocks: [
+        ...(each === worst && worstChart.length > 0
+          ? [say('The chart of this case is shown above.', 'quiet')]
+          : (charts.get(each) ?? [])),
+        effectsTable(each),
+      ],
+    })),
+  };
+}
+
+type RunOfCase = readonly [Contended, Run];
+
+/** Orders runs from the worst: by false elections, then those with a load, then by the longest heartbeat gap. */
+function compare(a: RunOfCase, b: RunOfCase): number {
+  const [first, second] = [a, b].map(([{ suspicions, contention }, { run, heartbeatGaps }]) => [
+    suspicions.filter((election) => election.run === run && election.outcome !== 'saved').length,
+    Number(contention !== 'none'),
+    heartbeatGaps?.max ?? 0,
+  ]);
+  return second?.map((value, at) => value - (first?.[at] ?? 0)).find((difference) => difference !== 0) ?? 0;
+}
+
+function chartOf({ name, of, runs }: Contended, { run, series, timeouts, durationMs }: Run): Block[] {
+  if (series === undefined) return [];
+  const elections = of.elections.filter((election) => election.run === run && election.atMs <= durationMs);
+  const which = runs.length === 1 ? '' : `Run ${run}, the worst of ${runs.length}. `;
+  return [
+    {
+      type: 'run',
+      title: `Over time: ${name}`,
+      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and slowest write.${elections.length === 0 ? '' : ' Select a triangle for the details of its election.'}`,
+      x: 's into the run',
+      series,
+      timeouts,
+      elections,
+    },
+  ];
+}
+
+/** Even without a false election, the longest stall shows which thread came closest to causing one. */
+function effectsTable({ runs }: Contended): Block {
+  return {
+    type: 'table',
+    head: ['Run', 'longest stall', 'measured effect'],
+    rows: runs.map(({ run, longestStall, evidence }) => [
+      String(run),
+      longestStall === null ? 'none' : `${longestStall.thread}, ${inMs(longestStall.ms)}`,
+      evidence,
+    ]),
+  };
+}

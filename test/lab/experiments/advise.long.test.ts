@@ -1,0 +1,26 @@
+import test from 'ava';
+import { adviseTimeouts } from '../../../src/lab/experiments/advise.js';
+import { reportOf } from '../../../src/report/report.js';
+import { renderText } from '../../../src/report/text.js';
+
+test('advice under contention covers the stalls of the load, and is validated under it', async (t) => {
+  const contention = 'hog:40/200@current-leader';
+  const options = {
+    nodes: 3,
+    store: 'memory',
+    watchMs: 1500,
+    elections: 2,
+    falseElectionsPerHour: 3600,
+  } as const;
+  const result = await adviseTimeouts({
+    ...options,
+    contention,
+    roundTripMs: 0.2,
+    flushMs: 0.1,
+    engine: 'threads',
+  });
+  t.true((result.advice?.electionTimeoutMs ?? 0) > 40);
+  const loaded = result.cells.filter(({ cell }) => cell.contention === contention);
+  t.deepEqual(loaded.map(({ cell }) => cell.name), ['stalls', 'tried', 'left alone']); // prettier-ignore
+  t.regex(renderText(reportOf(result), { columns: 300 }), /Tested under hog:40\/200@current-leader/u);
+});
