@@ -123,7 +123,8 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
   const partitions = situations.filter(({ expected }) => expected !== null);
   const profiles = Object.keys(comparedProfiles);
   const all = partitions.flatMap(({ expected }) => Object.keys(expected ?? {})).length;
-  const early = cells.length === all ? '' : `Ended early, after ${cells.length} of ${all} cases. `;
+  const place = cells.length === all ? `In ${all} cases` : `Ended early: in ${cells.length} of ${all} cases`;
+  const findings = `${place}, ${partitionFindings(cells)}`;
   const unexpected = cells
     .filter(({ outcome, expected }) => outcome !== expected)
     .map(({ scenario, profile }) => `${scenario} (${profile})`);
@@ -139,10 +140,10 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
     blocks: [
       ...(unexpected.length === 0
         ? [
-            say(`${early}${partitionFindings(cells)}`, 'answer'),
+            say(findings, 'answer'),
             say("Each outcome is the known consequence of the profile's rules, so none indicates a bug."),
           ]
-        : [say(`${early}Unexpected outcome: ${unexpected.join(', ')}. ${partitionFindings(cells)}`, 'bad')]),
+        : [say(`Unexpected outcome: ${unexpected.join(', ')}. ${findings}`, 'bad')]),
       {
         type: 'table',
         head: ['Partition', ...profiles],
@@ -176,5 +177,5 @@ function partitionFindings(cells: readonly JudgedPartition[]): string {
         ? `${profile} profile recovers from ${recovered} of ${counted(of, 'partial partition')}`
         : `${profile} from ${recovered} of ${of}`,
     );
-  return `Found ${total('deadlock')} and ${total('livelock')} in ${counted(cells.length, 'case')}. The ${listed(recoveries)}.`;
+  return `the simulation found ${total('deadlock')} and ${total('livelock')}. The ${listed(recoveries)}.`;
 }

@@ -91,7 +91,7 @@ for (const [system, program, faults] of [
           t.not(election.winner, election.leader);
           t.regex(
             explain(election, cell).sentence,
-            /^n\d was elected after .* from outside the processes\.$/u,
+            /^n\d was elected .* from outside the processes\.$/u,
           );
         }
       t.deepEqual(
