@@ -188,6 +188,6 @@ test('an aborted ablation lists what is missing, and does not warn of a busy mac
 test('partial partitions that were not checked do not count as passed', (t) => {
   const judged = [...judgeInParts({ seed: 1, seeds: 1 })].filter((each) => each !== null);
   const answerOf = (some: typeof judged): string => renderText(partitionsReport(some)).split('\n')[0] ?? '';
-  t.regex(answerOf(judged), /^In every partial partition/u);
+  t.regex(answerOf(judged), /^In \d+ cases, the simulation found/u);
   t.regex(answerOf(judged.slice(0, 1)), /^Ended early: in 1 of \d+ cases/u);
 });

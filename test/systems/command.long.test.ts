@@ -89,10 +89,7 @@ for (const [system, program, faults] of [
       for (const cell of result.cells)
         for (const election of cell.elections) {
           t.not(election.winner, election.leader);
-          t.regex(
-            explain(election, cell).sentence,
-            /^n\d was elected .* from outside the processes\.$/u,
-          );
+          t.regex(explain(election, cell).sentence, /^n\d was elected .* from outside the processes\.$/u);
         }
       t.deepEqual(
         compare(result, result)[0]?.figures.map(({ figure }) => figure),
