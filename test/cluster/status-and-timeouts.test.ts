@@ -52,7 +52,9 @@ test.serial(
         (node) => node.id === other && node.role === 'candidate' && node.term > term,
       ),
     );
-    t.true((await cluster.node(other).status()).strain.heartbeatGaps.length > 0);
+    const { heartbeatGaps, heartbeats } = (await cluster.node(other).status()).strain;
+    t.true(heartbeatGaps.length > 0);
+    t.true((heartbeats?.onTimeMs ?? 0) + (heartbeats?.late.length ?? 0) > 0);
     t.deepEqual((await cluster.node(other).status()).strain.heartbeatGaps, []);
   },
 );

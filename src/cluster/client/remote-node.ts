@@ -281,11 +281,12 @@ export class RemoteNode {
   }
 }
 
-/** Combines the counters of two consecutive periods. Like a node, it keeps the first 4096 heartbeat gaps. */
+/** Combines the counters of two consecutive periods. The lists are limited as they are in a node. */
 function addStrain(earlier: Strain | null, later: Strain): Strain {
   if (earlier === null) return later;
-  return {
-    ...later,
+  const late = [...(earlier.heartbeats?.late ?? []), ...(later.heartbeats?.late ?? [])];
+  // The type makes a new counter a compile error here, until it is combined too.
+  const sum: Required<Strain> = {
     maxWaiting: {
       control: Math.max(earlier.maxWaiting.control, later.maxWaiting.control),
       data: Math.max(earlier.maxWaiting.data, later.maxWaiting.data),
@@ -294,7 +295,12 @@ function addStrain(earlier: Strain | null, later: Strain): Strain {
     blockedMs: earlier.blockedMs + later.blockedMs,
     allocatedMb: earlier.allocatedMb + later.allocatedMb,
     heartbeatGaps: [...earlier.heartbeatGaps, ...later.heartbeatGaps].slice(0, 4096),
+    heartbeats: {
+      onTimeMs: (earlier.heartbeats?.onTimeMs ?? 0) + (later.heartbeats?.onTimeMs ?? 0),
+      late: late.toSorted((a, b) => b.gapMs - a.gapMs).slice(0, 1023),
+    },
   };
+  return sum;
 }
 
 function logEntryOf({ index, term, payload }: Entry, commitIndex: LogIndex): LogEntry {
