@@ -55,7 +55,9 @@ export function gridOf(cases: readonly Contended[]): Grid | null {
     },
   );
   const placed = rows.flatMap((row) => row.cases).filter((each) => each !== undefined).length;
-  const isSparse = option !== timeoutOption && 3 * placed < 2 * rows.length * values.length;
+  // A sweep of timeouts alone keeps its grid if it ended early.
+  const isSparse =
+    (option !== timeoutOption || others.length > 0) && 3 * placed < 2 * rows.length * values.length;
   return placed < cases.length || isSparse ? null : { option, values, rows };
 }
 

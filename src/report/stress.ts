@@ -206,6 +206,7 @@ function eventsTable(cells: readonly Contended[], grid: Grid | null): Block[] {
     ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
   );
   const notes = shown.map(({ note }) => note).filter((note) => note !== '');
+  notes.push(...hiddenGapNote(cells));
   if (cells.some(({ of }) => of.cell.fault !== null))
     notes.push(
       'The injected faults add to the time without a leader and to the client wait, but not to the gaps.',
@@ -223,6 +224,23 @@ function eventsTable(cells: readonly Contended[], grid: Grid | null): Block[] {
       ]),
       note: notes.join(' '),
     },
+  ];
+}
+
+/** Names the longest gap that exceeded the timeout without counting, because the follower itself was stalled. */
+function hiddenGapNote(cells: readonly Contended[]): string[] {
+  const hidden = cells.flatMap(({ name, of, runs }) =>
+    runs.flatMap(({ series }) => {
+      const [ms = 0, countedMs = 0] = [series?.sharedGapMs, series?.gapMs].map((all = []) =>
+        Math.max(0, ...all.map((each) => each ?? 0)),
+      );
+      return ms > Math.max(of.cell.cluster.electionTimeoutMs, 1.1 * countedMs) ? [{ name, ms }] : [];
+    }),
+  );
+  const [longest] = hidden.toSorted((a, b) => b.ms - a.ms);
+  if (longest === undefined) return [];
+  return [
+    `A follower does not count its own stalls; with them, a gap reached ${digits(longest.ms)} ms (${longest.name}).`,
   ];
 }
 

@@ -263,3 +263,13 @@ test('the worst run is charted over time, the other cases are folded, and all ar
   t.regex(pictures.get('over-time-b-hog') ?? '', /a follower timed out.*Client latency/su);
   for (const text of [await renderPage(report), ...pictures.values()]) t.notRegex(text, /<b>|<n1>|NaN/u);
 });
+
+test('a gap above the timeout is named even if the stalled follower did not count it', (t) => {
+  const [hidden = '', counted] = [[30, 420, null], series.gapMs].map((sharedGapMs) => {
+    const run = runOf({ series: { ...series, sharedGapMs } });
+    const report = reportOf(resultOf('stress', [cellOf({ contention: 'stop:400/2000' }, [], [run])]));
+    return blocksOf(report, 'table')[0]?.note;
+  });
+  t.regex(hidden, /420 ms \(stop:400\/2000\)/u);
+  t.notRegex(counted ?? '', /own stalls/u);
+});

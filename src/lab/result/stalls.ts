@@ -42,7 +42,7 @@ export function fitStallTail({ lengthsMs, leastMs, watchedMs }: StallSample): St
       (3 / watchedMs) * Math.max(1, longerThanMs / fromMs) ** -defaultExponent;
     return { ratePerMs, exponent: defaultExponent, fromMs };
   }
-  const top = longest.slice(0, tailSamples);
+  const top = tailOf(longest);
   const fromMs = Math.max(leastMs, top.at(-1) ?? leastMs);
   // Hill (1975): the exponent is the inverse of the mean log ratio of the longest stalls to the shortest of
   // them.
@@ -53,4 +53,15 @@ export function fitStallTail({ lengthsMs, leastMs, watchedMs }: StallSample): St
     return longest.filter((length) => length >= longerThanMs).length / watchedMs;
   };
   return { ratePerMs, exponent, fromMs };
+}
+
+/**
+ * Returns the stalls to which the tail is fitted. A periodic load causes a few stalls of nearly equal length, far
+ * above all others. A fit across that step would predict stalls of minutes, so only the few count.
+ */
+function tailOf(longest: readonly number[]): readonly number[] {
+  const top = longest.slice(0, tailSamples);
+  const alike = top.filter((length) => length >= (top[0] ?? 0) / 1.5);
+  const isStep = (top[alike.length] ?? Number.POSITIVE_INFINITY) <= (alike.at(-1) ?? 0) / 2;
+  return alike.length >= minSamples && isStep ? alike : top;
 }

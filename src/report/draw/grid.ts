@@ -55,7 +55,14 @@ export function drawGrid(
       marks: [
         Plot.text([x], { frameAnchor: 'top', dy: 4, fill: 'var(--muted)' }),
         Plot.text(heads, { x: 'x', y: headHeight - 8, text: 'text', fontWeight: 600, fontSize }),
-        Plot.text(names, { ...left, y: 'y', text: 'label', fontWeight: 600 }),
+        Plot.text(names, {
+          ...left,
+          y: 'y',
+          text: 'label',
+          fontWeight: 600,
+          lineWidth: width / 14,
+          textOverflow: 'ellipsis-middle',
+        }),
         Plot.rect(tiles, {
           x1: (tile: { x: number }) => tile.x - 0.5,
           x2: (tile: { x: number }) => tile.x + 0.5,

@@ -38,3 +38,10 @@ test('stalls of equal length do not rule out longer ones', (t) => {
   t.true(ratePerMs(80) > 0);
   t.true(ratePerMs(80) < ratePerMs(16) && ratePerMs(16) < ratePerMs(8));
 });
+
+test('a few equal stalls of a periodic load are not extrapolated together with the short stalls of the machine', (t) => {
+  const lengthsMs = [3, 3.5, 4, 4, 6, 9, 400, 401, 401, 403, 405];
+  const tail = fitStallTail({ lengthsMs, leastMs: 3, watchedMs: 10_000 });
+  t.like(tail, { fromMs: 400, exponent: 4 });
+  t.is(tail.ratePerMs(300), 5 / 10_000);
+});
