@@ -38,6 +38,22 @@ for (const { cell, elections, costs } of (await runExperiment('bench', cells)).c
   checkTarget(`${cell.name}, Kolmogorov–Smirnov distance`, distance, '≤', 0.1, '');
 }
 
+// Between regions the injected delays dominate, so both engines get the same options.
+const threeRegions = {
+  regions: { eu: 2, us: 2, asia: 1 },
+  regionDelay: { 'eu-us': 40, 'eu-asia': 110, 'us-asia': 70 },
+  cluster: { electionTimeoutMs: 500, priorities: { n1: 2, n2: 1 }, seed: 1 },
+};
+const { cells: engines } = await runExperiment('bench', [
+  { ...threeRegions, elections: size(40, 1) },
+  { ...threeRegions, engine: 'simulation', elections: size(1000, 20) },
+]);
+const [realMs = Number.NaN, simulatedMs = Number.NaN] = engines.map(({ summary }) => summary.electedMs?.p50);
+console.log(
+  `three regions, T = 500: p50 ${figure(realMs)} ms on threads, ${figure(simulatedMs)} ms simulated`,
+);
+checkTarget('three regions, difference at p50', 100 * Math.abs(realMs / simulatedMs - 1), '≤', 5, '%');
+
 function timesOf(elections: CellResult['elections']): number[] {
   return elections.filter(isWon).map(({ electedMs }) => electedMs);
 }

@@ -23,6 +23,7 @@ const slow = [
   'cluster/old-copy',
   'cluster/state-machine',
   'judges/porcupine',
+  'lab/every-option',
   'lab/long-result',
   'live/recording',
   'live/server',

@@ -150,6 +150,16 @@ test('a disconnected incarnation neither sends nor receives, not even messages i
   t.is(bench.router.metrics().dropped.dead, 4);
 });
 
+test('with outlivesSender, messages in flight arrive after their sender has exited, and later ones do not', (t) => {
+  const bench = new Bench();
+  bench.link(a, b, { delay: { type: 'fixed', ms: 10 }, outlivesSender: true });
+  bench.send(a, [heartbeat(a, b, 1)]);
+  bench.router.disconnect(a, 1);
+  bench.send(a, [heartbeat(a, b, 2)]);
+  bench.clock.advanceTo(1020);
+  t.deepEqual(bench.at(b), ['a1']);
+});
+
 test('messages of an old incarnation are dropped, and disconnecting it does not affect the new one', (t) => {
   const bench = new Bench();
   bench.link(a, b, { delay: { type: 'fixed', ms: 10 } });
