@@ -27,6 +27,11 @@ function pairsIn({ elections }: CellResult): string[] {
   return [...new Set(elections.map(({ leader, winner }) => `${leader} to ${winner}`))];
 }
 
+function placed(options: CellOptions): unknown {
+  const { regions, cluster } = resolveCell({ regionDelay: 5, ...options });
+  return [cluster.voters.join(' '), regions];
+}
+
 function typed(option: string, text: string): unknown {
   const spec = { ...cellOptionTable, ...clusterOptionTable }[option] as OptionSpec;
   return parseCaseFlags({ [option]: parseFlagValue(spec.flag ?? '', spec, text) })[option];
@@ -71,10 +76,6 @@ test('loss lengthens the tail of simulated elections, and has no formula', async
 });
 
 test('regions imply the nodes, and counts take the members in order', (t) => {
-  const placed = (options: CellOptions): unknown => {
-    const { regions, cluster } = resolveCell({ regionDelay: 5, ...options });
-    return [cluster.voters.join(' '), regions];
-  };
   t.deepEqual(placed({ regions: { eu: 2, us: 1 } }), ['n1 n2 n3', { eu: ['n1', 'n2'], us: ['n3'] }]);
   t.deepEqual(placed({ regions: { eu: ['n3', 'n1'], us: ['n2'] } }), [
     'n1 n2 n3',
