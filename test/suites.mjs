@@ -24,6 +24,7 @@ const slow = [
   'cluster/state-machine',
   'judges/porcupine',
   'lab/every-option',
+  'lab/compare-instrument',
   'lab/long-result',
   'live/recording',
   'live/server',

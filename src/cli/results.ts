@@ -1,5 +1,5 @@
 /** The commands that read saved results: `explain`, `compare` and `replay`. */
-import { compare, compareTurns } from '../lab/analysis/compare.js';
+import { compareCases } from '../lab/analysis/compare.js';
 import type { Election } from '../lab/result/election.js';
 import { readResult } from '../lab/result/read.js';
 import type { CellResult, Result } from '../lab/result/result.js';
@@ -119,7 +119,7 @@ const compareTable = {
     min: 0,
     default: 0,
     flag: '--max-regression <percent>',
-    about: 'tolerated regression in election latency or in write and read performance',
+    about: 'tolerated regression in each figure that decides the exit code',
   },
   format: {
     type: 'choice',
@@ -134,10 +134,10 @@ const comparison: CommandSpec = {
   usage: 'compare <results...>',
   summary: 'compare two results and detect regressions',
   description:
-    'Lists differences in options and machine, then compares two results case by case and reports ' +
+    'Lists differences in options and machine, then pairs the cases of two results by their options and reports ' +
     'which differences are statistically significant. Exits with 1 if the second result is ' +
-    'significantly worse in election latency, write or read performance, or stability under ' +
-    'contention; otherwise with 0. To compare interleaved runs, pass all baseline files, then the ' +
+    'significantly worse in latency, throughput, client outage or stability, or if a case is missing, ' +
+    'skipped or failed on one side; otherwise with 0. To compare interleaved runs, pass all baseline files, then the ' +
     'same number of new files.',
   examples: [
     'bench --elections 300 --json before.json',
@@ -159,12 +159,12 @@ const comparison: CommandSpec = {
     for (const file of files) all.push(await readResult(file));
     const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
     const [a, b] = [ofA[0] as Result, ofB[0] as Result];
-    const bound = maxRegression / 100;
-    const cells = ofA.length === 1 ? compare(a, b, bound) : compareTurns(ofA, ofB, bound);
+    const { cells, problems } = compareCases(ofA, ofB, maxRegression / 100);
     const differing = setupDifferences(a, b);
-    const compared = comparisonReport(cells, maxRegression / 100, differing);
+    const compared = comparisonReport({ cells, problems }, maxRegression / 100, differing);
     const report = { ...compared, blocks: [...compared.blocks, ...flushWarnings(...all)] };
     const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
+    const passed = !regressed && !problems.some(({ fails }) => fails);
     if (format === 'text') {
       print(report);
       repeatHeadline(report);
@@ -172,9 +172,9 @@ const comparison: CommandSpec = {
       process.stdout.write(
         format === 'markdown'
           ? renderMarkdown(report)
-          : `${JSON.stringify({ regressed, differing, cells })}\n`,
+          : `${JSON.stringify({ passed, regressed, problems, differing, cells })}\n`,
       );
-    if (regressed) process.exitCode = 1;
+    if (!passed) process.exitCode = 1;
   },
 };
 

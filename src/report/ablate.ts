@@ -4,7 +4,7 @@
  */
 import { isFaultInduced } from '../lab/result/election.js';
 import type { CellResult, JudgedSituation, Result } from '../lab/result/result.js';
-import { differenceOf, type Difference } from '../lab/result/statistics.js';
+import { differenceOf, type Difference } from '../lab/result/difference.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './conditions.js';

@@ -1,5 +1,6 @@
 /** The `compare` report: two results side by side, and which differences are statistically significant. */
-import { comparisonLevel, type ComparedCells, type ComparedFigure } from '../lab/analysis/compare.js';
+import { comparisonLevel, type ComparedCells, type ComparedFigure, type Comparison } from '../lab/analysis/compare.js';
+import { listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import type { SetupDifference } from './setup-differences.js';
 import { counted, formatDifference, digits, percent, phaseWords } from './words.js';
@@ -11,10 +12,12 @@ import { counted, formatDifference, digits, percent, phaseWords } from './words.
  * @param differing the differences in options and machine between the results
  */
 export function comparisonReport(
-  cells: readonly ComparedCells[],
+  { cells, problems }: Comparison,
   maxRegression: number,
   differing: readonly SetupDifference[] = [],
 ): Report {
+  const level = cells[0]?.level ?? comparisonLevel;
+  const method = `Each difference has a ${Number((100 * level).toFixed(Math.ceil(-Math.log10(1 - level)) - 1))} % confidence interval, so that equal results fail the whole comparison at most ${percent(1 - comparisonLevel)} of the time.`;
   return {
     title: 'Comparison of two results',
     cells: [],
@@ -28,38 +31,72 @@ export function comparisonReport(
               rows: differing.map(({ name, first, second }) => [name, first, second]),
             } as const,
           ]),
-      headline(cells, maxRegression),
+      headline({ cells, problems }, maxRegression),
+      ...problems.map(({ text, fails }) => say(text, fails ? 'bad' : 'warning')),
+      ...undecided(cells),
       ...cells.flatMap(cellBlocks),
+      ...(cells.length === 0 ? [] : [say(method, 'quiet')]),
     ],
   };
 }
 
-/**
- * The metrics that decide the overall verdict. `unelected` is included because latency is undefined when no
- * leader is elected.
- */
+/** How each deciding metric reads when it is worse, and when it is better. */
 const verdictWords: Partial<Record<ComparedFigure['figure'], readonly [worse: string, better: string]>> = {
   elected: ['slower to elect a leader', 'faster to elect a leader'],
+  committed: ['slower to commit after a fault', 'faster to commit after a fault'],
+  recovered: ['slower to recover', 'faster to recover'],
   unelected: ['more likely to elect no leader', 'less likely to elect no leader'],
-  writesPerSecond: ['lower in throughput', 'higher in throughput'],
-  readsPerSecond: ['lower in throughput', 'higher in throughput'],
-  needless: ['less stable', 'more stable'],
-  leaderless: ['less stable', 'more stable'],
+  refused: ['more likely to refuse a request', 'less likely to refuse a request'],
+  ...sameWords(['writesPerSecond', 'readsPerSecond'], 'lower in throughput', 'higher in throughput'),
+  ...sameWords(['writeP50', 'writeP99'], 'slower to write', 'faster to write'),
+  ...sameWords(['readP50', 'readP99'], 'slower to read', 'faster to read'),
+  ...sameWords(['outage', 'longestGap', 'unserved', 'longestWait'], 'unavailable for longer', 'available again sooner'),
+  ...sameWords(['needless', 'leaderless', 'falseElections', 'newTerms'], 'less stable', 'more stable'),
 };
 
-function headline(cells: readonly ComparedCells[], maxRegression: number): Block {
-  const bound = maxRegression === 0 ? '' : ` by more than ${percent(maxRegression)}`;
+function sameWords(figures: readonly ComparedFigure['figure'][], worse: string, better: string): typeof verdictWords {
+  return Object.fromEntries(figures.map((figure) => [figure, [worse, better]]));
+}
+
+function headline({ cells, problems }: Comparison, maxRegression: number): Block {
+  const bound = maxRegression === 0 ? '' : ` by more than ${Number((100 * maxRegression).toFixed(6))} %`;
   const deciding = cells.flatMap(({ figures }) => figures).filter(({ decides }) => decides);
   const regressed = deciding.filter((figure) => figure.regressed);
-  if (regressed.length > 0)
-    return say(`The second result is ${describeChange(regressed, 0)}${bound}.`, 'bad');
-  const better = deciding.filter(({ shown }) => shown === 'better');
-  if (better.length > 0) return say(`The second result is ${describeChange(better, 1)}.`, 'good');
-  const [first] = deciding;
-  const worse = first === undefined ? 'worse' : describeChange([first], 0);
-  return deciding.every(({ interval }) => interval === null)
-    ? say(`These results have too few samples to tell whether the second is ${worse}.`, 'answer')
-    : say(`The second result is not significantly ${worse}${bound}.`, 'answer');
+  if (regressed.length > 0) {
+    const where = namesOf(cells.filter(({ figures }) => figures.some((figure) => figure.regressed)));
+    return say(`The second result is ${describeChange(regressed, 0)}${bound}${where}.`, 'bad');
+  }
+  const failing = new Set(problems.filter(({ fails }) => fails).map(({ name }) => name)).size;
+  if (failing > 0) return say(`The comparison does not pass: ${counted(failing, 'case')} could not be compared.`, 'bad');
+  const [worse = [], better = []] = ['worse', 'better'].map((side) => deciding.filter(({ shown }) => shown === side));
+  if (worse.length > 0)
+    return say(`The second result is ${describeChange(worse, 0)}, but not significantly${bound}.`, 'answer');
+  if (deciding.some(isUndecided))
+    return say('These results have too few samples to tell whether the second is worse.', 'answer');
+  return better.length > 0
+    ? say(`The second result is ${describeChange(better, 1)}.`, 'good')
+    : say(`The second result is not significantly worse${bound}.`, 'answer');
+}
+
+/** Names the deciding figures that have too few samples for a verdict. */
+function undecided(cells: readonly ComparedCells[]): Block[] {
+  const open = cells.filter(({ figures }) => figures.some(isUndecided));
+  const figures = open.flatMap((each) => each.figures.filter(isUndecided));
+  const names = listed([...new Set(figures.map(({ figure }) => figureWords[figure].replace(/,.*/u, '')))]);
+  const text = `Not judged${namesOf(open)}: ${names}. Each side needs at least three elections, runs or repetitions.`;
+  return open.length === 0 ? [] : [say(text, 'warning')];
+}
+
+/** A percentile needs more samples than the mean, which stands in for it until then. */
+function isUndecided({ decides, statistic, interval }: ComparedFigure): boolean {
+  return decides && statistic === 'mean' && interval === null;
+}
+
+/** Returns the names of the cases in parentheses, or nothing if they have none. */
+function namesOf(cells: readonly ComparedCells[]): string {
+  const names = [...new Set(cells.map(({ b }) => b.cell.name))].filter((name) => name !== '');
+  const shown = names.length > 3 ? [...names.slice(0, 2), `${names.length - 2} other cases`] : names;
+  return names.length === 0 ? '' : ` (${shown.join('; ')})`;
 }
 
 /**
@@ -68,21 +105,25 @@ function headline(cells: readonly ComparedCells[], maxRegression: number): Block
  * @param side 0 for a regression, 1 for an improvement
  */
 function describeChange(figures: readonly ComparedFigure[], side: 0 | 1): string {
-  return [...new Set(figures.map(({ figure }) => verdictWords[figure]?.[side] ?? ''))].join(' and ');
+  const names = new Set(figures.map(({ figure }) => figure));
+  // The first commit follows the election, so it needs no mention of its own then.
+  if (names.has('elected')) names.delete('committed');
+  return listed([...new Set([...names].map((figure) => verdictWords[figure]?.[side] ?? ''))]);
 }
 
 function cellBlocks({ a, b, sampled, turns, figures, distanceP, undisturbed }: ComparedCells): Block[] {
-  const names = [...new Set([a.cell.name, b.cell.name])].filter((name) => name !== '');
+  const name = b.cell.name || a.cell.name;
   const isOfRuns = sampled === 'run';
   return [
-    ...(names.length === 0 ? [] : [{ type: 'heading', text: names.join(', and ') } as const]),
+    ...(name === '' ? [] : [{ type: 'heading', text: name } as const]),
     {
       type: 'table',
       head: [isOfRuns ? '' : 'ms', 'first', 'second', 'difference', 'verdict'],
-      rows: figures.map((figure) => rowOf(figure, isOfRuns)),
+      rows: figures
+.filter((figure, at) => at === 0 || figure.a !== 0 || figure.b !== 0)
+.map((figure) => rowOf(figure, isOfRuns)),
       note: [
         `${isOfRuns ? 'Means of ' : ''}${counted(a.samples, sampled)} vs. ${b.samples.toLocaleString('en')}${turns === 1 ? '' : `, in ${turns} alternating rounds`}.`,
-        `Differences are shown with ${percent(comparisonLevel)} confidence intervals.`,
         // Only simulated distributions are compared. On a real machine, drift alone makes identical setups
         // differ.
         ...(distanceP === null || a.cell.engine !== 'simulation'
@@ -110,6 +151,12 @@ const figureWords: Readonly<Record<ComparedFigure['figure'], string>> = {
   ...phaseWords,
   elected: 'election latency',
   campaign: 'after failure detection',
+  committed: 'until first commit',
+  recovered: 'election latency after the contention',
+  falseElections: 'false elections per fault',
+  refused: 'refused requests, %',
+  newTerms: 'new terms',
+  longestWait: 'longest client wait, ms',
   known: 'until known to all nodes',
   outage: 'client write outage',
   rounds: 'rounds',
@@ -129,8 +176,6 @@ const figureWords: Readonly<Record<ComparedFigure['figure'], string>> = {
   unserved: 'client outage, ms per minute',
 };
 
-const statisticWords = { mean: 'mean', p50: 'p50', p99: 'p99' } as const;
-
 /**
  * Builds the table row for one metric.
  *
@@ -139,6 +184,6 @@ const statisticWords = { mean: 'mean', p50: 'p50', p99: 'p99' } as const;
 function rowOf(figure: ComparedFigure, isOfRuns: boolean): string[] {
   const { a, b, shown } = figure;
   const words = figureWords[figure.figure];
-  const name = isOfRuns ? words : `${words}, ${statisticWords[figure.statistic]}`;
+  const name = isOfRuns ? words : `${words}, ${figure.statistic}`;
   return [name, digits(a), digits(b), formatDifference(figure), shown === 'none' ? '' : shown];
 }

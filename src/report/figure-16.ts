@@ -4,7 +4,8 @@
 import { raftFigure16 } from '../lab/result/published.js';
 import type { Cell } from '../lab/result/cell.js';
 import type { CellResult, Result } from '../lab/result/result.js';
-import { differenceOf, kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
+import { differenceOf } from '../lab/result/difference.js';
+import { kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
 import { figure16 } from '../simulation/figure-16.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { conditions, warnings } from './conditions.js';

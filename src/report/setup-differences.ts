@@ -2,14 +2,16 @@
  * Finds the differences in options and machine between two results, which alone could explain different
  * figures.
  */
-import { isStalled } from '../lab/result/election.js';
+import { pairCases } from '../lab/analysis/pair-cases.js';
+import { isFalseElection, isFaultInduced, isStalled } from '../lab/result/election.js';
 import type { Cell } from '../lab/result/cell.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { median } from '../lab/result/statistics.js';
 import { inMs } from '../text/format.js';
 import { plainText } from '../text/plain-text.js';
-import { busyShare, isMeasured, maxStalledShare } from './conditions.js';
-import { percent } from './words.js';
+import { busyShare, maxStalledShare } from './conditions.js';
+import { inCpus, inGigabytes, notableShare } from './machine.js';
+import { optionWords, percent } from './words.js';
 
 export interface SetupDifference {
   readonly name: string;
@@ -28,10 +30,15 @@ export function setupDifferences(a: Result, b: Result): SetupDifference[] {
   const found = [
     ...differing(originOf(a), originOf(b)),
     ...(isReal ? [...differing(machineOf(a), machineOf(b)), ...backgroundLoad(a, b)] : []),
-    ...a.cells.flatMap((cell, at) => {
-      const other = b.cells[at] ?? cell;
-      return [...differing(conditionsOf(cell.cell), conditionsOf(other.cell)), ...(isReal ? speedDifferences(cell, other) : [])]; // prettier-ignore
-    }),
+    ...pairCases(a, b).flatMap(([first, second]) =>
+      first === null || second === null
+        ? []
+        : [
+            ...differing(conditionsOf(first.cell), conditionsOf(second.cell)),
+            ...(isReal ? speedDifferences(first, second) : []),
+            ...incidents(first, second),
+          ],
+    ),
   ];
   // Remove duplicates, because most options are the same in every benchmark case.
   return [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
@@ -41,14 +48,13 @@ function differing(a: Facts, b: Facts): SetupDifference[] {
   return Object.entries(a).flatMap(([name, value]) => {
     const [first, second] = [formatValue(name, value), formatValue(name, b[name])];
     const isKnown = value !== undefined && b[name] !== undefined;
-    return isKnown && first !== second ? [{ name: nameOf(name), first, second }] : [];
+    return isKnown && first !== second ? [{ name: labelOf(name), first, second }] : [];
   });
 }
 
-function originOf({ experiment, version, complete, cells }: Result): Facts {
-  const missing = cells.filter((cell) => !isMeasured(cell)).map(({ cell }) => cell.name);
+function originOf({ experiment, version, complete }: Result): Facts {
   const end = complete === undefined ? undefined : complete ? 'no' : 'yes';
-  return { experiment, 'electorate version': version, 'ended early': end, 'not measured': missing };
+  return { experiment, 'electorate version': version, 'ended early': end };
 }
 
 function machineOf({ machine }: Result): Facts {
@@ -57,7 +63,13 @@ function machineOf({ machine }: Result): Facts {
   const logs = fileSystem && `${fileSystem.type}${fileSystem.inMemory ? ' (in memory)' : ''}`;
   // The measured resolution varies a little from run to run.
   const timers = timerResolutionMs === undefined ? undefined : timerResolutionMs > 1 ? 'coarse' : 'fine';
-  return { CPU: cpu, cores, memory, 'Node.js': node, platform, 'file system': logs, timers };
+  const { cpuQuota, memoryLimitBytes, niceness } = machine;
+  const limits = {
+    'CPU quota': cpuQuota && inCpus(cpuQuota.cpus),
+    'memory limit': memoryLimitBytes && inGigabytes(memoryLimitBytes),
+    'process niceness': niceness,
+  };
+  return { CPU: cpu, cores, memory, ...limits, 'Node.js': node, platform, 'file system': logs, timers };
 }
 
 /**
@@ -72,17 +84,59 @@ function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
     system: system?.name ?? 'electorate, instrumented',
     'described as': system?.about.split(',')[0],
   };
-  const all = { ...seen, ...cell, nodes: voters?.length, learners: learners?.length, ...options, ...rules };
+  // A case that does not describe its network has a perfect one.
+  const network = { linkLoss: 0, regions: null, regionDelay: null };
+  const all = {
+    ...seen,
+    ...network,
+    ...cell,
+    nodes: voters?.length,
+    learners: learners?.length,
+    ...options,
+    ...rules,
+  };
   return Object.fromEntries(Object.entries(all).filter(([name]) => !ignoredOptions.includes(name)));
 }
 
-/** Reports the CPU usage of other programs, if it differed and either machine was busy. */
+/** Reports the CPU time that the measurement did not get, if it was notable on either side. */
 function backgroundLoad({ machine: a }: Result, { machine: b }: Result): SetupDifference[] {
-  const shares = [a.busy ?? 0, b.busy ?? 0];
-  const [first = '', second = ''] = shares.map(percent);
-  if (Math.max(...shares) <= busyShare || first === second) return [];
-  return [{ name: 'CPU used by other programs', first, second }];
+  const rows = [
+    ['CPU used by other programs', a.busy, b.busy, busyShare],
+    ['CPU time withheld by the hypervisor', a.stolen, b.stolen, notableShare],
+    ['periods throttled by the CPU quota', a.cpuQuota?.throttled, b.cpuQuota?.throttled, 0],
+  ] as const;
+  return rows.flatMap(([name, first = 0, second = 0, notable]) =>
+    Math.max(first, second) <= notable || percent(first) === percent(second)
+      ? []
+      : [{ name, first: percent(first), second: percent(second) }],
+  );
 }
+
+/** Counts what went wrong on either side of a case, whether or not the difference is significant. */
+function incidents(a: CellResult, b: CellResult): SetupDifference[] {
+  return Object.entries(incidentCounts).flatMap(([what, count]) => {
+    const name = a.cell.name === '' ? what : `${what} (${a.cell.name})`;
+    const [first, second] = [count(a), count(b)];
+    return first + second === 0 ? [] : [{ name, first: String(first), second: String(second) }];
+  });
+}
+
+const incidentCounts: Readonly<Record<string, (measured: CellResult) => number>> = {
+  'faults without a leader': ({ elections }) =>
+    elections.filter((each) => isFaultInduced(each) && each.electedMs === null).length,
+  // A stress test has a figure for them.
+  'false elections': ({ elections, runs }) =>
+    runs.length > 0 ? 0 : elections.filter(isFalseElection).length,
+  'new terms without a fault': ({ cell, throughput }) =>
+    throughput.reduce(
+      (sum, { newTerms = 0 }) => sum + Math.max(0, newTerms - (cell.fault === null ? 0 : 1)),
+      0,
+    ),
+  'runs whose contention had no effect': ({ cell, runs }) =>
+    cell.contention === 'none'
+      ? 0
+      : runs.filter(({ missing, exerted }) => missing === null && !exerted).length,
+};
 
 /** Message or write latencies that differ by more than this factor indicate a different or a busy machine. */
 const notableRatio = 1.5;
@@ -104,12 +158,9 @@ function speedDifferences(a: CellResult, b: CellResult): SetupDifference[] {
   return [...costs, { name: 'elections affected by machine stalls', first, second }];
 }
 
-/**
- * Turns an option name into a label, e.g. `electionTimeoutMs` into `election timeout`. The unit is printed
- * with the value.
- */
-function nameOf(option: string): string {
-  return option.replace(/Ms$/u, '').replaceAll(/(?<=[a-z])[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`);
+/** Facts about the machine are named by their labels already. */
+function labelOf(name: string): string {
+  return /^[a-z]\w*$/u.test(name) ? optionWords(name).words : name;
 }
 
 /** Values are truncated to this many characters, because some are lists of thousands of samples. */
@@ -119,11 +170,14 @@ const maxValueLength = 60;
 function formatValue(name: string, value: unknown): string {
   if (value === null || value === undefined) return 'none';
   if (typeof value === 'boolean') return value ? 'on' : 'off';
-  if (typeof value === 'number') return name.endsWith('Ms') ? `${value} ms` : String(value);
+  if (typeof value === 'number') {
+    const { unit, factor } = optionWords(name);
+    return `${Number((factor * value).toPrecision(12))} ${unit}`.trimEnd();
+  }
   if (typeof value !== 'object') return plainText(String(value)).slice(0, maxValueLength);
   const parts = Object.entries(value).map(([part, each]) => {
     const words = part === 'ms' ? `${each} ms` : formatValue(part, each);
-    return /^(?:type|ms|\d+)$/u.test(part) ? words : `${nameOf(part)} ${words}`;
+    return /^(?:type|ms|\d+)$/u.test(part) ? words : `${optionWords(part).words} ${words}`;
   });
   return parts.join(', ').slice(0, maxValueLength) || 'none';
 }

@@ -4,7 +4,7 @@
  */
 import type { BlameCause, Election, Lateness, Mark, Phases } from '../lab/result/election.js';
 import { faults } from '../lab/faults/faults.js';
-import type { Difference } from '../lab/result/statistics.js';
+import type { Difference } from '../lab/result/difference.js';
 import { inMs } from '../text/format.js';
 
 export const outcomeWords: Readonly<Record<Election['outcome'], string>> = {
@@ -73,8 +73,27 @@ export function describeElection(election: Election): string {
 /** Formats milliseconds for a table cell, without the unit. A missing value gives an empty string. */
 export function digits(ms: number | null | undefined): string {
   if (ms === null || ms === undefined) return '';
+  if (ms === Infinity) return '∞';
   if (Number.isInteger(ms)) return String(ms);
   return ms > 0 && ms < 0.005 ? '<0.01' : inMs(ms).replace(' ms', '');
+}
+
+/** Formats a latency, which is infinite if no leader was elected. */
+export function latencyInMs(ms: number): string {
+  return ms === Infinity ? '∞' : inMs(ms);
+}
+
+/**
+ * Turns an option name into a label and its unit, such as `electionTimeoutMs` into `election timeout` in `ms`.
+ * @returns Also the factor from the option's value to that unit.
+ */
+export function optionWords(option: string): { readonly words: string; readonly unit: string; readonly factor: number } {
+  const words = option
+    .replace(/Ms$/u, '')
+    .replaceAll('.', ' ')
+    .replaceAll(/(?<=[a-z])[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`);
+  if (option === 'linkLoss') return { words, unit: '%', factor: 100 };
+  return { words, unit: /(?:Ms|Delay)$/u.test(option) ? 'ms' : '', factor: 1 };
 }
 
 /** Formats a difference with its confidence interval, e.g. `+3.2 (+1.4 to +5.0)`. */

@@ -1,6 +1,6 @@
 /** Tests the comparison of two results: first their settings and machines, then their figures. */
 import test from 'ava';
-import { compare } from '../../src/lab/analysis/compare.js';
+import { compareCases } from '../../src/lab/analysis/compare.js';
 import type { CellOptions } from '../../src/lab/run/cell.js';
 import type { Result } from '../../src/lab/result/result.js';
 import type { Report } from '../../src/report/blocks.js';
@@ -17,7 +17,7 @@ function benchOf(options: CellOptions, changes: Partial<Result> = {}, lateMs = 0
 }
 
 function reportOf(a: Result, b: Result): Report {
-  return comparisonReport(compare(a, b), 0, setupDifferences(a, b));
+  return comparisonReport(compareCases([a], [b], 0), 0, setupDifferences(a, b));
 }
 
 /** Returns the rows of the table of differences that precedes the verdict. */
@@ -54,6 +54,10 @@ test('differences in conditions, machine, version and disturbance are listed bef
     ],
   );
   t.deepEqual(differing(benchOf({}), benchOf({ engine: 'simulation' }))[0], ['engine', 'threads', 'simulation']); // prettier-ignore
+});
+
+test('loss that only one side has is a difference in setup', (t) => {
+  t.deepEqual(differing(benchOf({}), benchOf({ linkLoss: 0.1 })), [['link loss', '0 %', '10 %']]);
 });
 
 test('too little data on one side is reported instead of a verdict', (t) => {

@@ -1,7 +1,7 @@
 /** Tests the blocks of each report by their fields, not their wording. */
 import test from 'ava';
 import { advise } from '../../src/lab/result/advice.js';
-import { compare } from '../../src/lab/analysis/compare.js';
+import { compareCases } from '../../src/lab/analysis/compare.js';
 import { runExperiment } from '../../src/lab/run/experiment.js';
 import { raftFigure16 } from '../../src/lab/result/published.js';
 import { parseResult } from '../../src/lab/result/read.js';
@@ -269,7 +269,7 @@ test('a result with higher election latency than the previous one is reported as
     ),
   );
   if (slow === undefined || quick === undefined) return t.fail();
-  const tones = ([[quick, slow], [slow, quick], [quick, quick]] as const).map(([a, b]) => blocksOf(comparisonReport(compare(a, b), 0), 'sentence')[0]?.tone); // prettier-ignore
+  const tones = ([[quick, slow], [slow, quick], [quick, quick]] as const).map(([a, b]) => blocksOf(comparisonReport(compareCases([a], [b], 0), 0), 'sentence')[0]?.tone); // prettier-ignore
   t.deepEqual(tones, ['bad', 'good', 'answer']);
 });
 
@@ -304,7 +304,7 @@ test('overload is reported with the offered, completed and refused requests, and
     const read = parseResult(JSON.stringify(result), 'a.json');
     return blocksOf(reportOf(read), 'sentence')
       .map(({ text }) => text)
-      .filter((text) => /^Of |leader/u.test(text));
+      .filter((text) => /^Of |leader|new terms/u.test(text));
   };
   t.deepEqual(sentences({ offeredPerSecond: 990 }, 0), []);
   t.deepEqual(sentences({ offeredPerSecond: 1000, refusedMs: summarize([2, 2, 4]) }, 0), [
@@ -312,8 +312,8 @@ test('overload is reported with the offered, completed and refused requests, and
     'The leader stayed.',
   ]);
   t.deepEqual(sentences({ offeredPerSecond: 500 }, 2), [
+    '2 new terms began in 1 of 1 run, although no fault was injected. The figures include these elections.',
     'Of 1 writes, offered at 500 per second, 1 completed and none was refused. The load generator did not reach 1,000 per second, and latency includes its delay.',
-    'A new leader was elected in 1 run.',
   ]);
 });
 

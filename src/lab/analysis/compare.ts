@@ -1,54 +1,40 @@
 /** Compares two results and determines which differences are statistically significant. No side effects. */
-import {
-  countOrNull,
-  isStalled,
-  isFaultInduced,
-  isWon,
-  phaseNames,
-  type Election,
-  type Phases,
-} from '../result/election.js';
-import type { Cell } from '../result/cell.js';
-import type { CellResult, Result } from '../result/result.js';
-import {
-  differenceOf,
-  kolmogorovSmirnov,
-  kolmogorovSmirnovP,
-  minSamplesForP99,
-  type Difference,
-  type Statistic,
-} from '../result/statistics.js';
 import { ElectorateError } from '../../base/errors.js';
+import type { Cell } from '../result/cell.js';
+import { differenceOf, differenceOfPairs, differenceOfRates, type Difference } from '../result/difference.js';
+import { isFaultInduced, isStalled, type Election } from '../result/election.js';
+import type { CellResult, Result } from '../result/result.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovP, minSamplesForP99 } from '../result/statistics.js';
+import { effectiveOptions } from '../run/varied.js';
+import { caseProblems, type CaseProblem } from './case-problems.js';
+import { electionSamples, runSamples, type Figure, type Samples } from './figure-samples.js';
+import { incidentalOptions, pairCases } from './pair-cases.js';
 
 /**
- * The confidence level of every interval. A comparison has about a dozen, so at 95% every second comparison
- * would report a false difference.
+ * The confidence level of a whole comparison: two measurements of the same thing fail it at most once in a hundred
+ * times, however many cases and figures they have.
  */
 export const comparisonLevel = 0.99;
 
 /** The comparison of one statistic of one metric between the baseline A and the candidate B. */
 export interface ComparedFigure extends Difference {
   /**
-   * The metric. `elected` is the election latency, `campaign` the part of it after failure detection, and
-   * `unelected` the fraction of faults that no election followed. For contention runs, `needless` (false
-   * elections), `nearMisses`, `leaderless` (ms) and `unserved` (client outage, ms) are per minute.
+   * The metric.
+   *
+   * - Elections: `elected` is the election latency, `campaign` the part of it after failure detection, `committed` the
+   * time until the first commit, `outage` the client write outage, and `recovered` the latency after a contention has
+   * ended. `unelected` is the fraction of faults that no election followed, and `falseElections` is per fault.
+   * - Throughput runs: `longestGap` is the longest write outage, `refused` the percentage of refused requests, and
+   * `newTerms` is per run.
+   * - Contention runs: `needless` (false elections), `nearMisses`, `leaderless` (ms) and `unserved` (client outage, ms)
+   * are per minute. `longestWait` is the longest client wait of a run.
    */
-  readonly figure:
-    | 'unelected'
-    | 'elected'
-    | 'campaign'
-    | 'known'
-    | 'outage'
-    | 'rounds'
-    | 'splitVotes'
-    | 'termSteps'
-    | keyof Phases
-    | RunFigure;
+  readonly figure: Figure;
   /** The statistic that is compared. `p99` needs 300 samples per side. */
   readonly statistic: 'mean' | 'p50' | 'p99';
   /**
    * Whether B is significantly better or worse than A. Lower is better, except for throughput. `none` means
-   * that the 99% confidence interval includes 0, or that there are too few samples.
+   * that the confidence interval includes 0, or that there are too few samples.
    */
   readonly shown: 'none' | 'better' | 'worse';
   /**
@@ -59,7 +45,7 @@ export interface ComparedFigure extends Difference {
   readonly regressed: boolean;
 }
 
-/** The comparison of the benchmark cases at the same position in two results. */
+/** The comparison of one benchmark case in two results. */
 export interface ComparedCells {
   /** The baseline side. */
   readonly a: ComparedSide;
@@ -69,6 +55,8 @@ export interface ComparedCells {
   readonly sampled: 'election' | 'run';
   /** The number of result pairs that were compared; 1 for `compare`. */
   readonly turns: number;
+  /** The confidence level of each interval. It is above 0.99, because all deciding figures share a risk of 1%. */
+  readonly level: number;
   /** One entry per metric and statistic. */
   readonly figures: readonly ComparedFigure[];
   /**
@@ -94,15 +82,16 @@ interface ComparedSide {
 }
 
 /**
- * Compares two results case by case, with 99% confidence intervals. It covers elections after a fault,
- * throughput runs and contention runs. Cases that have none of these on both sides are omitted.
+ * Compares two results case by case, at a confidence level of 99% for the whole comparison. Cases are paired by their
+ * options, in any order. It covers elections after a fault, throughput runs and contention runs. A case that was
+ * skipped on both sides is omitted.
  *
  * @param a The baseline result.
  * @param b The result to compare with it.
  * @param maxRegression The tolerated regression, as a fraction of A's value: 0.05 allows 5%. With the default
  * 0, any significant regression sets `regressed`.
- * @throws {ElectorateError} `invalidOption` if the results have different numbers of cases, or no case has
- * comparable measurements.
+ * @throws {ElectorateError} `invalidOption` if a case is missing, skipped or unmeasured on one side, or failed or
+ * violated safety on either. The message names these cases.
  * @example
  * ```js
  * import { compare, readResult } from 'electorate/lab';
@@ -112,18 +101,7 @@ interface ComparedSide {
  * ```
  */
 export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[] {
-  if (a.cells.length !== b.cells.length) {
-    refuse(`to have the same number of benchmark cases, got ${a.cells.length} and ${b.cells.length}`);
-  }
-  const cells = a.cells.flatMap((first, at): ComparedCells[] => {
-    const second = b.cells[at] ?? first;
-    return [...compareElections(first, second, maxRegression), ...compareRuns(first, second, maxRegression)];
-  });
-  if (cells.length === 0)
-    refuse(
-      'to contain comparable measurements (elections after a fault, or runs) in the same benchmark case',
-    );
-  return cells;
+  return compareTurns([a], [b], maxRegression);
 }
 
 /**
@@ -135,7 +113,7 @@ export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[
  * @param b The results to compare with them, one per turn.
  * @param maxRegression The tolerated regression, as for {@link compare}.
  * @throws {ElectorateError} `invalidOption` if {@link compare} rejects a pair, if the lists are empty or
- * differ in length, or if the results of one side differ in their options or kinds of measurement.
+ * differ in length, or if the results of one side differ in their options.
  * @example
  * ```js
  * import { compareTurns, runExperiment } from 'electorate/lab';
@@ -149,258 +127,185 @@ export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[
  * ```
  */
 export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegression = 0): ComparedCells[] {
-  if (a.length === 0 || a.length !== b.length) {
+  const { cells, problems } = compareCases(a, b, maxRegression);
+  const failing = problems.filter(({ fails }) => fails).map(({ text }) => text);
+  if (failing.length > 0) refuse(`to have measurements of the same benchmark cases. ${failing.join(' ')}`);
+  return cells;
+}
+
+/** What a comparison found. It passes if no figure has regressed and no problem fails it. */
+export interface Comparison {
+  readonly cells: ComparedCells[];
+  readonly problems: readonly CaseProblem[];
+}
+
+/**
+ * Like {@link compareTurns}, but compares what it can and returns the other cases as problems.
+ * @throws {ElectorateError} `invalidOption`
+ */
+export function compareCases(a: readonly Result[], b: readonly Result[], maxRegression: number): Comparison {
+  const [firstA, firstB] = [a[0], b[0]];
+  if (firstA === undefined || firstB === undefined || a.length !== b.length) {
     refuse(`to have the same number of repetitions (at least one), got ${a.length} and ${b.length}`);
   }
-  // This catches files that were listed in measurement order, which would mix both sides into each list.
-  for (const [side, results] of Object.entries({ first: a, second: b })) {
-    const odd = results.map(optionsOf).findIndex((options, _, [first]) => options !== first);
-    if (odd === -1) continue;
-    refuse(
-      `to keep their options across repetitions, got different options in repetition ${odd + 1} of the ${side} side: list all baseline results first, then all results to compare with them`,
-    );
+  const [ofA, ofB] = [repetitionsOf(a, 'first'), repetitionsOf(b, 'second')];
+  const pairs = pairCases(firstA, firstB).map(
+    ([first, second]) => [(first && ofA.get(first)) ?? [], (second && ofB.get(second)) ?? []] as const,
+  );
+  const problems = pairs.flatMap(([first, second]) => caseProblems(first, second));
+  const tables = pairs.flatMap(([first, second]) =>
+    (['election', 'run'] as const).flatMap((sampled) => tableOf(first, second, sampled) ?? []),
+  );
+  if (tables.length === 0 && !problems.some(({ fails }) => fails))
+    refuse('to contain comparable measurements (elections after a fault, or runs) in the same benchmark case');
+  // Bonferroni's correction. Only the lower end of an interval can raise an alarm, so each has half its risk.
+  const risks = tables.flatMap(({ rows }) => rows).filter(({ figure, varies }) => varies && deciding.has(figure));
+  const level = 1 - (1 - comparisonLevel) * Math.min(1, 2 / risks.length);
+  return { cells: tables.map((table) => judgeTable(table, level, maxRegression)), problems };
+}
+
+/**
+ * Returns the measurements of each case of a side's first result in all its repetitions.
+ * @throws {ElectorateError} `invalidOption` if the repetitions differ in their options.
+ */
+function repetitionsOf(results: readonly Result[], side: string): Map<CellResult, CellResult[]> {
+  const [first, ...others] = results as readonly [Result, ...Result[]];
+  const repetitions = new Map(first.cells.map((each) => [each, [each]]));
+  for (const [at, other] of others.entries()) {
+    for (const [own, again] of pairCases(first, other)) {
+      // This catches files that were listed in measurement order, which would mix both sides into each list.
+      if (own === null || again === null || !haveSameOptions(own.cell, again.cell)) {
+        refuse(
+          `to keep their options across repetitions, got different options in repetition ${at + 2} of the ${side} side: list all baseline results first, then all results to compare with them`,
+        );
+      }
+      repetitions.get(own)?.push(again);
+    }
   }
-  const turns = a.map((first, at) => compare(first, b[at] ?? first));
-  const [cells = []] = turns;
-  if (turns.some(({ length }) => length !== cells.length))
-    refuse('to contain the same kinds of measurement in every repetition');
-  return cells.map((cell, at): ComparedCells => {
-    const all = turns.flatMap((each) => each[at] ?? []);
-    const undisturbed = all.flatMap((each) => each.undisturbed ?? []);
-    return {
-      a: sumOf(all.map((each) => each.a)),
-      b: sumOf(all.map((each) => each.b)),
-      sampled: cell.sampled,
-      turns: all.length,
-      figures: cell.figures.flatMap(({ figure, statistic }) => {
-        const found = all.flatMap(({ figures }) =>
-          figures.filter((each) => each.figure === figure && each.statistic === statistic),
-        );
-        return found.length < all.length ? [] : judge([figure, statistic], meanOf(found), maxRegression);
-      }),
-      distanceP: null,
-      undisturbed: undisturbed.length < all.length ? null : meanOf(undisturbed),
-    };
+  return repetitions;
+}
+
+function haveSameOptions(a: Cell, b: Cell): boolean {
+  const [first, second] = [effectiveOptions(a), effectiveOptions(b)];
+  return [...first.keys(), ...second.keys()].every(
+    (name) => incidentalOptions.has(name) || (first.get(name) ?? null) === (second.get(name) ?? null),
+  );
+}
+
+/** The samples that both sides have of one case. Each list has one entry per turn. */
+interface Table {
+  readonly a: readonly CellResult[];
+  readonly b: readonly CellResult[];
+  readonly sampled: ComparedCells['sampled'];
+  readonly rows: readonly (Pick<ComparedFigure, 'figure' | 'statistic'> & {
+    readonly turns: readonly (readonly [Samples, Samples])[];
+    /** False if all samples of both sides are equal, so that the figure cannot raise an alarm. */
+    readonly varies: boolean;
+  })[];
+}
+
+/** Returns null if the sides have no figure of this kind in common. */
+function tableOf(a: Table['a'], b: Table['b'], sampled: Table['sampled']): Table | null {
+  const samplesOf = sampled === 'election' ? electionSamples : runSamples;
+  const [ofA, ofB] = [a.map(samplesOf), b.map(samplesOf)];
+  const none: Samples = { values: [] };
+  const rows = [...(ofA[0]?.keys() ?? [])].flatMap((figure) => {
+    const turns = ofA.map((each, at) => [each.get(figure) ?? none, ofB[at]?.get(figure) ?? none] as const);
+    const all = turns.flat().map(({ values }) => values);
+    const count = Math.min(...all.map(({ length }) => length));
+    const varies = all.some((values) => values.some((value) => value !== all[0]?.[0]));
+    return (distributions.has(figure) ? (['mean', 'p50', 'p99'] as const) : (['mean'] as const))
+      .filter((statistic) => count >= (statistic === 'p99' ? minSamplesForP99 : 1))
+      .map((statistic) => ({ figure, statistic, turns, varies }));
   });
+  return rows.length === 0 ? null : { a, b, sampled, rows };
 }
 
-/** Options that may differ between turns, because they do not affect latency. */
-const ofTurn: ReadonlySet<string> = new Set([
-  'name',
-  'varied',
-  'seed',
-  'elections',
-  'runs',
-  'durationMs',
-  'dataDir',
-]);
-
-function optionsOf({ cells }: Result): string {
-  return JSON.stringify(
-    cells.map(({ cell }) => cell),
-    (name, value: unknown) => (ofTurn.has(name) ? undefined : value),
-  );
-}
-
-/** Adds up the sample counts of one side over all turns. */
-function sumOf(sides: readonly ComparedSide[]): ComparedSide {
-  const sum = (of: 'samples' | 'disturbed'): number => sides.reduce((total, side) => total + side[of], 0);
-  const [{ cell }] = sides as [ComparedSide];
-  return { cell, samples: sum('samples'), disturbed: sum('disturbed') };
-}
-
-/** The mean difference and its confidence interval, treating each turn as one sample. */
-function meanOf(turns: readonly Difference[]): Difference {
-  const mean = (of: 'a' | 'b'): number => turns.reduce((sum, turn) => sum + turn[of], 0) / turns.length;
-  const differences = turns.map(({ difference }) => difference);
-  const none = differences.map(() => 0);
-  return { ...differenceOf(none, differences, 'mean', comparisonLevel), a: mean('a'), b: mean('b') };
-}
-
-function compareElections(a: CellResult, b: CellResult, maxRegression: number): ComparedCells[] {
-  const [ofA, ofB] = [a.elections.filter(isFaultInduced), b.elections.filter(isFaultInduced)];
-  const drifts = [a, b].some(({ cell }) => cell.engine !== 'simulation');
-  if (ofA.length === 0 || ofB.length === 0) return [];
-  const disturbed = [ofA, ofB].map((elections) => elections.filter(isStalled).length);
-  const touched = disturbed.some((count) => count > 0) ? [ofA, ofB] : [];
-  const [quietA = [], quietB = []] = touched.map((elections) =>
-    elections.filter((election) => !isStalled(election)).flatMap(({ electedMs }) => electedMs ?? []),
-  );
-  const isTouched = quietA.length > 0 && quietB.length > 0;
-  const [samplesA, samplesB] = [samplesByFigure(ofA), samplesByFigure(ofB)];
-  const distance = kolmogorovSmirnov(ofA.map(timeOf), ofB.map(timeOf));
-  return [
-    {
-      a: { cell: a.cell, samples: ofA.length, disturbed: disturbed[0] ?? 0 },
-      b: { cell: b.cell, samples: ofB.length, disturbed: disturbed[1] ?? 0 },
-      sampled: 'election',
-      turns: 1,
-      figures: compared.flatMap(([figure, statistic]) => {
-        // Machine drift changes timings slightly, but cannot explain a failure to elect a leader.
-        const mayDrift = drifts && figure !== 'unelected';
-        return compareFigure(
-          samplesA.get(figure) ?? [],
-          samplesB.get(figure) ?? [],
-          [figure, statistic],
-          maxRegression,
-          mayDrift,
-        );
-      }),
-      distanceP: kolmogorovSmirnovP(distance, ofA.length, ofB.length),
-      undisturbed: isTouched ? differenceOf(quietA, quietB, 'mean', comparisonLevel, drifts) : null,
-    },
-  ];
-}
-
-/** Each run gives one value per metric. Runs are few, so only their means are compared. */
-function compareRuns(a: CellResult, b: CellResult, maxRegression: number): ComparedCells[] {
-  const [ofA, ofB] = [runsOf(a), runsOf(b)];
-  const names = Object.keys(ofA[0] ?? {}).filter((name) => name in (ofB[0] ?? {})) as RunFigure[];
-  if (names.length === 0) return [];
-  return [
-    {
-      a: { cell: a.cell, samples: ofA.length, disturbed: 0 },
-      b: { cell: b.cell, samples: ofB.length, disturbed: 0 },
-      sampled: 'run',
-      turns: 1,
-      figures: names.flatMap((figure) => {
-        const samplesOf = (runs: typeof ofA): number[] => runs.flatMap((run) => run[figure] ?? []);
-        return compareFigure(samplesOf(ofA), samplesOf(ofB), [figure, 'mean'], maxRegression);
-      }),
-      distanceP: null,
-      undisturbed: null,
-    },
-  ];
-}
-
-/** The metrics of a run. Those of contention runs are per minute, because runs can differ in length. */
-type RunFigure =
-  | 'writesPerSecond'
-  | 'writeP50'
-  | 'writeP99'
-  | 'longestGap'
-  | 'readsPerSecond'
-  | 'readP50'
-  | 'readP99'
-  | 'needless'
-  | 'nearMisses'
-  | 'leaderless'
-  | 'unserved';
-
-function runsOf({ throughput, runs, elections }: CellResult): Partial<Record<RunFigure, number>>[] {
-  const written = throughput.map(({ writes, reads }) => ({
-    writesPerSecond: writes.perSecond,
-    writeP50: writes.ms.p50,
-    writeP99: writes.ms.p99,
-    longestGap: writes.longestGapMs,
-    readsPerSecond: reads.perSecond,
-    readP50: reads.ms.p50,
-    readP99: reads.ms.p99,
-  }));
-  const contended = runs
-    .filter(({ missing, durationMs }) => missing === null && durationMs > 0)
-    .map(({ run, durationMs, nearMisses, withoutLeaderMs, clients }) => {
-      const perMinute = (count: number): number => (60_000 * count) / durationMs;
-      const isFalseElection = (election: Election): boolean =>
-        election.run === run &&
-        election.atMs <= durationMs &&
-        election.fault === null &&
-        election.outcome !== 'saved';
-      return {
-        needless: perMinute(elections.filter(isFalseElection).length),
-        nearMisses: perMinute(nearMisses),
-        leaderless: perMinute(withoutLeaderMs),
-        ...(clients === null ? {} : { unserved: perMinute(clients.outageMs) }),
-      };
-    });
-  return [...written, ...contended];
-}
-
-/** The metrics for which higher is better. */
-const rates: ReadonlySet<string> = new Set(['writesPerSecond', 'readsPerSecond']);
-const deciding: ReadonlySet<string> = new Set([...rates, 'elected', 'unelected', 'needless', 'leaderless']);
-
-/** The election latency, or infinity if no leader was elected. */
-function timeOf({ electedMs }: Election): number {
-  return electedMs ?? Infinity;
-}
-
-/** Compares one metric. Returns nothing if a side has no samples, or too few for a p99. */
-function compareFigure(
-  samplesA: readonly number[],
-  samplesB: readonly number[],
-  [figure, statistic]: readonly [ComparedFigure['figure'], ComparedFigure['statistic']],
-  maxRegression: number,
-  drifts = false,
-): ComparedFigure[] {
-  const least = statistic === 'p99' ? minSamplesForP99 : 1;
-  if (samplesA.length < least || samplesB.length < least) return [];
-  const difference = differenceOf(samplesA, samplesB, shares[statistic], comparisonLevel, drifts);
-  return [judge([figure, statistic], difference, maxRegression)];
-}
-
-function judge(
-  [figure, statistic]: readonly [ComparedFigure['figure'], ComparedFigure['statistic']],
-  difference: Difference,
-  maxRegression: number,
-): ComparedFigure {
-  const [from, to] = difference.interval ?? [0, 0];
-  // The lower and upper bound of how much worse B is.
-  const [low, high] = rates.has(figure) ? [-to, -from] : [from, to];
-  const decides = deciding.has(figure);
+function judgeTable({ a, b, sampled, rows }: Table, level: number, maxRegression: number): ComparedCells {
+  const isOfRuns = sampled === 'run';
+  const [electionsA, electionsB] = [a, b].map((turns) =>
+    turns.map(({ elections }) => (isOfRuns ? [] : elections.filter(isFaultInduced))),
+  ) as [Election[][], Election[][]];
+  const drifts = !isOfRuns && [...a, ...b].some(({ cell }) => cell.engine !== 'simulation');
+  const sideOf = (turns: Table['a'], elections: readonly Election[], side: 0 | 1): ComparedSide => ({
+    cell: (turns[0] as CellResult).cell,
+    samples: isOfRuns
+      ? (rows[0]?.turns ?? []).reduce((sum, turn) => sum + turn[side].values.length, 0)
+      : elections.length,
+    disturbed: elections.filter(isStalled).length,
+  });
+  const [allA, allB] = [electionsA.flat(), electionsB.flat()];
+  const [sideA, sideB] = [sideOf(a, allA, 0), sideOf(b, allB, 1)];
+  const quiet = electionsA.map((each, at) => [quietSamples(each), quietSamples(electionsB[at] ?? [])] as const);
+  const isSeparable = sideA.disturbed + sideB.disturbed > 0 && quiet.flat().every(({ values }) => values.length > 0);
   return {
-    figure,
-    statistic,
-    ...difference,
-    shown: low > 0 ? 'worse' : high < 0 ? 'better' : 'none',
-    decides,
-    regressed: decides && low > 0 && low > difference.a * maxRegression,
+    a: sideA,
+    b: sideB,
+    sampled,
+    turns: a.length,
+    level,
+    figures: rows.map(({ figure, statistic, turns }) => {
+      // Machine drift changes timings slightly, but cannot explain a failure to elect a leader.
+      const difference = differenceOver(turns, statistic, level, drifts && figure !== 'unelected');
+      return judge({ figure, statistic, ...difference }, maxRegression);
+    }),
+    distanceP: isOfRuns || a.length > 1 ? null : distancePOf(allA, allB),
+    undisturbed: isSeparable ? differenceOver(quiet, 'mean', level, drifts) : null,
   };
 }
 
-const shares = { mean: 'mean', p50: 0.5, p99: 0.99 } as const satisfies Record<string, Statistic>;
-
-const compared = [
-  ...(['elected', 'campaign'] as const).flatMap((figure) =>
-    (['mean', 'p50', 'p99'] as const).map((statistic) => [figure, statistic] as const),
-  ),
-  ...([...phaseNames, 'known', 'outage', 'rounds', 'splitVotes', 'termSteps', 'unelected'] as const).map(
-    (figure) => [figure, 'mean'] as const,
-  ),
-];
-
-/** Collects all metrics in one pass, because a million elections do not fit in a CPU cache. */
-function samplesByFigure(elections: readonly Election[]): ReadonlyMap<string, readonly number[]> {
-  const samples = new Map(compared.map(([figure]) => [figure, [] as number[]]));
-  const columns = [...samples].map(([figure, values]) => ({ figure, values }));
-  for (const election of elections) {
-    for (const { figure, values } of columns) {
-      const value = valueOf(election, figure);
-      if (value !== null) values.push(value);
-    }
-  }
-  return samples;
+function quietSamples(elections: readonly Election[]): Samples {
+  return { values: elections.flatMap((election) => (isStalled(election) ? [] : (election.electedMs ?? []))) };
 }
 
-/** Returns one metric of an election, or null if no leader was elected or the metric was not observed. */
-function valueOf(election: Election, figure: (typeof compared)[number][0]): number | null {
-  if (figure === 'unelected') return election.electedMs === null ? 1 : 0;
-  if (figure === 'elected') return election.electedMs;
-  if (figure === 'outage') return election.outageMs;
-  if (!isWon(election)) return null;
-  const { phases, readyMs, knownMs } = election;
-  switch (figure) {
-    case 'campaign':
-      return phases.lostRounds + phases.preVote + phases.vote;
-    case 'known':
-      return knownMs ?? readyMs;
-    case 'rounds':
-    case 'splitVotes':
-    case 'termSteps':
-      return countOrNull(election[figure]);
-    default:
-      return phases[figure];
-  }
+function distancePOf(a: readonly Election[], b: readonly Election[]): number {
+  const [first = [], second = []] = [a, b].map((side) => side.map(({ electedMs }) => electedMs ?? Infinity));
+  return kolmogorovSmirnovP(kolmogorovSmirnov(first, second), a.length, b.length);
+}
+
+const shares = { mean: 'mean', p50: 0.5, p99: 0.99 } as const;
+
+/** Compares the samples of a single turn. With several turns, each turn's difference is one sample. */
+function differenceOver(
+  turns: Table['rows'][number]['turns'],
+  statistic: ComparedFigure['statistic'],
+  level: number,
+  drifts: boolean,
+): Difference {
+  const differences = turns.map(([a, b]) =>
+    a.exposure === undefined || b.exposure === undefined
+      ? differenceOf(a.values, b.values, shares[statistic], level, drifts)
+      : differenceOfRates(a.values, b.values, [a.exposure, b.exposure], level),
+  );
+  return differences.length === 1 ? (differences[0] as Difference) : differenceOfPairs(differences, level);
+}
+
+/** The metrics whose percentiles are compared too. */
+const distributions: ReadonlySet<Figure> = new Set(['elected', 'campaign', 'outage']);
+/** The metrics for which higher is better. */
+const rates: ReadonlySet<Figure> = new Set(['writesPerSecond', 'readsPerSecond']);
+/** The metrics that a user of the cluster feels. docs/compare.md lists them. */
+const deciding: ReadonlySet<Figure> = new Set([
+  ...(['elected', 'committed', 'outage', 'recovered', 'unelected', 'falseElections'] as const),
+  ...rates,
+  ...(['writeP50', 'writeP99', 'readP50', 'readP99', 'longestGap', 'refused', 'newTerms'] as const),
+  ...(['needless', 'leaderless', 'unserved', 'longestWait'] as const),
+]);
+
+function judge(
+  compared: Omit<ComparedFigure, 'shown' | 'decides' | 'regressed'>,
+  maxRegression: number,
+): ComparedFigure {
+  const [from, to] = compared.interval ?? [0, 0];
+  // The lower and upper bound of how much worse B is.
+  const [low, high] = rates.has(compared.figure) ? [-to, -from] : [from, to];
+  const decides = deciding.has(compared.figure);
+  return {
+    ...compared,
+    shown: low > 0 ? 'worse' : high < 0 ? 'better' : 'none',
+    decides,
+    regressed: decides && low > 0 && low > compared.a * maxRegression,
+  };
 }
 
 function refuse(rule: string): never {

@@ -167,6 +167,11 @@ export function isFaultInduced({ fault }: Pick<Election, 'fault'>): boolean {
   return fault !== null;
 }
 
+/** Whether a new term began, or the cluster lost its leader, although no fault was injected. */
+export function isFalseElection({ fault, outcome }: Pick<Election, 'fault' | 'outcome'>): boolean {
+  return fault === null && outcome !== 'saved';
+}
+
 /** Rounds ms to whole microseconds. Further digits are noise, and would double the size of a result file. */
 export function toMicrosecond(ms: number): number {
   return Math.round(ms * 1000) / 1000;

@@ -5,6 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { nodeEventLoop } from '../../actor/clock.js';
 import { learnTimerResolution } from '../../actor/timer-resolution.js';
 import { priorityRefusal } from '../../cluster/priority.js';
+import { ownQuota } from '../../contention/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';
 import type { Cell } from './cell.js';
 
@@ -39,6 +40,20 @@ export interface Machine {
    * not name it, and in older results.
    */
   readonly fileSystem?: FileSystem | undefined;
+  /**
+   * The CPU quota of the process's container or cgroup as a number of CPUs, and the fraction of the quota's periods in
+   * which it was throttled during the measurement. Null without a quota. Absent for simulations and in older results.
+   */
+  readonly cpuQuota?: { readonly cpus: number; readonly throttled: number } | null | undefined;
+  /** The memory limit of the container in bytes, or null for none. Absent for simulations and in older results. */
+  readonly memoryLimitBytes?: number | null | undefined;
+  /** The niceness with which the process was started. Absent for simulations and in older results. */
+  readonly niceness?: number | undefined;
+  /**
+   * The fraction of all CPU time that the hypervisor withheld during the measurement, from 0 to 1. Absent for
+   * simulations and in older results.
+   */
+  readonly stolen?: number | undefined;
 }
 
 /** The niceness that reports recommend on a busy machine. */
@@ -81,6 +96,7 @@ export async function observeMachine(cells: readonly Cell[] = []): Promise<Machi
   const othersMs = after.busyMs - before.busyMs - (user + system) / 1000;
   const busy = allMs > 0 ? Math.min(1, Math.max(0, othersMs / allMs)) : 0;
   const timerResolutionMs = measuredMs ?? (await learnTimerResolution(nodeEventLoop));
+  const memoryLimit = process.constrainedMemory() ?? 0;
   const writing = cells.find(writesLocalLogs);
   const fileSystem = writing && fileSystemOf(writing.cluster.dataDir ?? tmpdir());
   return {
@@ -89,16 +105,34 @@ export async function observeMachine(cells: readonly Cell[] = []): Promise<Machi
     ...(timerResolutionMs === undefined ? {} : { timerResolutionMs }),
     mayRaisePriority: getPriority() > raisedNiceness && priorityRefusal(raisedNiceness) === null,
     ...(fileSystem === undefined ? {} : { fileSystem }),
+    // Without a limit, the value is 0 or a huge number, depending on the version of Node.js.
+    memoryLimitBytes: memoryLimit > 0 && memoryLimit < machine.memoryBytes ? memoryLimit : null,
+    niceness: getPriority(),
   };
 }
 
-/** The busy and total time of all CPUs since boot. */
-function processorTimes(): { readonly busyMs: number; readonly allMs: number } {
+/** Returns a function that says how much CPU time a quota and the hypervisor have withheld since this call. */
+export function watchWithheldCpu(): () => Pick<Machine, 'cpuQuota' | 'stolen'> {
+  const quota = ownQuota();
+  const [timesBefore, before] = [processorTimes(), quota?.throttling()];
+  return () => {
+    const [times, now] = [processorTimes(), quota?.throttling()];
+    const throttled =
+      before && now ? share(now.throttledPeriods - before.throttledPeriods, now.periods - before.periods) : 0;
+    return {
+      cpuQuota: quota && { cpus: quota.cpus, throttled },
+      stolen: share(times.stolenMs - timesBefore.stolenMs, times.allMs - timesBefore.allMs),
+    };
+  };
+}
+
+/** The busy, stolen and total time of all CPUs since boot. */
+function processorTimes(): Readonly<Record<'busyMs' | 'stolenMs' | 'allMs', number>> {
   const [, columns] = /^cpu +(.+)$/mu.exec(readStat()) ?? [];
   if (columns === undefined) {
     const times = cpus().map((cpu) => cpu.times);
     const busyMs = times.reduce((sum, { user, nice, sys, irq }) => sum + user + nice + sys + irq, 0);
-    return { busyMs, allMs: times.reduce((sum, { idle }) => sum + idle, busyMs) };
+    return { busyMs, stolenMs: 0, allMs: times.reduce((sum, { idle }) => sum + idle, busyMs) };
   }
   // The columns in proc(5) are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is
   // included in user.
@@ -107,7 +141,7 @@ function processorTimes(): { readonly busyMs: number; readonly allMs: number } {
     .slice(0, 8)
     .map((ticks) => 10 * Number(ticks));
   const allMs = ms.reduce((sum, each) => sum + each, 0);
-  return { busyMs: allMs - (ms[3] ?? 0) - (ms[4] ?? 0), allMs };
+  return { busyMs: allMs - (ms[3] ?? 0) - (ms[4] ?? 0), stolenMs: ms[7] ?? 0, allMs };
 }
 
 /** Returns `/proc/stat`, or an empty string on systems other than Linux. */
@@ -117,4 +151,8 @@ function readStat(): string {
   } catch {
     return '';
   }
+}
+
+function share(part: number, whole: number): number {
+  return (whole > 0 ? Number((part / whole).toPrecision(3)) : 0);
 }

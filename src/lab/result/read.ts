@@ -249,11 +249,15 @@ const summary = partly<object>(
   sameFor(['splitVotes', 'falseElections', 'byHost', 'saved'], maybe(count)),
 ) as Shape<never>;
 
-const machine = partly<Record<'memoryBytes' | 'busy' | 'timerResolutionMs' | 'fileSystem', unknown>>({
+const machine = partly<{ readonly [K in keyof Result['machine']]: unknown }>({
   memoryBytes: maybe(number),
   busy: maybe(numberOrNull),
   timerResolutionMs: maybe(number),
   fileSystem: maybe(object({ type: string, inMemory: boolean })),
+  cpuQuota: maybe(orNull(object({ cpus: number, throttled: number }))),
+  memoryLimitBytes: maybe(numberOrNull),
+  niceness: maybe(number),
+  stolen: maybe(number),
 }) as Shape<Result['machine']>;
 
 const run: Shape<Run> = partly<Run>({
@@ -264,7 +268,7 @@ const run: Shape<Run> = partly<Run>({
   durationMs: number,
   withoutLeaderMs: number,
   nearMisses: number,
-  clients: orNull(partly<NonNullable<Run['clients']>>({ outageMs: number })),
+  clients: orNull(partly<NonNullable<Run['clients']>>({ outageMs: number, longestWaitMs: maybe(number) })),
 });
 
 const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: readonly ReadElection[] }>({
@@ -281,6 +285,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   ),
   costs,
   summary,
+  failure: maybe(object({ code: string, message: string })),
 });
 
 const result: Shape<Result> = partly<Result>({

@@ -1,13 +1,11 @@
 /**
- * Summary statistics and comparisons of samples, built on `simple-statistics`. This file implements what that
- * library lacks: nearest-rank percentiles, their bootstrap, quantiles of Student's t, and the two-sample
- * Kolmogorov–Smirnov test.
+ * Summary statistics of samples, built on `simple-statistics`. This file implements what that library lacks:
+ * nearest-rank percentiles, quantiles of Student's t, and the two-sample Kolmogorov–Smirnov test.
  */
-import { mean, sampleStandardDeviation, sampleVariance } from 'simple-statistics';
-import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
+import { mean, sampleStandardDeviation } from 'simple-statistics';
 
 /** The lower and upper bound of an interval. */
-type Interval = readonly [number, number];
+export type Interval = readonly [number, number];
 
 /**
  * Summary statistics of a sample, in the unit of the sample. Percentiles are nearest-rank (the ⌈p·n⌉-th
@@ -99,126 +97,8 @@ export function kolmogorovSmirnovP(distance: number, countA: number, countB: num
   return Math.min(1, Math.max(0, p));
 }
 
-/** The statistic to compare: the mean, or a nearest-rank percentile given as a fraction from 0 to 1. */
-export type Statistic = 'mean' | number;
-
-/** The difference of one statistic between two samples, A and B. */
-export interface Difference {
-  /** The value for A, the baseline. */
-  readonly a: number;
-  /** The value for B. */
-  readonly b: number;
-  /** The difference `b − a`. */
-  readonly difference: number;
-  /**
-   * The confidence interval of the difference, which is significant if the interval excludes 0. Null if a
-   * side has fewer than three samples.
-   */
-  readonly interval: Interval | null;
-}
-
-/** With this many bootstrap resamples, an interval moves by less than a tenth of its width between seeds. */
-const resamples = 4000;
-
-/**
- * Compares two samples. Means use Welch's t interval, which does not assume equal variances. Percentiles use
- * a bootstrap with a fixed seed, so that equal samples give equal intervals.
- * @param level The confidence level.
- * @param drifts Whether the samples are time-ordered measurements of two runs on a real machine. The interval
- * is then widened by the drift that is expected between identical runs.
- * @throws {RangeError} If either side has no samples.
- */
-export function differenceOf(
-  a: readonly number[],
-  b: readonly number[],
-  statistic: Statistic,
-  level: 0.95 | 0.99,
-  drifts = false,
-): Difference {
-  if (a.length === 0 || b.length === 0) {
-    throw new RangeError(`Expected at least one sample on each side, got ${a.length} and ${b.length}`);
-  }
-  const [first, second] = statistic === 'mean' ? [a, b] : [inOrder(a), inOrder(b)];
-  const valueOf = (sorted: readonly number[]): number =>
-    statistic === 'mean' ? mean(sorted) : nearestRank(sorted, statistic);
-  const [valueA, valueB] = [valueOf(first), valueOf(second)];
-  const difference = valueB - valueA;
-  const result = { a: valueA, b: valueB, difference };
-  if (a.length < 3 || b.length < 3) return { ...result, interval: null };
-  const [from, to] =
-    statistic === 'mean'
-      ? welchInterval(first, second, level)
-      : resampledInterval(first, second, statistic, level);
-  if (!drifts) return { ...result, interval: [from, to] };
-  // A machine's speed drifts over minutes as it does over seconds, so two runs can differ as much as two
-  // parts of one run.
-  const driftMs = welchHalf(partMeans(a), partMeans(b), level, [1, 1]);
-  const interval = [Math.min(from, difference - driftMs), Math.max(to, difference + driftMs)] as const;
-  return { ...result, interval };
-}
-
-function welchInterval(a: readonly number[], b: readonly number[], level: 0.95 | 0.99): Interval {
-  const difference = mean(b) - mean(a);
-  const half = welchHalf(a, b, level, [a.length, b.length]);
-  return [difference - half, difference + half];
-}
-
-/**
- * The half-width of Welch's interval for the difference of two means, taken over `countA` and `countB` draws.
- * The variances are estimated from `a` and `b`.
- */
-function welchHalf(
-  a: readonly number[],
-  b: readonly number[],
-  level: 0.95 | 0.99,
-  [countA, countB]: readonly [number, number],
-): number {
-  const [ofA, ofB] = [sampleVariance(a) / countA, sampleVariance(b) / countB];
-  const spread = ofA + ofB;
-  if (spread === 0) return 0;
-  const degrees = spread ** 2 / (ofA ** 2 / (a.length - 1) + ofB ** 2 / (b.length - 1));
-  return studentQuantile(normalQuantiles[level], degrees) * Math.sqrt(spread);
-}
-
-/**
- * A run is split into this many parts to estimate drift. Fewer parts give a poor estimate, and more parts
- * mostly show sampling noise.
- */
-const partsOfRun = 5;
-
-function partMeans(samples: readonly number[]): number[] {
-  const count = Math.min(partsOfRun, samples.length);
-  const borders = Array.from({ length: count + 1 }, (_, at) => Math.round((at * samples.length) / count));
-  return borders.slice(1).map((until, at) => mean(samples.slice(borders[at], until)));
-}
-
-function resampledInterval(
-  a: readonly number[],
-  b: readonly number[],
-  share: number,
-  level: number,
-): Interval {
-  const random = createRandom(1);
-  // Draws the percentile of a resample without building it: the k-th smallest of n uniform draws is
-  // Beta-distributed, which is a ratio of Gamma variates.
-  const draw = (sorted: readonly number[]): number => {
-    const rank = rankOf(share, sorted.length);
-    const [below, above] = [drawGamma(random, rank), drawGamma(random, sorted.length + 1 - rank)];
-    return sorted[Math.max(1, Math.ceil(sorted.length * (below / (below + above)))) - 1] ?? Number.NaN;
-  };
-  const differences = inOrder(Array.from({ length: resamples }, () => draw(b) - draw(a)));
-  return [nearestRank(differences, (1 - level) / 2), nearestRank(differences, (1 + level) / 2)];
-}
-
-/** Draws a Gamma variate from a normal one (Wilson–Hilferty approximation). The library can draw neither. */
-function drawGamma(random: RandomState, shape: number): number {
-  const [u, v] = [drawBetween(random, 0, 1), drawBetween(random, 0, 1)];
-  const normal = Math.sqrt(-2 * Math.log(1 - u)) * Math.cos(2 * Math.PI * v);
-  return shape * Math.max(0, 1 - 1 / (9 * shape) + normal / (3 * Math.sqrt(shape))) ** 3;
-}
-
 /** Sorts through a typed array, which needs no comparator and is five times as fast. */
-function inOrder(samples: readonly number[]): readonly number[] {
+export function inOrder(samples: readonly number[]): readonly number[] {
   // In a simulation, most quantities are the same in every election and need no sorting.
   if (samples.every((sample) => sample === samples[0])) return samples;
   const sorted = new Float64Array(samples).toSorted();
@@ -226,7 +106,7 @@ function inOrder(samples: readonly number[]): readonly number[] {
 }
 
 /** The nearest-rank percentile. The library's quantile would average two samples when p·n is an integer. */
-function nearestRank(sorted: readonly number[], share: number): number {
+export function nearestRank(sorted: readonly number[], share: number): number {
   return sorted[rankOf(share, sorted.length) - 1] ?? Number.NaN;
 }
 
@@ -234,32 +114,38 @@ function nearestRank(sorted: readonly number[], share: number): number {
  * The rank of a percentile, starting at 1. The epsilon keeps a rounding error in p·n from selecting the next
  * rank.
  */
-function rankOf(share: number, count: number): number {
+export function rankOf(share: number, count: number): number {
   return Math.max(1, Math.ceil(share * count - 1e-9));
 }
 
 function confidenceInterval(samples: readonly number[], average: number): Interval | null {
   if (samples.length < 3) return null;
-  const t = studentQuantile(normalQuantiles[0.95], samples.length - 1);
+  const t = studentQuantile(0.95, samples.length - 1);
   const half = (t * sampleStandardDeviation([...samples])) / Math.sqrt(samples.length);
   return [average - half, average + half];
 }
 
-/** Quantiles of the standard normal distribution for two-sided intervals of these levels. */
-const normalQuantiles = { 0.95: 1.959_964, 0.99: 2.575_829 } as const;
+/** With more degrees of freedom, Student's t differs from the normal distribution by less than 0.3 %. */
+const maxDegrees = 1000;
+const integrationSteps = 4096;
+const knownQuantiles = new Map<string, number>();
 
 /**
- * Converts the normal quantile `z` to a quantile of Student's t with the Cornish–Fisher series. At 97.5% it
- * is 3% too low for two degrees of freedom, and converges quickly above that.
+ * Returns the t for which Student's distribution has the share `level` between −t and t. With t = √ν · tan θ, the
+ * density of θ is proportional to cos θ to the power of ν − 1, which is integrated from the tail inwards.
+ * @param degrees The degrees of freedom ν, at least 1. Infinity stands for the normal distribution.
  */
-function studentQuantile(z: number, degrees: number): number {
-  const z3 = z ** 3;
-  const z5 = z ** 5;
-  const z7 = z ** 7;
-  return (
-    z +
-    (z3 + z) / (4 * degrees) +
-    (5 * z5 + 16 * z3 + 3 * z) / (96 * degrees ** 2) +
-    (3 * z7 + 19 * z5 + 17 * z3 - 15 * z) / (384 * degrees ** 3)
-  );
+export function studentQuantile(level: number, degrees: number): number {
+  const capped = Math.min(degrees, maxDegrees);
+  const key = `${level} ${capped}`;
+  const known = knownQuantiles.get(key);
+  if (known !== undefined) return known;
+  const step = Math.PI / 2 / integrationSteps;
+  const densities = Array.from({ length: integrationSteps }, (_, at) => Math.cos((at + 0.5) * step) ** (capped - 1));
+  let tail = (1 - level) * densities.reduce((sum, density) => sum + density, 0);
+  let at = integrationSteps - 1;
+  for (; at > 0 && tail >= (densities[at] ?? 0); at -= 1) tail -= densities[at] ?? 0;
+  const quantile = Math.sqrt(capped) * Math.tan((at + 1 - tail / (densities[at] ?? 1)) * step);
+  knownQuantiles.set(key, quantile);
+  return quantile;
 }

@@ -20,14 +20,20 @@ export function variedOptions(options: readonly CellOptions[], cells: readonly C
   return columns.map((values) => Object.fromEntries(varied.map((name) => [name, values.get(name) ?? null])));
 }
 
-/** Returns the resolved values under the names by which a caller sets them. */
-function effectiveOptions({ writes, clients, cluster, ...cell }: Cell): Map<string, Varied[string]> {
+/** Returns the resolved options of a case under the names by which a caller sets them. */
+export function effectiveOptions({ writes, clients, cluster, system, ...cell }: Cell): Map<string, Varied[string]> {
+  // A result file may lack any part of a case.
+  const { voters, adaptiveTimeout, electionTimeoutMs, ...others } = { ...cluster };
   return flatten({
     ...cell,
+    name: undefined,
+    varied: undefined,
+    system: system?.name,
+    rate: writes?.perSecond,
     clients: writes?.clients ?? clients?.count ?? 0,
     clientIntervalMs: clients?.intervalMs,
     valueBytes: writes?.valueBytes,
-    cluster: { ...cluster, nodes: cluster.voters.length },
+    cluster: { ...others, adaptiveTimeout, nodes: voters?.length, electionTimeoutMs: adaptiveTimeout ? 'adaptive' : electionTimeoutMs },
   });
 }
 

@@ -55,9 +55,9 @@ test('a worse default shows in the detection time and the total, and is a regres
     worse.figures
       .filter(({ shown }) => shown === 'worse')
       .map(({ figure, statistic }) => `${figure} ${statistic}`),
-    ['elected mean', 'elected p50', 'elected p99', 'detect mean', 'known mean'],
+    ['elected mean', 'elected p50', 'elected p99', 'detect mean', 'committed mean', 'known mean'],
   );
-  t.is(regressions(worse), 3);
+  t.is(regressions(worse), 4);
   t.true((worse.distanceP ?? 1) < 1e-6);
   t.true(Math.abs((worse.figures[0]?.difference ?? 0) - 50) < 5);
 });
@@ -70,11 +70,16 @@ test('a regression within the limit passes, and an improvement always passes', (
   t.is(regressions(better), 0);
 });
 
+/** Joins the cases of several results, and names each by its position. */
+function named(...results: Result[]): Result {
+  const cells = results.flatMap((result) => result.cells);
+  return { ...first, cells: cells.map((each, at) => ({ ...each, cell: { ...each.cell, name: `case ${at}` } })) };
+}
+
 test('results are compared case by case', (t) => {
-  const a = { ...first, cells: [...first.cells, ...first.cells] };
-  const b = { ...second, cells: [...second.cells, ...slower.cells] };
-  t.deepEqual(compare(a, b).map(regressions), [0, 3]);
-  t.throws(() => compare(first, a), { code: 'invalidOption', message: /got 1 and 2$/ });
+  const [a, b] = [named(first, first), named(second, slower)];
+  t.deepEqual(compare(a, b).map(regressions), [0, 4]);
+  t.throws(() => compare(first, a), { code: 'invalidOption', message: /is missing from the first result/u });
 });
 
 test('two elections give no verdict, and fewer than 300 give no p99', async (t) => {
@@ -90,7 +95,7 @@ const unelected = electionOf(0, { ...unwon, outcome: 'nobody' });
 function stressOf(...cells: readonly (readonly Election[])[]): Result {
   return resultOf(
     'stress',
-    cells.map((elections, at) => cellOf({ contention: at === 0 ? 'none' : 'burners:4x' }, elections)),
+    cells.map((elections, at) => cellOf({ contention: at === 0 ? 'none' : 'burners:4x' }, elections, [runOf()])),
   );
 }
 
@@ -98,7 +103,7 @@ test('failing to elect a leader is a regression, however short the other electio
   const quick = [20, 21, 22].map((ms) => electionOf(ms));
   const losses = Array.from({ length: 8 }, () => unelected);
   for (const worse of [losses, [...quick, ...losses]]) {
-    const compared = only(stressOf(struck), stressOf(worse));
+    const compared = only(stressOf([...struck, ...struck]), stressOf(worse));
     t.deepEqual(
       compared.figures.filter(({ regressed }) => regressed).map(({ figure }) => figure),
       ['unelected'],
@@ -108,11 +113,13 @@ test('failing to elect a leader is a regression, however short the other electio
 
 test('only elections after a fault are compared, in the cases that have any', (t) => {
   const needless = [1, 2, 3].map((ms) => needlessOf('runQueue', { electedMs: ms }));
-  const [both, ...others] = compare(stressOf([], [...needless, ...struck]), stressOf(needless, struck));
+  const [both, ...others] = compare(stressOf([], [...needless, ...struck]), stressOf(needless, struck)).filter(
+    ({ sampled }) => sampled === 'election',
+  );
   t.deepEqual(others, []);
   t.deepEqual([both?.a.samples, both?.b.samples], [4, 4]);
   t.is(both?.figures[0]?.difference, 0);
-  t.throws(() => compare(stressOf(needless), stressOf(struck)), { code: 'invalidOption' });
+  t.throws(() => compare(resultWith(needless), resultWith(struck)), { code: 'invalidOption' });
 });
 
 function writesOf(...rates: readonly number[]): Result {
@@ -131,10 +138,10 @@ test('lower write and read throughput is a regression, and higher is an improvem
   const worse = only(many, few);
   t.deepEqual(
     worse.figures.filter(({ regressed }) => regressed).map(({ figure }) => figure),
-    ['writesPerSecond', 'readsPerSecond'],
+    ['writesPerSecond', 'writeP50', 'writeP99', 'readsPerSecond', 'readP50', 'readP99'],
   );
   t.is(worse.figures.find(({ figure }) => figure === 'writeP50')?.shown, 'worse');
-  t.is(regressions(only(many, few, 0.6)), 0);
+  t.is(regressions(only(many, few, 1)), 0);
   const better = only(few, many);
   t.is(regressions(better), 0);
   t.is(better.figures[0]?.shown, 'better');

@@ -1,12 +1,9 @@
 import test from 'ava';
 import { nextHeartbeatPhase } from '../../../src/lab/faults/heartbeat-phase.js';
-import {
-  differenceOf,
-  kolmogorovSmirnov,
-  kolmogorovSmirnovP,
-  median,
-  summarize,
-} from '../../../src/lab/result/statistics.js';
+import { differenceOf, differenceOfPairs, differenceOfRates } from '../../../src/lab/result/difference.js';
+import { kolmogorovSmirnov, kolmogorovSmirnovP,  median,
+  studentQuantile,
+ summarize } from '../../../src/lab/result/statistics.js';
 import { createRandom, drawBetween } from '../../../src/raft/random.js';
 
 test('percentiles are nearest-rank: always a sample, the lower middle one of an even count', (t) => {
@@ -48,7 +45,7 @@ test('the confidence interval of a difference of medians has about its nominal c
     const [low, high] = differenceOf(draw(101), draw(101), 0.5, 0.95).interval ?? [1, 1];
     if (low <= 0 && 0 <= high) covered += 1;
   }
-  t.true(covered >= 181 && covered <= 199, `${covered} of 200`);
+  t.true(covered >= 186 && covered <= 199, `${covered} of 200`);
 });
 
 test('equal distributions show no difference, shifted ones show the shift, and equal samples give equal results', (t) => {
@@ -109,10 +106,52 @@ test('two equal runs on a drifting machine rarely differ, and 300 elections dete
   }
 });
 
-test('the interval of a difference of means is Welch’s', (t) => {
-  // Variances 2.5 and 10, five each: 5.88 degrees of freedom, t(0.975) = 2.459.
+test('quantiles of Student’s t match the tables, also far in the tail with few degrees of freedom', (t) => {
+  for (const [level, degrees, quantile] of [
+    [0.95, 1, 12.706],
+    [0.99, 2, 9.925],
+    [0.999, 2, 31.599],
+    [0.9999, 4, 15.544],
+    [0.95, 30, 2.042],
+    [0.999, Infinity, 3.291],
+  ] as const)
+    t.true(Math.abs(studentQuantile(level, degrees) / quantile - 1) < 0.004, `${level}, ${degrees}`);
+});
+
+/** Counts in how many of 400 trials the second sample is significantly higher, at a risk of 2.5 %. */
+function alarms(compared: () => { readonly interval: readonly number[] | null }): number {
+  return Array.from({ length: 400 }, () => (compared().interval?.[0] ?? 0) > 0).filter(Boolean).length;
+}
+
+const withRareSlow = (count: number): number[] => draw(count).map((ms) => ms / 4 + (uniform() < 0.02 ? 200 : 0));
+
+test('a short run that misses a rare slow election does not make a long run look slower', (t) => {
+  const count = alarms(() => differenceOf(withRareSlow(40), withRareSlow(1000), 'mean', 0.95));
+  t.true(count <= 10, `${count} of 400`);
+});
+
+test('the p99 of two equal samples of 300 differs no more often than the level says', (t) => {
+  const count = alarms(() => differenceOf(draw(300), draw(300), 0.99, 0.95));
+  t.true(count <= 12, `${count} of 400`);
+});
+
+test('a few equal counts are no proof of a fixed rate, and one run with many events is enough', (t) => {
+  t.true((differenceOfRates([0, 0, 0], [1, 1, 1], [3, 3], 0.99).interval?.[0] ?? 1) < 0);
+  t.true((differenceOfRates([0], [20], [1, 1], 0.99).interval?.[0] ?? 0) > 0);
+  t.true((differenceOfRates([0], [1], [100, 1], 0.99).interval?.[0] ?? 1) < 0);
+});
+
+const constant = (length: number): number[] => Array.from({ length }, () => 0.1);
+
+test('rounding errors in the mean of a constant are no difference', (t) => {
+  t.is(differenceOf(constant(3), constant(1000), 'mean', 0.99).difference, 0);
+  t.is(differenceOfPairs([1, 2, 3].map((a) => ({ a, b: a + 1e-15 })), 0.99).difference, 0);
+});
+
+test('the interval of a difference of means is Student’s', (t) => {
+  // Variances 2.5 and 10, five each: t(0.975, 8) = 2.306.
   const [low, high] = differenceOf([1, 2, 3, 4, 5], [2, 4, 6, 8, 10], 'mean', 0.95).interval ?? [0, 0];
-  t.true(Math.abs(high - (3 + 2.459 * Math.sqrt(2.5))) < 0.01, `${high}`);
+  t.true(Math.abs(high - (3 + 2.306 * Math.sqrt(2.5))) < 0.01, `${high}`);
   t.true(Math.abs(low + high - 6) < 1e-9);
   t.deepEqual(differenceOf([2, 2, 2], [3, 3, 3], 'mean', 0.95).interval, [1, 1]);
   t.is(differenceOf([1, 2], [1, 2, 3], 0.5, 0.95).interval, null);

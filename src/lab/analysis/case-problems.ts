@@ -1,0 +1,68 @@
+/** Finds what keeps the measurements of a benchmark case from supporting a verdict. No side effects. */
+import { isFaultInduced } from '../result/election.js';
+import type { CellResult } from '../result/result.js';
+
+/** A reason why a case could not be compared, or not completely. */
+export interface CaseProblem {
+  /** The name of the case, or else its varied options. It is empty for the only case of a result. */
+  readonly name: string;
+  /** A sentence that names the case, the side and the reason. */
+  readonly text: string;
+  /** Whether the comparison does not pass because of it. */
+  readonly fails: boolean;
+}
+
+/**
+ * Returns the problems of one case in a comparison.
+ * @param first The baseline's measurements of the case, one per turn. Empty if it lacks the case.
+ */
+export function caseProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
+  const { cell } = (first[0] ?? second[0]) as CellResult;
+  const name = cell.name || Object.entries(cell.varied ?? {}).map((option) => option.join(' ')).join(', ');
+  const subject = name === '' ? 'The case' : `The case "${name}"`;
+  const problem = (what: string, fails = true): CaseProblem => ({ name, text: `${subject} ${what}.`, fails });
+  if (first.length === 0 || second.length === 0)
+    return [problem(`is missing from the ${first.length === 0 ? 'first' : 'second'} result`)];
+  // A machine that cannot apply a contention skips it every time, which says nothing against the second result.
+  if ([...first, ...second].every(isSkipped))
+    return [problem(`was skipped in both results: ${first[0]?.runs[0]?.missing?.reason}`, false)];
+  const problems = Object.entries({ first, second }).flatMap(([side, turns]) => {
+    const [flaw] = turns.flatMap((turn) => flawOf(turn) ?? []);
+    return flaw === undefined ? [] : [problem(`${flaw.what} in the ${side} result${flaw.why}`)];
+  });
+  const [kindA, kindB] = [first, second].map((turns) => kindOf(turns[0] as CellResult));
+  return problems.length > 0 || kindA === kindB
+    ? problems
+    : [problem(`measures ${kindA} in the first result and ${kindB} in the second`)];
+}
+
+/**
+ * Says what is wrong with the measurements of a case, or returns null if nothing is.
+ * @returns A predicate such as `was skipped`, and its reason after a colon, if there is one.
+ */
+export function flawOf(measured: CellResult): { readonly what: string; readonly why: string } | null {
+  const { failure, runs, elections, throughput } = measured;
+  const [missing] = runs.flatMap((run) => run.missing ?? []);
+  if (runs.some(({ violations }) => violations > 0)) return { what: 'had a safety violation', why: '' };
+  if (failure !== undefined) return { what: 'failed', why: because(failure.message) };
+  if (missing !== undefined) {
+    const what = missing.type === 'skipped' ? 'was skipped' : 'had a run that failed';
+    return { what, why: because(missing.reason) };
+  }
+  const hasData = runs.length + throughput.length > 0 || elections.some(isFaultInduced);
+  return hasData ? null : { what: 'was not measured', why: '' };
+}
+
+function isSkipped({ runs }: CellResult): boolean {
+  return runs.length > 0 && runs.every(({ missing }) => missing?.type === 'skipped');
+}
+
+/** A benchmark and a stress test with a fault both measure elections, so they can be compared. */
+function kindOf({ cell, throughput }: CellResult): string {
+  if (throughput.length > 0) return 'throughput';
+  return cell.fault === null ? 'stability without a fault' : 'elections after a fault';
+}
+
+function because(reason: string): string {
+  return `: ${reason.replace(/\.$/u, '')}`;
+}

@@ -1,0 +1,166 @@
+/** Defines the figures that `compare` looks at, and collects their samples from a benchmark case. No side effects. */
+import {
+  countOrNull,
+  isFalseElection,
+  isFaultInduced,
+  isWon,
+  phaseNames,
+  type Election,
+  type Phases,
+} from '../result/election.js';
+import type { CellResult } from '../result/result.js';
+
+/** The figures of elections after a fault. */
+type ElectionFigure =
+  | 'unelected'
+  | 'elected'
+  | 'campaign'
+  | 'committed'
+  | 'known'
+  | 'outage'
+  | 'recovered'
+  | 'rounds'
+  | 'splitVotes'
+  | 'termSteps'
+  | keyof Phases;
+
+/** The name of a figure. {@link ComparedFigure} describes each. */
+export type Figure =
+  | ElectionFigure
+  | 'falseElections'
+  | 'writesPerSecond'
+  | 'writeP50'
+  | 'writeP99'
+  | 'longestGap'
+  | 'readsPerSecond'
+  | 'readP50'
+  | 'readP99'
+  | 'refused'
+  | 'newTerms'
+  | 'needless'
+  | 'nearMisses'
+  | 'leaderless'
+  | 'unserved'
+  | 'longestWait';
+
+/** The samples of one figure, in the order in which they were measured. */
+export interface Samples {
+  readonly values: readonly number[];
+  /** Set if the values are rates of an event: the number of faults, runs or minutes in which it was counted. */
+  readonly exposure?: number;
+}
+
+const electionFigures: readonly ElectionFigure[] = [
+  'elected',
+  'campaign',
+  ...phaseNames,
+  'committed',
+  'known',
+  'outage',
+  'recovered',
+  'rounds',
+  'splitVotes',
+  'termSteps',
+  'unelected',
+];
+
+/** Returns the samples of each figure that the elections after a fault have. */
+export function electionSamples({ cell, elections, runs }: CellResult): Map<Figure, Samples> {
+  const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
+  const columns = electionFigures.map((figure) => ({ figure, values: [] as number[] }));
+  const falseElections: number[] = [];
+  let sinceFault = 0;
+  // One pass collects all figures, because a million elections do not fit in a CPU cache.
+  for (const election of elections) {
+    if (isFalseElection(election)) sinceFault += 1;
+    if (!isFaultInduced(election)) continue;
+    falseElections.push(sinceFault);
+    sinceFault = 0;
+    const isRecovery = election.atMs >= (relievedMs.get(election.run) ?? Infinity);
+    for (const { figure, values } of columns) {
+      const applies = figure === 'unelected' || isRecovery === (figure === 'recovered');
+      const value = applies ? valueOf(election, figure) : null;
+      if (value !== null) values.push(value);
+    }
+  }
+  const samples = new Map<Figure, Samples>(columns.map(({ figure, values }) => [figure, { values }]));
+  // A contention run has its own figure for false elections, and the other kinds of case cannot observe them.
+  if (cell.engine === 'threads' && cell.system === undefined && runs.length === 0 && falseElections.length > 0) {
+    falseElections.push((falseElections.pop() ?? 0) + sinceFault);
+    samples.set('falseElections', { values: falseElections, exposure: falseElections.length });
+  }
+  return samples;
+}
+
+/** Returns one figure of an election, or null if no leader was elected or the figure was not observed. */
+function valueOf(election: Election, figure: ElectionFigure): number | null {
+  if (figure === 'unelected') return election.electedMs === null ? 1 : 0;
+  if (figure === 'elected' || figure === 'recovered') return election.electedMs;
+  if (figure === 'outage') return election.outageMs;
+  if (!isWon(election)) return null;
+  const { phases, readyMs, knownMs } = election;
+  switch (figure) {
+    case 'campaign':
+      return phases.lostRounds + phases.preVote + phases.vote;
+    case 'committed':
+      return readyMs;
+    case 'known':
+      return knownMs ?? readyMs;
+    case 'rounds':
+    case 'splitVotes':
+    case 'termSteps':
+      return countOrNull(election[figure]);
+    default:
+      return phases[figure];
+  }
+}
+
+/** Returns one sample per throughput or contention run for each figure. Results of earlier releases lack some. */
+export function runSamples(measured: CellResult): Map<Figure, Samples> {
+  return measured.throughput.length > 0 ? throughputSamples(measured) : contentionSamples(measured);
+}
+
+function throughputSamples({ cell, throughput }: CellResult): Map<Figure, Samples> {
+  const of = samplerOf(throughput);
+  const isOpenLoop = cell.writes?.perSecond !== undefined;
+  const refused = of(({ writes, reads }) => {
+    const refusals = (writes.refusedMs?.count ?? 0) + (reads.refusedMs?.count ?? 0);
+    return isOpenLoop ? (100 * refusals) / Math.max(1, refusals + writes.ms.count + reads.ms.count) : undefined;
+  });
+  return new Map<Figure, Samples>([
+    ['writesPerSecond', of(({ writes }) => writes.perSecond)],
+    ['writeP50', of(({ writes }) => writes.ms.p50)],
+    ['writeP99', of(({ writes }) => writes.ms.p99)],
+    ['longestGap', of(({ writes }) => writes.longestGapMs)],
+    ['readsPerSecond', of(({ reads }) => reads.perSecond)],
+    ['readP50', of(({ reads }) => reads.ms.p50)],
+    ['readP99', of(({ reads }) => reads.ms.p99)],
+    ['refused', refused],
+    ['newTerms', { ...of(({ newTerms }) => newTerms), exposure: throughput.length }],
+  ]);
+}
+
+/** The figures of a contention run are per minute, because runs can differ in length. */
+function contentionSamples({ runs, elections }: CellResult): Map<Figure, Samples> {
+  const measured = runs
+    .filter(({ missing, durationMs }) => missing === null && durationMs > 0)
+    .map((run) => ({ ...run, minutes: run.durationMs / 60_000 }));
+  const of = samplerOf(measured);
+  const exposure = measured.reduce((sum, { minutes }) => sum + minutes, 0);
+  const falseElections = elections.filter(isFalseElection);
+  const needless = of(
+    ({ run, durationMs, minutes }) =>
+      falseElections.filter((election) => election.run === run && election.atMs <= durationMs).length / minutes,
+  );
+  return new Map<Figure, Samples>([
+    ['needless', { ...needless, exposure }],
+    ['nearMisses', { ...of(({ nearMisses, minutes }) => nearMisses / minutes), exposure }],
+    ['leaderless', of(({ withoutLeaderMs, minutes }) => withoutLeaderMs / minutes)],
+    ['unserved', of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes))],
+    ['longestWait', of(({ clients }) => clients?.longestWaitMs)],
+  ]);
+}
+
+function samplerOf<R>(runs: readonly R[]): (pick: (run: R) => number | undefined) => Samples {
+  return (pick) => ({ values: runs.flatMap((run) => pick(run) ?? []) });
+}

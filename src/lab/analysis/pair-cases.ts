@@ -1,0 +1,58 @@
+/** Pairs the benchmark cases of two results by their options. No side effects. */
+import type { CellResult, Result } from '../result/result.js';
+import { effectiveOptions } from '../run/varied.js';
+
+/** These options may differ between two measurements of the same case. */
+export const incidentalOptions: ReadonlySet<string> = new Set([
+  'seed',
+  'elections',
+  'runs',
+  'durationMs',
+  'dataDir',
+]);
+
+/**
+ * Returns each case of `a` with its counterpart in `b`, and then the other cases of `b`. A case without a counterpart
+ * is paired with null.
+ *
+ * A case is identified by the options that vary within a result. An option that differs only between the results is
+ * the change under test, so two results with one case each are always paired.
+ */
+export function pairCases(a: Result, b: Result): (readonly [CellResult | null, CellResult | null])[] {
+  const all = [...a.cells, ...b.cells];
+  const options = new Map(all.map((each) => [each, effectiveOptions(each.cell)]));
+  const valueOf = (each: CellResult, name: string): unknown => options.get(each)?.get(name) ?? null;
+  const valuesOf = (each: CellResult, names: readonly string[]): string =>
+    JSON.stringify(names.map((name) => valueOf(each, name)));
+  const varying = [...new Set([...options.values()].flatMap((values) => [...values.keys()]))].filter((name) =>
+    [a, b].some(({ cells }) => new Set(cells.map((each) => valueOf(each, name))).size > 1),
+  );
+  const essential = varying.filter((name) => !incidentalOptions.has(name));
+  const swept = essential.filter((name) => all.some(({ cell }) => Object.hasOwn(cell.varied ?? {}, name)));
+  const knowsSwept = swept.length > 0 && all.every(({ cell }) => cell.varied !== undefined);
+  // From the strictest key to the loosest. The last two ignore defaults that follow from a swept option, which differ
+  // if only one side sets `heartbeatMs`, or a release has changed them.
+  const keys: readonly ((each: CellResult) => string | null)[] = [
+    (each) => `${valuesOf(each, varying)}${each.cell.name}`,
+    (each) => valuesOf(each, varying),
+    (each) => valuesOf(each, essential),
+    (each) => (knowsSwept ? valuesOf(each, swept) : null),
+    ({ cell }) => (cell.name === '' ? null : cell.name.split(', ').toSorted().join(', ')),
+  ];
+  const partners = a.cells.map((): CellResult | null => null);
+  const left = [...b.cells];
+  for (const keyOf of keys) {
+    const leftKeys = left.map(keyOf);
+    for (const [at, each] of a.cells.entries()) {
+      const key = partners[at] === null ? keyOf(each) : null;
+      const found = key === null ? -1 : leftKeys.indexOf(key);
+      if (found === -1) continue;
+      leftKeys.splice(found, 1);
+      partners[at] = left.splice(found, 1)[0] ?? null;
+    }
+  }
+  return [
+    ...a.cells.map((each, at) => [each, partners[at] ?? null] as const),
+    ...left.map((each) => [null, each] as const),
+  ];
+}

@@ -1,0 +1,175 @@
+/**
+ * Confidence intervals for the difference between two samples. Each method holds its level when both samples come
+ * from one distribution, also if that is skewed or the samples differ in size.
+ */
+import { gammaln, mean, sampleVariance, sum } from 'simple-statistics';
+import { inOrder, nearestRank, rankOf, studentQuantile, type Interval } from './statistics.js';
+
+/** The difference of one statistic between two samples, A and B. */
+export interface Difference {
+  /** The value for A, the baseline. */
+  readonly a: number;
+  /** The value for B. */
+  readonly b: number;
+  /** The difference `b − a`. */
+  readonly difference: number;
+  /**
+   * The confidence interval of the difference, which is significant if the interval excludes 0. Null if there are too
+   * few samples: a mean needs three on each side.
+   */
+  readonly interval: Interval | null;
+}
+
+const minSamples = 3;
+
+/**
+ * Compares two samples.
+ * @param statistic The mean, or a nearest-rank percentile as a fraction from 0 to 1.
+ * @param level The confidence level, such as 0.99.
+ * @param drifts Whether the samples are time-ordered measurements of two runs on a real machine. The interval
+ * is then widened by the drift that is expected between identical runs.
+ * @throws {RangeError} If either side has no samples.
+ */
+export function differenceOf(
+  a: readonly number[],
+  b: readonly number[],
+  statistic: 'mean' | number,
+  level: number,
+  drifts = false,
+): Difference {
+  if (a.length === 0 || b.length === 0) {
+    throw new RangeError(`Expected at least one sample on each side, got ${a.length} and ${b.length}`);
+  }
+  const result = statistic === 'mean' ? ofMeans(a, b, level) : ofPercentiles(a, b, statistic, level);
+  if (!drifts || result.interval === null) return result;
+  // A machine's speed drifts over minutes as it does over seconds, so two runs can differ as much as two
+  // parts of one run.
+  const [partsA, partsB] = [partMeans(a), partMeans(b)];
+  const t = studentQuantile(level, partsA.length + partsB.length - 2);
+  return widened(result, t * Math.sqrt(sampleVariance(partsA) + sampleVariance(partsB)));
+}
+
+/**
+ * Compares the rates of an event, such as false elections per minute. The interval is at least that of a Poisson
+ * process, because a few equal counts do not show that the count is fixed. It needs only one sample on each side.
+ * @param a The rates of the baseline's samples.
+ * @param exposures The total length of each side's samples, in the unit that the rates refer to.
+ */
+export function differenceOfRates(
+  a: readonly number[],
+  b: readonly number[],
+  [exposureA, exposureB]: readonly [number, number],
+  level: number,
+): Difference {
+  const result = ofMeans(a, b, level);
+  const commonRate = (result.a * exposureA + result.b * exposureB) / (exposureA + exposureB);
+  const variance = Math.max(
+    commonRate / exposureA + commonRate / exposureB,
+    result.a / exposureA + result.b / exposureB,
+  );
+  return widened(result, studentQuantile(level, Infinity) * Math.sqrt(variance));
+}
+
+/** Compares measurements that were taken in pairs, by the mean of their differences. */
+export function differenceOfPairs(pairs: readonly Pick<Difference, 'a' | 'b'>[], level: number): Difference {
+  const result = between(mean(pairs.map(({ a }) => a)), mean(pairs.map(({ b }) => b)));
+  if (pairs.length < minSamples) return result;
+  const variance = sampleVariance(pairs.map(({ a, b }) => b - a)) / pairs.length;
+  return widened(result, studentQuantile(level, pairs.length - 1) * Math.sqrt(variance));
+}
+
+/** Sums of equal values differ by rounding errors, which must not pass for a difference. */
+const roundingError = 1e-9;
+
+function between(a: number, b: number): Difference {
+  const isEqual = a === b || Math.abs(b - a) < roundingError * Math.abs(a);
+  return { a, b, difference: isEqual ? 0 : b - a, interval: null };
+}
+
+/** Extends the interval to at least `half` on each side of the difference. */
+function widened(result: Difference, half: number): Difference {
+  const { difference, interval } = result;
+  const [from, to] = interval ?? [difference, difference];
+  return { ...result, interval: [Math.min(from, difference - half), Math.max(to, difference + half)] };
+}
+
+/**
+ * Student's t interval, with the larger of Welch's standard error and the pooled one. Welch's alone is too small if a
+ * short run happens to miss a rare slow election that a long run contains.
+ */
+function ofMeans(a: readonly number[], b: readonly number[], level: number): Difference {
+  const result = between(mean(a), mean(b));
+  if (a.length < minSamples || b.length < minSamples) return result;
+  const [ofA, ofB] = [sampleVariance(a), sampleVariance(b)];
+  const degrees = a.length + b.length - 2;
+  const pooled = ((a.length - 1) * ofA + (b.length - 1) * ofB) / degrees;
+  const variance = Math.max(ofA / a.length + ofB / b.length, pooled / a.length + pooled / b.length);
+  return widened(result, studentQuantile(level, degrees) * Math.sqrt(variance));
+}
+
+/**
+ * A run is split into this many parts to estimate drift. Fewer parts give a poor estimate, and more parts
+ * mostly show sampling noise.
+ */
+const partsOfRun = 5;
+
+function partMeans(samples: readonly number[]): number[] {
+  const count = Math.min(partsOfRun, samples.length);
+  const borders = Array.from({ length: count + 1 }, (_, at) => Math.round((at * samples.length) / count));
+  return borders.slice(1).map((until, at) => mean(samples.slice(borders[at], until)));
+}
+
+/**
+ * An interval from order statistics, which is exact for any distribution. A bootstrap is not: it takes the few values
+ * above a p99 for the whole tail.
+ */
+function ofPercentiles(a: readonly number[], b: readonly number[], share: number, level: number): Difference {
+  const [first, second] = [inOrder(a), inOrder(b)];
+  const result = between(nearestRank(first, share), nearestRank(second, share));
+  const risk = (1 - level) / 2;
+  const [from, to] = [leastShift(first, second, share, risk), leastShift(second, first, share, risk)];
+  const isKnown = from !== null && to !== null && Math.min(a.length, b.length) >= minSamples;
+  return isKnown ? { ...result, interval: [from, 0 - to] } : result;
+}
+
+/**
+ * Returns a lower bound for how far `b` lies above `a` at a percentile, or null if the samples are too few. It moves
+ * down in `b` and up in `a` until, with equal distributions, the value of `b` would exceed that of `a` with a
+ * probability of at most `risk`.
+ */
+function leastShift(a: readonly number[], b: readonly number[], share: number, risk: number): number | null {
+  const ranksAt = (margin: number): readonly [number, number] => [
+    rankOf(Math.min(1, share + margin), a.length),
+    rankOf(share - margin, b.length),
+  ];
+  const isSafe = (margin: number): boolean => chanceAbove(ranksAt(margin), a.length, b.length) <= risk;
+  if (!isSafe(1)) return null;
+  let [unsafe, safe] = [0, 1];
+  while ((safe - unsafe) * (a.length + b.length) > 0.1) {
+    const middle = (unsafe + safe) / 2;
+    if (isSafe(middle)) safe = middle;
+    else unsafe = middle;
+  }
+  const [rankA, rankB] = ranksAt(safe);
+  return (b[rankB - 1] ?? Number.NaN) - (a[rankA - 1] ?? Number.NaN);
+}
+
+/**
+ * The probability that the value of B at `rankB` exceeds that of A at `rankA`, if all orders of the values are equally
+ * likely. That happens if at least `rankA` of the lowest `rankA + rankB − 1` values are from A, a hypergeometric tail.
+ */
+function chanceAbove([rankA, rankB]: readonly [number, number], countA: number, countB: number): number {
+  const drawn = rankA + rankB - 1;
+  // The terms vanish within ten standard deviations.
+  const length = Math.min(Math.min(countA, drawn) - rankA + 1, Math.ceil(10 + 5 * Math.sqrt(drawn)));
+  const all = logChoose(countA + countB, drawn);
+  return sum(
+    Array.from({ length }, (_, more) =>
+      Math.exp(logChoose(countA, rankA + more) + logChoose(countB, drawn - rankA - more) - all),
+    ),
+  );
+}
+
+function logChoose(n: number, k: number): number {
+  return gammaln(n + 1) - gammaln(k + 1) - gammaln(n - k + 1);
+}

@@ -1,0 +1,24 @@
+/** The latencies of a case in which a fault without a leader counts as infinitely slow. No side effects. */
+import { isFaultInduced, type Election } from './election.js';
+import type { CellResult } from './result.js';
+import { summarize, type Summary } from './statistics.js';
+
+/**
+ * Returns one time per injected fault, in the order of the faults. Faults after the end of a contention are left out.
+ * @param until The end of the time: the election, or the first acknowledged write.
+ */
+export function latenciesOf(
+  { elections, runs }: Pick<CellResult, 'elections' | 'runs'>,
+  until: 'electedMs' | 'outageMs' = 'electedMs',
+): number[] {
+  const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
+  const counts = (election: Election): boolean =>
+    isFaultInduced(election) && election.atMs < (relievedMs.get(election.run) ?? Infinity);
+  return elections.filter(counts).map((election) => election[until] ?? Infinity);
+}
+
+/** Summarises the election latency over all faults, whereas `summary.electedMs` covers those with a leader. */
+export function latencySummary(measured: CellResult): Summary | null {
+  const { electedMs, unelected } = measured.summary;
+  return unelected === 0 ? electedMs : { ...summarize(latenciesOf(measured)), mean: Infinity, meanCi95: null };
+}

@@ -1,0 +1,109 @@
+/** Tests which cases `compare` pairs, and that it never passes over a case that it could not compare. */
+import test from 'ava';
+import { compare, compareCases, compareTurns } from '../../../src/lab/analysis/compare.js';
+import { pairCases } from '../../../src/lab/analysis/pair-cases.js';
+import type { CellResult, Result } from '../../../src/lab/result/result.js';
+import type { Run } from '../../../src/lab/result/run.js';
+import type { CellOptions } from '../../../src/lab/run/cell.js';
+import { resolveCells } from '../../../src/lab/run/experiment.js';
+import { cellOf, electionOf, resultOf, runOf } from '../../report/fixture.js';
+
+/** Builds a sweep in which each election takes about the election timeout. */
+function sweepOf(...cases: CellOptions[]): Result {
+  const cells = resolveCells(cases).map((cell): CellResult => {
+    const elections = [0, 1, 2, 3].map((ms) => electionOf(cell.cluster.electionTimeoutMs + ms));
+    return { ...cellOf({}, elections), cell };
+  });
+  return resultOf('bench', cells);
+}
+
+/** Removes what earlier releases did not record. */
+function asReleased(result: Result): Result {
+  return { ...result, cells: result.cells.map((each) => ({ ...each, cell: { ...each.cell, varied: undefined } })) };
+}
+
+const timeouts = (...all: number[]): CellOptions[] => all.map((ms) => ({ cluster: { electionTimeoutMs: ms } }));
+
+function positions(a: Result, b: Result): (number | null)[][] {
+  return pairCases(a, b).map(([first, second]) => [first && a.cells.indexOf(first), second && b.cells.indexOf(second)]);
+}
+
+const swapped = [[0, 1], [1, 0]]; // prettier-ignore
+
+test('cases in another order are paired by their options, also in results of earlier releases', (t) => {
+  const [a, b] = [sweepOf(...timeouts(150, 300)), sweepOf(...timeouts(300, 150))];
+  for (const first of [a, asReleased(a)]) {
+    for (const second of [b, asReleased(b)]) {
+      t.deepEqual(positions(first, second), swapped);
+      t.false(compare(first, second).some(({ figures }) => figures.some(({ regressed }) => regressed)));
+    }
+  }
+  t.is(compareTurns([a, b, a], [b, a, a]).length, 2, 'repetitions may differ in order too');
+});
+
+const named = (...all: [string, number][]): Result =>
+    sweepOf(...all.map(([name, electionTimeoutMs]) => ({ name, cluster: { electionTimeoutMs } })));
+
+test('options outrank names, and names decide only where the options find no counterpart', (t) => {
+  const a = named(['first', 50], ['second', 150]);
+  t.deepEqual(positions(a, named(['first', 150], ['second', 50])), swapped);
+  t.deepEqual(positions(a, named(['second', 160], ['first', 60])), swapped);
+});
+
+test('an option that differs only between the results does not keep cases apart', (t) => {
+  const fixedHeartbeat = [300, 50].map((electionTimeoutMs) => ({ cluster: { electionTimeoutMs, heartbeatMs: 7, nodes: 3 } }));
+  t.deepEqual(positions(sweepOf(...timeouts(50, 300)), sweepOf(...fixedHeartbeat)), swapped);
+  t.deepEqual(positions(sweepOf(...timeouts(150)), sweepOf(...timeouts(300))), [[0, 0]]);
+});
+
+const seeds = (...all: number[]): Result => sweepOf(...all.map((seed) => ({ cluster: { seed } })));
+
+test('cases that differ only in their seeds are paired by seed, or else in order', (t) => {
+  t.deepEqual(positions(seeds(1, 2), seeds(2, 1)), swapped);
+  t.deepEqual(positions(seeds(1, 2), seeds(3, 4)), [[0, 0], [1, 1]]); // prettier-ignore
+});
+
+const sizes = (...all: number[]): Result => sweepOf(...all.map((nodes) => ({ name: `nodes ${nodes}`, cluster: { nodes } })));
+
+test('a case that one side lacks is named, and the others are still compared', (t) => {
+  const { cells, problems } = compareCases([sizes(3, 5)], [sizes(5, 7)], 0);
+  t.deepEqual(cells.map(({ a, b }) => [a.cell.name, b.cell.name]), [['nodes 5', 'nodes 5']]); // prettier-ignore
+  t.deepEqual(
+    problems.map(({ text, fails }) => [text, fails]),
+    [
+      ['The case "nodes 3" is missing from the second result.', true],
+      ['The case "nodes 7" is missing from the first result.', true],
+    ],
+  );
+  t.throws(() => compare(sizes(3, 5), sizes(5, 7)), { code: 'invalidOption', message: /"nodes 3".*"nodes 7"/u });
+});
+
+function stressWith(runs: readonly Partial<Run>[], changes: Partial<CellResult> = {}): Result {
+  const control = cellOf({ contention: 'none' }, [], [runOf()]);
+  return resultOf('stress', [control, { ...cellOf({ contention: 'quota:50' }, [], runs.map(runOf)), ...changes }]);
+}
+
+const skipped = { missing: { type: 'skipped', reason: 'no cgroup' } } as const;
+
+for (const [what, flawed, text] of [
+  ['skipped', stressWith([skipped]), /was skipped in the second result: no cgroup\.$/u],
+  ['not measured', stressWith([]), /was not measured in the second result\.$/u],
+  ['partly failed', stressWith([{}, { missing: { type: 'failed', reason: 'killed' } }]), /had a run that failed/u],
+  ['failed', stressWith([{}], { failure: { code: 'storeFailed', message: 'Full.' } }), /failed in the second result: Full\.$/u],
+  ['unsafe', stressWith([{ violations: 1 }]), /had a safety violation/u],
+] as const) {
+  test(`a comparison does not pass if a case is ${what} on one side`, (t) => {
+    const [problem, ...others] = compareCases([stressWith([{}])], [flawed], 0).problems;
+    t.like(problem, { name: 'quota:50', fails: true });
+    t.regex(problem?.text ?? '', text);
+    t.deepEqual(others, []);
+    t.throws(() => compare(flawed, stressWith([{}])), { message: /"quota:50".* in the first result/u });
+  });
+}
+
+test('a case that both sides skipped is named, and does not fail the comparison', (t) => {
+  t.like(compareCases([stressWith([skipped])], [stressWith([skipped])], 0), {
+    problems: [{ name: 'quota:50', fails: false }],
+    cells: { length: 1 },
+  });
+});
