@@ -6,6 +6,7 @@ import {
   accessSync,
   closeSync,
   constants,
+  existsSync,
   lstatSync,
   openSync,
   readdirSync,
@@ -19,6 +20,7 @@ import { ElectorateError, messageOf } from '../base/errors.js';
 import { makeFolder, putFile } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
 import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
+import { isResultCsv } from '../report/csv.js';
 import { signature } from '../report/signature.js';
 import { attempt, destinationOf, identityOf } from './destination.js';
 import { isWritableDescriptor, writeStream } from './stream-output.js';
@@ -27,20 +29,26 @@ export interface OutputFlags {
   readonly json?: string;
   readonly report?: string;
   readonly svg?: string;
+  readonly csv?: string;
   readonly force?: boolean;
 }
 
 const named = (flag: string, about: string): OptionSpec => ({ type: 'path', default: null, flag, about });
 
-export const outputTable: Readonly<Record<keyof OutputFlags, OptionSpec>> = {
+export const outputTable: Readonly<Record<Exclude<keyof OutputFlags, 'csv'>, OptionSpec>> = {
   json: named('--json <file>', 'write the full result as JSON; use - for stdout'),
   report: named('--report <file>', 'write a self-contained HTML report; use - for stdout'),
   svg: named('--svg <folder>', 'write each chart to this folder as SVG'),
   force: { type: 'switch', flag: '--force', about: 'overwrite files that this command did not create' },
 };
 
+export const csvOption: OptionSpec = named(
+  '--csv <file>',
+  'write one row per election or run as CSV; use - for stdout',
+);
+
 /** Absolute output paths, or null for an output that is not written. `-` stands for stdout. */
-type Outputs = { readonly [K in 'json' | 'report' | 'svg']: string | null };
+type Outputs = { readonly [K in 'json' | 'report' | 'svg' | 'csv']: string | null };
 
 /**
  * Resolves and validates the output paths. Creates no files, so an interrupted command leaves nothing behind.
@@ -53,7 +61,7 @@ export function resolveOutputs(given: OutputFlags, kind: string): Outputs {
     const path = given[option];
     return path === undefined ? null : outputPath(checkValue(option, { type: 'path' }, path));
   };
-  const outputs = { json: pathOf('json'), report: pathOf('report'), svg: pathOf('svg') };
+  const outputs = { json: pathOf('json'), report: pathOf('report'), svg: pathOf('svg'), csv: pathOf('csv') };
   const taken = new Map<string, string>();
   for (const [option, path] of Object.entries(outputs)) {
     if (path === null) continue;
@@ -87,15 +95,18 @@ export function checkOutput(option: string, path: string, force: boolean, kind =
   checkWritable(option, path);
   if (force || !isFile(path)) return;
   for (const file of option === 'svg' ? picturesIn(path) : [path]) {
-    const isOurs =
-      option === 'json' ? beginningOf(file).includes(kind) : readAt(file, -100).trimEnd().endsWith(signature);
-    if (readAt(file, 0) === '' || isOurs) continue;
+    if (readAt(file, 0) === '' || isOwnOutput(option, file, kind)) continue;
     refuseOption(
       option,
       file,
       'to be a new file or an earlier output of this command (use `force` to overwrite it)',
     );
   }
+}
+
+function isOwnOutput(option: string, file: string, kind: string): boolean {
+  if (option === 'json') return beginningOf(file).includes(kind);
+  return option === 'csv' ? isResultCsv(readAt(file, 0)) : readAt(file, -100).trimEnd().endsWith(signature);
 }
 
 /**
@@ -148,8 +159,7 @@ function writeFile(path: string, pieces: () => Iterable<string>): void {
 }
 
 /**
- * Writes a JSON result. A partial result never overwrites a complete one, and goes to `NAME.unfinished.json`
- * instead.
+ * Writes a JSON result, to {@link partialPathOf} if it is partial.
  *
  * @returns The path that was written.
  * @throws {ElectorateError} `resultUnwritable` if the write fails.
@@ -158,12 +168,22 @@ export async function writeResult(
   file: string,
   result: { readonly complete: boolean },
   signal?: AbortSignal,
-  json: () => Iterable<string> = () => [`${JSON.stringify(result)}\n`],
 ): Promise<string> {
-  const isWorse = !result.complete && isFile(file) && beginningOf(file).includes('"complete":true');
-  const target = isWorse ? file.replace(/(?:\.json)?$/u, '.unfinished.json') : file;
-  await writeDocument(target, json, signal);
+  const target = result.complete ? file : partialPathOf(file);
+  await writeDocument(target, () => [`${JSON.stringify(result)}\n`], signal);
   return target;
+}
+
+/**
+ * Returns where a partial result goes. It never overwrites another run's result, complete or not, and then takes the
+ * first free name of `NAME.unfinished.json`, `NAME.unfinished-2.json` and so on.
+ */
+export function partialPathOf(file: string): string {
+  if (!isFile(file) || !beginningOf(file).includes('"schema":"electorate')) return file;
+  for (let count = 1; ; count += 1) {
+    const path = file.replace(/(?:\.json)?$/u, `.unfinished${count === 1 ? '' : `-${count}`}.json`);
+    if (!existsSync(path)) return path;
+  }
 }
 
 /**

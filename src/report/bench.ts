@@ -5,11 +5,13 @@ import {
   type Election,
   type Mark,
   type Phases,
+  type TimedElection,
   type WonElection,
 } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
 import { faults } from '../lab/faults/faults.js';
 import { idealCdf } from '../lab/result/ideal.js';
+import { latencySummary } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { idealInput } from '../lab/result/summary.js';
 import { inMs } from '../text/format.js';
@@ -19,12 +21,10 @@ import { timedInOrder, cellCurves, formatLatency, timesTable, falseElectionsNote
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
 
 export function benchReport(result: Result, measured: CellResult): Report {
-  const { cell, elections, summary } = measured;
-  const { phases, ideal } = summary;
-  const won = timedInOrder(elections);
-  const slowest = won.slice(-10).toReversed();
-  const [worst] = slowest;
+  const { cell, elections } = measured;
   const { system } = cell;
+  const won = timedInOrder(elections);
+  const worst = won.at(-1);
   return {
     title: `${titleOf(cell.fault)}${system === undefined ? '' : `: ${system.name}`}`,
     cells: [measured],
@@ -33,67 +33,90 @@ export function benchReport(result: Result, measured: CellResult): Report {
       say([headline(measured), falseElectionsNote([measured])].filter(Boolean).join('. '), 'answer'),
       ...excludingStalls(measured),
       say(describeFault([measured])),
-      ...(worst === undefined || slowest.length < 2
+      ...(worst === undefined || won.length < 2
         ? []
         : [
             say(
               `Slowest election (no. ${elections.indexOf(worst) + 1}): ${explain(worst, measured).sentence}`,
             ),
           ]),
-      ...(system === undefined
-        ? timesTable(
-            'Phase, ms',
-            [
-              [phaseWords.detect, phases?.detect ?? null],
-              [phaseWords.lostRounds, phases?.lostRounds ?? null],
-              [phaseWords.preVote, phases?.preVote ?? null],
-              [phaseWords.vote, phases?.vote ?? null],
-              ['= election latency', summary.electedMs, ideal?.meanMs],
-              [phaseWords.establish, phases?.establish ?? null],
-              [phaseWords.ready, phases?.ready ?? null],
-              ['= until first commit', summary.readyMs, ideal?.readyMeanMs],
-              ['= until known to all nodes', summary.knownMs, ideal?.knownMeanMs],
-              ['= client write outage', summary.outageMs],
-            ],
-            notesOf(measured),
-          )
-        : timesTable(`${system.name}, ms`, [
-            ['election latency', summary.electedMs],
-            ['client write outage', summary.outageMs],
-          ])),
-      // The curve sorts the elections, which takes little time if they are in order already.
-      ...cellCurves([{ ...measured, elections: won }], expectedCurve(measured)),
-      ...onPage(
-        {
-          type: 'marks',
-          title: 'Every election',
-          note: 'In chronological order. A burst of slow elections suggests a busy machine.',
-          x: 'election',
-          y: 'election latency, ms',
-          strips: [{ label: '', marks: marksOf(elections) }],
-        },
-        ...(system === undefined ? [phasesChart(won.filter(isWon))] : []),
-        {
-          type: 'table',
-          head: ['Slowest elections', 'ms', system === undefined ? 'explanation' : 'winner'],
-          rows: slowest.map((election) => [
-            `Election ${elections.indexOf(election) + 1}`,
-            digits(election.electedMs),
-            system === undefined ? explain(election, measured).sentence : String(election.winner),
-          ]),
-          opens: slowest,
-        },
-      ),
+      ...caseDetails(measured, won),
       ...conditions(result),
     ],
   };
 }
 
+/** Returns the phases, the distribution and the slowest elections of one case. */
+export function caseDetails(
+  measured: CellResult,
+  won: readonly TimedElection[] = timedInOrder(measured.elections),
+): Block[] {
+  const {
+    cell: { system },
+    elections,
+    summary,
+  } = measured;
+  const { phases, ideal } = summary;
+  if (won.length === 0) return [];
+  const slowest = won.slice(-10).toReversed();
+  return [
+    ...(system === undefined
+      ? timesTable(
+          'Phase, ms',
+          [
+            [phaseWords.detect, phases?.detect ?? null],
+            [phaseWords.lostRounds, phases?.lostRounds ?? null],
+            [phaseWords.preVote, phases?.preVote ?? null],
+            [phaseWords.vote, phases?.vote ?? null],
+            ['= election latency', summary.electedMs, ideal?.meanMs],
+            [phaseWords.establish, phases?.establish ?? null],
+            [phaseWords.ready, phases?.ready ?? null],
+            ['= until first commit', summary.readyMs, ideal?.readyMeanMs],
+            ['= until known to all nodes', summary.knownMs, ideal?.knownMeanMs],
+            ['= client write outage', summary.outageMs],
+          ],
+          notesOf(measured),
+        )
+      : timesTable(`${system.name}, ms`, [
+          ['election latency', summary.electedMs],
+          ['client write outage', summary.outageMs],
+        ])),
+    // The curve sorts the elections, which takes little time if they are in order already.
+    ...cellCurves(
+      [{ ...measured, elections: [...won, ...elections.filter(({ electedMs }) => electedMs === null)] }],
+      expectedCurve(measured),
+    ),
+    ...onPage(
+      {
+        type: 'marks',
+        title: 'Every election',
+        note: 'In chronological order. A burst of slow elections suggests a busy machine.',
+        x: 'election',
+        y: 'election latency, ms',
+        strips: [{ label: '', marks: marksOf(elections) }],
+      },
+      ...(system === undefined ? [phasesChart(won.filter(isWon))] : []),
+      {
+        type: 'table',
+        head: ['Slowest elections', 'ms', system === undefined ? 'explanation' : 'winner'],
+        rows: slowest.map((election) => [
+          `Election ${elections.indexOf(election) + 1}`,
+          digits(election.electedMs),
+          system === undefined ? explain(election, measured).sentence : String(election.winner),
+        ]),
+        opens: slowest,
+      },
+    ),
+  ];
+}
+
 /** Returns the first line of the report, with the election latency percentiles. */
-function headline({ cell, summary: { electedMs } }: CellResult): string {
-  if (electedMs === null) return 'No leader was elected.';
+function headline(measured: CellResult): string {
+  const { cell, summary } = measured;
+  const latency = latencySummary(measured);
+  if (latency === null || summary.electedMs === null) return 'No leader was elected.';
   const isNew = cell.fault !== null && faults[cell.fault].leader === 'none';
-  return `Election latency${isNew ? ' at cold start' : ''}: ${formatLatency(electedMs)}`;
+  return `Election latency${isNew ? ' at cold start' : ''}: ${formatLatency(latency)}`;
 }
 
 /**
@@ -122,6 +145,7 @@ function notesOf({ elections, summary }: CellResult): string {
       : [
           'Expected: the theoretical mean without failed rounds, given the message and write latencies of this run.',
         ]),
+    ...(summary.unelected === 0 ? [] : ['The table covers only the faults that a leader followed.']),
     `${again} of ${counted(injected.length, 'election')} took more than one round; ${counted(splitVotes, 'split vote')}.`,
     ...anomalies,
   ].join(' ');
@@ -135,7 +159,9 @@ function marksOf(elections: readonly Election[]): { x: number; y: number; electi
   const every = Math.ceil(elections.length / 1500);
   return elections
     .map((election, at) => ({ x: at + 1, y: election.electedMs ?? 0, election }))
-    .filter(({ election }, at) => at % every === 0 || election.timeline !== null);
+    .filter(
+      ({ election }, at) => election.electedMs !== null && (at % every === 0 || election.timeline !== null),
+    );
 }
 
 /**

@@ -3,6 +3,7 @@
  * unreliable.
  */
 import type { Delay } from '../options/delay.js';
+import { whyNoLeader } from '../lab/analysis/no-leader.js';
 import { isFaultInduced } from '../lab/result/election.js';
 import { faults, type FaultName } from '../lab/faults/faults.js';
 import { listed } from '../text/format.js';
@@ -11,6 +12,8 @@ import type { Cell } from '../lab/result/cell.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { say, type Block } from './blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
+import { describeMachine, withheldCpuWarnings } from './machine.js';
+import { describeNetwork } from './network.js';
 import { describeLogs, flushWarnings } from './storage.js';
 import { counted, percent } from './words.js';
 
@@ -32,9 +35,22 @@ export function endedEarly({ complete, cells }: Result): Block[] {
     ...(held.length === 0 ? [] : [counted(held.length, 'election')]),
     ...(ran.length === 0 ? [] : [counted(ran.length, 'run')]),
   ];
-  const missing = cells.filter((each) => !isMeasured(each)).map(({ cell }) => cell.name);
+  const missing = cells
+    .filter((each) => !isMeasured(each) && each.failure === undefined)
+    .map(({ cell }) => cell.name);
   const rest = missing.length === 0 ? '' : ` Not measured: ${listed(missing)}.`;
   return [say(`Ended early, after ${listed(found)}.${rest}`, 'warning')];
+}
+
+/** Names each case that failed, with the reason and how far it got. */
+export function failedCases({ cells }: Result): Block[] {
+  return cells.flatMap(({ cell, failure, elections, runs, throughput }, at) => {
+    if (failure === undefined) return [];
+    const done =
+      cell.runs === null ? elections.filter(isFaultInduced).length : runs.length + throughput.length;
+    const after = done === 0 ? '' : ` after ${counted(done, cell.runs === null ? 'election' : 'run')}`;
+    return [say(`The case "${cell.name || at + 1}" failed${after}. ${failure.message}`, 'bad')];
+  });
 }
 
 /** Whether a benchmark case has any data. The record of a failed run counts as data. */
@@ -80,7 +96,12 @@ export function warnings(result: Result): Block[] {
   ];
   return [
     ...flushWarnings(result),
+    ...withheldCpuWarnings(machine),
     ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),
+    ...cells.flatMap(({ cell, summary }) => {
+      const why = summary.unelected === 0 ? null : whyNoLeader(cell);
+      return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
+    }),
   ];
 }
 
@@ -148,10 +169,9 @@ export function lostHeartbeats({ cells }: Result): Block[] {
  * Returns the footer of every report: the options and machine details needed to reproduce the measurement.
  */
 export function conditions({ machine, cells, version }: Result): Block[] {
-  const { node, cpu, cores, load } = machine;
   // Simulation results do not depend on the machine, so it is not named.
   const isReal = cells.some(({ cell }) => cell.engine === 'threads');
-  const where = isReal ? ` Node.js ${node}, ${cores} × ${cpu}, load ${load.toFixed(1)}.` : '';
+  const where = isReal ? ` ${describeMachine(machine)}` : '';
   const [first = [], ...others] = cells.map(({ cell }) =>
     flatten(
       cell.system === undefined
@@ -215,6 +235,7 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
       ? []
       : [`${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`]),
     ...(linkDelay === null ? [] : [`messages ${delayOf(linkDelay, engine)}`]),
+    ...describeNetwork(cell),
     ...(storeDelay === null ? [] : [`writes ${delayOf(storeDelay, engine)}`]),
     engine === 'simulation' ? 'virtual time' : logs,
     ...(cluster.routing === 'supervisor' ? ['messages routed by the supervisor'] : []),

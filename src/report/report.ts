@@ -4,7 +4,7 @@ import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
 import { say, type Report } from './blocks.js';
-import { endedEarly, isMeasured } from './conditions.js';
+import { endedEarly, failedCases, isMeasured } from './conditions.js';
 import { dynatuneReport } from './dynatune.js';
 import { figure16Report } from './figure-16.js';
 import { stressReport } from './stress.js';
@@ -18,7 +18,7 @@ export function reportOf(result: Result): Report {
   if (cells.length === 0 && !result.complete)
     return { title: 'Ended early', cells, blocks: [say('Nothing was measured.', 'answer')] };
   const report = experimentReport({ ...result, cells }, result.cells.length > 1);
-  return { ...report, blocks: [...endedEarly(result), ...report.blocks] };
+  return { ...report, blocks: [...endedEarly(result), ...failedCases(result), ...report.blocks] };
 }
 
 function experimentReport(result: Result, hadSeveralCells: boolean): Report {

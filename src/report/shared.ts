@@ -10,16 +10,15 @@ import {
 } from '../lab/result/election.js';
 import type { CellResult } from '../lab/result/result.js';
 import { minSamplesForP99, type Summary } from '../lab/result/statistics.js';
-import { inMs } from '../text/format.js';
 import type { Block, Chart, Line } from './blocks.js';
-import { counted, digits } from './words.js';
+import { counted, digits, latencyInMs } from './words.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;
 
 /**
  * Builds a table with one row per summary. Small samples omit p90 and p99, which would only repeat the
- * maximum.
+ * maximum. A row of zeros is omitted.
  */
 export function timesTable(
   name: string,
@@ -27,7 +26,7 @@ export function timesTable(
   note?: string,
 ): Block[] {
   const known = rows.flatMap(([label, summary, expected]) =>
-    summary === null ? [] : [{ ...summary, label, expected }],
+    summary === null || summary.max === 0 ? [] : [{ ...summary, label, expected }],
   );
   const count = Math.min(...known.map((row) => row.count));
   const columns: (readonly [head: string, of: (row: (typeof known)[number]) => number | undefined])[] = [
@@ -55,12 +54,12 @@ const minSamplesForP90 = 30;
 
 /** Formats a latency summary, e.g. `p50 137 ms, p90 150 ms, max 152 ms (60 elections)`. Small samples omit p90 and p99. */
 export function formatLatency({ count, p50, p90, p99, max }: Summary): string {
-  if (count === 1) return `${inMs(p50)} (1 election)`;
+  if (count === 1) return `${latencyInMs(p50)} (1 election)`;
   const figures = [
-    `p50 ${inMs(p50)}`,
-    ...(count >= minSamplesForP90 ? [`p90 ${inMs(p90)}`] : []),
-    ...(count >= minSamplesForP99 ? [`p99 ${inMs(p99)}`] : []),
-    `max ${inMs(max)}`,
+    `p50 ${latencyInMs(p50)}`,
+    ...(count >= minSamplesForP90 ? [`p90 ${latencyInMs(p90)}`] : []),
+    ...(count >= minSamplesForP99 ? [`p99 ${latencyInMs(p99)}`] : []),
+    `max ${latencyInMs(max)}`,
   ];
   return `${figures.join(', ')} (${counted(count, 'election')})`;
 }
@@ -98,9 +97,11 @@ const maxPoints = 200;
  */
 export function curveOf(elections: readonly Election[], label: string, series = 0): Line {
   const sorted = timedInOrder(elections);
+  // The curve stays below 100 % if some faults got no leader.
+  const faults = elections.filter(isFaultInduced).length;
   const every = Math.ceil(sorted.length / maxPoints);
   const kept = sorted
-    .map((election, rank) => ({ election, share: (100 * (rank + 1)) / sorted.length }))
+    .map((election, rank) => ({ election, share: (100 * (rank + 1)) / faults }))
     .filter((_, rank) => rank % every === 0 || rank > sorted.length - 20);
   return {
     label,

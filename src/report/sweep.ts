@@ -1,15 +1,34 @@
 /** The report for a parameter sweep: compares election latency across several benchmark cases. */
+import { countOrNull } from '../lab/result/election.js';
+import { latenciesOf, latencySummary } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
-import { inMs, listed } from '../text/format.js';
-import { onPage, say, type Report } from './blocks.js';
+import { minSamplesForP99 } from '../lab/result/statistics.js';
+import { listed } from '../text/format.js';
+import { caseDetails } from './bench.js';
+import { isChart, onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, describeExitNotice, titleOf, warnings } from './conditions.js';
+import { describeRanking } from './ranking.js';
 import { cellCurves, formatLatency, rangesChart, timesTable, falseElectionsNote } from './shared.js';
-import { counted } from './words.js';
+import { trendCharts } from './trends.js';
+import { counted, latencyInMs } from './words.js';
+
+/** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
+const maxChartedCases = 60;
 
 export function sweepReport(result: Result): Report {
   const { cells } = result;
   const faults = new Set(cells.map(({ cell }) => cell.fault));
   const [fault = null] = faults.size === 1 ? faults : [];
+  const rows = cells.map((of) => ({ of, latency: latencySummary(of) }));
+  const trends = latencyTrends(cells);
+  const ranges = rangesChart({
+    title: 'Election latency range',
+    note: 'One row per benchmark case, over the faults that a leader followed.',
+    x: 'ms',
+    rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
+      electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
+    ),
+  });
   return {
     title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,
     cells,
@@ -21,38 +40,85 @@ export function sweepReport(result: Result): Report {
           ? `${faults.size} kinds of fault are injected. ${describeExitNotice(cells)}`.trim()
           : describeFault(cells),
       ),
+      ...trends,
       ...timesTable(
         'Election latency, ms',
-        cells.map(({ cell, summary }) => [cell.name, summary.electedMs, summary.ideal?.meanMs]),
+        rows.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
       ),
       ...timesTable(
         'Client write outage, ms',
         cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
       ),
-      ...rangesChart({
-        title: 'Election latency range',
-        note: 'One row per benchmark case.',
-        x: 'ms',
-        rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
-          electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
-        ),
+      ...incidentsTable(cells),
+      ...ranges,
+      ...onPage(...cellCurves(cells), { type: 'heading', text: 'Each case' }),
+      ...rows.map(({ of, latency }, at): Block => {
+        const name = of.cell.name || `case ${at + 1}`;
+        return {
+          type: 'fold',
+          label: `${name}: ${latency === null ? 'no fault injected' : formatLatency(latency)}`,
+          blocks: caseDetails(of).flatMap((block): Block[] => {
+            if (!isChart(block)) return [block];
+            // The scatter plot of all elections would multiply the size of the page.
+            const isDrawn = cells.length <= maxChartedCases && block.type !== 'marks';
+            return isDrawn ? [{ ...block, title: `${block.title}, ${name}` }] : [];
+          }),
+        };
       }),
-      ...onPage(...cellCurves(cells)),
       ...conditions(result),
     ],
   };
 }
 
 function headline(cells: readonly CellResult[]): string {
-  const sorted = cells
-    .flatMap(({ cell, summary: { electedMs } }) =>
-      electedMs === null ? [] : [{ name: cell.name, electedMs }],
-    )
-    .toSorted((a, b) => a.electedMs.p50 - b.electedMs.p50);
-  const [best, worst] = [sorted[0], sorted.at(-1)];
-  if (best === undefined || worst === undefined) return 'No leader was elected.';
-  const without = cells.filter(({ summary }) => summary.electedMs === null).map(({ cell }) => cell.name);
+  const elected = cells.filter(({ summary }) => summary.electedMs !== null);
+  const [first] = elected;
+  if (first === undefined) return 'No leader was elected.';
+  const without = cells.filter((each) => !elected.includes(each)).map(({ cell }) => cell.name);
   const nobody = without.length === 0 ? '' : ` No leader was elected with ${listed(without)}.`;
-  if (best === worst) return `Election latency with ${best.name}: ${formatLatency(best.electedMs)}.${nobody}`;
-  return `Election latency: best p50 ${inMs(best.electedMs.p50)} (${best.name}), worst p50 ${inMs(worst.electedMs.p50)} (${worst.name}).${nobody}`;
+  const only = elected.length === 1 ? latencySummary(first) : null;
+  if (only !== null) return `Election latency with ${first.cell.name}: ${formatLatency(only)}.${nobody}`;
+  const entries = elected.map((each) => ({
+    name: each.cell.name,
+    samples: latenciesOf(each),
+  }));
+  return `Election latency: ${describeRanking(entries, 'lower', latencyInMs, 'p50')}.${nobody}`;
+}
+
+/** Charts the election latency and, with clients, the write outage against each swept number. */
+function latencyTrends(cells: readonly CellResult[]): Block[] {
+  const counts = cells.flatMap((each) => latencySummary(each)?.count ?? []);
+  const tail = Math.min(...counts) >= minSamplesForP99 ? 'p99' : 'max';
+  const figures = [
+    ['Election latency', latencySummary],
+    ['Client write outage', ({ summary }: CellResult) => summary.outageMs],
+  ] as const;
+  const lost = cells.some(({ summary }) => summary.unelected > 0) ? ' ∞ marks faults without a leader.' : '';
+  return figures.flatMap(([name, summaryOf]) =>
+    trendCharts(cells, {
+      name,
+      unit: 'ms',
+      note: `The line is the p50, and its band reaches up to the ${tail === 'max' ? 'maximum' : tail}.${lost}`,
+      pointOf: (measured) => {
+        const summary = summaryOf(measured);
+        return summary && { y: summary.p50, high: summary[tail], text: formatLatency(summary) };
+      },
+    }),
+  );
+}
+
+/** Says in which cases something went wrong. Returns nothing if nothing did. */
+function incidentsTable(cells: readonly CellResult[]): Block[] {
+  const columns = (
+    [
+      ['faults without a leader', ({ summary }) => summary.unelected],
+      ['false elections', ({ summary }) => countOrNull(summary.falseElections) ?? 0],
+    ] satisfies [string, (measured: CellResult) => number][]
+  ).filter(([, count]) => cells.some((each) => count(each) > 0));
+  const rows = cells
+    .filter((each) => columns.some(([, count]) => count(each) > 0))
+    .map((each) => [each.cell.name, ...columns.map(([, count]) => String(count(each)))]);
+  return rows.length === 0
+    ? []
+    : [{ type: 'table', head: ['Incidents', ...columns.map(([head]) => head)], rows }];
 }

@@ -3,9 +3,11 @@ import { faults } from '../lab/faults/faults.js';
 import type { Calls, CellResult, CellSummary, Result } from '../lab/result/result.js';
 import { median } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
-import { onPage, say, type Report } from './blocks.js';
+import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice, warnings } from './conditions.js';
+import { describeRanking } from './ranking.js';
 import { rangesChart } from './shared.js';
+import { trendCharts } from './trends.js';
 import { counted, digits } from './words.js';
 
 export function throughputReport(result: Result): Report {
@@ -16,9 +18,11 @@ export function throughputReport(result: Result): Report {
     cells: [],
     blocks: [
       ...warnings(result),
+      ...cells.flatMap((cell) => leaderChanges(cell, cells.length > 1)),
       say(headline(cells), 'answer'),
       ...gapsOf(cells),
       ...cells.flatMap((cell) => overloadOf(cell, cells.length > 1)),
+      ...throughputTrends(cells),
       {
         type: 'table',
         head: ['', 'writes/s', 'p50', 'p99', ...(hasLost ? ['write outage'] : []), 'reads/s', 'p50', 'p99'],
@@ -52,13 +56,59 @@ export function throughputReport(result: Result): Report {
 }
 
 function headline(cells: readonly CellResult[]): string {
-  const sorted = cells.toSorted((a, b) => rateOf(b.summary.writes) - rateOf(a.summary.writes));
-  const [best, worst] = [sorted[0], sorted.at(-1)];
-  if (best === undefined || worst === undefined) return 'Nothing was written.';
-  const { writes, reads } = best.summary;
-  const rates = `Throughput: ${rounded(rateOf(writes))} writes/s, ${rounded(rateOf(reads))} reads/s`;
-  if (best === worst) return `${rates}. Write latency: p50 ${inMs(writes?.p50Ms.p50 ?? 0)}.`;
-  return `${rates} at best (${nameOf(best)}); ${rounded(rateOf(worst.summary.writes))} writes/s at worst (${nameOf(worst)}).`;
+  const [first] = cells;
+  if (first === undefined) return 'Nothing was written.';
+  if (cells.length === 1) {
+    const { writes, reads } = first.summary;
+    return `Throughput: ${rounded(rateOf(writes))} writes/s, ${rounded(rateOf(reads))} reads/s. Write latency: p50 ${inMs(writes?.p50Ms.p50 ?? 0)}.`;
+  }
+  const entries = cells.map((each) => ({
+    name: nameOf(each),
+    samples: each.throughput.map(({ writes }) => writes.perSecond),
+  }));
+  return `Throughput: ${describeRanking(entries, 'higher', (rate) => `${rounded(rate)} writes/s`, 'median')}.`;
+}
+
+/** Warns of the terms that began beyond the one that an injected fault causes. */
+function leaderChanges({ cell, throughput }: CellResult, isNamed: boolean): Block[] {
+  const expected = cell.fault === null ? 0 : 1;
+  const extra = throughput.map(({ newTerms = 0 }) => newTerms - expected).filter((terms) => terms > 0);
+  if (extra.length === 0) return [];
+  const terms = counted(
+    extra.reduce((sum, each) => sum + each, 0),
+    'new term',
+  );
+  const why = cell.fault === null ? 'although no fault was injected' : 'beyond the one that the fault causes';
+  const text = `${terms} began in ${extra.length} of ${counted(throughput.length, 'run')}, ${why}. The figures include these elections.`;
+  return [say(isNamed ? `${nameOf({ cell })}: ${text}` : text, 'warning')];
+}
+
+/** Charts write throughput and latency against each swept number. */
+function throughputTrends(cells: readonly CellResult[]): Block[] {
+  return [
+    ...trendCharts(cells, {
+      name: 'Write throughput',
+      unit: 'writes/s',
+      note: 'The line is the median of the runs, and its band reaches up to the best run.',
+      pointOf: ({ summary: { writes } }) =>
+        writes && {
+          y: writes.perSecond.p50,
+          high: writes.perSecond.max,
+          text: `${rounded(rateOf(writes))} writes/s`,
+        },
+    }),
+    ...trendCharts(cells, {
+      name: 'Write latency',
+      unit: 'ms',
+      note: 'The line is the p50, and its band reaches up to the p99. Both are medians of the runs.',
+      pointOf: ({ summary: { writes } }) =>
+        writes && {
+          y: writes.p50Ms.p50,
+          high: writes.p99Ms.p50,
+          text: `p50 ${inMs(writes.p50Ms.p50)}, p99 ${inMs(writes.p99Ms.p50)}`,
+        },
+    }),
+  ];
 }
 
 /** Reports the write outage after each injected fault. */
@@ -105,11 +155,8 @@ function overloadOf({ cell, throughput }: CellResult, isNamed: boolean): ReturnT
           : ''),
     ];
   });
-  if (lines.length === 0 || cell.fault !== null) return lines.map((line) => say(line));
-  const changed = throughput.filter(({ newTerms = 0 }) => newTerms > 0).length;
-  const leader =
-    changed === 0 ? 'The leader stayed.' : `A new leader was elected in ${counted(changed, 'run')}.`;
-  return [...lines, `${name}${leader}`].map((line) => say(line));
+  const hasStayed = lines.length > 0 && throughput.every(({ newTerms }) => newTerms === 0);
+  return [...lines, ...(hasStayed ? [`${name}The leader stayed.`] : [])].map((line) => say(line));
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Runs whole commands in child processes, in simulation where real threads do not matter. */
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -96,9 +96,38 @@ test.serial(
     t.regex(above.stdout, /exceeds the limit of 100 ms \(election timeout 150\)\.\n$/u);
     t.is((await electorate([...sweep, '200ms'])).code, 0);
     const writes = await electorate(['bench', '--writes', '--fail-above', '200']);
-    t.regex(writes.stderr, /^error: Expected `--fail-above <ms>` to be omitted with `--writes`/u);
+    t.regex(writes.stderr, /^error: Expected `--fail-above <limits>` to be omitted with `--writes`/u);
   },
 );
+
+test.serial('a benchmark with one case that is killed leaves its elections so far', async (t) => {
+  const json = join(await folderOf(t), 'a.json');
+  const bench = ['bench', ...brisk, '--store', 'memory', '--duration', '20s', '--json', json];
+  t.is((await electorate(bench, { at: ' left: ', by: 'SIGKILL' })).code, null);
+  const { complete, cells } = await readResult(json);
+  t.false(complete);
+  t.true((cells[0]?.elections.length ?? 0) > 0);
+});
+
+test.serial('two commands that start together get different temporary files', async (t) => {
+  const folder = await folderOf(t);
+  const bench = `$electorate ${simulated.join(' ')}`;
+  await shell(`${bench} & ${bench} & wait`, { TMPDIR: folder });
+  t.is((await readdir(folder)).length, 4);
+});
+
+test.serial('--csv replaces its own earlier output, and no other file', async (t) => {
+  const csv = join(await folderOf(t), 'a.csv');
+  for (const sizes of ['3,5', '3,5,7'])
+    t.is((await electorate([...simulated, '--nodes', sizes, '--csv', csv])).code, 0);
+  t.is((await readFile(csv, 'utf8')).split('\n').length, 1 + 180 + 1);
+  await writeFile(csv, 'name,salary\n');
+  t.is((await electorate([...simulated, '--csv', csv])).code, 2);
+  t.regex(
+    (await electorate([...simulated, '--csv', '-'])).stdout,
+    /^case,fault,run,.*\n(?:case 1,.*\n){60}$/u,
+  );
+});
 
 test.serial('explain reads the result that another command writes to a pipe', async (t) => {
   const bench = `$electorate ${simulated.join(' ')} --json - 2> /dev/null`;
@@ -143,6 +172,15 @@ test.serial('lists of values make cases, which explain names and compare shows s
 
   t.is((await electorate(['compare', before, after])).code, 1);
   t.is((await electorate(['compare', before, after, '--max-regression', '70'])).code, 0);
+
+  t.is((await electorate([...simulated, '--profile', 'vanilla,standard', '--json', after])).code, 0);
+  const fewer = await electorate(['compare', before, after, '--format', 'json']);
+  t.is(fewer.code, 1);
+  t.like(JSON.parse(fewer.stdout), {
+    passed: false,
+    regressed: false,
+    problems: [{ name: 'nodes 3, profile standard' }, { name: 'nodes 3, profile vanilla' }],
+  });
 });
 
 test.serial(

@@ -115,13 +115,13 @@ const answers: Readonly<Record<string, readonly string[]>> = {
     'Nothing was measured.',
     'Election latency with nodes 3: 120 ms (1 election).',
     'Election latency: best p50 136 ms (nodes 3), worst p50 146 ms (nodes 5).',
-    'Election latency: best p50 139 ms (nodes 3), worst p50 167 ms (nodes 9).',
+    'Election latency: best p50 139 ms (nodes 3), worst p50 167 ms (tie of nodes 7 and nodes 9).',
   ],
   writes: [
     'Nothing was measured.',
     'Throughput: 100 writes/s, 200 reads/s. Write latency: p50 640 ms.',
-    'Throughput: 220 writes/s, 440 reads/s at best (clients 8); 110 writes/s at worst (clients 1).',
-    'Throughput: 440 writes/s, 880 reads/s at best (clients 512); 110 writes/s at worst (clients 1).',
+    'Throughput: best median 220 writes/s (clients 8), worst median 110 writes/s (clients 1).',
+    'Throughput: best median 440 writes/s (tie of clients 64 and clients 512), worst median 110 writes/s (clients 1).',
   ],
   stress: [
     'Nothing was measured.',

@@ -2,6 +2,7 @@
  * Collects the measurements of one cell. All elections are kept, but only the slowest keep their timelines,
  * so that result files stay small.
  */
+import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
 import type { Cell } from '../result/cell.js';
@@ -61,6 +62,7 @@ export class CellLog {
   #slowest: { readonly at: number; readonly ms: number; readonly timeline: Found['timeline'] }[] = [];
   /** An election that is not slower than this cannot be among the slowest. */
   #droppedMs = -Infinity;
+  #failure: ElectorateError | null = null;
 
   /**
    * Creates an empty log.
@@ -71,12 +73,26 @@ export class CellLog {
     this.#timelines = Math.max(20, Math.floor(maxTimelines / cells));
   }
 
-  /** The completed fraction of the requested measurements, from 0 to 1. */
+  /** The completed fraction of the requested measurements, from 0 to 1. A case that failed is over. */
   get share(): number {
+    if (this.#failure !== null) return 1;
     const { elections, runs, durationMs } = this.cell;
     if (elections !== null) return this.#faultInduced / elections;
     if (runs !== null) return (this.runs.length + this.throughput.length) / runs;
     return Math.min(1, this.#timeMs() / (durationMs ?? 1));
+  }
+
+  get failure(): ElectorateError | null {
+    return this.#failure;
+  }
+
+  get isEmpty(): boolean {
+    return this.#elections.length + this.runs.length + this.throughput.length === 0;
+  }
+
+  /** Ends the case early. It keeps what it has measured. */
+  fail(error: ElectorateError): void {
+    this.#failure = error;
   }
 
   /** Starts timing a turn. */
@@ -124,7 +140,10 @@ export class CellLog {
     const costs = { message, candidateWrite, voterWrite, logWrite: all('logWrite'), notice: all('notice') };
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
     const found = { cell: this.cell, elections, runs, throughput, costs };
-    return { ...found, summary: summarizeCell(found) };
+    const failure = this.#failure && {
+      failure: { code: this.#failure.code, message: this.#failure.message },
+    };
+    return { ...found, summary: summarizeCell(found), ...failure };
   }
 
   #timeMs(): number {

@@ -12,7 +12,7 @@ import { resolveCell, type CellOptions } from './cell.js';
 import { CellLog, type Task } from './cell-log.js';
 import { contend } from './contended.js';
 import type { Election } from '../result/election.js';
-import { describeMachine, observeMachine } from '../result/machine.js';
+import { describeMachine, observeMachine, watchWithheldCpu } from '../result/machine.js';
 import type { Cell } from '../result/cell.js';
 import type { Result } from '../result/result.js';
 import { simulateElections } from './simulated.js';
@@ -26,8 +26,12 @@ import { abortOnStoreFailure } from '../faults/waiting.js';
 export interface ExperimentRun {
   /** Called before each turn. A turn is one batch of measurements of one cell; the cells alternate. */
   readonly onTurn?: ((progress: ExperimentProgress) => void) | undefined;
-  /** Called after each measured election. Its `timeline` may be filled in only in the final result. */
-  readonly onElection?: ((election: Election, progress: ExperimentProgress) => void) | undefined;
+  /**
+   * Called after each measured election. Its `timeline` may be filled in only in the final result. `soFar()` builds
+   * the partial result, which takes time.
+   */
+  readonly onElection?:
+    ((election: Election, progress: ExperimentProgress, soFar: () => Result) => void) | undefined;
   /**
    * Called when a cluster has started in this process, before it is measured. Not called for simulations or
    * contention runs.
@@ -59,7 +63,8 @@ interface ExperimentProgress {
  *
  * By default a cell crashes the leader of five nodes 60 times and measures the election latency. Several
  * cells run in alternating turns, so that noise on the machine affects them alike. A long simulation uses up
- * to eight cores, and a seed gives the same result on any number of them.
+ * to eight cores, and a seed gives the same result on any number of them. If one of several cells fails, its result
+ * has a `failure`, and the others go on.
  *
  * @param experiment The label that is stored in the result and selects the report layout. Use `'bench'` for
  * your own cells.
@@ -70,6 +75,7 @@ interface ExperimentProgress {
  * @throws {ElectorateError} `invalidOption` if a cell is invalid. Nothing has been started then.
  * @throws {ElectorateError} `trialTimedOut` if a cluster does not reach a stable leader, `storeFailed` if a
  * node cannot write, `leftBehind` if a contention run cannot be cleaned up, or any error of `Cluster.start`.
+ * With several cells, `leftBehind` ends the experiment, and the others only if no cell measured anything.
  * `onResult` has received the measurements up to that point.
  * @example
  * ```js
@@ -120,11 +126,12 @@ export async function runCells(
   const logs = cells.map((cell) => new CellLog(cell, cells.length));
   const isReal = cells.some(({ engine }) => engine === 'threads');
   const machine = isReal ? await observeMachine(cells) : describeMachine();
+  const withheldCpu = isReal ? watchWithheldCpu() : () => ({});
   const resultSoFar = (complete: boolean): Result => ({
     schema: 'electorate/1',
     version: manifest.version,
     experiment,
-    machine,
+    machine: { ...machine, ...withheldCpu() },
     complete,
     cells: logs.map((log) => log.result()),
     advice: null,
@@ -158,7 +165,7 @@ export async function runCells(
           },
           found: (found) => {
             log.found(found);
-            onElection?.(found.election, progress());
+            onElection?.(found.election, progress(), () => resultSoFar(false));
           },
           ran: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
@@ -166,14 +173,33 @@ export async function runCells(
       } catch (error) {
         const isLeftBehind = error instanceof ElectorateError && error.code === 'leftBehind';
         if (signal.aborted && !isLeftBehind) return resultSoFar(false);
-        failure = error;
+        if (failsOnlyItsCase(error) && logs.length > 1 && experiment !== 'advise') log.fail(error);
+        else failure = error;
       }
       log.end();
       await onResult?.(() => resultSoFar(false), progress());
       if (failure !== null) throw failure;
     }
   }
-  return resultSoFar(true);
+  const result = resultSoFar(true);
+  if (logs.every((log) => log.failure !== null && log.isEmpty)) throw failureOfAll(logs);
+  return result;
+}
+
+/** Whether the other cases are worth measuring after this error. Leftovers and unusable options concern them all. */
+function failsOnlyItsCase(error: unknown): error is ElectorateError {
+  return error instanceof ElectorateError && error.code !== 'leftBehind' && error.code !== 'invalidOption';
+}
+
+/** Returns the first case's error, with a message that names the case. */
+function failureOfAll(logs: readonly CellLog[]): ElectorateError {
+  const { cell, failure } = logs[0] as CellLog;
+  const { code, message, details } = failure as ElectorateError;
+  const first = cell.name === '' ? 'The first' : `The first, "${cell.name}"`;
+  return new ElectorateError(code, `All ${logs.length} cases failed. ${first}: ${message}`, {
+    details,
+    cause: failure,
+  });
 }
 
 /**
@@ -194,7 +220,7 @@ export function partOf(
     signal,
     onCluster,
     onTurn: (progress) => onTurn?.(scaled(progress)),
-    onElection: (election, progress) => onElection?.(election, scaled(progress)),
+    onElection: (election, progress, soFar) => onElection?.(election, scaled(progress), () => whole(soFar())),
     onResult: (soFar, progress) => onResult?.(() => whole(soFar()), scaled(progress)),
   };
 }

@@ -46,7 +46,7 @@ export function drawTrend({ lines, x, y }: Extract<Chart, { readonly type: 'tren
         type: yType,
         label: yType === 'log' ? `${y} (log scale)` : y,
         domain: [yType === 'log' ? Math.min(...ys) / 1.2 : 0, top],
-        tickFormat: '~s',
+        tickFormat: top < 10_000 ? '~f' : '~s',
       },
       marks: [
         ...styled.map(({ points, colour }) =>

@@ -1,0 +1,150 @@
+/** Runs an experiment for a command: shows its progress, writes its outputs, prints its report and sets the exit code. */
+import { randomBytes } from 'node:crypto';
+import { accessSync, constants } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ElectorateError, messageOf } from '../base/errors.js';
+import { tmpdirVariable } from '../base/files.js';
+import type { Result } from '../lab/result/result.js';
+import type { ExperimentRun } from '../lab/run/experiment.js';
+import { showExperiment } from '../live/experiment-page.js';
+import { refuseOption } from '../options/option-table.js';
+import type { Report } from '../report/blocks.js';
+import { isMeasured } from '../report/conditions.js';
+import { csvOf } from '../report/csv.js';
+import { checkLimits } from '../report/limits.js';
+import { renderPage } from '../report/page.js';
+import { renderPictures } from '../report/pictures.js';
+import { reportOf } from '../report/report.js';
+import { describeElection } from '../report/words.js';
+import type { Options } from './command.js';
+import { reserveStreams } from './destination.js';
+import { untilInterrupted } from './exit.js';
+import { parseLimits } from './limits.js';
+import { resolveOutputs, writeDocument, writePage, writePictures, type OutputFlags } from './output.js';
+import { ResultFile } from './result-file.js';
+import { print, repeatHeadline, showProgress } from './terminal.js';
+
+/**
+ * Runs an experiment, writes its output files and prints the report. The report goes to stderr if a
+ * document goes to stdout.
+ *
+ * @throws {ElectorateError} `invalidOption` before the run starts, or `resultUnwritable` after all other
+ * output has been written.
+ * @throws {Interrupted} If a signal ended the run early, after the partial result has been reported.
+ */
+export async function runAndReport(
+  name: Result['experiment'],
+  combinations: readonly [OutputFlags & Options, ...Options[]],
+  measure: (run: ExperimentRun) => Promise<Result>,
+): Promise<void> {
+  const [flags] = combinations;
+  const {
+    json,
+    report: file,
+    svg,
+    csv,
+  } = resolveOutputs(withTempFiles(name, flags), `"experiment":"${name}"`);
+  const limits =
+    typeof flags['failAbove'] === 'string' ? parseLimits(flags['failAbove'], name, combinations) : [];
+  if (flags['page'] === true && combinations.some(({ engine }) => engine === 'simulation'))
+    refuseOption('page', true, 'to be omitted in a simulation (use `electorate up --page` to watch one)');
+  if (flags['page'] === true && 'system' in flags) refuseOption('page', true, 'to be omitted with `system`');
+  const screen = reserveStreams(json, file, csv);
+  if (combinations.length > 1)
+    process.stderr.write(
+      `Running ${combinations.length} ${name === 'stress' ? 'settings' : 'cases'}: ${listOf(combinations)}\n`,
+    );
+  const signal = untilInterrupted();
+  const progress = showProgress(process.stderr);
+  await using page = flags['page'] === true ? await showExperiment() : null;
+  const resultFile = json === null ? null : new ResultFile(json, signal);
+  const result = await measure({
+    signal,
+    onCluster: page?.attach,
+    onTurn: ({ cell, share }) =>
+      progress.update(share, () =>
+        cell.contention === null ? cell.name || 'measuring' : `under ${cell.name}`,
+      ),
+    onElection: (election, { share, cell }, soFar) => {
+      // The elections of a contention run arrive before the run that they belong to.
+      if (cell.contention === null) void resultFile?.savePartial(soFar, false);
+      progress.update(share, () => describeElection(election));
+    },
+    onResult: (soFar, { cell }) => resultFile?.savePartial(soFar, cell.engine !== 'simulation'),
+  })
+    .finally(progress.stop)
+    .catch((error: unknown) => {
+      if (resultFile?.partialPath) screen.write(`Partial JSON result: ${resultFile.partialPath}\n`);
+      throw error;
+    });
+  if (!result.cells.some(isMeasured)) signal.throwIfAborted();
+
+  const kept: string[] = [];
+  const lost: string[] = [];
+  const keep = async (what: string, path: string | null, write: (path: string) => Promise<string | void>) => {
+    try {
+      if (path === null) return;
+      const written = (await write(path)) ?? path;
+      if (written !== '-') kept.push(`${what}: ${written}\n`);
+    } catch (error) {
+      if (!(error instanceof ElectorateError)) throw error;
+      lost.push(error.message);
+    }
+  };
+  // Write the JSON first, so that a failure to render the report does not lose the measurement.
+  await keep('JSON result', json, async () => await resultFile?.save(result));
+  await keep('CSV', csv, (path) => writeDocument(path, () => csvOf(result), signal));
+  const verdict = checkLimits(result, limits);
+  let report: Report;
+  try {
+    report = reportOf(result);
+    print(report, screen);
+    const judged = { ...report, blocks: [...verdict.blocks, ...report.blocks] };
+    await keep('SVG charts', svg, async (path) => writePictures(path, await renderPictures(report)));
+    await keep('HTML report', file, async (path) => writePage(path, await renderPage(judged), signal));
+  } finally {
+    screen.write(`\n${kept.join('')}`);
+  }
+  repeatHeadline(report, screen);
+  if (limits.length > 0) print({ ...report, blocks: verdict.blocks }, screen);
+  if (lost.length > 0) throw new ElectorateError('resultUnwritable', lost.join('. '));
+  if (!result.complete) signal.throwIfAborted();
+  if (hasFailed(result) || !verdict.passed) process.exitCode = 1;
+}
+
+function listOf(combinations: readonly Options[]): string {
+  const names = combinations.slice(0, 6).map(({ name }) => name);
+  return `${names.join('; ')}${combinations.length > names.length ? `; ${combinations.length - names.length} more` : ''}`;
+}
+
+/** Defaults the JSON and HTML outputs to new files in the temporary folder if the user named neither. */
+function withTempFiles(name: string, flags: OutputFlags): OutputFlags {
+  if (typeof flags.json === 'string' || typeof flags.report === 'string') return flags;
+  const stamp = new Date().toISOString().slice(0, 19).replaceAll(':', '-');
+  const folder = tmpdir();
+  try {
+    accessSync(folder, constants.W_OK);
+  } catch (error) {
+    const why = `Cannot create a file in ${folder} (${messageOf(error)}). Set ${tmpdirVariable} to a writable folder`;
+    throw new ElectorateError('dataDirUnusable', why, { cause: error });
+  }
+  // Several commands can start in the same second.
+  const fresh = join(folder, `electorate-${name}-${stamp}-${randomBytes(3).toString('hex')}`);
+  return { ...flags, json: `${fresh}.json`, report: `${fresh}.html` };
+}
+
+/**
+ * Returns true if recommended timeouts failed verification, a benchmark elected no leader, a case or a run
+ * failed, or a term had two leaders.
+ */
+function hasFailed({ experiment, advice, cells }: Result): boolean {
+  const runs = cells.flatMap((cell) => cell.runs);
+  return (
+    advice?.holds === false ||
+    cells.some(({ failure }) => failure !== undefined) ||
+    (experiment === 'bench' &&
+      cells.some(({ cell, summary }) => cell.writes === null && summary.electedMs === null)) ||
+    runs.some(({ missing, violations }) => missing?.type === 'failed' || violations > 0)
+  );
+}

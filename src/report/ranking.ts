@@ -1,0 +1,69 @@
+/** Finds the best and the worst cases of a sweep. Cases that the data cannot tell apart are tied. */
+import { comparisonLevel } from '../lab/analysis/compare.js';
+import { differenceOf } from '../lab/result/difference.js';
+import { median } from '../lab/result/statistics.js';
+import { listed } from '../text/format.js';
+
+/** One case, with the samples of the figure by which it is ranked. */
+interface Entry {
+  readonly name: string;
+  readonly samples: readonly number[];
+}
+
+/** The fewest samples per case that can show a difference. */
+const minSamples = 3;
+const maxNames = 3;
+
+/**
+ * Ranks at least two cases by their median.
+ * @param format Formats a median with its unit. Cases whose medians look equal are tied too.
+ * @param label The word before a median, such as `p50`.
+ * @returns A phrase such as `best p50 136 ms (tie of a and b), worst p50 256 ms (c)`.
+ */
+export function describeRanking(
+  entries: readonly Entry[],
+  better: 'lower' | 'higher',
+  format: (median: number) => string,
+  label: string,
+): string {
+  const sorted = entries
+    .map((entry) => ({ ...entry, median: median(entry.samples) }))
+    .toSorted((a, b) => (better === 'lower' ? a.median - b.median : b.median - a.median));
+  type Ranked = (typeof sorted)[number];
+  const [best, worst] = [sorted[0], sorted.at(-1)] as [Ranked, Ranked];
+  const range = `${label} ${[...new Set([format(best.median), format(worst.median)])].join(' to ')}`;
+  if (entries.some(({ samples }) => samples.length < minSamples))
+    return `${range}, from too few samples to rank the ${entries.length} cases`;
+  // The best of many equal cases would otherwise often differ from the worst by chance.
+  const level = 1 - (1 - comparisonLevel) / (entries.length - 1);
+  const isTie = (a: Ranked, b: Ranked): boolean =>
+    format(a.median) === format(b.median) || !differ(a, b, level);
+  const first = sorted.filter((entry) => isTie(best, entry));
+  if (first.includes(worst)) return `${range}, a tie of all ${entries.length} cases`;
+  const last = sorted.filter((entry) => !first.includes(entry) && isTie(entry, worst));
+  return `best ${label} ${format(best.median)} (${namesOf(first, entries)}), worst ${label} ${format(worst.median)} (${namesOf(last, entries)})`;
+}
+
+/**
+ * Medians need more samples than means to show a difference, so the means decide where the medians cannot. The cases of
+ * a sweep are interleaved, so the drift of the machine does not widen the interval.
+ */
+function differ({ samples: a }: Entry, { samples: b }: Entry, level: number): boolean {
+  const { difference, interval } = differenceOf(a, b, 0.5, level);
+  if (interval === null && !Number.isFinite(difference)) return true;
+  const [from, to] = interval ?? differenceOf(a, b, 'mean', level).interval ?? [0, 0];
+  return from > 0 || to < 0;
+}
+
+/** Lists a few names in the order of the sweep. Of more, it gives the count and the options that they share. */
+function namesOf(tied: readonly Entry[], all: readonly Entry[]): string {
+  const names = all.flatMap(({ name, samples }) =>
+    tied.some((each) => each.samples === samples) ? name : [],
+  );
+  if (names.length === 1) return names.join();
+  if (names.length <= maxNames)
+    return `tie of ${names.some((name) => name.includes(',')) ? names.join('; ') : listed(names)}`;
+  const [parts = [], ...others] = names.map((name) => name.split(', '));
+  const common = parts.filter((part) => others.every((each) => each.includes(part)));
+  return `tie of ${names.length} cases${common.length === 0 ? '' : ` with ${listed(common)}`}`;
+}
