@@ -41,7 +41,7 @@ export type { ClusterEvent, Direction, SupervisorEvent } from './cluster/events.
 export type { Leader } from './cluster/leader-view.js';
 export type { LinkPolicy } from './cluster/link.js';
 export type { RouterMetrics } from './cluster/router-metrics.js';
-export type { ClusterStatus, SupervisedNode } from './cluster/protocol.js';
+export type { ClusterNode, ClusterStatus, SupervisedNode } from './cluster/protocol.js';
 export type { Answered, Applied, Committed, LogEntry } from './cluster/client/remote-node.js';
 export type { Delay } from './options/delay.js';
 export { ElectorateError, type ErrorCode, type ErrorDetails } from './base/errors.js';

@@ -228,7 +228,7 @@ test.serial('simulate replays a history of the members profile, also in a group 
 test.serial('on Ctrl-C, explore prints its findings so far', async (t) => {
   const { code, stdout } = await electorate(['explore'], { at: 'depth 4', by: 'SIGINT' });
   t.is(code, 130);
-  t.regex(stdout, /^No invariant violations in [\d,]+ states\.\n/u);
+  t.regex(stdout, /^No invariant violations in [\d,]+ states\. The search ended before/u);
 });
 
 test.serial('an unknown command or option exits with 2 and suggests a similar one', async (t) => {
