@@ -180,9 +180,14 @@ export function smallestTimeouts(
   };
 }
 
-function answerOf({ heldMs, quietMs, smallestMs, largestMs, last }: Finding): string {
+function lackOfEffect({ cases }: Row): string {
+  const isPartly = cases.some((each) => each?.runs.some(({ exerted }) => exerted));
+  return `the load ${isPartly ? 'did not always take' : 'never took'} effect`;
+}
+
+function answerOf({ row, heldMs, quietMs, smallestMs, largestMs, last }: Finding): string {
   if (heldMs === smallestMs) return `${heldMs} ms, the smallest tested`;
-  const quiet = `no false elections from ${quietMs} ms up, but the load did not always take effect`;
+  const quiet = `no false elections from ${quietMs} ms up, but ${lackOfEffect(row)}`;
   if (heldMs !== null) return quietMs === heldMs ? `${heldMs} ms` : `${heldMs} ms; ${quiet}`;
   if (last === 'broke') return `none, up to ${largestMs} ms`;
   return last === 'ineffective' ? `unknown: ${quiet}` : `unknown: ${largestMs} ms was not fully measured`;
@@ -215,5 +220,5 @@ function sentenceOf({ row, heldMs, quietMs, largestMs, last }: Finding): string 
   if (heldMs !== null) return `The smallest election timeout that held ${where} is ${heldMs} ms.`;
   if (last === 'broke') return `No election timeout up to ${largestMs} ms held ${where}.`;
   if (last === 'unmeasured') return `No election timeout is confirmed ${where}, because runs are missing.`;
-  return `No false elections ${where} from ${quietMs} ms up, but the load did not always take effect, so no timeout is confirmed.`;
+  return `No false elections ${where} from ${quietMs} ms up, but ${lackOfEffect(row)}, so no timeout is confirmed.`;
 }

@@ -194,6 +194,7 @@ test('a timeout held only if it and all larger ones ran under their load without
     ['ihhh', /held under quota:50 is 50 ms/u],
     ['hhhb', /^No election timeout up to 200 ms held under quota:50/u],
     ['ssss', /^No election timeout is confirmed under quota:50/u],
+    ['iiii', /^No false elections under quota:50 from 25 ms up, but the load never took effect/u],
     ['bhii', /^No false elections under quota:50 from 50 ms up, but .* no timeout is confirmed/u],
   ] as const)
     t.regex(headlineOf(sweepOf(letters)), expected, letters);
