@@ -126,8 +126,6 @@ export type Chart = {
         /** The theoretical mean without failed rounds. */
         readonly expected?: number | undefined;
       }[];
-      /** A threshold, drawn as a vertical line across all rows. */
-      readonly limit?: { readonly at: number; readonly label: string };
     }
 );
 

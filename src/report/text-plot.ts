@@ -82,15 +82,12 @@ function legendOf(items: readonly string[], columns: number): string[] {
 
 /** Draws each row as a line from min to max, thicker from p50 to p90. */
 export function plotRanges(
-  { rows, x, limit }: Extract<Chart, { readonly type: 'ranges' }>,
+  { rows, x }: Extract<Chart, { readonly type: 'ranges' }>,
   columns: number,
 ): string[] {
   const names = Math.min(Math.floor(columns / 2), Math.max(...rows.map(({ label }) => label.length)));
   const width = Math.min(columns, 100) - names - 2;
-  const { type, domain } = scaleOf([
-    ...rows.flatMap(({ summary: { min, p50, max } }) => [min, p50, max]),
-    ...(limit === undefined ? [] : [limit.at]),
-  ]);
+  const { type, domain } = scaleOf(rows.flatMap(({ summary: { min, p50, max } }) => [min, p50, max]));
   const along = (value: number): number => (type === 'log' ? Math.log(Math.max(value, domain[0])) : value);
   const columnOf = (value: number): number =>
     Math.round(((along(value) - along(domain[0])) / (along(domain[1]) - along(domain[0]))) * (width - 1));
@@ -99,13 +96,13 @@ export function plotRanges(
       if (at === columnOf(p50)) return '●';
       if (at > columnOf(p50) && at <= columnOf(p90)) return '━';
       if (at >= columnOf(min) && at <= columnOf(max)) return '─';
-      return limit !== undefined && at === columnOf(limit.at) ? '│' : ' ';
+      return ' ';
     });
     return `${label.slice(0, names).padEnd(names)}  ${cells.join('').trimEnd()}`;
   });
   const middle = type === 'log' ? Math.sqrt(domain[0] * domain[1]) : (domain[0] + domain[1]) / 2;
   const indent = ' '.repeat(names + 2);
-  const note = `● p50  ━ p50 to p90  ─ min to max${limit === undefined ? '' : `  │ ${limit.label}`}`;
+  const note = '● p50  ━ p50 to p90  ─ min to max';
   return [
     note,
     ...drawn,

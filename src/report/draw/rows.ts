@@ -77,10 +77,7 @@ export function drawBars({ parts, bars, x }: Extract<Chart, { readonly type: 'ba
   };
 }
 
-export function drawRanges(
-  { rows, x, limit }: Extract<Chart, { readonly type: 'ranges' }>,
-  width: number,
-): Plan {
+export function drawRanges({ rows, x }: Extract<Chart, { readonly type: 'ranges' }>, width: number): Plan {
   const drawn = rows.map(({ label, summary, expected }, row) => {
     const expectedWords = expected === undefined ? '' : `, expected mean ${digits(expected)}`;
     const { min, p50, p90, max } = summary;
@@ -99,7 +96,6 @@ export function drawRanges(
       y2: row + 0.85,
     };
   });
-  const limits = limit === undefined ? [] : [limit];
   const hasExpected = rows.some(({ expected }) => expected !== undefined);
   const line = { y: 'y', stroke: 'var(--s0)' };
   const upright = { y1: 'y1', y2: 'y2' };
@@ -116,23 +112,15 @@ export function drawRanges(
       ...(hasExpected
         ? [{ label: 'expected mean', swatch: swatchOf('M14-1V13', 'stroke:var(--s1);stroke-width:3') }]
         : []),
-      ...limits.map(({ label }) => ({
-        label,
-        swatch: swatchOf('M14-1V13', 'stroke:var(--alert);stroke-width:2;stroke-dasharray:4 3'),
-      })),
     ],
     points: drawn,
     options: {
       ...rowOptions(rows.length),
       x: {
-        ...scaleOf([
-          ...drawn.flatMap(({ min, p50, max, expected = p50 }) => [min, p50, max, expected]),
-          ...limits.map(({ at }) => at),
-        ]),
+        ...scaleOf(drawn.flatMap(({ min, p50, max, expected = p50 }) => [min, p50, max, expected])),
         label: x,
       },
       marks: [
-        Plot.ruleX(limits, { x: 'at', stroke: 'var(--alert)', strokeWidth: 2, strokeDasharray: '4 3' }),
         Plot.ruleY(drawn, { x1: 'min', x2: 'max', strokeWidth: 1.6, ...line }),
         ...['min', 'max'].map((end) =>
           Plot.ruleX(drawn, { x: end, ...upright, stroke: 'var(--s0)', strokeWidth: 1.6 }),
