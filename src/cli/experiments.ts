@@ -128,6 +128,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     },
     options: {
       ...stressOptionTable,
+      name: cellOptionTable['name'] as OptionSpec,
       failAbove: limitsOption('false-elections=0,client-wait=500ms'),
       csv: csvOption,
     },

@@ -63,9 +63,7 @@ export async function runAndReport(
     signal,
     onCluster: page?.attach,
     onTurn: ({ cell, share }) =>
-      progress.update(share, () =>
-        cell.contention === null ? cell.name || 'measuring' : `under ${cell.name}`,
-      ),
+      progress.update(share, () => (name === 'stress' ? `under ${cell.name}` : cell.name || 'measuring')),
     onElection: (election, { share, cell }, soFar) => {
       // The elections of a contention run arrive before the run that they belong to.
       if (cell.contention === null) void resultFile?.savePartial(soFar, false);

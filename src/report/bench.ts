@@ -93,7 +93,7 @@ export function caseDetails(
         note: 'In chronological order. A burst of slow elections suggests a busy machine.',
         x: 'election',
         y: 'election latency, ms',
-        strips: [{ label: '', marks: marksOf(elections) }],
+        marks: marksOf(elections),
       },
       ...(system === undefined ? [phasesChart(won.filter(isWon))] : []),
       {

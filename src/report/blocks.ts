@@ -97,15 +97,11 @@ export type Chart = {
         }[];
       }[];
     }
-  /** A scatter plot of elections, in one or more horizontal strips. */
+  /** A scatter plot of elections. */
   | {
       readonly type: 'marks';
-      /** The y-axis label. If null, the marks have no y value and are stacked where they would overlap. */
-      readonly y: string | null;
-      readonly strips: readonly {
-        readonly label: string;
-        readonly marks: readonly { readonly x: number; readonly y?: number; readonly election: Election }[];
-      }[];
+      readonly y: string;
+      readonly marks: readonly { readonly x: number; readonly y: number; readonly election: Election }[];
     }
   | {
       readonly type: 'bars';

@@ -49,7 +49,8 @@ export function failedCases({ cells }: Result): Block[] {
     const done =
       cell.runs === null ? elections.filter(isFaultInduced).length : runs.length + throughput.length;
     const after = done === 0 ? '' : ` after ${counted(done, cell.runs === null ? 'election' : 'run')}`;
-    return [say(`The case "${cell.name || at + 1}" failed${after}. ${failure.message}`, 'bad')];
+    const subject = cells.length === 1 ? 'The benchmark' : `The case "${cell.name || at + 1}"`;
+    return [say(`${subject} failed${after}. ${failure.message}`, 'bad')];
   });
 }
 
@@ -98,8 +99,9 @@ export function warnings(result: Result): Block[] {
     ...flushWarnings(result),
     ...withheldCpuWarnings(machine),
     ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),
-    ...cells.flatMap(({ cell, summary }) => {
-      const why = summary.unelected === 0 ? null : whyNoLeader(cell);
+    ...cells.flatMap(({ cell, summary, failure }) => {
+      // The message of a failure has the reason already.
+      const why = summary.unelected === 0 || failure !== undefined ? null : whyNoLeader(cell);
       return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
     }),
   ];
@@ -234,7 +236,9 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
     ...(clients === null
       ? []
       : [`${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`]),
-    ...(linkDelay === null ? [] : [`messages ${delayOf(linkDelay, engine)}`]),
+    ...(linkDelay === null
+      ? []
+      : [`messages ${cell.regions === undefined ? '' : 'within a region '}${delayOf(linkDelay, engine)}`]),
     ...describeNetwork(cell),
     ...(storeDelay === null ? [] : [`writes ${delayOf(storeDelay, engine)}`]),
     engine === 'simulation' ? 'virtual time' : logs,

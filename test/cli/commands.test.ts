@@ -109,6 +109,22 @@ test.serial('a benchmark with one case that is killed leaves its elections so fa
   t.true((cells[0]?.elections.length ?? 0) > 0);
 });
 
+test.serial('stress names its cases after the listed values, and applies limits to each', async (t) => {
+  const csv = join(await folderOf(t), 'a.csv');
+  const flags = '--contention none --nodes 3 --store memory --duration 500 --election-timeout 400,800';
+  const { code, stdout } = await electorate([
+    'stress',
+    ...flags.split(' '),
+    '--csv',
+    csv,
+    '--fail-above',
+    'client-wait=0.001',
+  ]);
+  t.is(code, 1);
+  t.regex(stdout.replaceAll('\n', ' '), /exceeds the limit of 0\.001 ms \(none, election timeout 800\)/u);
+  t.regex(await readFile(csv, 'utf8'), /^"none, election timeout 400",400,none,1,measured,/mu);
+});
+
 test.serial('two commands that start together get different temporary files', async (t) => {
   const folder = await folderOf(t);
   const bench = `$electorate ${simulated.join(' ')}`;

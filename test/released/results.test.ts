@@ -19,7 +19,7 @@ for (const [command, names, told] of [
   [
     'explain',
     ['bench-simulation.json'],
-    /n2 timed out on leader n1 after 151 ms .* elected\s131 ms after the\sfault/su,
+    /elected 131 ms after the fault.* n2\stimed out on leader n1 after 151 ms /su,
   ],
   ['explain', ['stress.json', '--cell', '2'], /Election 1 of 1, burners:1x/u],
   ['compare', ['bench-writes.json', 'bench-writes.json'], /throughput, writes\/s +217 +217/u],

@@ -6,7 +6,6 @@ import { runExperiment } from '../../src/lab/run/experiment.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { isChart } from '../../src/report/blocks.js';
 import type { PageData } from '../../src/report/browser/data.js';
-import { draw } from '../../src/report/draw/draw.js';
 import { explanationReport } from '../../src/report/explain.js';
 import { renderPage } from '../../src/report/page.js';
 import { renderPictures } from '../../src/report/pictures.js';
@@ -64,21 +63,6 @@ test('names out of a result cannot become markup', async (t) => {
   );
   t.false(html.includes('<img'));
   t.true(html.includes('&lt;img'));
-});
-
-test('elections at the same time are stacked, so that none hides another', (t) => {
-  const marks = Array.from({ length: 60 }, (_, at) => ({
-    x: 1 + (at % 7) / 10,
-    election: needlessOf('flush'),
-  }));
-  const { drawings } = draw({ type: 'marks', title: '', note: '', x: 's', y: null, strips: [{ label: 'a', marks }, { label: 'b', marks }] }); // prettier-ignore
-  for (const { places } of drawings) {
-    const points = Array.from({ length: places.length / 2 }, (_, at) => [places[2 * at] ?? 0, places[2 * at + 1] ?? 0] as const); // prettier-ignore
-    t.is(points.length, 120);
-    for (const [at, [x, y]] of points.entries()) {
-      t.true(points.slice(0, at).every(([px, py]) => Math.hypot(px - x, py - y) >= 13));
-    }
-  }
 });
 
 test('each chart is a self-contained, labelled image file', async (t) => {

@@ -38,6 +38,8 @@ export interface Task {
   readonly ran: (run: Run) => void;
   /** Called with the measurements of a throughput run. */
   readonly wrote: (throughput: Throughput) => void;
+  /** Ends the case early, with this error as its `failure`. Its measurements are still a result. */
+  readonly giveUp: (error: ElectorateError) => void;
 }
 
 /** The number of timelines that an experiment keeps. Each takes about 2 kB. */

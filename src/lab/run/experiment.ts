@@ -169,6 +169,7 @@ export async function runCells(
           },
           ran: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
+          giveUp: (error) => log.fail(error),
         });
       } catch (error) {
         const isLeftBehind = error instanceof ElectorateError && error.code === 'leftBehind';

@@ -41,6 +41,8 @@ import { electionLimitMs } from '../faults/waiting.js';
 const exitNoticeDelayMs = 0.3;
 /** A duration longer than any election. */
 const foreverMs = 1e9;
+/** A case is given up if this many elections in a row, from its start, elect no leader. */
+const hopelessAfter = 20;
 
 /** Simulates the election of each seed. `run` is the number of the first. */
 export const electionJob: Job<{ readonly cell: Cell; readonly run: number }, number, Election> = {
@@ -62,8 +64,14 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
   const random = createRandom(task.seed);
   const seeds = Array.from({ length: task.elections }, () => drawUint32(random));
   const simulate = simulationOf(cell);
-  checkHope(cell, seeds, (seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
-  const work = { setting: { cell, run: task.run }, inputs: seeds };
+  // Each election without a winner is simulated up to its time limit. Figure 16, which has different logs,
+  // measures how often that happens.
+  const first = seeds.slice(0, hopelessAfter);
+  const isHopeless =
+    cell.logs === 'equal' &&
+    seeds.length > first.length &&
+    !first.some((seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
+  const work = { setting: { cell, run: task.run }, inputs: isHopeless ? first : seeds };
   await pool.run(electionJob, work, task.signal, (election, seed) =>
     task.found({
       election,
@@ -77,24 +85,9 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
       },
     }),
   );
-}
-
-/** A case is given up if this many elections in a row, from its start, elect no leader. */
-const hopelessAfter = 20;
-
-/**
- * Gives up a case that elects nobody, because each such election is simulated up to its time limit.
- * @throws {ElectorateError} `trialTimedOut`
- */
-function checkHope(cell: Cell, seeds: readonly number[], hasWinner: (seed: number) => boolean): void {
-  // Figure 16, which has different logs, measures how often votes split for ever.
-  if (cell.logs === 'different' || seeds.length <= hopelessAfter) return;
-  if (seeds.slice(0, hopelessAfter).some(hasWinner)) return;
-  const limitMs = electionLimitMs(cell.cluster);
-  throw timedOut(
-    cell,
-    `None of the first ${hopelessAfter} simulated elections had a winner within ${limitMs} ms`,
-  );
+  if (!isHopeless) return;
+  const what = `None of the first ${hopelessAfter} simulated elections had a winner within ${electionLimitMs(cell.cluster)} ms`;
+  task.giveUp(timedOut(cell, what));
 }
 
 interface ObservedElection {

@@ -18,40 +18,20 @@ interface Dot {
 
 const symbols = { elected: 'circle', returned: 'diamond2', saved: 'square2', nobody: 'triangle2' } as const;
 
-/** Sizes in pixels: the radius of a mark, the height of a strip's label, and the margin around a strip. */
-const [radius, nameHeight, margin] = [7, 22, 12];
+/** The largest radius of a mark, in pixels. */
+const radius = 7;
 
-export function drawMarks(chart: Extract<Chart, { readonly type: 'marks' }>, width: number): Plan {
-  const { strips, x, y } = chart;
-  const to = 1.01 * Math.max(1, ...strips.flatMap(({ marks }) => marks.map((mark) => mark.x)));
-  const names: { readonly label: string; readonly y: number }[] = [];
-  const marks: Dot[] = [];
-  let height = 0;
-  for (const strip of strips) {
-    names.push({ label: strip.label, y: height });
-    const sorted = strip.marks.toSorted((a, b) => a.x - b.x);
-    const rows = y === null ? rowsOf(sorted, (width - 2 * margin) / to) : [];
-    const stripHeight = nameHeight + 2 * radius * Math.max(1, ...rows.map((row) => row + 1)) + margin;
-    for (const [at, mark] of sorted.entries()) {
-      const stackedAt = height + stripHeight - margin / 2 - (2 * (rows[at] ?? 0) + 1) * radius;
-      marks.push({ ...mark, y: mark.y ?? stackedAt });
-    }
-    height += stripHeight;
-  }
-  // With a y axis, shrink the marks to fit the horizontal distance between neighbours.
-  const size = y === null ? radius : Math.max(2.5, Math.min(radius, (width - 64) / to / 2));
+export function drawMarks({ marks, x, y }: Extract<Chart, { readonly type: 'marks' }>, width: number): Plan {
+  const to = 1.01 * Math.max(1, ...marks.map((mark) => mark.x));
+  // Shrink the marks to fit the horizontal distance between neighbours.
+  const size = Math.max(2.5, Math.min(radius, (width - 64) / to / 2));
   return {
     legend: legendOf(marks.map(({ election }) => election)),
     points: marks.map((mark) => ({ ...mark, text: describeElection(mark.election) })),
     options: {
-      ...(y === null ? { height: height + 66, marginLeft: margin, marginRight: margin } : {}),
       x: { domain: [0, to], label: x },
-      y:
-        y === null
-          ? { domain: [height, 0], axis: null }
-          : { ...scaleOf(marks.map((mark) => mark.y)), label: y },
+      y: { ...scaleOf(marks.map((mark) => mark.y)), label: y },
       marks: [
-        ...(y === null ? [Plot.ruleY(names, { y: 'y', stroke: 'var(--grid)' })] : []),
         Plot.dot(marks, {
           x: 'x',
           y: 'y',
@@ -68,30 +48,9 @@ export function drawMarks(chart: Extract<Chart, { readonly type: 'marks' }>, wid
           fontSize: 10.5,
           fontWeight: 700,
         }),
-        Plot.text(names, {
-          frameAnchor: 'left',
-          y: 'y',
-          dy: nameHeight / 2,
-          text: 'label',
-          textAnchor: 'start',
-          fontWeight: 600,
-          fill: 'var(--ink)',
-        }),
       ],
     },
   };
-}
-
-/** Assigns each mark, from left to right, to the lowest row in which it overlaps no other mark. */
-function rowsOf(marks: readonly { readonly x: number }[], pixelsPerUnit: number): number[] {
-  const ends: number[] = [];
-  return marks.map(({ x }) => {
-    const left = x * pixelsPerUnit - radius;
-    const free = ends.findIndex((end) => end <= left);
-    const row = free === -1 ? ends.length : free;
-    ends[row] = left + 2 * radius;
-    return row;
-  });
 }
 
 /** Returns the cause of a false election, or null if the fault was injected or the cause was not analysed. */

@@ -182,9 +182,13 @@ test('the options of a case tell why it has no leader', (t) => {
 test('a hopeless simulation is given up early, with the reason', async (t) => {
   const slow = { elections: 10_000, linkDelay: fixedDelay(4000) };
   const cluster = { nodes: 3, electionTimeoutMs: 3000, retryJitterMs: 3000 };
-  for (const fault of ['crash', 'hang', 'start'] as const)
-    await t.throwsAsync(simulate({ ...slow, fault, cluster }), {
-      code: 'trialTimedOut',
-      message: /round trip/u,
-    });
+  await t.throwsAsync(simulate({ ...slow, fault: 'hang', cluster }), {
+    code: 'trialTimedOut',
+    message: /round trip/u,
+  });
+  for (const fault of ['crash', 'start'] as const) {
+    const { cells } = await runExperiment('bench', [{ ...slow, engine: 'simulation', fault, cluster }]);
+    t.like(cells[0], { summary: { unelected: 20 }, failure: { code: 'trialTimedOut' } });
+    t.regex(cells[0]?.failure?.message ?? '', /round trip/u);
+  }
 });
