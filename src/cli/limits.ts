@@ -13,6 +13,8 @@ const forms =
  * @throws {ElectorateError} `invalidOption`
  */
 export function parseLimits(text: string, command: string, cases: readonly Options[]): Limit[] {
+  if (/\d,\d{3}(?!\d)/u.test(text))
+    refuseOption('failAbove', text, 'to have one limit for each figure, and numbers without a comma');
   const words = text.split(',').map((word) => word.trim());
   const limits = words.map(parseLimit);
   const kinds = limits.map((limit) => JSON.stringify({ ...limit, max: undefined }));

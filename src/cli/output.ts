@@ -15,7 +15,7 @@ import {
   writeFileSync,
   type Stats,
 } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, parse, resolve } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { makeFolder, putFile } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
@@ -174,15 +174,29 @@ export async function writeResult(
   return target;
 }
 
-/**
- * Returns where a partial result goes. It never overwrites another run's result, complete or not, and then takes the
- * first free name of `NAME.unfinished.json`, `NAME.unfinished-2.json` and so on.
- */
+/** Returns where a partial JSON result goes. It never overwrites another run's result, complete or not. */
 export function partialPathOf(file: string): string {
-  if (!isFile(file) || !beginningOf(file).includes('"schema":"electorate')) return file;
+  return isFile(file) && beginningOf(file).includes('"schema":"electorate') ? unfinishedPathOf(file) : file;
+}
+
+/** Whether a file holds a complete result, which another run may have put there at any time. */
+export function holdsCompleteResult(file: string): boolean {
+  return isFile(file) && beginningOf(file).includes('"complete":true');
+}
+
+/** Returns the path of any other output of a run that ended early, which leaves earlier output as it is. */
+export function besideEarlierOutput(path: string): string {
+  const stats = isFile(path) ? statOf(path) : undefined;
+  const isTaken = stats?.isDirectory() === true ? picturesIn(path).length > 0 : (stats?.size ?? 0) > 0;
+  return isTaken ? unfinishedPathOf(path) : path;
+}
+
+/** Returns the first free name of `NAME.unfinished.EXTENSION`, `NAME.unfinished-2.EXTENSION` and so on. */
+function unfinishedPathOf(path: string): string {
+  const { dir, name, ext } = parse(path);
   for (let count = 1; ; count += 1) {
-    const path = file.replace(/(?:\.json)?$/u, `.unfinished${count === 1 ? '' : `-${count}`}.json`);
-    if (!existsSync(path)) return path;
+    const free = join(dir, `${name}.unfinished${count === 1 ? '' : `-${count}`}${ext}`);
+    if (!existsSync(free)) return free;
   }
 }
 

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { textOf } from '../lab/result/long-result.js';
 import type { Result } from '../lab/result/result.js';
 import { isMeasured } from '../report/conditions.js';
-import { isFile, partialPathOf, writeDocument } from './output.js';
+import { holdsCompleteResult, isFile, partialPathOf, writeDocument } from './output.js';
 
 const minIntervalMs = 1000;
 /** Saving pauses the experiment, so it may take at most this share of the time. */
@@ -47,6 +47,8 @@ export class ResultFile {
    * @throws {ElectorateError} `resultUnwritable`
    */
   async save(result: Result): Promise<string> {
+    // Another run with the same path may have finished since this one began to write there.
+    if (this.#partialPath !== null && holdsCompleteResult(this.#partialPath)) this.#partialPath = null;
     const path = result.complete ? this.#path : (this.#partialPath ?? partialPathOf(this.#path));
     await writeDocument(path, () => textOf(result), this.#signal);
     if (!result.complete) this.#partialPath = path;

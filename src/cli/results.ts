@@ -158,13 +158,12 @@ const comparison: CommandSpec = {
     const all: Result[] = [];
     for (const file of files) all.push(await readResult(file));
     const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
-    const [a, b] = [ofA[0] as Result, ofB[0] as Result];
     const { cells, problems } = compareCases(ofA, ofB, maxRegression / 100);
-    const differing = setupDifferences(a, b);
+    const differing = setupDifferences(ofA, ofB);
     const compared = comparisonReport({ cells, problems }, maxRegression / 100, differing);
     const report = { ...compared, blocks: [...compared.blocks, ...flushWarnings(...all)] };
     const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
-    const passed = !regressed && !problems.some(({ fails }) => fails);
+    const passed = !regressed && problems.every(({ type }) => type === 'note');
     if (format === 'text') {
       print(report);
       repeatHeadline(report);

@@ -21,7 +21,14 @@ import type { Options } from './command.js';
 import { reserveStreams } from './destination.js';
 import { untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
-import { resolveOutputs, writeDocument, writePage, writePictures, type OutputFlags } from './output.js';
+import {
+  besideEarlierOutput,
+  resolveOutputs,
+  writeDocument,
+  writePage,
+  writePictures,
+  type OutputFlags,
+} from './output.js';
 import { ResultFile } from './result-file.js';
 import { print, repeatHeadline, showProgress } from './terminal.js';
 
@@ -78,6 +85,8 @@ export async function runAndReport(
     });
   if (!result.cells.some(isMeasured)) signal.throwIfAborted();
 
+  const pathOf = (path: string | null): string | null =>
+    path === null || result.complete ? path : besideEarlierOutput(path);
   const kept: string[] = [];
   const lost: string[] = [];
   const keep = async (what: string, path: string | null, write: (path: string) => Promise<string | void>) => {
@@ -92,15 +101,17 @@ export async function runAndReport(
   };
   // Write the JSON first, so that a failure to render the report does not lose the measurement.
   await keep('JSON result', json, async () => await resultFile?.save(result));
-  await keep('CSV', csv, (path) => writeDocument(path, () => csvOf(result), signal));
+  await keep('CSV', pathOf(csv), (path) => writeDocument(path, () => csvOf(result), signal));
   const verdict = checkLimits(result, limits);
   let report: Report;
   try {
     report = reportOf(result);
     print(report, screen);
     const judged = { ...report, blocks: [...verdict.blocks, ...report.blocks] };
-    await keep('SVG charts', svg, async (path) => writePictures(path, await renderPictures(report)));
-    await keep('HTML report', file, async (path) => writePage(path, await renderPage(judged), signal));
+    await keep('SVG charts', pathOf(svg), async (path) => writePictures(path, await renderPictures(report)));
+    await keep('HTML report', pathOf(file), async (path) =>
+      writePage(path, await renderPage(judged), signal),
+    );
   } finally {
     screen.write(`\n${kept.join('')}`);
   }

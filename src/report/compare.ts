@@ -1,5 +1,10 @@
 /** The `compare` report: two results side by side, and which differences are statistically significant. */
-import { comparisonLevel, type ComparedCells, type ComparedFigure, type Comparison } from '../lab/analysis/compare.js';
+import {
+  comparisonLevel,
+  type ComparedCells,
+  type ComparedFigure,
+  type Comparison,
+} from '../lab/analysis/compare.js';
 import { listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import type { SetupDifference } from './setup-differences.js';
@@ -32,7 +37,7 @@ export function comparisonReport(
             } as const,
           ]),
       headline({ cells, problems }, maxRegression),
-      ...problems.map(({ text, fails }) => say(text, fails ? 'bad' : 'warning')),
+      ...problems.map(({ text, type }) => say(text, type === 'note' ? 'warning' : 'bad')),
       ...undecided(cells),
       ...cells.flatMap(cellBlocks),
       ...(cells.length === 0 ? [] : [say(method, 'quiet')]),
@@ -46,15 +51,24 @@ const verdictWords: Partial<Record<ComparedFigure['figure'], readonly [worse: st
   committed: ['slower to commit after a fault', 'faster to commit after a fault'],
   recovered: ['slower to recover', 'faster to recover'],
   unelected: ['more likely to elect no leader', 'less likely to elect no leader'],
+  unanswered: ['more likely to serve no client', 'less likely to serve no client'],
   refused: ['more likely to refuse a request', 'less likely to refuse a request'],
   ...sameWords(['writesPerSecond', 'readsPerSecond'], 'lower in throughput', 'higher in throughput'),
   ...sameWords(['writeP50', 'writeP99'], 'slower to write', 'faster to write'),
   ...sameWords(['readP50', 'readP99'], 'slower to read', 'faster to read'),
-  ...sameWords(['outage', 'longestGap', 'unserved', 'longestWait'], 'unavailable for longer', 'available again sooner'),
+  ...sameWords(
+    ['outage', 'longestGap', 'unserved', 'longestWait'],
+    'unavailable for longer',
+    'available again sooner',
+  ),
   ...sameWords(['needless', 'leaderless', 'falseElections', 'newTerms'], 'less stable', 'more stable'),
 };
 
-function sameWords(figures: readonly ComparedFigure['figure'][], worse: string, better: string): typeof verdictWords {
+function sameWords(
+  figures: readonly ComparedFigure['figure'][],
+  worse: string,
+  better: string,
+): typeof verdictWords {
   return Object.fromEntries(figures.map((figure) => [figure, [worse, better]]));
 }
 
@@ -66,13 +80,24 @@ function headline({ cells, problems }: Comparison, maxRegression: number): Block
     const where = namesOf(cells.filter(({ figures }) => figures.some((figure) => figure.regressed)));
     return say(`The second result is ${describeChange(regressed, 0)}${bound}${where}.`, 'bad');
   }
-  const failing = new Set(problems.filter(({ fails }) => fails).map(({ name }) => name)).size;
-  if (failing > 0) return say(`The comparison does not pass: ${counted(failing, 'case')} could not be compared.`, 'bad');
-  const [worse = [], better = []] = ['worse', 'better'].map((side) => deciding.filter(({ shown }) => shown === side));
+  if (problems.some(({ type }) => type !== 'note'))
+    return say('The comparison does not pass, because these results cannot be fully compared.', 'bad');
+  const [worse = [], better = []] = ['worse', 'better'].map((side) =>
+    deciding.filter(({ shown }) => shown === side),
+  );
   if (worse.length > 0)
     return say(`The second result is ${describeChange(worse, 0)}, but not significantly${bound}.`, 'answer');
   if (deciding.some(isUndecided))
     return say('These results have too few samples to tell whether the second is worse.', 'answer');
+  // A latency leaves out the faults that never ended, so more of those can make it look better.
+  const losesMore = deciding.some(
+    ({ figure, a, b }) => (figure === 'unelected' || figure === 'unanswered') && b > a,
+  );
+  if (losesMore)
+    return say(
+      'More faults in the second result were never recovered from, but too few to show a regression.',
+      'warning',
+    );
   return better.length > 0
     ? say(`The second result is ${describeChange(better, 1)}.`, 'good')
     : say(`The second result is not significantly worse${bound}.`, 'answer');
@@ -120,8 +145,8 @@ function cellBlocks({ a, b, sampled, turns, figures, distanceP, undisturbed }: C
       type: 'table',
       head: [isOfRuns ? '' : 'ms', 'first', 'second', 'difference', 'verdict'],
       rows: figures
-.filter((figure, at) => at === 0 || figure.a !== 0 || figure.b !== 0)
-.map((figure) => rowOf(figure, isOfRuns)),
+        .filter((figure, at) => at === 0 || figure.a !== 0 || figure.b !== 0)
+        .map((figure) => rowOf(figure, isOfRuns)),
       note: [
         `${isOfRuns ? 'Means of ' : ''}${counted(a.samples, sampled)} vs. ${b.samples.toLocaleString('en')}${turns === 1 ? '' : `, in ${turns} alternating rounds`}.`,
         // Only simulated distributions are compared. On a real machine, drift alone makes identical setups
@@ -163,6 +188,7 @@ const figureWords: Readonly<Record<ComparedFigure['figure'], string>> = {
   splitVotes: 'split votes',
   termSteps: 'new terms',
   unelected: 'no leader elected',
+  unanswered: 'no write acknowledged',
   writesPerSecond: 'throughput, writes/s',
   writeP50: 'write latency p50, ms',
   writeP99: 'write latency p99, ms',

@@ -1,5 +1,5 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
-import { flawOf } from '../lab/analysis/case-problems.js';
+import { flawOf, hadNoEffect } from '../lab/analysis/case-problems.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { inOrder, nearestRank } from '../lab/result/statistics.js';
@@ -27,7 +27,7 @@ export function checkLimits(
 ): { passed: boolean; blocks: Block[] } {
   if (limits.length === 0) return { passed: true, blocks: [] };
   const flawed = cells.flatMap((measured) => {
-    const flaw = flawOf(measured);
+    const flaw = flawOf(measured) ?? (hadNoEffect(measured) ? { what: 'had no effective contention' } : null);
     const subject = measured.cell.name === '' ? 'the benchmark' : `the case "${measured.cell.name}"`;
     return flaw === null
       ? []
@@ -52,13 +52,13 @@ export function checkLimits(
     return { passed: false, blocks: [say('The run ended early, so it does not meet the limits.', 'bad')] };
   const met = checks.map(({ limit, values }) => {
     const [shown, max] = formatApart(limit, Math.max(...values.map(({ value }) => value)));
-    const most = cells.length > 1 ? 'at most ' : '';
-    return `${nameOf(limit)} of ${most}${shown} is within the limit of ${max}.${sampleNote(sound, limit)}`;
+    const where = cells.length > 1 ? ', in the worst case,' : '';
+    return `${nameOf(limit)} of ${shown}${where} is within the limit of ${max}.${sampleNote(sound, limit)}`;
   });
   const idle = sound.filter(
     ({ cell, runs }) => cell.contention !== 'none' && runs.some(({ exerted }) => !exerted),
   );
-  const doubt = `The contention did not take full effect in ${listed(idle.map(({ cell }) => cell.name))}, so the limits prove less there.`;
+  const doubt = `The contention did not take effect in every run of ${listed(idle.map(({ cell }) => cell.name))}, so the limits prove less there.`;
   return {
     passed: true,
     blocks: [...met.map((text) => say(text, 'good')), ...(idle.length === 0 ? [] : [say(doubt, 'warning')])],

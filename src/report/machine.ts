@@ -7,7 +7,15 @@ import { percent } from './words.js';
 export const notableShare = 0.05;
 
 /** Returns a sentence such as `Node.js v20.19.0, 2 × AMD EPYC, CPU quota 0.4 CPUs, load 0.3.` */
-export function describeMachine({ node, cpu, cores, load, cpuQuota, memoryLimitBytes, niceness }: Machine): string {
+export function describeMachine({
+  node,
+  cpu,
+  cores,
+  load,
+  cpuQuota,
+  memoryLimitBytes,
+  niceness,
+}: Machine): string {
   const facts = [
     `Node.js ${node}`,
     `${cores} × ${cpu}`,

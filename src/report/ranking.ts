@@ -39,7 +39,8 @@ export function describeRanking(
   const isTie = (a: Ranked, b: Ranked): boolean =>
     format(a.median) === format(b.median) || !differ(a, b, level);
   const first = sorted.filter((entry) => isTie(best, entry));
-  if (first.includes(worst)) return `${range}, a tie of all ${entries.length} cases`;
+  if (first.includes(worst))
+    return `${range}, a tie of ${entries.length === 2 ? 'both' : `all ${entries.length}`} cases`;
   const last = sorted.filter((entry) => !first.includes(entry) && isTie(entry, worst));
   return `best ${label} ${format(best.median)} (${namesOf(first, entries)}), worst ${label} ${format(worst.median)} (${namesOf(last, entries)})`;
 }

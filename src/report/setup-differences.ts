@@ -22,12 +22,18 @@ export interface SetupDifference {
 type Facts = Readonly<Record<string, unknown>>;
 
 /**
- * Lists every setup difference between two results. A value that only one result records is skipped, because
+ * Lists every setup difference between two results, turn by turn. A value that only one result records is skipped, because
  * the other result may predate that option.
  */
-export function setupDifferences(a: Result, b: Result): SetupDifference[] {
+export function setupDifferences(a: readonly Result[], b: readonly Result[]): SetupDifference[] {
+  const found = a.flatMap((first, turn) => differencesOfPair(first, b[turn] ?? first));
+  // Remove duplicates, because most options are the same in every benchmark case and every turn.
+  return [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
+}
+
+function differencesOfPair(a: Result, b: Result): SetupDifference[] {
   const isReal = [a, b].every(({ cells }) => cells.some(({ cell }) => cell.engine !== 'simulation'));
-  const found = [
+  return [
     ...differing(originOf(a), originOf(b)),
     ...(isReal ? [...differing(machineOf(a), machineOf(b)), ...backgroundLoad(a, b)] : []),
     ...pairCases(a, b).flatMap(([first, second]) =>
@@ -40,8 +46,6 @@ export function setupDifferences(a: Result, b: Result): SetupDifference[] {
           ],
     ),
   ];
-  // Remove duplicates, because most options are the same in every benchmark case.
-  return [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
 }
 
 function differing(a: Facts, b: Facts): SetupDifference[] {

@@ -38,7 +38,8 @@ function verdictOf(
   { cell, summary, failure, runs: all }: CellResult,
   runs: readonly Run[],
 ): Contended['verdict'] {
-  if (summary.falseElections > 0 || runs.some(({ violations }) => violations > 0)) return 'broke';
+  if (summary.falseElections + summary.unelected > 0 || runs.some(({ violations }) => violations > 0))
+    return 'broke';
   if (failure !== undefined || runs.length < Math.max(all.length, cell.runs ?? 1)) return 'unmeasured';
   return (cell.contention ?? 'none') === 'none' || runs.every(({ exerted }) => exerted)
     ? 'held'

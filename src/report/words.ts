@@ -87,7 +87,11 @@ export function latencyInMs(ms: number): string {
  * Turns an option name into a label and its unit, such as `electionTimeoutMs` into `election timeout` in `ms`.
  * @returns Also the factor from the option's value to that unit.
  */
-export function optionWords(option: string): { readonly words: string; readonly unit: string; readonly factor: number } {
+export function optionWords(option: string): {
+  readonly words: string;
+  readonly unit: string;
+  readonly factor: number;
+} {
   const words = option
     .replace(/Ms$/u, '')
     .replaceAll('.', ' ')

@@ -125,6 +125,28 @@ test.serial('stress names its cases after the listed values, and applies limits 
   t.regex(await readFile(csv, 'utf8'), /^"none, election timeout 400",400,none,1,measured,/mu);
 });
 
+test.serial('an interrupted run leaves the CSV and the report of an earlier run as they are', async (t) => {
+  const folder = await folderOf(t);
+  const bench = [
+    'bench',
+    '--engine',
+    'simulation',
+    '--csv',
+    join(folder, 'a.csv'),
+    '--report',
+    join(folder, 'a.html'),
+  ];
+  await electorate([...bench, '--elections', '3']);
+  await electorate([...bench, '--elections', '50000', '--fault', 'hang'], { at: ' left: ', by: 'SIGINT' });
+  t.deepEqual((await readdir(folder)).toSorted(), [
+    'a.csv',
+    'a.html',
+    'a.unfinished.csv',
+    'a.unfinished.html',
+  ]);
+  t.is((await readFile(join(folder, 'a.csv'), 'utf8')).split('\n').length, 5);
+});
+
 test.serial('two commands that start together get different temporary files', async (t) => {
   const folder = await folderOf(t);
   const bench = `$electorate ${simulated.join(' ')}`;

@@ -113,7 +113,7 @@ for (const [line, message] of [
     'bench --election-timeout 150,slow',
     "Expected `--election-timeout <ms>` to be a number of milliseconds or 'adaptive', got 'slow'",
   ],
-  ['bench --fail-above 1,500', "Expected `--fail-above <ms>` to be one number, without a comma, got '1,500'"],
+  ['bench --fail-above 1,500', 'Expected `--fail-above <limits>` to have one limit for each figure'],
   ['bench --fault crash,fire', "Expected `--fault <kind>` to be one of 'crash', "],
   [
     'bench --fault cut-in --profile vanilla',
@@ -125,7 +125,7 @@ for (const [line, message] of [
   ],
   [
     'bench --engine simulation --niceness 5',
-    'Expected `--niceness <number>` to be omitted in a simulation, got 5',
+    'Expected `--niceness <number>` to be omitted in a simulation, which models only',
   ],
   [
     'bench --link-delay uniform:5',
@@ -161,7 +161,6 @@ for (const [line, message] of [
     'Expected `--contention <list>` to name only nodes of the cluster (n1, n2, n3, n4, n5)',
   ],
   ['stress --duration 100', 'Expected `--duration <ms>` to be from 500 to 3600000, got 100'],
-  ['stress --data-dir x', 'Expected `--data-dir <folder>` to be omitted under contention'],
   ['ablate --exit-notice on', 'Expected `--exit-notice <on|off>` to be off in an ablation'],
   ['stress --fault start', 'Expected `--fault <kind>` to be a fault that starts no new nodes'],
   ['up --data-dir x --keep', 'Expected `--keep` to be false when `--data-dir <folder>` is set'],

@@ -35,4 +35,6 @@ test('a partial result never overwrites the result of another run, and a run rem
   });
   await third.save(resultNamed('third, complete', true));
   t.deepEqual(held(), { 'a.json': 'third, complete', 'a.unfinished.json': 'second' });
+  await first.savePartial(() => resultNamed('first, again', false), true);
+  t.like(held(), { 'a.json': 'third, complete', 'a.unfinished-2.json': 'first, again' });
 });

@@ -49,7 +49,7 @@ test('a quota, a memory limit, niceness and steal time are in the report and in 
   );
   t.regex(text, /CPU quota of 0\.4 CPUs, memory limit of 0\.5 GB, process niceness 19/u);
   t.notRegex(renderText(reportOf(free)), /quota|hypervisor|niceness/u);
-  t.deepEqual(setupDifferences(free, limited).map(Object.values), [
+  t.deepEqual(setupDifferences([free], [limited]).map(Object.values), [
     ['CPU quota', 'none', '0.4 CPUs'],
     ['memory limit', 'none', '0.5 GB'],
     ['process niceness', '0', '19'],

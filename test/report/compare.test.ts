@@ -7,7 +7,7 @@ import type { Report } from '../../src/report/blocks.js';
 import { setupDifferences } from '../../src/report/setup-differences.js';
 import { comparisonReport } from '../../src/report/compare.js';
 import { renderMarkdown } from '../../src/report/markdown.js';
-import { cellOf, electionOf, resultOf } from './fixture.js';
+import { cellOf, electionOf, resultOf, unwon } from './fixture.js';
 
 const times = [150, 151, 152, 153];
 
@@ -17,7 +17,7 @@ function benchOf(options: CellOptions, changes: Partial<Result> = {}, lateMs = 0
 }
 
 function reportOf(a: Result, b: Result): Report {
-  return comparisonReport(compareCases([a], [b], 0), 0, setupDifferences(a, b));
+  return comparisonReport(compareCases([a], [b], 0), 0, setupDifferences([a], [b]));
 }
 
 /** Returns the rows of the table of differences that precedes the verdict. */
@@ -58,6 +58,18 @@ test('differences in conditions, machine, version and disturbance are listed bef
 
 test('loss that only one side has is a difference in setup', (t) => {
   t.deepEqual(differing(benchOf({}), benchOf({ linkLoss: 0.1 })), [['link loss', '0 %', '10 %']]);
+});
+
+test('a result is not called faster if more of its faults got no leader', (t) => {
+  const elections = [
+    ...[50, 51, 52, 53, 54, 55].map((ms) => electionOf(ms)),
+    electionOf(0, { ...unwon, outcome: 'nobody' }),
+  ];
+  const { blocks } = reportOf(benchOf({}), resultOf('bench', [cellOf({}, elections)]));
+  t.like(
+    blocks.find(({ type }) => type === 'sentence'),
+    { tone: 'warning' },
+  );
 });
 
 test('too little data on one side is reported instead of a verdict', (t) => {

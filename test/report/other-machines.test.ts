@@ -71,11 +71,11 @@ test('the tmpfs warning names the setting that chose the folder, and is absent f
 
 test('a comparison lists another file system and coarse timers, unless a result predates them', (t) => {
   const windows = saved({ fileSystem: tmpfs, timerResolutionMs: 15.6 });
-  t.deepEqual(setupDifferences(saved({ fileSystem: ext4, timerResolutionMs: 1 }), windows), [
+  t.deepEqual(setupDifferences([saved({ fileSystem: ext4, timerResolutionMs: 1 })], [windows]), [
     { name: 'file system', first: 'ext4', second: 'tmpfs (in memory)' },
     { name: 'timers', first: 'fine', second: 'coarse' },
   ]);
-  t.deepEqual(setupDifferences(saved({}), windows), []);
+  t.deepEqual(setupDifferences([saved({})], [windows]), []);
   t.throws(() => saved({ fileSystem: 'tmpfs' as never }), { message: /fileSystem/u });
 });
 

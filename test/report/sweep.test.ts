@@ -49,7 +49,7 @@ test('cases that the data cannot tell apart are called a tie', (t) => {
       [0.9, 1, 1.1].map((share) => throughputOf(share * rate)),
     ),
   );
-  t.regex(textOf(resultOf('bench', rates)), /a tie of all 2 cases/u);
+  t.regex(textOf(resultOf('bench', rates)), /a tie of both cases/u);
 });
 
 test('a case that mostly elects no leader is not the best, however fast its few elections are', (t) => {
@@ -227,7 +227,7 @@ test('a fault without a leader counts as infinitely slow for a limit', (t) => {
 test('a limit that is met says so, and says if the elections are too few for its percentile', (t) => {
   t.deepEqual(verdictOf(bySize, 'P99 = 0.2s'), [
     true,
-    'Election latency p99 of at most 114 ms is within the limit of 200 ms. It rests on 40 elections; a reliable p99 needs 300.',
+    'Election latency p99 of 114 ms, in the worst case, is within the limit of 200 ms. It rests on 40 elections; a reliable p99 needs 300.',
   ]);
   t.regex(
     verdictOf(sweepOf([{}, [electionOf(200.2)]]), '200')[1],
@@ -250,6 +250,8 @@ test('a stress test is limited in false elections and client wait, and a skipped
     false,
     'The limits are not met, because the case "quota:50" was skipped.',
   ]);
+  const idle = cellOf({ contention: 'quota:50' }, [], [runOf({ exerted: false })]);
+  t.false(verdictOf({ ...stressed, cells: [idle] }, 'false-elections=0')[0]);
   t.false(verdictOf({ ...stressed, complete: false }, 'false-elections=9')[0]);
 });
 

@@ -1,15 +1,32 @@
 /** Finds what keeps the measurements of a benchmark case from supporting a verdict. No side effects. */
+import type { Cell } from '../result/cell.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult } from '../result/result.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
+  /**
+   * - `unmeasured`: a side lacks the case, or its measurement was skipped, failed or unsafe.
+   * - `weak`: both sides have measurements, but these cannot support a verdict.
+   * - `note`: something was not compared, which says nothing against the second result.
+   *
+   * A comparison passes only if all its problems are notes.
+   */
+  readonly type: 'unmeasured' | 'weak' | 'note';
   /** The name of the case, or else its varied options. It is empty for the only case of a result. */
   readonly name: string;
   /** A sentence that names the case, the side and the reason. */
   readonly text: string;
-  /** Whether the comparison does not pass because of it. */
-  readonly fails: boolean;
+}
+
+/** @param what The predicate of the sentence, such as `is missing from the first result`. */
+export function problemOf(cell: Cell, type: CaseProblem['type'], what: string): CaseProblem {
+  const name =
+    cell.name ||
+    Object.entries(cell.varied ?? {})
+      .map((option) => option.join(' '))
+      .join(', ');
+  return { type, name, text: `${name === '' ? 'The benchmark' : `The case "${name}"`} ${what}.` };
 }
 
 /**
@@ -18,22 +35,35 @@ export interface CaseProblem {
  */
 export function caseProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
   const { cell } = (first[0] ?? second[0]) as CellResult;
-  const name = cell.name || Object.entries(cell.varied ?? {}).map((option) => option.join(' ')).join(', ');
-  const subject = name === '' ? 'The case' : `The case "${name}"`;
-  const problem = (what: string, fails = true): CaseProblem => ({ name, text: `${subject} ${what}.`, fails });
   if (first.length === 0 || second.length === 0)
-    return [problem(`is missing from the ${first.length === 0 ? 'first' : 'second'} result`)];
-  // A machine that cannot apply a contention skips it every time, which says nothing against the second result.
+    return [
+      problemOf(cell, 'unmeasured', `is missing from the ${first.length === 0 ? 'first' : 'second'} result`),
+    ];
+  // A machine that cannot apply a contention skips it every time.
   if ([...first, ...second].every(isSkipped))
-    return [problem(`was skipped in both results: ${first[0]?.runs[0]?.missing?.reason}`, false)];
-  const problems = Object.entries({ first, second }).flatMap(([side, turns]) => {
+    return [problemOf(cell, 'note', `was skipped in both results: ${first[0]?.runs[0]?.missing?.reason}`)];
+  const sides = Object.entries({ first, second });
+  const flaws = sides.flatMap(([side, turns]) => {
     const [flaw] = turns.flatMap((turn) => flawOf(turn) ?? []);
-    return flaw === undefined ? [] : [problem(`${flaw.what} in the ${side} result${flaw.why}`)];
+    return flaw === undefined
+      ? []
+      : [problemOf(cell, 'unmeasured', `${flaw.what} in the ${side} result${flaw.why}`)];
   });
+  if (flaws.length > 0) return flaws;
   const [kindA, kindB] = [first, second].map((turns) => kindOf(turns[0] as CellResult));
-  return problems.length > 0 || kindA === kindB
-    ? problems
-    : [problem(`measures ${kindA} in the first result and ${kindB} in the second`)];
+  if (kindA !== kindB)
+    return [
+      problemOf(cell, 'unmeasured', `measures ${kindA} in the first result and ${kindB} in the second`),
+    ];
+  const idle = sides.filter(([, turns]) => turns.every(hadNoEffect));
+  return idle.length === 1
+    ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
+    : [];
+}
+
+/** Whether a case has a contention that took effect in none of its runs. */
+export function hadNoEffect({ cell, runs }: CellResult): boolean {
+  return (cell.contention ?? 'none') !== 'none' && !runs.some(({ exerted }) => exerted);
 }
 
 /**

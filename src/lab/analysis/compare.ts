@@ -6,7 +6,7 @@ import { isFaultInduced, isStalled, type Election } from '../result/election.js'
 import type { CellResult, Result } from '../result/result.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovP, minSamplesForP99 } from '../result/statistics.js';
 import { effectiveOptions } from '../run/varied.js';
-import { caseProblems, type CaseProblem } from './case-problems.js';
+import { caseProblems, problemOf, type CaseProblem } from './case-problems.js';
 import { electionSamples, runSamples, type Figure, type Samples } from './figure-samples.js';
 import { incidentalOptions, pairCases } from './pair-cases.js';
 
@@ -23,7 +23,8 @@ export interface ComparedFigure extends Difference {
    *
    * - Elections: `elected` is the election latency, `campaign` the part of it after failure detection, `committed` the
    * time until the first commit, `outage` the client write outage, and `recovered` the latency after a contention has
-   * ended. `unelected` is the fraction of faults that no election followed, and `falseElections` is per fault.
+   * ended. `unelected` is the fraction of faults that no election followed, `unanswered` the fraction after which a leader
+   * acknowledged no write, and `falseElections` is per fault.
    * - Throughput runs: `longestGap` is the longest write outage, `refused` the percentage of refused requests, and
    * `newTerms` is per run.
    * - Contention runs: `needless` (false elections), `nearMisses`, `leaderless` (ms) and `unserved` (client outage, ms)
@@ -128,12 +129,12 @@ export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[
  */
 export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegression = 0): ComparedCells[] {
   const { cells, problems } = compareCases(a, b, maxRegression);
-  const failing = problems.filter(({ fails }) => fails).map(({ text }) => text);
+  const failing = problems.filter(({ type }) => type === 'unmeasured').map(({ text }) => text);
   if (failing.length > 0) refuse(`to have measurements of the same benchmark cases. ${failing.join(' ')}`);
   return cells;
 }
 
-/** What a comparison found. It passes if no figure has regressed and no problem fails it. */
+/** What a comparison found. It passes if no figure has regressed and all problems are notes. */
 export interface Comparison {
   readonly cells: ComparedCells[];
   readonly problems: readonly CaseProblem[];
@@ -156,12 +157,45 @@ export function compareCases(a: readonly Result[], b: readonly Result[], maxRegr
   const tables = pairs.flatMap(([first, second]) =>
     (['election', 'run'] as const).flatMap((sampled) => tableOf(first, second, sampled) ?? []),
   );
-  if (tables.length === 0 && !problems.some(({ fails }) => fails))
-    refuse('to contain comparable measurements (elections after a fault, or runs) in the same benchmark case');
+  if (tables.length === 0 && !problems.some(({ type }) => type === 'unmeasured'))
+    refuse(
+      'to contain comparable measurements (elections after a fault, or runs) in the same benchmark case',
+    );
   // Bonferroni's correction. Only the lower end of an interval can raise an alarm, so each has half its risk.
-  const risks = tables.flatMap(({ rows }) => rows).filter(({ figure, varies }) => varies && deciding.has(figure));
+  const risks = tables
+    .flatMap(({ rows }) => rows)
+    .filter(({ figure, varies }) => varies && deciding.has(figure));
   const level = 1 - (1 - comparisonLevel) * Math.min(1, 2 / risks.length);
-  return { cells: tables.map((table) => judgeTable(table, level, maxRegression)), problems };
+  const cells = tables.map((table) => judgeTable(table, level, maxRegression));
+  const unfinished = Object.entries({ first: a, second: b })
+    .filter(([, results]) => results.some(({ complete }) => complete === false))
+    .map(([side]): CaseProblem => ({ type: 'weak', name: '', text: `The ${side} result ended early.` }));
+  const doubts = cells.flatMap((each) => suspicionOf(each, maxRegression));
+  return { cells, problems: [...unfinished, ...problems, ...tables.flatMap(oneSidedFigures), ...doubts] };
+}
+
+/** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
+const suspiciousRatio = 2;
+
+function suspicionOf({ b: side, figures }: ComparedCells, maxRegression: number): CaseProblem[] {
+  const isSuspicious = ({ figure, statistic, decides, interval, a, b }: ComparedFigure): boolean => {
+    const isFarWorse = rates.has(figure)
+      ? b < a * Math.min(1 / suspiciousRatio, 1 - maxRegression)
+      : b > a * Math.max(suspiciousRatio, 1 + maxRegression);
+    return decides && statistic === 'mean' && interval === null && isFarWorse;
+  };
+  const what =
+    'looks more than twice as bad in a figure that has too few samples to tell: measure it again with more';
+  return figures.some(isSuspicious) ? [problemOf(side.cell, 'weak', what)] : [];
+}
+
+function oneSidedFigures({ a, b }: Table): CaseProblem[] {
+  const [first, second] = [a[0] as CellResult, b[0] as CellResult];
+  if ((first.cell.clients === null) === (second.cell.clients === null)) return [];
+  const side = first.cell.clients === null ? 'second' : 'first';
+  return [
+    problemOf(second.cell, 'note', `has clients only in the ${side} result, so their outage is not compared`),
+  ];
 }
 
 /**
@@ -236,8 +270,11 @@ function judgeTable({ a, b, sampled, rows }: Table, level: number, maxRegression
   });
   const [allA, allB] = [electionsA.flat(), electionsB.flat()];
   const [sideA, sideB] = [sideOf(a, allA, 0), sideOf(b, allB, 1)];
-  const quiet = electionsA.map((each, at) => [quietSamples(each), quietSamples(electionsB[at] ?? [])] as const);
-  const isSeparable = sideA.disturbed + sideB.disturbed > 0 && quiet.flat().every(({ values }) => values.length > 0);
+  const quiet = electionsA.map(
+    (each, at) => [quietSamples(each), quietSamples(electionsB[at] ?? [])] as const,
+  );
+  const isSeparable =
+    sideA.disturbed + sideB.disturbed > 0 && quiet.flat().every(({ values }) => values.length > 0);
   return {
     a: sideA,
     b: sideB,
@@ -246,7 +283,12 @@ function judgeTable({ a, b, sampled, rows }: Table, level: number, maxRegression
     level,
     figures: rows.map(({ figure, statistic, turns }) => {
       // Machine drift changes timings slightly, but cannot explain a failure to elect a leader.
-      const difference = differenceOver(turns, statistic, level, drifts && figure !== 'unelected');
+      const difference = differenceOver(
+        turns,
+        statistic,
+        level,
+        drifts && figure !== 'unelected' && figure !== 'unanswered',
+      );
       return judge({ figure, statistic, ...difference }, maxRegression);
     }),
     distanceP: isOfRuns || a.length > 1 ? null : distancePOf(allA, allB),
@@ -286,7 +328,7 @@ const distributions: ReadonlySet<Figure> = new Set(['elected', 'campaign', 'outa
 const rates: ReadonlySet<Figure> = new Set(['writesPerSecond', 'readsPerSecond']);
 /** The metrics that a user of the cluster feels. docs/compare.md lists them. */
 const deciding: ReadonlySet<Figure> = new Set([
-  ...(['elected', 'committed', 'outage', 'recovered', 'unelected', 'falseElections'] as const),
+  ...(['elected', 'committed', 'outage', 'recovered', 'unelected', 'unanswered', 'falseElections'] as const),
   ...rates,
   ...(['writeP50', 'writeP99', 'readP50', 'readP99', 'longestGap', 'refused', 'newTerms'] as const),
   ...(['needless', 'leaderless', 'unserved', 'longestWait'] as const),

@@ -13,6 +13,7 @@ import type { CellResult } from '../result/result.js';
 /** The figures of elections after a fault. */
 type ElectionFigure =
   | 'unelected'
+  | 'unanswered'
   | 'elected'
   | 'campaign'
   | 'committed'
@@ -62,12 +63,17 @@ const electionFigures: readonly ElectionFigure[] = [
   'splitVotes',
   'termSteps',
   'unelected',
+  'unanswered',
 ];
 
 /** Returns the samples of each figure that the elections after a fault have. */
 export function electionSamples({ cell, elections, runs }: CellResult): Map<Figure, Samples> {
   const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
-  const columns = electionFigures.map((figure) => ({ figure, values: [] as number[] }));
+  // The end of a contention run can cut off the wait for a write.
+  const awaitsWrites = cell.clients !== null && runs.length === 0;
+  const columns = electionFigures
+    .filter((figure) => figure !== 'unanswered' || awaitsWrites)
+    .map((figure) => ({ figure, values: [] as number[] }));
   const falseElections: number[] = [];
   let sinceFault = 0;
   // One pass collects all figures, because a million elections do not fit in a CPU cache.
@@ -85,7 +91,12 @@ export function electionSamples({ cell, elections, runs }: CellResult): Map<Figu
   }
   const samples = new Map<Figure, Samples>(columns.map(({ figure, values }) => [figure, { values }]));
   // A contention run has its own figure for false elections, and the other kinds of case cannot observe them.
-  if (cell.engine === 'threads' && cell.system === undefined && runs.length === 0 && falseElections.length > 0) {
+  if (
+    cell.engine === 'threads' &&
+    cell.system === undefined &&
+    runs.length === 0 &&
+    falseElections.length > 0
+  ) {
     falseElections.push((falseElections.pop() ?? 0) + sinceFault);
     samples.set('falseElections', { values: falseElections, exposure: falseElections.length });
   }
@@ -95,6 +106,7 @@ export function electionSamples({ cell, elections, runs }: CellResult): Map<Figu
 /** Returns one figure of an election, or null if no leader was elected or the figure was not observed. */
 function valueOf(election: Election, figure: ElectionFigure): number | null {
   if (figure === 'unelected') return election.electedMs === null ? 1 : 0;
+  if (figure === 'unanswered') return election.electedMs !== null && election.outageMs === null ? 1 : 0;
   if (figure === 'elected' || figure === 'recovered') return election.electedMs;
   if (figure === 'outage') return election.outageMs;
   if (!isWon(election)) return null;
@@ -125,7 +137,9 @@ function throughputSamples({ cell, throughput }: CellResult): Map<Figure, Sample
   const isOpenLoop = cell.writes?.perSecond !== undefined;
   const refused = of(({ writes, reads }) => {
     const refusals = (writes.refusedMs?.count ?? 0) + (reads.refusedMs?.count ?? 0);
-    return isOpenLoop ? (100 * refusals) / Math.max(1, refusals + writes.ms.count + reads.ms.count) : undefined;
+    return isOpenLoop
+      ? (100 * refusals) / Math.max(1, refusals + writes.ms.count + reads.ms.count)
+      : undefined;
   });
   return new Map<Figure, Samples>([
     ['writesPerSecond', of(({ writes }) => writes.perSecond)],
@@ -150,7 +164,8 @@ function contentionSamples({ runs, elections }: CellResult): Map<Figure, Samples
   const falseElections = elections.filter(isFalseElection);
   const needless = of(
     ({ run, durationMs, minutes }) =>
-      falseElections.filter((election) => election.run === run && election.atMs <= durationMs).length / minutes,
+      falseElections.filter((election) => election.run === run && election.atMs <= durationMs).length /
+      minutes,
   );
   return new Map<Figure, Samples>([
     ['needless', { ...needless, exposure }],

@@ -20,5 +20,7 @@ export function latenciesOf(
 /** Summarises the election latency over all faults, whereas `summary.electedMs` covers those with a leader. */
 export function latencySummary(measured: CellResult): Summary | null {
   const { electedMs, unelected } = measured.summary;
-  return unelected === 0 ? electedMs : { ...summarize(latenciesOf(measured)), mean: Infinity, meanCi95: null };
+  return unelected === 0
+    ? electedMs
+    : { ...summarize(latenciesOf(measured)), mean: Infinity, meanCi95: null };
 }

@@ -154,5 +154,5 @@ function readStat(): string {
 }
 
 function share(part: number, whole: number): number {
-  return (whole > 0 ? Number((part / whole).toPrecision(3)) : 0);
+  return whole > 0 ? Number((part / whole).toPrecision(3)) : 0;
 }

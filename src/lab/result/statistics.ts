@@ -141,7 +141,10 @@ export function studentQuantile(level: number, degrees: number): number {
   const known = knownQuantiles.get(key);
   if (known !== undefined) return known;
   const step = Math.PI / 2 / integrationSteps;
-  const densities = Array.from({ length: integrationSteps }, (_, at) => Math.cos((at + 0.5) * step) ** (capped - 1));
+  const densities = Array.from(
+    { length: integrationSteps },
+    (_, at) => Math.cos((at + 0.5) * step) ** (capped - 1),
+  );
   let tail = (1 - level) * densities.reduce((sum, density) => sum + density, 0);
   let at = integrationSteps - 1;
   for (; at > 0 && tail >= (densities[at] ?? 0); at -= 1) tail -= densities[at] ?? 0;

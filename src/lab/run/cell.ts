@@ -350,6 +350,20 @@ export function resolveCell(options: CellOptions): Cell {
       cluster.priorities,
       "to be omitted with the fault 'start', because priorities do not affect the first election",
     );
+  const network = resolveNetwork(given, cluster);
+  const hasNoLocalLinks = Object.values(network.regions ?? {}).every(({ length }) => length === 1);
+  // Simulated clients reach the nodes with the link delay.
+  if (
+    network.regions !== undefined &&
+    hasNoLocalLinks &&
+    given.linkDelay !== null &&
+    !(engine === 'simulation' && given.clients)
+  )
+    refuseOption(
+      'linkDelay',
+      given.linkDelay,
+      'to be omitted if each region has one node, so that only `regionDelay` applies',
+    );
   if (contention !== null && cluster.keep)
     refuseOption(
       'keep',
@@ -376,7 +390,7 @@ export function resolveCell(options: CellOptions): Cell {
         ? null
         : { count: given.clients ?? 0, intervalMs: given.clientIntervalMs ?? 10 },
     linkDelay: delayOf('linkDelay', 0.1),
-    ...resolveNetwork(given, cluster),
+    ...network,
     storeDelay: delayOf('storeDelay', 0.2),
     elections:
       hasRuns || given.durationMs !== undefined ? null : (given.elections ?? (isSimulated ? 1000 : 60)),

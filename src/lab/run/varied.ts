@@ -21,7 +21,13 @@ export function variedOptions(options: readonly CellOptions[], cells: readonly C
 }
 
 /** Returns the resolved options of a case under the names by which a caller sets them. */
-export function effectiveOptions({ writes, clients, cluster, system, ...cell }: Cell): Map<string, Varied[string]> {
+export function effectiveOptions({
+  writes,
+  clients,
+  cluster,
+  system,
+  ...cell
+}: Cell): Map<string, Varied[string]> {
   // A result file may lack any part of a case.
   const { voters, adaptiveTimeout, electionTimeoutMs, ...others } = { ...cluster };
   return flatten({
@@ -33,7 +39,12 @@ export function effectiveOptions({ writes, clients, cluster, system, ...cell }: 
     clients: writes?.clients ?? clients?.count ?? 0,
     clientIntervalMs: clients?.intervalMs,
     valueBytes: writes?.valueBytes,
-    cluster: { ...others, adaptiveTimeout, nodes: voters?.length, electionTimeoutMs: adaptiveTimeout ? 'adaptive' : electionTimeoutMs },
+    cluster: {
+      ...others,
+      adaptiveTimeout,
+      nodes: voters?.length,
+      electionTimeoutMs: adaptiveTimeout ? 'adaptive' : electionTimeoutMs,
+    },
   });
 }
 

@@ -40,10 +40,10 @@ const templates = {
 
 function electionFrom(random: RandomState, planted: Planted, changes: Partial<Election> = {}): Election {
   const drawn = population[Math.floor(chance(random) * population.length)] as Election;
-  const { elected = 1, committed = 1, outage = 1, unelected = 1 } = planted;
+  const { elected = 1, committed = 1, outage = 1, unelected = 1, unanswered = 1 } = planted;
   if (chance(random) < 0.005 * unelected) return { ...drawn, ...unwon, outcome: 'nobody', ...changes };
   const [electedMs, readyMs] = [drawn.electedMs ?? 0, drawn.readyMs ?? 0];
-  const outageMs = outage * (readyMs + 10 * chance(random));
+  const outageMs = chance(random) < 0.005 * unanswered ? null : outage * (readyMs + 10 * chance(random));
   return { ...drawn, electedMs: elected * electedMs, readyMs: committed * readyMs, outageMs, ...changes };
 }
 
@@ -131,7 +131,7 @@ for (const [kind, trials, draw] of [
 }
 
 const planting = [
-  [benchCase, { elected: 2, committed: 2, outage: 2, unelected: 30 }],
+  [benchCase, { elected: 2, committed: 2, outage: 2, unelected: 30, unanswered: 30 }],
   [threadsCase, { falseElections: 30 }],
   [
     writesCase,

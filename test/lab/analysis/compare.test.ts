@@ -73,7 +73,10 @@ test('a regression within the limit passes, and an improvement always passes', (
 /** Joins the cases of several results, and names each by its position. */
 function named(...results: Result[]): Result {
   const cells = results.flatMap((result) => result.cells);
-  return { ...first, cells: cells.map((each, at) => ({ ...each, cell: { ...each.cell, name: `case ${at}` } })) };
+  return {
+    ...first,
+    cells: cells.map((each, at) => ({ ...each, cell: { ...each.cell, name: `case ${at}` } })),
+  };
 }
 
 test('results are compared case by case', (t) => {
@@ -95,7 +98,9 @@ const unelected = electionOf(0, { ...unwon, outcome: 'nobody' });
 function stressOf(...cells: readonly (readonly Election[])[]): Result {
   return resultOf(
     'stress',
-    cells.map((elections, at) => cellOf({ contention: at === 0 ? 'none' : 'burners:4x' }, elections, [runOf()])),
+    cells.map((elections, at) =>
+      cellOf({ contention: at === 0 ? 'none' : 'burners:4x' }, elections, [runOf()]),
+    ),
   );
 }
 
@@ -113,9 +118,10 @@ test('failing to elect a leader is a regression, however short the other electio
 
 test('only elections after a fault are compared, in the cases that have any', (t) => {
   const needless = [1, 2, 3].map((ms) => needlessOf('runQueue', { electedMs: ms }));
-  const [both, ...others] = compare(stressOf([], [...needless, ...struck]), stressOf(needless, struck)).filter(
-    ({ sampled }) => sampled === 'election',
-  );
+  const [both, ...others] = compare(
+    stressOf([], [...needless, ...struck]),
+    stressOf(needless, struck),
+  ).filter(({ sampled }) => sampled === 'election');
   t.deepEqual(others, []);
   t.deepEqual([both?.a.samples, both?.b.samples], [4, 4]);
   t.is(both?.figures[0]?.difference, 0);

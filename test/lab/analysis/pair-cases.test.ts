@@ -19,13 +19,20 @@ function sweepOf(...cases: CellOptions[]): Result {
 
 /** Removes what earlier releases did not record. */
 function asReleased(result: Result): Result {
-  return { ...result, cells: result.cells.map((each) => ({ ...each, cell: { ...each.cell, varied: undefined } })) };
+  return {
+    ...result,
+    cells: result.cells.map((each) => ({ ...each, cell: { ...each.cell, varied: undefined } })),
+  };
 }
 
-const timeouts = (...all: number[]): CellOptions[] => all.map((ms) => ({ cluster: { electionTimeoutMs: ms } }));
+const timeouts = (...all: number[]): CellOptions[] =>
+  all.map((ms) => ({ cluster: { electionTimeoutMs: ms } }));
 
 function positions(a: Result, b: Result): (number | null)[][] {
-  return pairCases(a, b).map(([first, second]) => [first && a.cells.indexOf(first), second && b.cells.indexOf(second)]);
+  return pairCases(a, b).map(([first, second]) => [
+    first && a.cells.indexOf(first),
+    second && b.cells.indexOf(second),
+  ]);
 }
 
 const swapped = [[0, 1], [1, 0]]; // prettier-ignore
@@ -42,7 +49,7 @@ test('cases in another order are paired by their options, also in results of ear
 });
 
 const named = (...all: [string, number][]): Result =>
-    sweepOf(...all.map(([name, electionTimeoutMs]) => ({ name, cluster: { electionTimeoutMs } })));
+  sweepOf(...all.map(([name, electionTimeoutMs]) => ({ name, cluster: { electionTimeoutMs } })));
 
 test('options outrank names, and names decide only where the options find no counterpart', (t) => {
   const a = named(['first', 50], ['second', 150]);
@@ -51,7 +58,9 @@ test('options outrank names, and names decide only where the options find no cou
 });
 
 test('an option that differs only between the results does not keep cases apart', (t) => {
-  const fixedHeartbeat = [300, 50].map((electionTimeoutMs) => ({ cluster: { electionTimeoutMs, heartbeatMs: 7, nodes: 3 } }));
+  const fixedHeartbeat = [300, 50].map((electionTimeoutMs) => ({
+    cluster: { electionTimeoutMs, heartbeatMs: 7, nodes: 3 },
+  }));
   t.deepEqual(positions(sweepOf(...timeouts(50, 300)), sweepOf(...fixedHeartbeat)), swapped);
   t.deepEqual(positions(sweepOf(...timeouts(150)), sweepOf(...timeouts(300))), [[0, 0]]);
 });
@@ -63,24 +72,31 @@ test('cases that differ only in their seeds are paired by seed, or else in order
   t.deepEqual(positions(seeds(1, 2), seeds(3, 4)), [[0, 0], [1, 1]]); // prettier-ignore
 });
 
-const sizes = (...all: number[]): Result => sweepOf(...all.map((nodes) => ({ name: `nodes ${nodes}`, cluster: { nodes } })));
+const sizes = (...all: number[]): Result =>
+  sweepOf(...all.map((nodes) => ({ name: `nodes ${nodes}`, cluster: { nodes } })));
 
 test('a case that one side lacks is named, and the others are still compared', (t) => {
   const { cells, problems } = compareCases([sizes(3, 5)], [sizes(5, 7)], 0);
   t.deepEqual(cells.map(({ a, b }) => [a.cell.name, b.cell.name]), [['nodes 5', 'nodes 5']]); // prettier-ignore
   t.deepEqual(
-    problems.map(({ text, fails }) => [text, fails]),
+    problems.map(({ text, type }) => [text, type]),
     [
-      ['The case "nodes 3" is missing from the second result.', true],
-      ['The case "nodes 7" is missing from the first result.', true],
+      ['The case "nodes 3" is missing from the second result.', 'unmeasured'],
+      ['The case "nodes 7" is missing from the first result.', 'unmeasured'],
     ],
   );
-  t.throws(() => compare(sizes(3, 5), sizes(5, 7)), { code: 'invalidOption', message: /"nodes 3".*"nodes 7"/u });
+  t.throws(() => compare(sizes(3, 5), sizes(5, 7)), {
+    code: 'invalidOption',
+    message: /"nodes 3".*"nodes 7"/u,
+  });
 });
 
 function stressWith(runs: readonly Partial<Run>[], changes: Partial<CellResult> = {}): Result {
   const control = cellOf({ contention: 'none' }, [], [runOf()]);
-  return resultOf('stress', [control, { ...cellOf({ contention: 'quota:50' }, [], runs.map(runOf)), ...changes }]);
+  return resultOf('stress', [
+    control,
+    { ...cellOf({ contention: 'quota:50' }, [], runs.map(runOf)), ...changes },
+  ]);
 }
 
 const skipped = { missing: { type: 'skipped', reason: 'no cgroup' } } as const;
@@ -88,13 +104,21 @@ const skipped = { missing: { type: 'skipped', reason: 'no cgroup' } } as const;
 for (const [what, flawed, text] of [
   ['skipped', stressWith([skipped]), /was skipped in the second result: no cgroup\.$/u],
   ['not measured', stressWith([]), /was not measured in the second result\.$/u],
-  ['partly failed', stressWith([{}, { missing: { type: 'failed', reason: 'killed' } }]), /had a run that failed/u],
-  ['failed', stressWith([{}], { failure: { code: 'storeFailed', message: 'Full.' } }), /failed in the second result: Full\.$/u],
+  [
+    'partly failed',
+    stressWith([{}, { missing: { type: 'failed', reason: 'killed' } }]),
+    /had a run that failed/u,
+  ],
+  [
+    'failed',
+    stressWith([{}], { failure: { code: 'storeFailed', message: 'Full.' } }),
+    /failed in the second result: Full\.$/u,
+  ],
   ['unsafe', stressWith([{ violations: 1 }]), /had a safety violation/u],
 ] as const) {
   test(`a comparison does not pass if a case is ${what} on one side`, (t) => {
     const [problem, ...others] = compareCases([stressWith([{}])], [flawed], 0).problems;
-    t.like(problem, { name: 'quota:50', fails: true });
+    t.like(problem, { name: 'quota:50', type: 'unmeasured' });
     t.regex(problem?.text ?? '', text);
     t.deepEqual(others, []);
     t.throws(() => compare(flawed, stressWith([{}])), { message: /"quota:50".* in the first result/u });
@@ -103,7 +127,31 @@ for (const [what, flawed, text] of [
 
 test('a case that both sides skipped is named, and does not fail the comparison', (t) => {
   t.like(compareCases([stressWith([skipped])], [stressWith([skipped])], 0), {
-    problems: [{ name: 'quota:50', fails: false }],
+    problems: [{ name: 'quota:50', type: 'note' }],
     cells: { length: 1 },
   });
+});
+
+const typesOf = (a: readonly Result[], b: readonly Result[], maxRegression = 0): string[] =>
+  compareCases(a, b, maxRegression).problems.map(({ type }) => type);
+
+test('a result that ended early, or whose contention had no effect, does not pass but can be compared', (t) => {
+  const [sound, idle] = [stressWith([{}]), stressWith([{ exerted: false }])];
+  t.deepEqual(typesOf([sound], [idle]), ['weak']);
+  t.deepEqual(typesOf([idle], [idle]), []);
+  t.deepEqual(typesOf([sound, sound], [sound, { ...sound, complete: false }]), ['weak']);
+  t.notThrows(() => compare(sound, { ...idle, complete: false }));
+});
+
+const twice = (ms: number): Result[] => [sweepOf(...timeouts(ms)), sweepOf(...timeouts(ms))];
+
+test('too few samples do not hide a figure that looks more than twice as bad', (t) => {
+  t.deepEqual(typesOf(twice(150), twice(1500)), ['weak']);
+  t.deepEqual([...typesOf(twice(150), twice(200)), ...typesOf(twice(1500), twice(150))], []);
+  t.deepEqual(typesOf(twice(150), twice(400), 3), []);
+  t.deepEqual(typesOf([stressWith([{}])], [stressWith([{ withoutLeaderMs: 750 }])]), ['weak']);
+});
+
+test('clients on one side only are named', (t) => {
+  t.deepEqual(typesOf([sweepOf({ clients: 2 })], [sweepOf({})]), ['note']);
 });

@@ -112,7 +112,7 @@ test('control codes in names are escaped, and unknown keys are dropped or reject
 test('conditions of a file are shown as plain text, whatever their names and values are', (t) => {
   const odd = { fault: null, engine: { '\u001b[2J': 'a\nWorse', ms: { toString: 1 } }, constructor: 1 };
   const read = parseResult(changed({ cell: { ...cell?.cell, ...odd } }, {}), 'a.json');
-  const shown = setupDifferences(read, result).flatMap(Object.values).join();
+  const shown = setupDifferences([read], [result]).flatMap(Object.values).join();
   t.regex(shown, /␛\[2J a␊Worse/u);
   t.notRegex(shown, /\p{Cc}|native code/u);
 });

@@ -1,9 +1,13 @@
 import test from 'ava';
 import { nextHeartbeatPhase } from '../../../src/lab/faults/heartbeat-phase.js';
 import { differenceOf, differenceOfPairs, differenceOfRates } from '../../../src/lab/result/difference.js';
-import { kolmogorovSmirnov, kolmogorovSmirnovP,  median,
+import {
+  kolmogorovSmirnov,
+  kolmogorovSmirnovP,
+  median,
   studentQuantile,
- summarize } from '../../../src/lab/result/statistics.js';
+  summarize,
+} from '../../../src/lab/result/statistics.js';
 import { createRandom, drawBetween } from '../../../src/raft/random.js';
 
 test('percentiles are nearest-rank: always a sample, the lower middle one of an even count', (t) => {
@@ -123,7 +127,8 @@ function alarms(compared: () => { readonly interval: readonly number[] | null })
   return Array.from({ length: 400 }, () => (compared().interval?.[0] ?? 0) > 0).filter(Boolean).length;
 }
 
-const withRareSlow = (count: number): number[] => draw(count).map((ms) => ms / 4 + (uniform() < 0.02 ? 200 : 0));
+const withRareSlow = (count: number): number[] =>
+  draw(count).map((ms) => ms / 4 + (uniform() < 0.02 ? 200 : 0));
 
 test('a short run that misses a rare slow election does not make a long run look slower', (t) => {
   const count = alarms(() => differenceOf(withRareSlow(40), withRareSlow(1000), 'mean', 0.95));
@@ -145,7 +150,13 @@ const constant = (length: number): number[] => Array.from({ length }, () => 0.1)
 
 test('rounding errors in the mean of a constant are no difference', (t) => {
   t.is(differenceOf(constant(3), constant(1000), 'mean', 0.99).difference, 0);
-  t.is(differenceOfPairs([1, 2, 3].map((a) => ({ a, b: a + 1e-15 })), 0.99).difference, 0);
+  t.is(
+    differenceOfPairs(
+      [1, 2, 3].map((a) => ({ a, b: a + 1e-15 })),
+      0.99,
+    ).difference,
+    0,
+  );
 });
 
 test('the interval of a difference of means is Student’s', (t) => {

@@ -179,6 +179,15 @@ test('the options of a case tell why it has no leader', (t) => {
     t.is(whyNoLeader(resolveCell(options)), null);
 });
 
+test('a link delay is refused if no region has a link of its own', (t) => {
+  const options = { regions: { a: 1, b: 1, c: 1 }, regionDelay: 10, linkDelay: fixedDelay(50) };
+  t.like(
+    t.throws(() => resolveCell(options)),
+    { details: { option: 'linkDelay' } },
+  );
+  t.notThrows(() => resolveCell({ ...options, regions: { a: 2, b: 1 } }));
+});
+
 test('a hopeless simulation is given up early, with the reason', async (t) => {
   const slow = { elections: 10_000, linkDelay: fixedDelay(4000) };
   const cluster = { nodes: 3, electionTimeoutMs: 3000, retryJitterMs: 3000 };
