@@ -25,6 +25,8 @@ export interface CommandSpec extends HelpSpec {
    * values.
    */
   readonly takesLists?: true;
+  /** The text flags whose values are joined with commas if they are repeated. Of any other, the last value counts. */
+  readonly cumulative?: readonly string[];
   /**
    * Runs the command. The options are not yet validated and have the shape of the script API, with one object
    * per combination of list values.
@@ -71,7 +73,7 @@ function addCommand(program: Command, spec: CommandSpec): void {
           excess.join(' '),
           usage.includes('<')
             ? `to be called as \`electorate ${usage}\``
-            : 'to be followed only by flags (separate list values with commas: --fault crash,hang)',
+            : 'to be followed only by flags (separate list values with commas and no spaces, as in --nodes 3,5, and quote a value with spaces)',
         );
       const typed = takesLists === true ? combinationsOf(command.opts()) : [command.opts()];
       const [options = {}, ...others] = typed.map((flags) => typedOptions(table, flags));
@@ -85,7 +87,7 @@ function addCommand(program: Command, spec: CommandSpec): void {
 /** Returns the command-line flag for an option, or null if the option is only available to scripts. */
 function flagOf(
   { spec, defaultText }: OptionLine,
-  { takesLists, defaultTexts = {} }: CommandSpec,
+  { takesLists, defaultTexts = {}, cumulative = [] }: CommandSpec,
 ): Option | null {
   const { flag, about, type } = spec;
   if (flag === undefined) return null;
@@ -101,8 +103,12 @@ function flagOf(
     type !== 'path' &&
     type !== 'text';
   return new Option(flag, `${about} (default: ${defaultTexts[long] ?? defaultText})`).argParser(
-    (text: string) =>
-      isList(text) ? new ValueList(text.split(',').map((word) => parse(word.trim()))) : parse(text),
+    (text: string, earlier: unknown) => {
+      if (earlier !== undefined && cumulative.includes(long)) return `${earlier},${text}`;
+      if (earlier !== undefined)
+        process.stderr.write(`warning: ${long} is given more than once, and only the last value counts\n`);
+      return isList(text) ? new ValueList(text.split(',').map((word) => parse(word.trim()))) : parse(text);
+    },
   );
 }
 

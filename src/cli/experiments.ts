@@ -201,6 +201,7 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
     return {
       ...experiment,
       usage: name,
+      cumulative: ['--fail-above'],
       options: { ...table, ...('cluster' in table ? clusterTable : {}), ...outputTable },
       defaultTexts: {
         '--exit-notice': 'off',

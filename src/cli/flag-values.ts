@@ -101,7 +101,8 @@ function refuseNumber(flag: string, text: string): never {
       `to be one number (for this range, write ${flags}; the Raft paper's rules are --profile vanilla)`,
     );
   }
-  if (range !== null) refuseOption(flag, text, 'to be a number and not a range');
+  if (range !== null)
+    refuseOption(flag, text, 'to be a number and not a range (bench and stress take a list, such as 3,5,7)');
   const units = Object.keys(unitsOf[placeholderOf(flag)] ?? {}).join(', ');
   const rule = units === '' ? 'to be a number' : `to be a number with an optional unit (${units})`;
   return refuseOption(flag, text, /\d,\d/u.test(text) ? 'to be a number without a comma' : rule);

@@ -58,6 +58,7 @@ export async function runAndReport(
     refuseOption('page', true, 'to be omitted in a simulation (use `electorate up --page` to watch one)');
   if (flags['page'] === true && 'system' in flags) refuseOption('page', true, 'to be omitted with `system`');
   const screen = reserveStreams(json, file, csv);
+  // This precedes the validation, so that it explains an error about `0,5` that was meant as one number.
   if (combinations.length > 1)
     process.stderr.write(
       `Running ${combinations.length} ${name === 'stress' ? 'settings' : 'cases'}: ${listOf(combinations)}\n`,
@@ -74,7 +75,10 @@ export async function runAndReport(
     onElection: (election, { share, cell }, soFar) => {
       // The elections of a contention run arrive before the run that they belong to.
       if (cell.contention === null) void resultFile?.savePartial(soFar, false);
-      progress.update(share, () => describeElection(election));
+      progress.update(
+        share,
+        () => `${combinations.length > 1 ? `${cell.name}: ` : ''}${describeElection(election)}`,
+      );
     },
     onResult: (soFar, { cell }) => resultFile?.savePartial(soFar, cell.engine !== 'simulation'),
   })

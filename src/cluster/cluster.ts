@@ -23,7 +23,7 @@ import { asLogIndex, asNodeId, type NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
-import { explainingAbort } from './client/aborted-call.js';
+import { explainingAbort, warnOfTimeout } from './client/aborted-call.js';
 import { Conditions } from './client/conditions.js';
 import { overloadWarning } from './client/overload-warning.js';
 import { makeTemporaryDataDir, openDataDir, removeTemporary, type DataDir } from './data-dir/data-dir.js';
@@ -389,18 +389,19 @@ export class Cluster<M = undefined> implements AsyncDisposable {
    * const next = await cluster.waitForLeader({ afterTerm: leader.term, signal: AbortSignal.timeout(5000) });
    * ```
    */
-  async waitForLeader({
-    signal,
-    afterTerm = 0,
-  }: CallOptions & {
-    /**
-     * Waits for a leader whose term is higher than this one.
-     *
-     * @default 0
-     */
-    readonly afterTerm?: number;
-  } = {}): Promise<Leader> {
+  async waitForLeader(
+    options: CallOptions & {
+      /**
+       * Waits for a leader whose term is higher than this one.
+       *
+       * @default 0
+       */
+      readonly afterTerm?: number;
+    } = {},
+  ): Promise<Leader> {
     this.#nodes.checkRunning();
+    warnOfTimeout(options);
+    const { signal, afterTerm = 0 } = options;
     checkValue('afterTerm', { type: 'count', min: 0 }, afterTerm);
     const what = `No leader${afterTerm === 0 ? '' : ` of a term after ${afterTerm}`} was found in time.`;
     return await this.#diagnosed(this.#nodes.wait({ signal, afterTerm }), signal, what);

@@ -72,7 +72,8 @@ function verdictOf(
       : load === null
         ? 'on this machine'
         : `under ${load}`;
-  const tried = `Tested ${where} with ${counted(count, 'election')}`;
+  const pace = load === null ? '' : ' (a slow restart lowers the number of crashes under load)';
+  const tried = `Tested ${where} with ${counted(count, 'election')}${count < minElectionsToValidate ? pace : ''}`;
   if (holds && count >= minElectionsToValidate)
     return say(
       `${tried}: the prediction held, within ${percent(Math.max(0.001, Math.abs(meanError)))}.`,
@@ -160,7 +161,10 @@ function reasonsOf(advice: NonNullable<Result['advice']>, cells: Result['cells']
     ],
     [
       'election timeout',
-      `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write) and the stalls` +
+      `at least ${inMs(leastTimeoutMs)}, to cover 10 × (round trip + disk write)${stalls === null ? ' and the stalls' : ''}` +
+        (stalls !== null && electionTimeoutMs > 1.01 * leastTimeoutMs
+          ? `; raised to ${inMs(electionTimeoutMs)} for the longer stalls that the measured ones predict`
+          : '') +
         (falsePerHour === null
           ? ''
           : `; expect ${counted(Number(falsePerHour.toPrecision(2)), 'false election')} per hour`),

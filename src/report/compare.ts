@@ -145,7 +145,7 @@ function cellBlocks({ a, b, sampled, turns, figures, distanceP, undisturbed }: C
       type: 'table',
       head: [isOfRuns ? '' : 'ms', 'first', 'second', 'difference', 'verdict'],
       rows: figures
-        .filter((figure, at) => at === 0 || figure.a !== 0 || figure.b !== 0)
+        .filter((figure, at) => at === 0 || !isEmptyRow(figure))
         .map((figure) => rowOf(figure, isOfRuns)),
       note: [
         `${isOfRuns ? 'Means of ' : ''}${counted(a.samples, sampled)} vs. ${b.samples.toLocaleString('en')}${turns === 1 ? '' : `, in ${turns} alternating rounds`}.`,
@@ -158,6 +158,11 @@ function cellBlocks({ a, b, sampled, turns, figures, distanceP, undisturbed }: C
     },
     ...(a.disturbed + b.disturbed === 0 ? [] : [say(describeStallEffect(a, b, undisturbed))]),
   ];
+}
+
+/** A row says nothing if it is 0 on both sides, or if it does not decide and is the same constant on both. */
+function isEmptyRow({ a, b, decides, interval }: ComparedFigure): boolean {
+  return (a === 0 && b === 0) || (!decides && interval?.every((bound) => Math.abs(bound) < 1e-9) === true);
 }
 
 /** Reports how much of the difference remains after excluding the elections affected by a machine stall. */

@@ -10,7 +10,7 @@ import { listed } from '../text/format.js';
 import { raisedNiceness, type Machine } from '../lab/result/machine.js';
 import type { Cell } from '../lab/result/cell.js';
 import type { CellResult, Result } from '../lab/result/result.js';
-import { say, type Block } from './blocks.js';
+import { onPage, say, type Block } from './blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine, withheldCpuWarnings } from './machine.js';
 import { describeNetwork } from './network.js';
@@ -29,7 +29,9 @@ export const busyShare = 0.2;
 /** Returns a warning that says how far an interrupted experiment got, or nothing for a complete one. */
 export function endedEarly({ complete, cells }: Result): Block[] {
   if (complete) return [];
-  const held = cells.filter(({ cell }) => cell.runs === null).flatMap(({ elections }) => elections);
+  const held = cells
+    .filter(({ cell }) => cell.runs === null)
+    .flatMap(({ elections }) => elections.filter(isFaultInduced));
   const ran = cells.flatMap(({ runs, throughput }) => [...runs, ...throughput]);
   const found = [
     ...(held.length === 0 ? [] : [counted(held.length, 'election')]),
@@ -186,6 +188,7 @@ export function conditions({ machine, cells, version }: Result): Block[] {
     (fact) => fact[1] !== '' && others.every((facts) => facts.some((each) => each.join() === fact.join())),
   );
   return [
+    ...onPage({ type: 'heading', text: 'Setup' }),
     ...describeExternalMethod(cells),
     ...coarseTimers(machine),
     say(`${settingOf(cells, machine)}${where}`, 'quiet'),

@@ -13,6 +13,8 @@ interface Entry {
 /** The fewest samples per case that can show a difference. */
 const minSamples = 3;
 const maxNames = 3;
+/** Medians that are further apart than this factor are no tie, even if their samples are too few to show it. */
+const maxTieRatio = 1.1;
 
 /**
  * Ranks at least two cases by their median.
@@ -31,14 +33,15 @@ export function describeRanking(
     .toSorted((a, b) => (better === 'lower' ? a.median - b.median : b.median - a.median));
   type Ranked = (typeof sorted)[number];
   const [best, worst] = [sorted[0], sorted.at(-1)] as [Ranked, Ranked];
-  const range = `${label} ${[...new Set([format(best.median), format(worst.median)])].join(' to ')}`;
-  if (entries.some(({ samples }) => samples.length < minSamples))
-    return `${range}, from too few samples to rank the ${entries.length} cases`;
+  const range = `${label} ${[...new Set([best.median, worst.median].toSorted((a, b) => a - b).map(format))].join(' to ')}`;
+  const unranked = `${range}, from too few samples to rank the ${entries.length} cases`;
+  if (entries.some(({ samples }) => samples.length < minSamples)) return unranked;
   // The best of many equal cases would otherwise often differ from the worst by chance.
   const level = 1 - (1 - comparisonLevel) / (entries.length - 1);
   const isTie = (a: Ranked, b: Ranked): boolean =>
     format(a.median) === format(b.median) || !differ(a, b, level);
   const first = sorted.filter((entry) => isTie(best, entry));
+  if (first.includes(worst) && areFarApart(best, worst)) return unranked;
   if (first.includes(worst))
     return `${range}, a tie of ${entries.length === 2 ? 'both' : `all ${entries.length}`} cases`;
   const last = sorted.filter((entry) => !first.includes(entry) && isTie(entry, worst));
@@ -46,25 +49,31 @@ export function describeRanking(
 }
 
 /**
- * Medians need more samples than means to show a difference, so the means decide where the medians cannot. The cases of
+ * Medians need more samples than means to show a difference, so the geometric means decide where the medians cannot. The cases of
  * a sweep are interleaved, so the drift of the machine does not widen the interval.
  */
 function differ({ samples: a }: Entry, { samples: b }: Entry, level: number): boolean {
   const { difference, interval } = differenceOf(a, b, 0.5, level);
   if (interval === null && !Number.isFinite(difference)) return true;
-  const [from, to] = interval ?? differenceOf(a, b, 'mean', level).interval ?? [0, 0];
+  const [from, to] = interval ??
+    differenceOf(a.map(Math.log), b.map(Math.log), 'mean', level).interval ?? [0, 0];
   return from > 0 || to < 0;
 }
 
+function areFarApart(a: { readonly median: number }, b: typeof a): boolean {
+  return Math.max(a.median, b.median) > maxTieRatio * Math.min(a.median, b.median);
+}
+
 /** Lists a few names in the order of the sweep. Of more, it gives the count and the options that they share. */
-function namesOf(tied: readonly Entry[], all: readonly Entry[]): string {
+function namesOf(tied: readonly (Entry & { readonly median: number })[], all: readonly Entry[]): string {
   const names = all.flatMap(({ name, samples }) =>
     tied.some((each) => each.samples === samples) ? name : [],
   );
   if (names.length === 1) return names.join();
+  const word = tied.some((a) => tied.some((b) => areFarApart(a, b))) ? 'one' : 'tie';
   if (names.length <= maxNames)
-    return `tie of ${names.some((name) => name.includes(',')) ? names.join('; ') : listed(names)}`;
+    return `${word} of ${names.some((name) => name.includes(',')) ? names.join('; ') : listed(names)}`;
   const [parts = [], ...others] = names.map((name) => name.split(', '));
   const common = parts.filter((part) => others.every((each) => each.includes(part)));
-  return `tie of ${names.length} cases${common.length === 0 ? '' : ` with ${listed(common)}`}`;
+  return `${word} of ${names.length} cases${common.length === 0 ? '' : ` with ${listed(common)}`}`;
 }

@@ -1,7 +1,7 @@
 /** Judges the cases of a stress test: whether the cluster held, broke, or was not put to the test. */
 import type { Election } from '../lab/result/election.js';
 import type { CellResult } from '../lab/result/result.js';
-import type { Run } from '../lab/result/run.js';
+import { testsContention, type Run } from '../lab/result/run.js';
 import { outcomeWords } from './words.js';
 
 /** One benchmark case with its completed runs. */
@@ -41,9 +41,7 @@ function verdictOf(
   if (summary.falseElections + summary.unelected > 0 || runs.some(({ violations }) => violations > 0))
     return 'broke';
   if (failure !== undefined || runs.length < Math.max(all.length, cell.runs ?? 1)) return 'unmeasured';
-  return (cell.contention ?? 'none') === 'none' || runs.every(({ exerted }) => exerted)
-    ? 'held'
-    : 'ineffective';
+  return runs.every((run) => testsContention(cell.contention, run)) ? 'held' : 'ineffective';
 }
 
 /** Orders false elections from the worst: leader changes first, then by how long the cause lasted. */
@@ -69,7 +67,6 @@ export function describeProof(minutes: number): string {
   const isLong = minutes >= 180;
   const bound =
     minutes > 3 ? `${formatRate(180 / minutes)} per hour` : `${formatRate(3 / minutes)} per minute`;
-  const longer =
-    ' To show fewer than one per hour, a case must run for 3 hours (`--duration 3600000 --runs 3`).';
+  const longer = ' To show fewer than one per hour, a case must run for 3 hours (`--duration 1h --runs 3`).';
   return `No false election in ${length} shows${isLong ? '' : ' only'} that the rate is below ${bound}, with 95 % confidence.${isLong ? '' : longer}`;
 }

@@ -5,7 +5,7 @@
 import { listed } from '../text/format.js';
 import type { Block } from './blocks.js';
 import { formatRate, worstFirst, type Contended } from './stress-cases.js';
-import { counted } from './words.js';
+import { counted, optionWords } from './words.js';
 
 type Value = string | number | boolean | null;
 
@@ -41,9 +41,10 @@ export function gridOf(cases: readonly Contended[]): Grid | null {
       new Set(cases.map((each) => `${valueOf(each, option)} ${valueOf(each, other)}`)).size > values.length,
   );
   const labelOf = (each: Contended): string =>
-    [each.contention, ...others.map((other) => `${wordsFor(other)} ${textOf(valueOf(each, other))}`)].join(
-      ', ',
-    );
+    [
+      each.contention,
+      ...others.map((other) => `${optionWords(other).words} ${textOf(valueOf(each, other))}`),
+    ].join(', ');
   const rows = [...new Map(cases.map((each) => [labelOf(each), each.contention]))].map(
     ([label, contention]) => {
       const own = cases.filter((each) => labelOf(each) === label);
@@ -70,14 +71,6 @@ function numbersFirst(a: Value, b: Value): number {
   return Number(typeof b === 'number') - Number(typeof a === 'number');
 }
 
-/** Turns `electionTimeoutMs` into `election timeout`. */
-export function wordsFor(option: string): string {
-  return option
-    .replace(/Ms$/u, '')
-    .replaceAll(/\.|(?=[A-Z])/gu, ' ')
-    .toLowerCase();
-}
-
 function textOf(value: Value): string {
   return typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value ?? 'none');
 }
@@ -100,7 +93,7 @@ export function gridChart({ option, values, rows }: Grid): Block {
     type: 'grid',
     title: 'False elections per minute',
     note: notes.join(' '),
-    x: `${wordsFor(option)}${option.endsWith('Ms') ? ' in ms' : ''}`,
+    x: `${optionWords(option).words}${option.endsWith('Ms') ? ' in ms' : ''}`,
     y: 'Contention',
     columns: values.map(textOf),
     rows: rows.map(({ label, cases }) => ({ label, tiles: cases.map(tileOf) })),
@@ -117,7 +110,9 @@ function tileOf(
   if (verdict === 'ineffective')
     return { value: null, text: '0*', about: `${name}: the load did not take effect` };
   if (verdict === 'broke' && falseElections === 0)
-    return { value: null, text: 'unsafe', about: `${name}: two leaders in one term` };
+    return of.summary.unelected > 0
+      ? { value: null, text: 'no leader', about: `${name}: no leader was elected after a fault` }
+      : { value: null, text: 'unsafe', about: `${name}: two leaders in one term` };
   const value = falseElections === 0 ? 0 : falseElections / minutes;
   const about = `${name}: ${counted(falseElections, 'false election')} in ${formatRate(60 * minutes)} s`;
   return { value, text: formatRate(value), about, election: suspicions.toSorted(worstFirst)[0] };
@@ -175,7 +170,7 @@ export function smallestTimeouts(
       type: 'table',
       head: ['Contention', 'smallest election timeout that held'],
       rows: findings.map((finding) => [finding.row.label, answerOf(finding)]),
-      note: 'A timeout held if its load took effect and there was no false election, with it and with every larger fixed timeout.',
+      note: 'A timeout held if its load took effect and there was neither a false election nor a fault without a leader, with it and with every larger fixed timeout.',
     },
   };
 }
@@ -215,9 +210,10 @@ function placeOf({ label, contention }: Row): string {
   return contention === 'none' ? label.replace('none', 'without contention') : `under ${label}`;
 }
 
-function sentenceOf({ row, heldMs, quietMs, largestMs, last }: Finding): string {
+function sentenceOf({ row, heldMs, quietMs, smallestMs, largestMs, last }: Finding): string {
   const where = placeOf(row);
-  if (heldMs !== null) return `The smallest election timeout that held ${where} is ${heldMs} ms.`;
+  if (heldMs !== null)
+    return `The smallest election timeout that held ${where} is ${heldMs} ms${heldMs === smallestMs ? ', the smallest tested' : ''}.`;
   if (last === 'broke') return `No election timeout up to ${largestMs} ms held ${where}.`;
   if (last === 'unmeasured') return `No election timeout is confirmed ${where}, because runs are missing.`;
   return `No false elections ${where} from ${quietMs} ms up, but ${lackOfEffect(row)}, so no timeout is confirmed.`;

@@ -11,9 +11,9 @@ import { onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './conditions.js';
 import { cellCurves, timesTable } from './shared.js';
 import { describeProof, judge, worstFirst, type Contended } from './stress-cases.js';
-import { gridChart, gridOf, shortNameOf, smallestTimeouts, wordsFor, type Grid } from './stress-grid.js';
+import { gridChart, gridOf, shortNameOf, smallestTimeouts, type Grid } from './stress-grid.js';
 import { runBlocks } from './stress-runs.js';
-import { causeWords, counted, digits, outcomeWords, percent } from './words.js';
+import { causeWords, counted, digits, optionWords, outcomeWords, percent } from './words.js';
 
 /** The number of false elections that the report explains in words. */
 const maxExplained = 3;
@@ -215,7 +215,7 @@ function eventsTable(cells: readonly Contended[], grid: Grid | null): Block[] {
     {
       type: 'table',
       head: [
-        grid === null ? 'Contention' : `Contention, ${wordsFor(grid.option)}`,
+        grid === null ? 'Contention' : `Contention, ${optionWords(grid.option).words}`,
         ...shown.map(({ head }) => head),
       ],
       rows: cells.map((each) => [
@@ -308,7 +308,7 @@ function worstTable(cells: readonly Contended[]): Block[] {
   return [
     {
       type: 'table',
-      head: ['Worst cases', 'what happened'],
+      head: ['Worst', 'what happened'],
       rows: worst.map(({ name, of, election }) => [
         `Election ${of.elections.indexOf(election) + 1}`,
         `${name}: ${explain(election, of).sentence}`,

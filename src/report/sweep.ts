@@ -82,7 +82,21 @@ function headline(cells: readonly CellResult[]): string {
     name: each.cell.name,
     samples: latenciesOf(each),
   }));
-  return `Election latency: ${describeRanking(entries, 'lower', latencyInMs, 'p50')}.${nobody}`;
+  return `Election latency: ${describeRanking(entries, 'lower', latencyInMs, 'p50')}.${describeTail(elected)}${nobody}`;
+}
+
+/** Message loss and split votes lengthen the tail long before they move the median. */
+const notableTailRatio = 2;
+
+/** Names the case with the longest tail, if the medians do not already tell that story. */
+function describeTail(cells: readonly CellResult[]): string {
+  const summaries = cells.flatMap((each) => {
+    const summary = latencySummary(each);
+    return summary === null || summary.count < minSamplesForP99 ? [] : [{ ...summary, name: each.cell.name }];
+  });
+  const [longest] = summaries.toSorted((a, b) => b.p99 - a.p99);
+  if (longest === undefined || longest.p99 <= notableTailRatio * longest.p50) return '';
+  return ` The p99 reaches ${latencyInMs(longest.p99)} (${longest.name}).`;
 }
 
 /** Charts the election latency and, with clients, the write outage against each swept number. */

@@ -25,7 +25,16 @@ export function throughputReport(result: Result): Report {
       ...throughputTrends(cells),
       {
         type: 'table',
-        head: ['', 'writes/s', 'p50', 'p99', ...(hasLost ? ['write outage'] : []), 'reads/s', 'p50', 'p99'],
+        head: [
+          '',
+          'writes/s',
+          'write p50',
+          'write p99',
+          ...(hasLost ? ['write outage'] : []),
+          'reads/s',
+          'read p50',
+          'read p99',
+        ],
         rows: cells.map(({ cell, summary: { writes, reads } }) => [
           nameOf({ cell }),
           ...figuresOf(writes),

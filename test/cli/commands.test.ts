@@ -95,6 +95,9 @@ test.serial(
     t.is(above.code, 1, above.stderr);
     t.regex(above.stdout, /exceeds the limit of 100 ms \(election timeout 150\)\.\n$/u);
     t.is((await electorate([...sweep, '200ms'])).code, 0);
+    const repeated = await electorate([...sweep, 'p50=1ms', '--fail-above', 'p99=1s', '--seed', '2']);
+    t.is(repeated.code, 1, 'a second limit does not replace the first');
+    t.regex(repeated.stderr, /^warning: --seed is given more than once/u);
     const writes = await electorate(['bench', '--writes', '--fail-above', '200']);
     t.regex(writes.stderr, /^error: Expected `--fail-above <limits>` to be omitted with `--writes`/u);
   },

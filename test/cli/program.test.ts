@@ -107,7 +107,7 @@ for (const [line, message] of [
   ],
   [
     'bench --fault crash hang',
-    "Expected `bench` to be followed only by flags (separate list values with commas: --fault crash,hang), got 'hang'",
+    "Expected `bench` to be followed only by flags (separate list values with commas and no spaces, as in --nodes 3,5, and quote a value with spaces), got 'hang'",
   ],
   [
     'bench --election-timeout 150,slow',

@@ -121,7 +121,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
     'Nothing was measured.',
     'Throughput: 100 writes/s, 200 reads/s. Write latency: p50 640 ms.',
     'Throughput: best median 220 writes/s (clients 8), worst median 110 writes/s (clients 1).',
-    'Throughput: best median 440 writes/s (tie of clients 64 and clients 512), worst median 110 writes/s (clients 1).',
+    'Throughput: best median 440 writes/s (one of clients 64 and clients 512), worst median 110 writes/s (clients 1).',
   ],
   stress: [
     'Nothing was measured.',

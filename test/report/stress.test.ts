@@ -175,27 +175,27 @@ test('columns that hold only zeros are left out, except the false elections', (t
   t.deepEqual(table?.head, ['Contention', 'false elections', 'max gap, % of timeout']);
 });
 
-/** Reports the timeouts 25, 50, 100 and 200 ms, given in reverse, under quota:50. A space is a case without data. */
-function sweepOf(letters: string, changes: Partial<Result> = {}): Report {
+/** Reports the timeouts 25, 50, 100 and 200 ms, given in reverse, under a load. A space is a case without data. */
+function sweepOf(letters: string, changes: Partial<Result> = {}, contention = 'disk:20'): Report {
   const cells = [25, 50, 100, 200].flatMap((electionTimeoutMs, at) => [
     caseOf('none', 'h', { electionTimeoutMs }),
-    caseOf('quota:50', letters[at] ?? '', { electionTimeoutMs }),
+    caseOf(contention, letters[at] ?? '', { electionTimeoutMs }),
   ]);
   return reportOf(resultOf('stress', cells.toReversed(), changes));
 }
 
 test('a timeout held only if it and all larger ones ran under their load without a false election', (t) => {
   for (const [letters, expected] of [
-    ['hhhh', /held under quota:50 is 25 ms/u],
-    ['bbhh', /held under quota:50 is 100 ms/u],
-    ['hbhh', /held under quota:50 is 100 ms/u],
-    ['hhsh', /held under quota:50 is 200 ms/u],
-    ['hfhh', /held under quota:50 is 100 ms/u],
-    ['ihhh', /held under quota:50 is 50 ms/u],
-    ['hhhb', /^No election timeout up to 200 ms held under quota:50/u],
-    ['ssss', /^No election timeout is confirmed under quota:50/u],
-    ['iiii', /^No false elections under quota:50 from 25 ms up, but the load never took effect/u],
-    ['bhii', /^No false elections under quota:50 from 50 ms up, but .* no timeout is confirmed/u],
+    ['hhhh', /held under disk:20 is 25 ms/u],
+    ['bbhh', /held under disk:20 is 100 ms/u],
+    ['hbhh', /held under disk:20 is 100 ms/u],
+    ['hhsh', /held under disk:20 is 200 ms/u],
+    ['hfhh', /held under disk:20 is 100 ms/u],
+    ['ihhh', /held under disk:20 is 50 ms/u],
+    ['hhhb', /^No election timeout up to 200 ms held under disk:20/u],
+    ['ssss', /^No election timeout is confirmed under disk:20/u],
+    ['iiii', /^No false elections under disk:20 from 25 ms up, but the load never took effect/u],
+    ['bhii', /^No false elections under disk:20 from 50 ms up, but .* no timeout is confirmed/u],
   ] as const)
     t.regex(headlineOf(sweepOf(letters)), expected, letters);
   t.regex(headlineOf(sweepOf('bhh ', { complete: false })), /^No election timeout is confirmed/u);
@@ -205,13 +205,18 @@ test('the grid has false elections per minute by timeout, and marks what was not
   const report = sweepOf('bhis');
   const [grid] = blocksOf(report, 'grid');
   t.deepEqual(grid?.columns, ['25', '50', '100', '200']);
-  const tiles = grid?.rows.find(({ label }) => label === 'quota:50')?.tiles ?? [];
+  const tiles = grid?.rows.find(({ label }) => label === 'disk:20')?.tiles ?? [];
   t.deepEqual(tiles.map(({ value, text }) => [value, text]), [[3, '3'], [0, '0'], [null, '0*'], [null, '–']]); // prettier-ignore
   const text = renderText(report);
-  t.regex(text, /^quota:50 +3 +0 +0\* +–$/mu);
+  t.regex(text, /^disk:20 +3 +0 +0\* +–$/mu);
   t.true(text.split('\n').every(({ length }) => length <= 80));
   t.regex(text.replaceAll('\n', ' '), /in 20 s shows only that the rate is below 9 per minute.*3 hours/u);
-  t.regex(text.replaceAll('\n', ' '), /--contention quota:50\+burners:2/u);
+});
+
+test('a timeout holds under a quota that the cluster never used up, and the report says so', (t) => {
+  const report = sweepOf('bhii', {}, 'quota:50');
+  t.regex(headlineOf(report), /held under quota:50 is 50 ms/u);
+  t.regex(renderText(report, { columns: 1000 }), /in 2 of 4 runs.*--contention quota:50\+burners:2/u);
 });
 
 function gridFor(variants: readonly Record<string, string | number>[]): string[][] {

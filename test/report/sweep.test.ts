@@ -39,6 +39,16 @@ test('cases that the data cannot tell apart are called a tie', (t) => {
   t.regex(textOf(faults(100, 200, 201)), /best p50 100 ms \(a\), worst p50 201 ms \(tie of b and c\)/u);
   const many = [1, 2, 3, 4].map((at) => [{ name: `nodes ${at}, fault hang` }, around(100)] as const);
   t.regex(textOf(sweepOf(...many, [{ name: 'e' }, around(200)])), /\(tie of 4 cases with fault hang\)/u);
+  const noisy = [
+    [100, 400, 900],
+    [300, 500, 1500],
+  ].map((all, at) => [{ name: `${at}` }, all.map((ms) => electionOf(ms))] as const);
+  t.regex(textOf(sweepOf(...noisy)), /400 ms to 500 ms, from too few samples to rank/u);
+  const tailed = sweepOf(
+    [{ name: 'a' }, around(137, 300)],
+    [{ name: 'b' }, [...around(137, 290), ...around(700, 10)]],
+  );
+  t.regex(textOf(tailed), /a tie of both cases\. The p99 reaches 700 ms \(b\)/u);
   const few = sweepOf([{ name: 'a' }, around(100, 2)], [{ name: 'b' }, around(200, 2)]);
   t.regex(textOf(few), /too few samples to rank/u);
   const rates = [1000, 1010].map((rate, at) =>
@@ -250,8 +260,10 @@ test('a stress test is limited in false elections and client wait, and a skipped
     false,
     'The limits are not met, because the case "quota:50" was skipped.',
   ]);
-  const idle = cellOf({ contention: 'quota:50' }, [], [runOf({ exerted: false })]);
+  const idle = cellOf({ contention: 'burners:1' }, [], [runOf({ exerted: false })]);
   t.false(verdictOf({ ...stressed, cells: [idle] }, 'false-elections=0')[0]);
+  const unused = cellOf({ contention: 'quota:50' }, [], [runOf({ exerted: false })]);
+  t.true(verdictOf({ ...stressed, cells: [unused] }, 'false-elections=0')[0]);
   t.false(verdictOf({ ...stressed, complete: false }, 'false-elections=9')[0]);
 });
 

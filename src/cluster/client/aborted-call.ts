@@ -35,6 +35,15 @@ export function explainingAbort<T>(
   });
 }
 
+/** Warns of a timeout that was passed as a number or an option. It has always been ignored, so it is not refused. */
+export function warnOfTimeout(options: unknown): void {
+  if (typeof options !== 'number' && !('timeout' in Object(options) || 'timeoutMs' in Object(options)))
+    return;
+  const text =
+    '`waitForLeader` has no timeout option and may wait for ever. Pass `{ signal: AbortSignal.timeout(ms) }`.';
+  process.emitWarning(text, 'ElectorateWarning');
+}
+
 function isDefault(reason: unknown): reason is Error {
   return isError(reason) && reason.message === defaultMessages[reason.name];
 }

@@ -2,6 +2,7 @@
 import type { Cell } from '../result/cell.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult } from '../result/result.js';
+import { testsContention } from '../result/run.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -63,7 +64,7 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
 
 /** Whether a case has a contention that took effect in none of its runs. */
 export function hadNoEffect({ cell, runs }: CellResult): boolean {
-  return (cell.contention ?? 'none') !== 'none' && !runs.some(({ exerted }) => exerted);
+  return runs.length > 0 && !runs.some((run) => testsContention(cell.contention, run));
 }
 
 /**

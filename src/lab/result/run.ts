@@ -95,3 +95,11 @@ export interface RunSeries {
   /** The node that a quorum followed for most of the step, or null if none did. */
   readonly leader: readonly (string | null)[];
 }
+
+/**
+ * Whether a run tested its contention. A CPU quota on its own is a limit and not a load: a cluster that needs less CPU
+ * is never throttled, and has still run under it.
+ */
+export function testsContention(contention: string | null, { missing, exerted }: Run): boolean {
+  return missing === null && (exerted || /^(?:none|quota:[^+]*)$/u.test(contention ?? 'none'));
+}

@@ -11,6 +11,7 @@ import { drawMarks } from './marks.js';
 import type { Plan } from './plan.js';
 import { drawBars, drawRanges } from './rows.js';
 import { drawRun } from './run.js';
+import { formatTick, logTicks } from './ticks.js';
 import { drawTrend } from './trend.js';
 
 /**
@@ -68,6 +69,16 @@ const grid = { stroke: 'var(--grid)', strokeOpacity: 1 };
 
 function drawingOf(width: number, { options, points }: Plan): Drawn['drawings'][number] {
   const isNarrow = width < 500;
+  const maxTicks = isNarrow ? 6 : 10;
+  const isLogDomain = options.x?.type === 'log' && Array.isArray(options.x.domain);
+  const xAxis = {
+    ticks: isNarrow ? 5 : 8,
+    ...(isLogDomain
+      ? { ticks: logTicks(options.x?.domain as [number, number], maxTicks), tickFormat: formatTick }
+      : {}),
+    ...options.x,
+  };
+  const yAxis = { ticks: 5, ...options.y };
   const drawn = Plot.plot({
     document,
     width,
@@ -80,15 +91,14 @@ function drawingOf(width: number, { options, points }: Plan): Drawn['drawings'][
     style: { fontSize: isNarrow ? '11px' : '12.5px', overflow: 'visible' },
     ...options,
     x: {
-      ticks: isNarrow ? 5 : 8,
       labelArrow: 'none',
-      ...options.x,
+      ...xAxis,
       label: `${options.x?.label}${options.x?.type === 'log' ? ' (log scale)' : ''}`,
     },
-    y: { ticks: 5, labelArrow: 'none', ...options.y },
+    y: { labelArrow: 'none', ...yAxis },
     marks: [
-      ...(options.x?.axis === null ? [] : [Plot.gridX(grid)]),
-      ...(options.y?.axis === null ? [] : [Plot.gridY(grid)]),
+      ...(options.x?.axis === null ? [] : [Plot.gridX({ ...grid, ticks: xAxis.ticks })]),
+      ...(options.y?.axis === null ? [] : [Plot.gridY({ ...grid, ticks: yAxis.ticks })]),
       ...(options.marks ?? []),
     ],
   }) as unknown as Element;

@@ -8,9 +8,9 @@ const [headHeight, nameHeight, tileHeight] = [40, 24, 30];
 const rowHeight = nameHeight + tileHeight;
 
 const fills = {
-  good: ['var(--good)', 0.18, 'none'],
+  good: ['var(--good)', 0.18, 'no false election'],
   bad: ['var(--alert)', 0.6, 'some; a stronger colour means more'],
-  unknown: ['var(--muted)', 0.12, 'not tested'],
+  unknown: ['var(--muted)', 0.12, 'not fully tested'],
 } as const;
 
 export function drawGrid(

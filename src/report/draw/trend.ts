@@ -3,6 +3,7 @@ import * as Plot from '@observablehq/plot';
 import type { Chart } from '../blocks.js';
 import { seriesColour } from './palette.js';
 import type { Plan } from './plan.js';
+import { formatTick, logTicks, spacedTicks } from './ticks.js';
 
 /** An axis is logarithmic if its largest value is more than this many times its smallest. */
 const maxLinearSpread = 25;
@@ -21,7 +22,7 @@ export function drawTrend({ lines, x, y }: Extract<Chart, { readonly type: 'tren
   const xs = [...new Set(all.map((point) => point.x))].toSorted((a, b) => a - b);
   const ys = all.flatMap((point) => [point.y, point.high]).filter(Number.isFinite);
   const [xType, yType] = [scaleTypeOf(xs), scaleTypeOf(ys)];
-  const top = 1.08 * Math.max(...ys);
+  const [bottom, top] = [yType === 'log' ? Math.min(...ys) / 1.2 : 0, 1.08 * Math.max(...ys)];
   const styled = lines.map((line, at) => {
     const [symbol, path] = shapes[at % shapes.length] ?? shapes[0];
     return { ...line, symbol, path, colour: seriesColour(at) };
@@ -40,12 +41,13 @@ export function drawTrend({ lines, x, y }: Extract<Chart, { readonly type: 'tren
         label: x,
         inset: 12,
         ticks: spacedTicks(xs, xType, width < 500 ? 7 : 14),
-        tickFormat: (value: number) => value.toLocaleString('en', { maximumSignificantDigits: 6 }),
+        tickFormat: formatTick,
       },
       y: {
         type: yType,
         label: yType === 'log' ? `${y} (log scale)` : y,
-        domain: [yType === 'log' ? Math.min(...ys) / 1.2 : 0, top],
+        domain: [bottom, top],
+        ...(yType === 'log' ? { ticks: logTicks([bottom, top], 8) } : {}),
         tickFormat: top < 10_000 ? '~f' : '~s',
       },
       marks: [
@@ -75,14 +77,4 @@ export function drawTrend({ lines, x, y }: Extract<Chart, { readonly type: 'tren
 function scaleTypeOf(values: readonly number[]): 'linear' | 'log' {
   const min = Math.min(...values);
   return min > 0 && Math.max(...values) > maxLinearSpread * min ? 'log' : 'linear';
-}
-
-/** Returns the measured values as ticks, without those whose labels would overlap. */
-function spacedTicks(sorted: readonly number[], type: 'linear' | 'log', maxTicks: number): number[] {
-  const along = (value = 0): number => (type === 'log' ? Math.log(value) : value);
-  const minStep = (along(sorted.at(-1)) - along(sorted[0])) / maxTicks;
-  const ticks: number[] = [];
-  for (const value of sorted)
-    if (ticks.length === 0 || along(value) - along(ticks.at(-1)) >= minStep) ticks.push(value);
-  return ticks;
 }

@@ -95,7 +95,7 @@ function stressWith(runs: readonly Partial<Run>[], changes: Partial<CellResult> 
   const control = cellOf({ contention: 'none' }, [], [runOf()]);
   return resultOf('stress', [
     control,
-    { ...cellOf({ contention: 'quota:50' }, [], runs.map(runOf)), ...changes },
+    { ...cellOf({ contention: 'burners:2' }, [], runs.map(runOf)), ...changes },
   ]);
 }
 
@@ -118,16 +118,16 @@ for (const [what, flawed, text] of [
 ] as const) {
   test(`a comparison does not pass if a case is ${what} on one side`, (t) => {
     const [problem, ...others] = compareCases([stressWith([{}])], [flawed], 0).problems;
-    t.like(problem, { name: 'quota:50', type: 'unmeasured' });
+    t.like(problem, { name: 'burners:2', type: 'unmeasured' });
     t.regex(problem?.text ?? '', text);
     t.deepEqual(others, []);
-    t.throws(() => compare(flawed, stressWith([{}])), { message: /"quota:50".* in the first result/u });
+    t.throws(() => compare(flawed, stressWith([{}])), { message: /"burners:2".* in the first result/u });
   });
 }
 
 test('a case that both sides skipped is named, and does not fail the comparison', (t) => {
   t.like(compareCases([stressWith([skipped])], [stressWith([skipped])], 0), {
-    problems: [{ name: 'quota:50', type: 'note' }],
+    problems: [{ name: 'burners:2', type: 'note' }],
     cells: { length: 1 },
   });
 });
