@@ -70,6 +70,14 @@ test('a node loads the load injection code lazily', (t) => {
   );
 });
 
+test('the command line loads the modules of a command only when it runs', (t) => {
+  const atOnce = loadedWith('src/cli/program.ts', (code) => importsOf(code.replaceAll('import(', '')));
+  t.deepEqual([...atOnce].filter((file) => file.startsWith('src/')).toSorted(), [
+    'src/base/version.ts',
+    'src/cli/program.ts',
+  ]);
+});
+
 test('an import that violates the layers is detected in each of its forms', (t) => {
   t.is(broken('src/raft/step.ts', `import { now } from '../actor/clock.js';`), 1);
   t.is(broken('src/raft/step.ts', `import { limits } from '../base/limits.js';`), 1);

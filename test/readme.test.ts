@@ -4,7 +4,6 @@ import test from 'ava';
 import { pages, runSessions, tables } from '../tools/docs.js';
 import { certificates } from '../src/cli/certificates.js';
 import { checks } from '../src/cli/checks.js';
-import { createProgram } from '../src/cli/command.js';
 import { downgrade } from '../src/cli/downgrade.js';
 import { measuring } from '../src/cli/experiments.js';
 import { host } from '../src/cli/host.js';
@@ -12,6 +11,7 @@ import { recover } from '../src/cli/recover.js';
 import { results } from '../src/cli/results.js';
 import { status } from '../src/cli/status.js';
 import { up } from '../src/cli/up.js';
+import { programWith } from './cli/program-with.js';
 
 const root = new URL('../../', import.meta.url);
 const texts = new Map(pages.map((page) => [page.href, readFileSync(page, 'utf8')]));
@@ -70,7 +70,7 @@ test('every command that a page shows is accepted with its options, and every sc
         commands.some(({ usage }) => usage.split(' ')[0] === words[1]),
         line,
       );
-    else await t.notThrowsAsync(createProgram({ Commands: commands }).parseAsync(['node', ...words]), line);
+    else await t.notThrowsAsync(programWith(commands).parseAsync(['node', ...words]), line);
   }
   for (const [file] of [...texts.values()].join('').matchAll(/(?<=node )dist\/\w+\/[\w/-]+\.js/gu)) {
     t.true(existsSync(new URL(file, root)), file);

@@ -34,7 +34,6 @@ const table = {
 
 export const certificates: CommandSpec = {
   usage: 'certificates <replica...>',
-  summary: 'generate TLS certificates for replicas and hosts',
   description:
     'Writes a certificate and a private key for each named replica, and ca.pem, the certificate ' +
     "authority (CA) that signed them. Copy each machine's own two files and ca.pem to it. Keep " +

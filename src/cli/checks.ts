@@ -94,7 +94,6 @@ const simulateTable = {
 
 const simulate: CommandSpec = {
   usage: 'simulate',
-  summary: 'run randomized fault-injection tests in virtual time',
   description:
     'Runs one random history per seed, with crashes, partitions, lossy links, stalls, disk failures ' +
     'and clients. Checks safety after every step, then linearizability, and liveness once the faults ' +
@@ -184,7 +183,6 @@ function readShard(text: string): { readonly part: number; readonly parts: numbe
 
 const merge: CommandSpec = {
   usage: 'merge <results...>',
-  summary: 'combine the results of `simulate --shard`',
   description:
     'Reads the JSON files written by `simulate --shard` and prints one combined result. Exits with 1 ' +
     'if seeds are missing or any history failed.',
@@ -282,7 +280,6 @@ const exploreTable = {
 
 const exploration: CommandSpec = {
   usage: 'explore',
-  summary: 'model-check all reachable states of a small cluster',
   description:
     'Explores every order in which timers can fire and messages can be delivered, dropped or ' +
     'duplicated, and checks the invariants in each state. The search is breadth-first, so a violation ' +
@@ -318,7 +315,6 @@ const scenarioTable = {
 
 const scenarios: CommandSpec = {
   usage: 'scenarios',
-  summary: 'test each protocol profile against partial partitions',
   description:
     'Simulates partial network partitions that have caused outages in real systems. Reports whether ' +
     'each profile recovers, changes leaders indefinitely, or stops making progress. Takes a few ' +

@@ -1,11 +1,10 @@
 /**
- * Builds the command line from declarative specs. Flags, help texts and flag names in errors all come from
+ * Builds a command from its declarative spec. Flags, help texts and flag names in errors all come from
  * the option tables.
  */
-import { Command, Option } from 'commander';
+import { Option, type Command } from 'commander';
 import { ElectorateError } from '../base/errors.js';
 import { optionLines, refuseOption, type OptionLine, type OptionTable } from '../options/option-table.js';
-import { manifest } from '../base/version.js';
 import { parseFlagValue } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';
 
@@ -13,8 +12,6 @@ import { addHelp, type HelpSpec } from './help.js';
 export interface CommandSpec extends HelpSpec {
   /** The command name and its arguments, e.g. `explain <result>`. */
   readonly usage: string;
-  /** A short phrase for the list of commands. */
-  readonly summary: string;
   /** The text at the top of the command's `--help`. It should say how long the command takes. */
   readonly description: string;
   readonly options: OptionTable;
@@ -36,24 +33,10 @@ export interface CommandSpec extends HelpSpec {
 
 export type Options = Readonly<Record<string, unknown>>;
 
-/**
- * Builds the program from commands grouped by help heading. A failing command throws its error for the caller
- * to print.
- */
-export function createProgram(groups: Readonly<Record<string, readonly CommandSpec[]>>): Command {
-  const { version, description } = manifest;
-  const program = new Command('electorate').description(description).version(version).exitOverride();
-  program.configureHelp({ subcommandTerm: (command) => command.name() });
-  for (const [heading, commands] of Object.entries(groups)) {
-    program.commandsGroup(heading);
-    for (const command of commands) addCommand(program, command);
-  }
-  return program;
-}
-
-function addCommand(program: Command, spec: CommandSpec): void {
-  const { usage, summary, description, options: table, first = [], takesLists } = spec;
-  const command = program.command(usage).summary(summary).description(description);
+/** Adds a command to the program. If the command fails, it throws its error for the caller to print. */
+export function addCommand(program: Command, spec: CommandSpec): Command {
+  const { usage, description, options: table, first = [], takesLists } = spec;
+  const command = program.command(usage).description(description);
   const rankOf = ({ long }: Option): number =>
     first.includes(long ?? '') ? first.indexOf(long ?? '') : first.length;
   const added = optionLines(table).flatMap((line) => flagOf(line, spec) ?? []);
@@ -82,6 +65,7 @@ function addCommand(program: Command, spec: CommandSpec): void {
       throw error instanceof ElectorateError ? withFlagNames(error, table) : error;
     }
   });
+  return command;
 }
 
 /** Returns the command-line flag for an option, or null if the option is only available to scripts. */

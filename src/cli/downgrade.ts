@@ -4,7 +4,6 @@ import { dataFoldersAmong } from './folders.js';
 
 export const downgrade: CommandSpec = {
   usage: 'downgrade <folder...>',
-  summary: 'convert data folders for a rollback to version 0.1.0',
   description:
     'Stop the cluster or replica, then pass its dataDir. Every store in it is converted to format 1, ' +
     'which version 0.1.0 reads. No vote, entry or snapshot is lost. If the command is interrupted, ' +

@@ -64,7 +64,6 @@ const clusterTable: OptionTable = {
 
 const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
   bench: {
-    summary: 'benchmark leader election latency or throughput',
     description:
       'Repeatedly fails the leader of a running cluster, and reports the election latency and its ' +
       'phases. Takes about 30 seconds. Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
@@ -107,7 +106,6 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
         : runExperiment('bench', cells, run),
   },
   stress: {
-    summary: 'stress test a cluster under resource contention',
     description:
       'Creates CPU, memory or disk contention, counts false elections (a healthy leader is replaced), ' +
       'and identifies the thread that caused each one. Takes under three minutes. Options accept comma-separated lists, such as --election-timeout 50,150.',
@@ -140,7 +138,6 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     measure: (cases, run) => stress(cases, run),
   },
   advise: {
-    summary: 'recommend timeouts for this machine',
     description:
       'Measures message latency, disk flush time and event loop stalls on this machine, and recommends ' +
       'timeouts. Then crashes leaders to verify the prediction, and exits with 1 if it does not hold. ' +
@@ -150,7 +147,6 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     measure: ([options], run) => adviseTimeouts(options, run),
   },
   ablate: {
-    summary: 'measure the effect of disabling each protocol rule',
     description:
       'Measures election latency with all protocol rules enabled, and with each rule disabled in turn. ' +
       'Then runs each variant through scenarios that target individual rules. Takes about 30 seconds in ' +
@@ -162,7 +158,6 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     measure: ([options], run) => ablate(options, run),
   },
   'figure-16': {
-    summary: 'reproduce figure 16 of the Raft paper (election latency)',
     description:
       "Runs the ten election timeout ranges of figure 16 and compares the results with the paper's " +
       "samples, then repeats the runs with electorate's standard rules. Takes seconds in simulation, or " +
@@ -172,7 +167,6 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     measure: ([options], run) => measureFigure16(options, run),
   },
   'wide-area': {
-    summary: "reproduce the WAN experiment of Ongaro's dissertation",
     description:
       'Crashes leaders over links with 30 to 40 ms latency, with one or two of five servers down, and ' +
       "compares election latency with the dissertation. Then repeats the runs with electorate's " +
@@ -182,7 +176,6 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     measure: ([options], run) => measureWideArea(options, run),
   },
   dynatune: {
-    summary: "compare the adaptive timeout with Dynatune's results",
     description:
       'Crashes leaders over links with 50 ms latency, using first etcd-style fixed timeouts and then ' +
       'the adaptive timeout. Compares the improvement with the one published for Dynatune (2025). Takes ' +

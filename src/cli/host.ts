@@ -25,7 +25,6 @@ const table = {
 
 export const host: CommandSpec = {
   usage: 'host',
-  summary: 'run nodes on this machine for remote clusters',
   description:
     'Accepts connections from clusters started with --hosts, and runs each of their nodes in its own ' +
     'process. Node data is kept in a temporary folder and deleted when the cluster stops. Anyone with ' +

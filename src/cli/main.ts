@@ -32,7 +32,8 @@ for (const stream of [process.stdout, process.stderr]) stream.on('error', () => 
 try {
   // Imported dynamically so that a load failure, such as a low limit on open files, is reported like any
   // other error.
-  const { program } = await import('./program.js');
+  const { loadProgram } = await import('./program.js');
+  const program = await loadProgram((name) => process.argv.includes(name, 2));
   // Without arguments, show the help.
   await program.parseAsync(process.argv.length > 2 ? process.argv : [...process.argv, '--help']);
 } catch (error) {

@@ -36,7 +36,6 @@ const table = {
 
 export const recover: CommandSpec = {
   usage: 'recover <folder...>',
-  summary: 'recover a group after permanent loss of its majority',
   description:
     'Stop all replicas, then pass every remaining data folder. The replica with the most up-to-date ' +
     'folder becomes the only member of the group, in a later term. Writes missing from its log are ' +

@@ -22,7 +22,6 @@ const replayTable = {
 
 export const replay: CommandSpec = {
   usage: 'replay <recording>',
-  summary: 'play back a cluster recording in a browser',
   description:
     'Opens a recording made with `up --record` in a browser, where it can be played at any speed, and ' +
     'prints its event log. A recording is a self-contained HTML file, so anyone with a browser can ' +

@@ -40,7 +40,6 @@ const explainTable = {
 
 const explain: CommandSpec = {
   usage: 'explain <result>',
-  summary: 'break down the latency of individual elections',
   description:
     'Reads the JSON result of a benchmark command (- for stdin) and explains individual elections. ' +
     "Prints a summary and a timeline: each node's last heartbeat, how late each timer fired, every " +
@@ -132,7 +131,6 @@ const compareTable = {
 
 const comparison: CommandSpec = {
   usage: 'compare <results...>',
-  summary: 'compare two results and detect regressions',
   description:
     'Lists differences in options and machine, then pairs the cases of two results by their options and reports ' +
     'which differences are statistically significant. Exits with 1 if the second result is ' +

@@ -35,7 +35,6 @@ const table = {
 
 export const status: CommandSpec = {
   usage: 'status <address>',
-  summary: 'show the leader and the health of running replicas',
   description:
     'Queries the replica at this address (as listed in `members`), then all other members. Shows the ' +
     "leader, and each replica's connections, log position, version and certificate expiry. Each " +

@@ -62,7 +62,6 @@ const upTable = {
 
 export const up: CommandSpec = {
   usage: 'up',
-  summary: 'start a local cluster, watch it and inject faults',
   description:
     'Starts a cluster on worker threads and shows its state live. Use the keyboard to crash, hang, ' +
     'isolate, restart, add and remove nodes. Without a terminal, prints one line per event. Runs ' +

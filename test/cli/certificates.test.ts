@@ -3,15 +3,15 @@ import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/prom
 import { join } from 'node:path';
 import test from 'ava';
 import { certificates } from '../../src/cli/certificates.js';
-import { createProgram } from '../../src/cli/command.js';
 import { readCertificate } from '../../src/network/credentials.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { electorate, shell } from './electorate.js';
 import { testRequiring } from '../requirements.js';
+import { programWith } from './program-with.js';
 
 /** Runs the command in this process, so it must fail before it prints anything. */
 async function refused(out: string, ...replicas: string[]): Promise<void> {
-  const program = createProgram({ 'Commands:': [certificates] });
+  const program = programWith([certificates]);
   await program.parseAsync(['certificates', '--out', out, ...replicas], { from: 'user' });
 }
 

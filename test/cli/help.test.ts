@@ -1,14 +1,14 @@
 import test from 'ava';
-import { createProgram } from '../../src/cli/command.js';
 import { checks } from '../../src/cli/checks.js';
 import { measuring } from '../../src/cli/experiments.js';
 import { up } from '../../src/cli/up.js';
+import { programWith } from './program-with.js';
 
 const specs = [up, ...measuring, ...checks];
 
 /** Returns what commander prints for a command line that starts nothing, at 80 columns. */
 function printed(...words: string[]): string {
-  const program = createProgram({ 'Commands:': specs });
+  const program = programWith(specs);
   let text = '';
   const write = (part: string): void => void (text += part);
   for (const command of program.commands)
@@ -26,8 +26,7 @@ for (const { usage, first } of specs) {
   test(`${name} --help has about 50 lines, and --help-all has every flag`, (t) => {
     const [short, all] = [printed(name, '--help'), printed(name, '--help-all')];
     t.true(short.split('\n').length <= 62, short);
-    const { options = [] } =
-      createProgram({ 'Commands:': specs }).commands.find((each) => each.name() === name) ?? {};
+    const { options = [] } = programWith(specs).commands.find((each) => each.name() === name) ?? {};
     for (const { flags } of options.filter(({ hidden }) => !hidden))
       t.true(all.includes(`  ${flags}`), flags);
     if (first === undefined) return void t.is(short, all);

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { Command } from 'commander';
 import { checks } from '../../src/cli/checks.js';
-import { createProgram } from '../../src/cli/command.js';
 import { certificates } from '../../src/cli/certificates.js';
 import { measuring } from '../../src/cli/experiments.js';
 import { host } from '../../src/cli/host.js';
@@ -13,15 +12,14 @@ import { results } from '../../src/cli/results.js';
 import { status } from '../../src/cli/status.js';
 import { up } from '../../src/cli/up.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
+import { programWith } from './program-with.js';
 
 // Each CLI run adds signal listeners to the process that the tests share.
 process.setMaxListeners(0);
 process.stdout.setMaxListeners(0);
 
 function programOf(): Command {
-  return createProgram({
-    'Commands:': [up, ...measuring, ...results, host, certificates, status, ...checks],
-  });
+  return programWith([up, ...measuring, ...results, host, certificates, status, ...checks]);
 }
 
 test('every help fits 80 columns, shows every default and an example, and uses no formula symbols', (t) => {

@@ -2,9 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
-import { program } from '../../src/cli/program.js';
+import { loadProgram } from '../../src/cli/program.js';
 import { paragraphs, renderDoc, renderItem } from './markdown.js';
 import { PublicApi, type Item } from './public-api.js';
+
+const program = await loadProgram(() => true);
 
 /** The generated reference. */
 export interface Reference {
