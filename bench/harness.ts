@@ -1,4 +1,7 @@
-/** Shared output helpers for the benchmarks: the machine, the results, and whether each target was met. */
+/** What the benchmarks share: the builds to compare, the machine, the results, and whether each target was met. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describeMachine, type Machine } from '../src/lab/result/machine.js';
 import type { Result } from '../src/lab/result/result.js';
 import { reportOf } from '../src/report/report.js';
@@ -10,6 +13,26 @@ export const isSmoke: boolean = process.argv.includes('--smoke');
 /** Returns the sample size: `smoke` in a smoke run, otherwise `full`. */
 export function size(full: number, smoke: number): number {
   return isSmoke ? smoke : full;
+}
+
+/** The root folder of this build. */
+export const ownBuild: string = fileURLToPath(new URL('../..', import.meta.url));
+
+/** Returns the built checkout that the command line names, if any. Exits if the folder is not one. */
+export function otherBuild(): string[] {
+  const folder = process.argv.slice(2).find((word) => word !== '--smoke');
+  if (folder === undefined) return [];
+  if (existsSync(join(folder, 'dist/src/index.js'))) return [folder];
+  console.error(`Expected FOLDER to be a built checkout, got ${folder}`);
+  return process.exit(2);
+}
+
+/** Measures each side once per round, in an order that reverses each round. Returns the samples of each side. */
+export function inTurns<S, T>(rounds: number, sides: readonly S[], measure: (side: S) => T): T[][] {
+  const turns = sides.map((side) => ({ side, samples: [] as T[] }));
+  for (let round = 0; round < rounds; round += 1)
+    for (const { side, samples } of round % 2 === 0 ? turns : turns.toReversed()) samples.push(measure(side));
+  return turns.map(({ samples }) => samples);
 }
 
 /**

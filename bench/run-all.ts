@@ -25,6 +25,7 @@ const helpers = new Set([
   'bare-replication-thread.js',
   'replica-cost-service.js',
   'simulated-elections-thread.js',
+  'startup-turn.js',
 ]);
 /** Benchmarks whose full run takes longer than ten minutes. */
 const slow = new Set([
@@ -56,6 +57,7 @@ const alone = new Set([
   'stress.js',
   'stress-ablation.js',
   'thread-pool.js',
+  'threads-command.js',
   'twenty-five-nodes.js',
 ]);
 const folder = fileURLToPath(new URL('.', import.meta.url));

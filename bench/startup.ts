@@ -1,28 +1,71 @@
 /**
- * Measures the time to import `electorate`, and the time until a new five-node cluster has a ready leader.
+ * Measures how long a user waits before anything happens: the import of `electorate`, the start of a five-node
+ * cluster until it has a ready leader, and `electorate --version` and `--help`. Each runs in turns with its floor:
+ * as many empty workers as the cluster has threads, or an empty Node.js process.
+ *
+ * `node dist/bench/startup.js [FOLDER]` also measures FOLDER, a built checkout.
  */
 import { execFileSync } from 'node:child_process';
-import { summarize } from '../src/lab/result/statistics.js';
-import { Cluster } from '../src/cluster/cluster.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { median } from '../src/lab/result/statistics.js';
+import { checkTarget, figure, inTurns, otherBuild, ownBuild, printHeader, size } from './harness.js';
 
-printHeader(
-  "Time to import 'electorate', and from Cluster.start() to a ready leader: five nodes, disk store",
-);
-const library = new URL('../src/index.js', import.meta.url).href;
-const script = `const fromMs = performance.now(); await import('${library}'); console.log(performance.now() - fromMs);`;
-const imports = Array.from({ length: size(25, 3) }, () =>
-  Number(execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' })),
-);
-checkTarget('p50 import time', summarize(imports).p50, '≤', 60, 'ms');
+const builds = [ownBuild, ...otherBuild()];
+const rounds = size(7, 1);
+const turn = [fileURLToPath(new URL('./startup-turn.js', import.meta.url)), String(size(6, 2))];
+const libraryOf = (build: string): string => pathToFileURL(join(build, 'dist/src/index.js')).href;
 
-const samples: number[] = [];
-for (let run = 0; run < size(15, 3); run += 1) {
-  const startMs = performance.now();
-  await using cluster = await Cluster.start({ nodes: 5, seed: run });
-  await cluster.waitForLeader();
-  samples.push(performance.now() - startMs);
+printHeader(`Start times in ms: medians of ${rounds} rounds`);
+const importMs = Array.from({ length: size(25, 1) }, () => {
+  const script = `const fromMs = performance.now(); await import('${libraryOf(ownBuild)}'); console.log(performance.now() - fromMs);`;
+  return Number(node('--input-type=module', '-e', script));
+});
+checkTarget('import', median(importMs), '≤', 60, 'ms');
+
+// A cluster has a supervisor and five nodes, and on disk also five log writers.
+for (const [store, threads] of [
+  ['disk', 11],
+  ['memory', 6],
+] as const) {
+  const sides = inTurns(
+    rounds,
+    [[String(threads)], ...builds.map((build) => [store, libraryOf(build)])],
+    (words) => JSON.parse(node(...turn, ...words)) as number[],
+  );
+  const floor = `${threads} empty workers`;
+  compare(
+    `first cluster of a process, ${store}`,
+    floor,
+    sides.map((turns) => turns.map(([first = NaN]) => first)),
+  );
+  compare(
+    `later cluster, ${store}`,
+    floor,
+    sides.map((turns) => turns.flatMap((starts) => starts.slice(1))),
+  );
 }
-const { count, min, p50, max } = summarize(samples);
-console.log(`${count} starts: min ${figure(min)} ms, max ${figure(max)} ms`);
-checkTarget('p50 start time', p50, '≤', 1000, 'ms');
+
+for (const flag of ['--version', '--help']) {
+  const commands = [['-e', ''], ...builds.map((build) => [join(build, 'dist/src/cli/main.js'), flag])];
+  const sides = inTurns(3 * rounds, commands, (words) => {
+    const fromMs = performance.now();
+    node(...words);
+    return performance.now() - fromMs;
+  });
+  compare(`electorate ${flag}`, 'empty Node.js', sides);
+}
+
+/** @param sides The samples of the floor, of this build, and of the other build if there is one. */
+function compare(what: string, floor: string, sides: readonly (readonly number[])[]): void {
+  const [floorMs = NaN, ownMs = NaN, otherMs] = sides.map((samples) => median(samples));
+  const other = otherMs === undefined ? '' : `, other build ${figure(otherMs)}`;
+  console.log(`${what}: ${figure(ownMs)}${other}, ${floor} ${figure(floorMs)}`);
+  checkTarget(`relative to ${floor}`, ownMs / floorMs, '≤', 2, 'times');
+}
+
+function node(...words: readonly string[]): string {
+  // With this variable, any Node.js process spends tens of milliseconds on parsing certificates.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+  return execFileSync(process.execPath, words, { encoding: 'utf8', env });
+}
