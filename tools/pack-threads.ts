@@ -42,7 +42,7 @@ export async function packThreads(root: string): Promise<void> {
     outfile: join(outdir, 'prom-client.js'),
     bundle: true,
     platform: 'node',
-    minifyWhitespace: true,
+    minify: true,
     lineLimit: 200,
   });
   await bundleModules(

@@ -86,8 +86,8 @@ const { metafile } = await build({
   target: 'node20.19',
   // Some bundled libraries are CommonJS and call `require`.
   banner: { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" },
-  // Indentation and comments are a third of these libraries' size.
-  minifyWhitespace: true,
+  // These libraries shrink to less than half. The source maps keep the names of our own code.
+  minify: true,
   lineLimit: 200,
   metafile: true,
   plugins: [packLibraries, unmapLibraries],

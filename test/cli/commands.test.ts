@@ -93,7 +93,7 @@ test.serial(
     const sweep = [...simulated, '--election-timeout', '50,150', '--fail-above'];
     const above = await electorate([...sweep, '0.1s']);
     t.is(above.code, 1, above.stderr);
-    t.regex(above.stdout, /exceeds the limit of 100 ms \(election timeout 150\)\.\n$/u);
+    t.regex(above.stdout, /137 ms exceeds the limit of 100 ms \(election timeout\s150\)\.\n$/u);
     t.is((await electorate([...sweep, '200ms'])).code, 0);
     const repeated = await electorate([...sweep, 'p50=1ms', '--fail-above', 'p99=1s', '--seed', '2']);
     t.is(repeated.code, 1, 'a second limit does not replace the first');
