@@ -1,7 +1,7 @@
 /**
  * Measures how long a user waits before anything happens: the import of `electorate`, the start of a five-node
  * cluster until it has a ready leader, and `electorate --version` and `--help`. Each runs in turns with its floor:
- * as many empty workers as the cluster has threads, or an empty Node.js process.
+ * as many empty workers as the cluster has threads, or Node.js with an empty ES module.
  *
  * `node dist/bench/startup.js [FOLDER]` also measures FOLDER, a built checkout.
  */
@@ -47,7 +47,10 @@ for (const [store, threads] of [
 }
 
 for (const flag of ['--version', '--help']) {
-  const commands = [['-e', ''], ...builds.map((build) => [join(build, 'dist/src/cli/main.js'), flag])];
+  const commands = [
+    ['--input-type=module', '-e', ''],
+    ...builds.map((build) => [join(build, 'dist/src/cli/main.js'), flag]),
+  ];
   const sides = inTurns(3 * rounds, commands, (words) => {
     const fromMs = performance.now();
     node(...words);
