@@ -20,3 +20,7 @@ test('a deployment file tracer finds the files that the bundled threads start', 
   t.true(paths.includes('state-machine.js'));
   for (const path of paths) t.true(existsSync(new URL(path, folder)), path);
 });
+
+test('the bundle of a node needs nothing that the code cache does not provide', (t) => {
+  t.notRegex(textOf('raft-node'), /\bimport\(|\b__filename\b|\bmodule\.exports\b/u);
+});

@@ -11,6 +11,7 @@ import { bundleModules } from './pack-modules.js';
 /** The entry points in `workers/` that are bundled. They cannot use `await` at the top level. */
 export const bundledThreads: readonly string[] = [
   'raft-node',
+  'cached-node',
   'store-writer',
   'state-machine',
   'file-writer',

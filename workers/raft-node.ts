@@ -1,12 +1,6 @@
-/** Entry point of a Raft node's worker thread. `workerData` is a `NodeInit`. */
+/** Entry point of a Raft node's worker thread. `workerData` is a `NodeInit`, to which `cached-node.ts` adds `code`. */
 import { workerData } from 'node:worker_threads';
-import { runActor } from '../src/actor/actor.js';
-import type { NodeInit } from '../src/actor/protocol.js';
 import { runThread } from '../src/base/launch.js';
-import { warmUp } from '../src/cluster/warm-up.js';
+import { runNode } from '../src/cluster/run-node.js';
 
-const init = workerData as NodeInit;
-runThread(async () => {
-  await warmUp(init);
-  await runActor(init);
-});
+runThread(() => runNode(workerData, workerData.code));

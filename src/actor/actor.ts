@@ -19,8 +19,7 @@ import { createLogOnly } from '../machine/local-machine.js';
 import { MachineThread } from '../machine/machine-thread.js';
 import { Outcomes, type Difference } from '../machine/outcomes.js';
 import type { Halt, Machine } from '../machine/state-machine.js';
-import { openMemoryStore } from '../storage/memory-store.js';
-import { ownerOf, type Store } from '../storage/store.js';
+import type { Store } from '../storage/store.js';
 import { waits } from '../text/waits.js';
 import { Applier, restoreSnapshot } from './applier.js';
 import type { Burdens } from './burdens/burdens.js';
@@ -33,6 +32,7 @@ import { HeartbeatGaps } from './heartbeat-gaps.js';
 import { Interpreter } from './interpreter.js';
 import { needsDrain, laneOf, type LaneName, type Mail } from './mail.js';
 import { Mailbox } from './mailbox.js';
+import { openStore } from './open-store.js';
 import { osThreadId } from './os-thread.js';
 import { parseMessage } from './parse-message.js';
 import type { ActorEvent, Delivery, NodeInit, Reply, Strain, ToNode } from './protocol.js';
@@ -60,13 +60,7 @@ const nodeRuntime: Runtime = {
   step,
   openVoteLog,
   monitorGc,
-  async openStore({ store, group, id }) {
-    const owner = ownerOf(group, id);
-    if (store.kind === 'memory') return openMemoryStore(store.journal, owner);
-    // The store's lock needs LevelDB, which accounts for a third of a thread's module loading time.
-    const { openDiskStore } = await import('../storage/disk-store.js');
-    return await openDiskStore(store.path, owner, { ...store, isLockedUntilExit: true });
-  },
+  openStore,
 };
 
 /**

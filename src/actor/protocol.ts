@@ -19,10 +19,16 @@ import type { MailboxBounds } from './mailbox.js';
 /** Describes the store that a node opens. */
 export type StoreInit =
   /**
-   * A LevelDB store. If `founded` is set, an earlier incarnation has opened it, so a missing store must not
-   * be recreated. Only a `Cluster` passes `marks`.
+   * A store on disk. If `founded` is set, an earlier incarnation has opened it, so a missing store must not
+   * be recreated. Only a `Cluster` passes `marks`, and `isLockedElsewhere` if its supervisor holds the lock.
    */
-  | { readonly kind: 'disk'; readonly path: string; readonly founded: boolean; readonly marks?: StartMarks }
+  | {
+      readonly kind: 'disk';
+      readonly path: string;
+      readonly founded: boolean;
+      readonly marks?: StartMarks;
+      readonly isLockedElsewhere?: boolean;
+    }
   /** An in-memory journal. The supervisor owns it, so it outlives the node's thread. */
   | { readonly kind: 'memory'; readonly journal: SharedArrayBuffer };
 
@@ -40,6 +46,8 @@ export interface NodeInit {
   readonly options: CoreOptions;
   /** Whether the node belongs to a `Replica`, whose service relies on leader leases. */
   readonly isReplica?: boolean;
+  /** Whether a benchmark measures the node, so that its thread must have warmed up before the node starts. */
+  readonly isMeasured?: boolean;
   /** The random name that identifies a replica's store. */
   readonly storeName?: string;
   /** The seed of this incarnation's random number generator. */

@@ -106,10 +106,10 @@ export const turnsPerSlice = 64;
 /** The most message batches that a node reads from its port before it handles an expired timer. */
 export const maxDrainedBatches = 1024;
 /**
- * Number of practice elections that warm up the JIT compiler before a node starts. They take about 60 ms;
- * more did not shorten real elections.
+ * Number of practice elections that warm up a node's thread, without and with V8's code from an earlier thread.
+ * More did not shorten real elections.
  */
-export const warmUpElections = 6;
+export const warmUpElections = { cold: 6, cached: 2 } as const;
 /**
  * Limit of V8's young generation for a node's thread, in MB, by store type. Without a limit, V8 collects it
  * only when all of it is used. With a memory store, entries arrive so fast that it pays to keep them in the

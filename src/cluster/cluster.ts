@@ -37,6 +37,7 @@ import { checkNiceness } from './priority.js';
 import { transferFailed, type Answered, type Applied, type LogEntry } from './client/remote-node.js';
 import type { ClusterNode, ClusterStatus, FromSupervisor } from './protocol.js';
 import { checkRuntime } from './client/check-runtime.js';
+import { createCodeCache } from './code-cache.js';
 import { SupervisorThread, type SupervisorCall } from './client/supervisor-thread.js';
 
 /** Options of a call that can be cancelled. */
@@ -166,20 +167,29 @@ export interface NodeHandle<M = undefined> {
   read(query: QueryOf<M>, options?: ReadOptions): Promise<Answered<AnswerOf<M>>>;
 }
 
-/**
- * URLs of replacement entry points for the threads; null selects the real one. Tests use them to make threads
- * fail.
- */
-interface Entries {
-  readonly node: string | null;
-  readonly supervisor: string | null;
+/** The settings that are not part of the public API. */
+interface Internals {
+  /** The URLs of replacement entry points for the threads. Tests use them to make threads fail. */
+  readonly node?: string;
+  readonly supervisor?: string;
+  /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
+  readonly isMeasured?: boolean;
 }
 
-let startWithEntries: (options: ClusterOptions, entries: Entries) => Promise<Cluster>;
+let startWithInternals: (
+  options: ClusterOptions,
+  internals: Internals,
+  start?: StartOptions,
+) => Promise<Cluster>;
+let codeCache: SharedArrayBuffer | undefined;
 
-/** Like `Cluster.start`, with replacement entry points. For tests only; not part of the public API. */
-export function startWith(options: ClusterOptions, entries: Partial<Entries>): Promise<Cluster> {
-  return startWithEntries(options, { node: null, supervisor: null, ...entries });
+/** Like `Cluster.start`, with internal settings. Not part of the public API. */
+export function startWith(
+  options: ClusterOptions,
+  internals: Internals,
+  start?: StartOptions,
+): Promise<Cluster> {
+  return startWithInternals(options, internals, start);
 }
 
 /**
@@ -227,7 +237,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   readonly #conditions = new Conditions(sharedNowMs);
   #stopped: Promise<void> | null = null;
 
-  private constructor(options: ResolvedClusterOptions, dataDir: DataDir | null, entries: Entries) {
+  private constructor(options: ResolvedClusterOptions, dataDir: DataDir | null, internals: Internals) {
     this.options = options;
     this.#dataDir = dataDir;
     const { group, founded, nodes, removed } = dataDir?.identity ?? {
@@ -247,9 +257,11 @@ export class Cluster<M = undefined> implements AsyncDisposable {
         dataDir: dataDir?.path ?? null,
         isTemporary: dataDir?.temporary ?? false,
         starts: dataDir?.identity.starts ?? {},
-        nodeEntry: entries.node,
+        nodeEntry: internals.node ?? null,
+        isMeasured: internals.isMeasured ?? false,
+        codeCache: (codeCache ??= createCodeCache()),
       },
-      entries.supervisor,
+      internals.supervisor ?? null,
       { onMessage: (message) => this.#receive(message), onExited: (error) => this.#nodes.end(error) },
     );
     this.#nodes = new Nodes(options, this.#thread.keepAlive);
@@ -275,17 +287,17 @@ export class Cluster<M = undefined> implements AsyncDisposable {
     start: StartOptions = {},
   ): Promise<Cluster<M>> {
     checkNames('', start, ['onEvent', 'signal']);
-    const started = Cluster.#start<M>(options, { node: null, supervisor: null }, start);
+    const started = Cluster.#start<M>(options, {}, start);
     return await explainingAbort(started, start.signal, () => 'The cluster had not finished starting.');
   }
 
   static {
-    startWithEntries = Cluster.#start;
+    startWithInternals = Cluster.#start;
   }
 
   static async #start<M = undefined>(
     given: ClusterOptions,
-    entries: Entries,
+    internals: Internals,
     { onEvent, signal }: StartOptions = {},
   ): Promise<Cluster<M>> {
     signal?.throwIfAborted();
@@ -298,7 +310,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
     if (overload !== null) process.emitWarning(overload, 'ElectorateWarning');
     const dataDir = await prepareDataDir(options);
     const used = Object.freeze({ ...options, dataDir: dataDir?.path ?? null });
-    const cluster = new Cluster<M>(used, dataDir, entries);
+    const cluster = new Cluster<M>(used, dataDir, internals);
     const removeListener = onAbort(signal, () => void cluster.stop());
     try {
       if (onEvent !== undefined) cluster.subscribe(onEvent);

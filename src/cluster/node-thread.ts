@@ -94,8 +94,16 @@ export class NodeThread {
    */
   #closing = false;
 
-  /** @param entry The URL of a replacement entry point, or null for the real one. */
-  constructor(settings: NodeSettings, entry: string | null, listener: NodeThreadListener) {
+  /**
+   * @param entry The URL of a replacement entry point, or null for the real one.
+   * @param codeCache The code that the threads of a process share, if it runs several nodes.
+   */
+  constructor(
+    settings: NodeSettings,
+    entry: string | null,
+    listener: NodeThreadListener,
+    codeCache?: SharedArrayBuffer,
+  ) {
     this.id = settings.id;
     this.incarnation = settings.incarnation;
     const raft = new MessageChannel();
@@ -120,7 +128,7 @@ export class NodeThread {
     };
     const options = {
       name: settings.id,
-      workerData,
+      workerData: { ...workerData, codeCache },
       transferList: [raft.port2, control.port2, requests.port2, events.port2],
       // Limit the heap, because one process runs many node threads.
       resourceLimits: {
@@ -128,10 +136,10 @@ export class NodeThread {
         maxOldGenerationSizeMb: oldGenerationMb,
       },
     };
-    this.#worker =
-      entry === null
-        ? new Worker(new URL('../../workers/raft-node.js', import.meta.url), options)
-        : new Worker(new URL(entry), options);
+    if (entry !== null) this.#worker = new Worker(new URL(entry), options);
+    else if (codeCache === undefined)
+      this.#worker = new Worker(new URL('../../workers/raft-node.js', import.meta.url), options);
+    else this.#worker = new Worker(new URL('../../workers/cached-node.js', import.meta.url), options);
     this.opened = this.#listen(listener);
     // Prevent an unhandled rejection if the start fails before the supervisor awaits it.
     this.opened.catch(() => undefined);

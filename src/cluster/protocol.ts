@@ -30,6 +30,10 @@ export interface SupervisorInit {
   readonly founded: boolean;
   /** The URL of a replacement entry point for node threads, or null for the real one. */
   readonly nodeEntry: string | null;
+  /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
+  readonly isMeasured: boolean;
+  /** The compiled code that the node threads of all clusters in this process share. */
+  readonly codeCache: SharedArrayBuffer;
   /** Carries calls to the methods of `Supervisor`. */
   readonly controlPort: MessagePort;
   /**

@@ -1,13 +1,11 @@
 /**
- * Warms up the JIT compiler on a node's thread before the node starts. Elections are rare, and cold code is
- * several times slower, so V8 would otherwise compile it during the first real election. Five temporary nodes
- * run on this thread and repeatedly replace their leader. They use the real code, with a clock that skips all
- * waiting.
+ * Warms up the JIT compiler on a node's thread. Elections are rare, and cold code is several times slower, so V8
+ * would otherwise compile it during a real election. Three temporary nodes run on this thread and repeatedly replace
+ * their leader. They use the real code, with a clock that skips all waiting.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { runActor } from '../actor/actor.js';
-import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
-import type { Cancel, EventLoop } from '../actor/event-loop.js';
+import type { EventLoop } from '../actor/event-loop.js';
 import { SharedCounters } from '../actor/shared-counters.js';
 import type {
   FromNode,
@@ -22,29 +20,29 @@ import type {
 import { openVoteLog } from '../actor/vote-log.js';
 import { callsTo } from '../actor/remote-calls.js';
 import { pushPayload } from '../base/flat-entries.js';
-import { warmUpElections } from '../base/limits.js';
 import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { createJournal } from '../storage/memory-store.js';
+import { FastForwardLoop, type Pause } from './fast-forward-loop.js';
 import type { NodeSettings } from './node-thread.js';
 import { PortChannels } from './supervisor/port-channels.js';
 
-const voters = ['n1', 'n2', 'n3', 'n4', 'n5'].map(asNodeId);
+const voters = ['n1', 'n2', 'n3'].map(asNodeId);
 /** The size of each temporary node's journal. It is many times what the warm-up writes. */
 const journalBytes = 1024 * 1024;
-
-/** The maximum duration of the warm-up, in real time. */
-const timeoutMs = 2_000;
 
 /** Short timeouts, so that few heartbeats and ticks happen between two elections. */
 const times = { electionTimeoutMs: 10, electionJitterMs: 10, heartbeatMs: 5, voteTimeoutMs: null };
 
 /**
- * Runs the warm-up elections.
+ * Runs the warm-up elections. Resolves with false if they were cut short.
  *
- * @param node The node that is about to start. The warm-up uses its rules, so that it runs the same code
- * paths.
+ * @param node The real node. The warm-up uses its rules, so that it runs the same code paths.
  */
-export async function warmUp(node: Pick<NodeInit, 'options' | 'mailbox' | 'snapshotAfter'>): Promise<void> {
+export async function warmUp(
+  node: Pick<NodeInit, 'options' | 'mailbox' | 'snapshotAfter'>,
+  elections: number,
+  pause?: Pause,
+): Promise<boolean> {
   const settings = {
     mailbox: node.mailbox,
     snapshotAfter: node.snapshotAfter,
@@ -56,7 +54,7 @@ export async function warmUp(node: Pick<NodeInit, 'options' | 'mailbox' | 'snaps
     stateMachineTimeoutMs: Number.POSITIVE_INFINITY,
     voteLog: null,
   };
-  const loop = new FastForwardLoop();
+  const loop = new FastForwardLoop(pause);
   const wiring = new PortChannels();
   const nodes = new Map<NodeId, WarmUpNode>();
   const start = async (id: NodeId, incarnation: number, store: StoreInit): Promise<void> => {
@@ -68,7 +66,7 @@ export async function warmUp(node: Pick<NodeInit, 'options' | 'mailbox' | 'snaps
   };
   for (const id of voters) await start(id, 1, { kind: 'memory', journal: createJournal(journalBytes) });
   let term = 0;
-  for (let election = 0; election < warmUpElections && !loop.isLate; election += 1) {
+  for (let election = 1; !loop.isCutShort; election += 1) {
     const elected = (): WarmUpNode | undefined => [...nodes.values()].find(({ ledTerm }) => ledTerm > term);
     await loop.until(() => elected() !== undefined);
     const leader = elected();
@@ -76,8 +74,9 @@ export async function warmUp(node: Pick<NodeInit, 'options' | 'mailbox' | 'snaps
     term = leader.ledTerm;
     leader.propose();
     await loop.until(() => leader.isAnswered);
-    // Cycle through three cases: a leadership transfer, an exit with a notice, and an exit that is detected
-    // by timeout.
+    if (election === elections) break;
+    // Cycle through three cases: an exit that is detected by timeout, an exit with a notice, and a leadership
+    // transfer.
     if (election % 3 === 0) {
       leader.transfer();
       continue;
@@ -88,11 +87,12 @@ export async function warmUp(node: Pick<NodeInit, 'options' | 'mailbox' | 'snaps
     for (const other of nodes.values()) {
       wiring.close(id, other.id);
       wiring.close(other.id, id);
-      if (election % 3 === 1) other.send({ type: 'peerExited', node: id, incarnation, term: leader.ledTerm });
+      if (election % 3 === 2) other.send({ type: 'peerExited', node: id, incarnation, term: leader.ledTerm });
     }
-    await start(id, incarnation + 1, store);
+    if (election + 1 < elections) await start(id, incarnation + 1, store);
   }
   await Promise.all([...nodes.values()].map((member) => member.stop()));
+  return !loop.isCutShort;
 }
 
 /** One incarnation of a temporary node. */
@@ -165,59 +165,5 @@ class WarmUpNode {
   async stop(): Promise<void> {
     this.#port.close();
     await this.#ended;
-  }
-}
-
-interface Timer {
-  readonly atMs: number;
-  readonly run: () => void;
-}
-
-/** An event loop whose clock jumps to the next timer whenever the thread is idle. */
-class FastForwardLoop implements EventLoop {
-  readonly soon = nodeEventLoop.soon;
-  readonly #timers = new Set<Timer>();
-  #skippedMs = 0;
-  #wasRead = false;
-  readonly #sinceMs = sharedNowMs();
-
-  /** Whether the warm-up has timed out. With so little CPU time, continuing would do more harm than good. */
-  get isLate(): boolean {
-    return sharedNowMs() - this.#sinceMs > timeoutMs;
-  }
-
-  nowMs(): number {
-    // Nodes read the clock whenever they do work, so a reading shows that the thread is not idle.
-    this.#wasRead = true;
-    return sharedNowMs() + this.#skippedMs;
-  }
-
-  after(delayMs: number, run: () => void): Cancel {
-    const timer = { atMs: this.nowMs() + delayMs, run };
-    this.#timers.add(timer);
-    return () => this.#timers.delete(timer);
-  }
-
-  async until(isDone: () => boolean): Promise<void> {
-    while (!isDone() && !this.isLate) {
-      this.#wasRead = false;
-      await new Promise<void>((resolve) => this.soon(resolve));
-      if (!this.#wasRead) this.#skip();
-    }
-  }
-
-  /**
-   * Advances the clock to the next timer, and runs all timers within a millisecond of it, as a real event
-   * loop does.
-   */
-  #skip(): void {
-    const nextMs = Math.min(...[...this.#timers].map(({ atMs }) => atMs));
-    if (nextMs === Infinity) return;
-    this.#skippedMs += Math.max(0, nextMs - this.nowMs());
-    for (const timer of this.#timers) {
-      if (timer.atMs > nextMs + 1) continue;
-      this.#timers.delete(timer);
-      timer.run();
-    }
   }
 }

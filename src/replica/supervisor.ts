@@ -3,7 +3,7 @@
  * leader lease. It has its own thread, so that a busy service cannot delay heartbeats.
  */
 import { setImmediate } from 'node:timers/promises';
-import type { MessagePort } from 'node:worker_threads';
+import { getEnvironmentData, type MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
 import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
 import { answerCalls } from '../actor/remote-calls.js';
@@ -41,7 +41,7 @@ import type { Monitor } from './monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
 import { Ports } from './ports.js';
 import { awaitPredecessor, type WaitOutcome } from './predecessor.js';
-import type { FromReplica, ProcessStatus, ReplicaInit } from './protocol.js';
+import { measuredKey, type FromReplica, type ProcessStatus, type ReplicaInit } from './protocol.js';
 import { waitsForGroup } from './reachability.js';
 import { certificateStatus, type Certificate } from './renewal.js';
 import { gatherHealth, type ReplicaHealth } from './health.js';
@@ -501,6 +501,7 @@ export class ReplicaSupervisor {
       configuration: this.#founding ?? outsider,
       options: coreOptions(node),
       isReplica: true,
+      isMeasured: getEnvironmentData(measuredKey) === true,
       storeName: this.#init.store,
       seed: deriveSeed(node.seed, 0, incarnation),
       store: { kind: 'disk', path: storePathOf(dataDir, id), founded: isKnown },

@@ -14,7 +14,6 @@ import { hasNoRecords } from './format-1/level-files.js';
 import { hasContent, readContent, replaceContent } from './format-1/level-records.js';
 import { openFailure } from './open-failure.js';
 import { snapshotPieceBytes, verifySnapshot } from './snapshot-file.js';
-import { lockStore } from './store-lock.js';
 import {
   initialHardState,
   type StartMarks,
@@ -23,7 +22,7 @@ import {
   type StoredState,
   type StoreOwner,
 } from './store.js';
-import { createLog, hasLog } from './wal/create-log.js';
+import { createLog, hasLog, makeStoreFolder } from './wal/create-log.js';
 import { readLog } from './wal/read-log.js';
 import { batchRecord, markRecord } from './wal/records.js';
 import { WriterThread } from './writer-thread.js';
@@ -38,6 +37,8 @@ interface OpenOptions {
    * through the thread pool.
    */
   readonly isLockedUntilExit?: boolean;
+  /** Whether another thread of this process locks the store. The store must be new or in the current format. */
+  readonly isLockedElsewhere?: boolean;
 }
 
 /**
@@ -60,7 +61,9 @@ export async function openDiskStore(
     if (options.isLockedUntilExit !== true) await lock?.close();
   };
   try {
-    lock = await lockStore(path, options.founded ?? false);
+    if (options.isLockedElsewhere === true) makeStoreFolder(path);
+    // The lock needs LevelDB, which takes almost as long to load as the writer's thread takes to start.
+    else lock = await (await import('./store-lock.js')).lockStore(path, options.founded ?? false);
     return storeOf(path, await load(path, owner, options, lock, writer), writer, close);
   } catch (error) {
     await close();
@@ -75,13 +78,13 @@ async function load(
   path: string,
   owner: StoreOwner,
   { founded = false, marks }: OpenOptions,
-  lock: ClassicLevel,
+  lock: ClassicLevel | null,
   writer: WriterThread,
 ): Promise<StoredState> {
   const snapshot = verifySnapshot(join(path, 'snapshot'));
   if (!hasLog(path)) {
     // Reading the database would wait for the thread pool, even if it is new.
-    const isNew = !hasContent(lock) && hasNoRecords(path, readdirSync(path));
+    const isNew = lock === null || (!hasContent(lock) && hasNoRecords(path, readdirSync(path)));
     const old = isNew ? null : await readContent(lock, path);
     if (old === null && (founded || snapshot !== null))
       throw openFailure('storeLost', path, 'it was created earlier, but its write-ahead log is missing');
@@ -94,7 +97,7 @@ async function load(
   checkContent(path, tail.summary, snapshot, owner, marks);
   // This flushes the folder, so the log is durable before the old records are removed.
   await writer.request({ type: 'open', path, tail, snapshot });
-  if (hasContent(lock)) await replaceContent(lock, null);
+  if (lock !== null && hasContent(lock)) await replaceContent(lock, null);
   if (marks !== undefined) await writer.request({ type: 'append', record: markRecord(marks.next) });
   return { hardState: tail.summary.hardState, base: tail.summary.base, entries, snapshot };
 }

@@ -2,7 +2,7 @@
  * Locks a store's folder for one process. Node.js has no file locks, so the lock is an open LevelDB database in
  * that folder. Format 1 kept its data in the same database, so the lock also excludes earlier releases.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
@@ -10,7 +10,7 @@ import { isSystemFile } from '../base/system-files.js';
 import { checkLevelFiles, hasNoRecords } from './format-1/level-files.js';
 import { openFailure } from './open-failure.js';
 import { unlessOpenHere } from './open-here.js';
-import { draftFolderName, hasLog } from './wal/create-log.js';
+import { draftFolderName, hasLog, makeStoreFolder } from './wal/create-log.js';
 import { logFolderName } from './wal/segment.js';
 
 /** Buffers are small because one process may run many nodes. */
@@ -41,12 +41,7 @@ export async function lockStore(path: string, founded: boolean): Promise<Classic
 
 /** Lists the folder without the files that the system has left there. */
 function listOrCreate(path: string): string[] {
-  try {
-    // Do not use `recursive`, which loops forever in folders such as /proc.
-    mkdirSync(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-  }
+  makeStoreFolder(path);
   return readdirSync(path).filter((name) => !isSystemFile(name));
 }
 

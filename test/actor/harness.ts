@@ -175,11 +175,11 @@ export async function startLocal(
   t: ExecutionContext,
   changes: Partial<NodeInit> = {},
   parts: Partial<Runtime> = {},
-  { begin = true }: { readonly begin?: boolean } = {},
+  { begin = true, run = runActor }: { readonly begin?: boolean; readonly run?: typeof runActor } = {},
 ): Promise<LocalNode> {
   const { init, ports } = prepare(changes);
   const stepOf = parts.step ?? step;
-  const done = runActor(init, {
+  const done = run(init, {
     ...parts,
     step(...turn) {
       setImmediate(() => node.notify());

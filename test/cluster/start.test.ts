@@ -5,6 +5,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { isStoreLocked } from '../../src/storage/lock-probe.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { damageRecord, segmentsOf } from './log-files.js';
 import { eventually, quick, settle, temporaryFolder, Watch } from './support.js';
@@ -124,6 +125,17 @@ test.serial(
     await cluster.propose('still mine');
   },
 );
+
+test.serial('a temporary directory is locked too, also the store of a restarted or added node', async (t) => {
+  await using cluster = await Cluster.start({ ...quick, nodes: 1, store: 'disk' });
+  const dataDir = String(cluster.options.dataDir);
+  await cluster.propose('mine');
+  await cluster.restart('n1');
+  await t.throwsAsync(Cluster.start({ ...quick, nodes: 1, store: 'disk', dataDir }), { code: 'storeLocked' });
+  await cluster.addNode('n2');
+  t.true(await isStoreLocked(join(dataDir, 'n2')));
+  await cluster.propose('still mine');
+});
 
 test.serial('a directory with unrelated files is rejected and left untouched', async (t) => {
   await using folder = await temporaryFolder();

@@ -30,6 +30,7 @@ import type { FromSupervisor, SupervisorInit, SupervisorStatus } from '../protoc
 import { Router } from './router.js';
 import { deriveSeed } from './seeds.js';
 import { StartRecords } from './start-records.js';
+import { StoreLocks } from './store-locks.js';
 
 type Hosting = import('../hosts/node-process.js').Hosting;
 
@@ -70,6 +71,8 @@ export class Supervisor {
   readonly #incarnationsOfRemoved = new Map<NodeId, number>();
   /** The recorded start marks, or null if the stores are in memory. */
   readonly #records: StartRecords | null;
+  /** Null unless the nodes are threads with stores in a temporary folder. */
+  readonly #locks: StoreLocks | null;
   readonly #router: Router<NodeIncarnation>;
   readonly #hosting: Hosting | null;
   readonly #threadId = osThreadId();
@@ -82,6 +85,7 @@ export class Supervisor {
     this.#init = init;
     this.#hosting = hosting;
     this.#records = init.dataDir === null ? null : new StartRecords(init.dataDir, init);
+    this.#locks = init.isTemporary && hosting === null ? new StoreLocks() : null;
     // The router's seed is derived at the position after those of the initial nodes.
     this.#router = new Router(init.nodes, deriveSeed(init.options.seed, init.nodes.length, 0), {
       nowMs: sharedNowMs,
@@ -119,8 +123,14 @@ export class Supervisor {
   async #launch(nodes: Iterator<NodeSupervisor>): Promise<(() => void)[]> {
     const begins: (() => void)[] = [];
     const launchNext = async (): Promise<void> => {
-      for (let next = nodes.next(); next.done !== true && !this.#stopping; next = nodes.next())
-        begins.push(await next.value.launch());
+      for (let next = nodes.next(); next.done !== true && !this.#stopping; next = nodes.next()) {
+        const store = this.#stores.get(next.value.id);
+        const [begin] = await Promise.all([
+          next.value.launch(),
+          store?.kind === 'disk' ? this.#locks?.hold(store.path) : null,
+        ]);
+        begins.push(begin);
+      }
     };
     await Promise.all(Array.from({ length: 4 * availableParallelism() }, launchNext));
     return begins;
@@ -261,7 +271,7 @@ export class Supervisor {
       this.#stores.get(id) ??
       (dataDir === null
         ? { kind: 'memory', journal: createJournal() }
-        : { kind: 'disk', path: storePathOf(dataDir, id), founded });
+        : { kind: 'disk', path: storePathOf(dataDir, id), founded, isLockedElsewhere: this.#locks !== null });
     this.#stores.set(id, foundedOf(store));
     this.#router.add(id);
     const node = new NodeSupervisor(id, {
@@ -295,7 +305,7 @@ export class Supervisor {
     const { id, store } = settings;
     const node =
       this.#hosting?.createIncarnation(settings, listener) ??
-      new NodeThread(settings, this.#init.nodeEntry, listener);
+      new NodeThread(settings, this.#init.nodeEntry, listener, this.#init.codeCache);
     const marks = store.kind === 'disk' ? store.marks : undefined;
     // This callback runs before the `NodeSupervisor` sees that the store is open. The `NodeSupervisor` also
     // handles a rejection.
@@ -308,7 +318,7 @@ export class Supervisor {
   }
 
   #settingsOf(id: NodeId, position: number, incarnation: number, store: StoreInit): NodeSettings {
-    const { options, group } = this.#init;
+    const { options, group, isMeasured } = this.#init;
     const { voters, learners } = options;
     const marks = this.#records?.issue(id);
     const isFounder = voters.includes(id) || learners.includes(id);
@@ -316,6 +326,7 @@ export class Supervisor {
       id,
       group,
       incarnation,
+      isMeasured,
       roster: [...this.#nodes.keys()],
       // A node that joins later learns the membership from the leader, and must not campaign until then.
       configuration: isFounder

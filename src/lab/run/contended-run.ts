@@ -27,7 +27,7 @@ import { slicesOf, suspensionsOf } from '../analysis/slices.js';
 import { heartbeatGapsOf } from '../analysis/heartbeat-gaps.js';
 import { seriesOf, type NodeSpan } from '../analysis/run-series.js';
 import { injectLeaderFaults } from './leader-faults.js';
-import { optionsToStart } from './threads.js';
+import { optionsToStart, startMeasured } from './threads.js';
 import { timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
 
 export interface ContendedTask {
@@ -76,7 +76,7 @@ export async function runUnderContention(
   const signal = AbortSignal.any([interrupted, broken.signal]);
   const { fault, durationMs } = cell;
   using recorder = new Recorder();
-  await using cluster = await Cluster.start(optionsToStart(cell.cluster, seed), {
+  await using cluster = await startMeasured(optionsToStart(cell.cluster, seed), {
     signal,
     onEvent: (event) => recorder.see(event),
   });

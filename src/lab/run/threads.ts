@@ -7,7 +7,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { sharedNowMs } from '../../actor/clock.js';
 import type { NodeStatus } from '../../actor/protocol.js';
 import { timerSlackMs } from '../../actor/timer-resolution.js';
-import { Cluster } from '../../cluster/cluster.js';
+import { startWith, type Cluster, type StartOptions } from '../../cluster/cluster.js';
 import type { Leader } from '../../cluster/leader-view.js';
 import type { ClusterStatus } from '../../cluster/protocol.js';
 import { deriveSeed } from '../../cluster/supervisor/seeds.js';
@@ -50,7 +50,7 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
   const beganMs = sharedNowMs();
   /** Each recorder covers the time from one steady state to the next. */
   let recorder = new Recorder();
-  await using cluster = await Cluster.start(optionsToStart(cell.cluster, task.seed), {
+  await using cluster = await startMeasured(optionsToStart(cell.cluster, task.seed), {
     signal: task.signal,
     onEvent: (event) => recorder.see(event),
   });
@@ -110,6 +110,11 @@ function reportFalseElections(
   }
 }
 
+/** Starts a cluster whose nodes warm up before they start, so that no measurement has cold code or a warm-up in it. */
+export function startMeasured(options: ClusterOptions, start: StartOptions): Promise<Cluster> {
+  return startWith(options, { isMeasured: true }, start);
+}
+
 /**
  * Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. Each
  * call names a new subfolder of `dataDir`, so that no cluster continues from the data of another.
@@ -137,7 +142,7 @@ async function measureStart({ cluster: options }: Cell, task: Task, monitor: Sta
   using recorder = new Recorder();
   await monitor.longestMs();
   let atMs = Number.POSITIVE_INFINITY;
-  await using cluster = await Cluster.start(optionsToStart(options, task.seed), {
+  await using cluster = await startMeasured(optionsToStart(options, task.seed), {
     signal: task.signal,
     // Subscribe from the very start, because the election may finish before `Cluster.start` resolves.
     onEvent: (event) => {

@@ -15,7 +15,7 @@ import type { Calls, Throughput } from '../result/result.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { settleCase } from '../faults/settle.js';
 import { summarize } from '../result/statistics.js';
-import { optionsToStart } from './threads.js';
+import { optionsToStart, startMeasured } from './threads.js';
 import { electionLimitMs, pause, within } from '../faults/waiting.js';
 
 /** The warm-up time, during which V8 still compiles the hot paths. */
@@ -33,7 +33,7 @@ export async function measureThroughput(
 ): Promise<void> {
   const stateMachine = new URL('../../machine/map.js', import.meta.url);
   const options = { ...optionsToStart(cell.cluster, seed), stateMachine };
-  await using cluster = await Cluster.start(options, { signal });
+  await using cluster = await startMeasured(options, { signal });
   using settings = new InjectedSettings(cluster);
   began(cluster);
   const limitMs = 4 * (warmUpMs + (cell.durationMs ?? 0)) + 2 * electionLimitMs(cluster.options);

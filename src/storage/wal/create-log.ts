@@ -17,6 +17,16 @@ export function hasLog(path: string): boolean {
   return existsSync(join(path, logFolderName));
 }
 
+/** Creates the folder of a store, unless it exists. */
+export function makeStoreFolder(path: string): void {
+  try {
+    // Do not use `recursive`, which loops forever in folders such as /proc.
+    mkdirSync(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+  }
+}
+
 /** Creates the log of the locked store at `path`, with this content. */
 export function createLog(path: string, { group, node, mark, hardState, base, entries }: StoreContent): void {
   const draft = join(path, draftFolderName);

@@ -1,0 +1,65 @@
+/** Runs a node on its thread, and decides when the thread warms up. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { runActor } from '../actor/actor.js';
+import { sharedNowMs } from '../actor/clock.js';
+import { openStore } from '../actor/open-store.js';
+import type { NodeInit } from '../actor/protocol.js';
+import { warmUpElections } from '../base/limits.js';
+import type { RaftState } from '../raft/state.js';
+import { step } from '../raft/step.js';
+import type { CompiledCode } from './code-cache.js';
+import type { Pause } from './fast-forward-loop.js';
+import { warmUp } from './warm-up.js';
+
+/** Below this election timeout, cold code is a large part of an election, and a warm-up could cause a false one. */
+const shortTimeoutMs = 100;
+/** A node that has not warmed up first does so after this time. The cluster of a short test has stopped by then. */
+const warmUpAfterMs = 1_000;
+/** After each slice of such a warm-up, the thread rests this many times as long as the slice took. */
+const restPerWork = 4;
+
+/** Resolves when the node has stopped. A rejection means a bug and must end the thread. */
+export async function runNode(init: NodeInit, code?: CompiledCode): Promise<void> {
+  const warm = async (pause?: Pause): Promise<void> => {
+    const elections = code?.isCached === true ? warmUpElections.cached : warmUpElections.cold;
+    if (await warmUp(init, elections, pause)) code?.save();
+  };
+  if (init.isMeasured === true || init.options.electionTimeoutMs < shortTimeoutMs)
+    await warmUpFirst(init, warm);
+  else await warmUpWhenIdle(init, warm);
+}
+
+/** Warms up while the store opens, which mostly waits for the disk and the writer's thread. */
+async function warmUpFirst(init: NodeInit, warm: () => Promise<void>): Promise<void> {
+  await runActor(init, {
+    async openStore() {
+      const opening = openStore(init);
+      await Promise.all([opening.catch(() => {}), warm()]);
+      return await opening;
+    },
+  });
+}
+
+/** Starts the node at once, and warms up in slices that run only while the node has a live leader. */
+async function warmUpWhenIdle(init: NodeInit, warm: (pause: Pause) => Promise<void>): Promise<void> {
+  const { heartbeatMs } = init.options;
+  const stopped = new AbortController();
+  const sleep = (ms: number): Promise<void> =>
+    delay(ms, undefined, { signal: stopped.signal }).catch(() => {});
+  let state: RaftState | null = null;
+  const hasLiveLeader = (): boolean =>
+    state?.role === 'leader' ||
+    ((state?.leaderId ?? null) !== null && sharedNowMs() - (state?.contact?.nowMs ?? 0) < 1.5 * heartbeatMs);
+  const rest = async (ms: number): Promise<boolean> => {
+    await sleep(ms);
+    while (!hasLiveLeader() && !stopped.signal.aborted) await sleep(heartbeatMs);
+    return !stopped.signal.aborted;
+  };
+  const running = runActor(init, { step: (current, input, time) => step((state = current), input, time) });
+  await Promise.all([
+    running.finally(() => stopped.abort()),
+    rest(warmUpAfterMs).then((isRunning) =>
+      isRunning ? warm((workedMs) => rest(restPerWork * workedMs)) : null,
+    ),
+  ]);
+}

@@ -1,0 +1,32 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { once } from 'node:events';
+import test from 'ava';
+import { createCodeCache } from '../../src/cluster/code-cache.js';
+import { temporaryFolder } from './support.js';
+
+/** Runs the file on a new thread, because V8 also has a cache of its own for each thread. */
+async function runOnThread(path: string, cache: SharedArrayBuffer): Promise<unknown> {
+  const module = new URL('../../src/cluster/code-cache.js', import.meta.url).href;
+  const script = `const { workerData: { module, path, cache }, parentPort } = require('node:worker_threads');
+    import(module).then(({ compileWithCache }) => {
+      const code = compileWithCache(path, cache);
+      code.run();
+      code.save();
+      parentPort.postMessage({ isCached: code.isCached, result: globalThis.result });
+    });`;
+  const worker = new Worker(script, { eval: true, workerData: { module, path, cache } });
+  return (await Promise.all([once(worker, 'message'), once(worker, 'exit')]))[0][0];
+}
+
+test('a later thread uses the saved code, and a rejected cache changes only that', async (t) => {
+  await using folder = await temporaryFolder();
+  const path = join(folder.path, 'node.js');
+  await writeFile(path, `globalThis.result = require('node:path').join(__dirname, 'a'); // no line break`);
+  const [cache, result] = [createCodeCache(), join(folder.path, 'a')];
+  t.deepEqual(await runOnThread(path, cache), { isCached: false, result });
+  t.deepEqual(await runOnThread(path, cache), { isCached: true, result });
+  await writeFile(path, `globalThis.result = 'another program';`);
+  t.deepEqual(await runOnThread(path, cache), { isCached: false, result: 'another program' });
+});
