@@ -33,6 +33,15 @@ export async function bundleModules(options: BuildOptions, urlOf: UrlOf): Promis
     writeFileSync(path, path.endsWith('.js') ? restoreClassNames(text) : text);
 }
 
+/** Like {@link bundleModules}, for CommonJS files in `folder`. */
+export async function bundleAsCommonJs(folder: string, options: BuildOptions): Promise<void> {
+  const banner = { js: "'use strict';const { pathToFileURL: __toUrl } = require('node:url');" };
+  await bundleModules(
+    { ...options, format: 'cjs', banner },
+    (file) => `__toUrl(__dirname + ${JSON.stringify(`/${relative(folder, file).replaceAll('\\', '/')}`)})`,
+  );
+}
+
 /** Returns the specifier by which a module in `folder` imports `file`. */
 export function specifierOf(folder: string, file: string): string {
   return relative(folder, file)

@@ -4,9 +4,9 @@
  * synchronously. One file also loads faster than a hundred.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { bundleModules } from './pack-modules.js';
+import { bundleAsCommonJs } from './pack-modules.js';
 
 /** The entry points in `workers/` that are bundled. They cannot use `await` at the top level. */
 export const bundledThreads: readonly string[] = [
@@ -46,17 +46,12 @@ export async function packThreads(root: string): Promise<void> {
     minify: true,
     lineLimit: 200,
   });
-  await bundleModules(
-    {
-      absWorkingDir: root,
-      entryPoints: bundledThreads.map((name) => join(root, 'dist/workers', `${name}.js`)),
-      outdir,
-      format: 'cjs',
-      plugins: [leaveLibraries],
-      banner: { js: "'use strict';const { pathToFileURL: __toUrl } = require('node:url');" },
-    },
-    (file) => `__toUrl(__dirname + ${JSON.stringify(`/${relative(outdir, file).replaceAll('\\', '/')}`)})`,
-  );
+  await bundleAsCommonJs(outdir, {
+    absWorkingDir: root,
+    entryPoints: bundledThreads.map((name) => join(root, 'dist/workers', `${name}.js`)),
+    outdir,
+    plugins: [leaveLibraries],
+  });
 }
 
 function pointToBundles(folder: string): void {

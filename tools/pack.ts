@@ -7,8 +7,8 @@ import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import { packCommonJs } from './pack-commonjs.js';
 import { packMain } from './pack-main.js';
+import { bundleAsCommonJs } from './pack-modules.js';
 import { packThreads } from './pack-threads.js';
 import { removeInternalTypes } from './pack-types.js';
 
@@ -107,7 +107,17 @@ const licences = [...packages].toSorted().map((folder) => {
 });
 writeFileSync(join(root, 'dist/src/packed/licences.txt'), licences.join(`\n${'-'.repeat(80)}\n\n`));
 
-await packCommonJs(root);
+// Node.js itself loads the ES modules for `require` too (the condition `module-sync`), but Jest has a `require` of its
+// own that cannot.
+await bundleAsCommonJs(join(root, 'dist/src'), {
+  absWorkingDir: root,
+  entryPoints: ['dist/src/index.js'],
+  outfile: 'dist/src/index.cjs',
+  packages: 'external',
+  minifyWhitespace: true,
+  lineLimit: 120,
+  sourcemap: false,
+});
 await packMain(root);
 removeInternalTypes(
   root,
