@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { measureWarmNodes } from '../src/cluster/measured.js';
 import { sharedNowMs } from '../src/actor/clock.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import type { LinkPolicy } from '../src/cluster/link.js';
@@ -21,6 +22,8 @@ import { settle } from '../src/lab/faults/settle.js';
 import { slicesOf, suspensionsOf } from '../src/lab/analysis/slices.js';
 import type { WatchedRun } from '../src/lab/analysis/watched-run.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
+
+measureWarmNodes();
 
 /** Starts the contention. Rejects if the machine or the user's permissions do not allow it. */
 export type CustomContention = (cluster: Cluster, leader: string) => Promise<RunningLoad>;

@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, Worker } from 'node:worker_threads';
+import { measureWarmNodes } from '../src/cluster/measured.js';
 import { idleTickMsFor } from '../src/actor/clock.js';
 import { coreOptions } from '../src/options/cluster-options.js';
 import { settle } from '../src/lab/faults/settle.js';
@@ -11,6 +12,8 @@ import { summarize, type Summary } from '../src/lab/result/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import type { NodeData } from './bare-idle-thread.js';
 import { checkTarget, printHeader, figure, size } from './harness.js';
+
+measureWarmNodes();
 
 const heartbeatMs = 30;
 const tickMs = idleTickMsFor(coreOptions({ heartbeatMs }));

@@ -13,9 +13,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { measureWarmNodes } from '../src/cluster/measured.js';
 import { sharedNowMs } from '../src/actor/clock.js';
 import type { ReplicaOptions } from '../src/replica/options.js';
 import { checkTarget, figure, printHeader, size } from './harness.js';
+
+measureWarmNodes();
 
 /** The group without exit sockets takes one turn in this many, because its results vary little. */
 const slowTurns = 10;

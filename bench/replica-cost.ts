@@ -20,6 +20,7 @@ import type { Usage } from './replica-cost-service.js';
 
 const labels = {
   first: 'First start, ms of CPU',
+  settled: 'The same and 3 s more, ms of CPU',
   restart: 'Restart, ms of CPU',
   leader: 'Idle leader, % of a core',
   follower: 'Idle follower, % of a core',
@@ -63,8 +64,8 @@ const rows = Object.entries(labels).map(([key, label]) => [
   ...sides.map((side) => samplesOf(side, key)).map((all) => (all.length > 0 ? figure(median(all)) : '')),
 ]);
 console.log(renderText({ blocks: [{ type: 'table', head: ['', ...sides.map(({ name }) => name)], rows }] }));
-checkTarget('first start', median(samplesOf(own, 'first')), '≤', 450, 'ms of CPU');
-checkTarget('restart', median(samplesOf(own, 'restart')), '≤', 450, 'ms of CPU');
+checkTarget('first start', median(samplesOf(own, 'first')), '≤', 400, 'ms of CPU');
+checkTarget('restart', median(samplesOf(own, 'restart')), '≤', 400, 'ms of CPU');
 checkTarget('idle leader', median(samplesOf(own, 'leader')), '≤', 2, '% of a core');
 checkTarget('idle follower', median(samplesOf(own, 'follower')), '≤', 2, '% of a core');
 
@@ -83,6 +84,9 @@ async function measureBuild(build: string): Promise<Samples> {
   };
   try {
     const first = await Promise.all(ids.map(startReplica));
+    // The node warms up after its start.
+    await delay(size(3000, 0));
+    const settled = (await Promise.all([...services.values()].map(usageOf))).map(({ cpuMs }) => cpuMs);
     const idle = await measureIdle([...services.values()]);
     const restart: number[] = [];
     for (const [id, service] of services) {
@@ -91,7 +95,7 @@ async function measureBuild(build: string): Promise<Samples> {
       await stop(service);
       restart.push(await startReplica(id));
     }
-    return { first, restart, ...idle };
+    return { first, settled, restart, ...idle };
   } finally {
     await Promise.all([...services.values()].map(stop));
     await rm(folder, { recursive: true, force: true });

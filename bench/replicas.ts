@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { measureWarmNodes } from '../src/cluster/measured.js';
 import { sharedNowMs } from '../src/actor/clock.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
@@ -18,6 +19,8 @@ import { makeAuthority, makeCredentials } from '../src/network/certificates.js';
 import type { ReplicaOptions } from '../src/replica/options.js';
 import { Replica } from '../src/replica/replica.js';
 import { checkTarget, printHeader, figure, size, printReport } from './harness.js';
+
+measureWarmNodes();
 
 const timeoutMs = 150;
 const heartbeatMs = 30;

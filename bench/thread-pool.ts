@@ -3,6 +3,7 @@
  * has. Both loads take the same CPU time, so a difference is time spent waiting for the pool. They take turns on
  * one cluster.
  */
+import { measureWarmNodes } from '../src/cluster/measured.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { burnInThreads } from '../src/contention/burners.js';
 import type { RunningLoad } from '../src/contention/running-load.js';
@@ -10,6 +11,8 @@ import { fillThreadPool } from '../src/contention/thread-pool.js';
 import { settle } from '../src/lab/faults/settle.js';
 import { median } from '../src/lab/result/statistics.js';
 import { checkTarget, figure, printHeader, size } from './harness.js';
+
+measureWarmNodes();
 
 printHeader('Writes and failover beside a full thread pool: three nodes, disk store, no exit notice');
 const poolThreads = Number(process.env['UV_THREADPOOL_SIZE'] ?? 4);

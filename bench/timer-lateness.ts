@@ -4,11 +4,14 @@
  * the timer fired.
  */
 import { setTimeout as delay } from 'node:timers/promises';
+import { measureWarmNodes } from '../src/cluster/measured.js';
 import type { NodeEvent } from '../src/actor/protocol.js';
 import { Recorder } from '../src/lab/analysis/recorder.js';
 import { summarize } from '../src/lab/result/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { checkTarget, printHeader, figure, size } from './harness.js';
+
+measureWarmNodes();
 
 printHeader('Election timer accuracy: five isolated nodes, T = R = 20, memory store');
 await using cluster = await Cluster.start({

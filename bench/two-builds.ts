@@ -12,11 +12,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { measureWarmNodes } from '../src/cluster/measured.js';
 import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/systems/loopback.js';
 import { median } from '../src/lab/result/statistics.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
 import { printHeader, figure, size } from './harness.js';
+
+measureWarmNodes();
 
 type Figures = Record<string, number>;
 type Library = typeof import('../src/cluster/cluster.js') & typeof import('../src/replica/replica.js');

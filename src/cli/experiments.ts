@@ -65,8 +65,8 @@ const clusterTable: OptionTable = {
 const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
   bench: {
     description:
-      'Repeatedly fails the leader of a running cluster, and reports the election latency and its ' +
-      'phases. Takes about 30 seconds. Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
+      'Repeatedly fails the leader of a warmed-up cluster, and reports the election latency and its ' +
+      'phases. Takes about 25 seconds. Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
       'both sizes, interleaved. With --writes, measures write and read throughput and latency instead; ' +
       'add --fault to include a leader failure.',
     examples: [

@@ -38,6 +38,7 @@ import { transferFailed, type Answered, type Applied, type LogEntry } from './cl
 import type { ClusterNode, ClusterStatus, FromSupervisor } from './protocol.js';
 import { checkRuntime } from './client/check-runtime.js';
 import { createCodeCache } from './code-cache.js';
+import { measuresWarmNodes } from './measured.js';
 import { SupervisorThread, type SupervisorCall } from './client/supervisor-thread.js';
 
 /** Options of a call that can be cancelled. */
@@ -258,7 +259,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
         isTemporary: dataDir?.temporary ?? false,
         starts: dataDir?.identity.starts ?? {},
         nodeEntry: internals.node ?? null,
-        isMeasured: internals.isMeasured ?? false,
+        isMeasured: internals.isMeasured ?? measuresWarmNodes(),
         codeCache: (codeCache ??= createCodeCache()),
       },
       internals.supervisor ?? null,

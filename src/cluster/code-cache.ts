@@ -3,13 +3,16 @@
  * which includes the functions that V8 compiled on their first call. Later threads need not compile those again.
  * The cache is in shared memory, so it needs no writable folder and cannot come from another version of Node.js.
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
 
-/** The memory begins with one word: `empty`, `claimed` while a thread is saving, or the length of the code. */
-const headerBytes = Int32Array.BYTES_PER_ELEMENT;
+/**
+ * The memory begins with two words. The first is `empty`, `claimed` while a thread is saving, or the length of the code.
+ * The second has the low bits of the file's modification time, because V8 checks only the length of the source.
+ */
+const headerBytes = 2 * Int32Array.BYTES_PER_ELEMENT;
 const empty = 0;
 const claimed = -1;
 /** About ten times the size of the code. Only the part that is written uses memory. */
@@ -32,11 +35,13 @@ export function createCodeCache(): SharedArrayBuffer {
  * compiles the source as usual.
  */
 export function compileWithCache(path: string, cache: SharedArrayBuffer): CompiledCode & { run(): void } {
-  const header = new Int32Array(cache, 0, 1);
+  const header = new Int32Array(cache, 0, 2);
+  const modified = Math.trunc(statSync(path).mtimeMs) | 0;
   const length = Atomics.load(header, 0);
+  const isUsable = length > 0 && Atomics.load(header, 1) === modified;
   const script = new Script(`(function (require, __dirname) {${readFileSync(path, 'utf8')}\n})`, {
     filename: path,
-    ...(length > 0 ? { cachedData: new Uint8Array(cache, headerBytes, length) } : {}),
+    ...(isUsable ? { cachedData: new Uint8Array(cache, headerBytes, length) } : {}),
   });
   return {
     isCached: script.cachedDataRejected === false,
@@ -47,6 +52,7 @@ export function compileWithCache(path: string, cache: SharedArrayBuffer): Compil
       if (headerBytes + code.length > maxBytes) return;
       cache.grow(headerBytes + code.length);
       new Uint8Array(cache, headerBytes).set(code);
+      Atomics.store(header, 1, modified);
       Atomics.store(header, 0, code.length);
     },
   };

@@ -75,8 +75,9 @@ export async function warmUp(
     leader.propose();
     await loop.until(() => leader.isAnswered);
     if (election === elections) break;
-    // Cycle through three cases: an exit that is detected by timeout, an exit with a notice, and a leadership
-    // transfer.
+    // Cycle through three cases: an exit that is detected as it would be for the real node, an exit that is detected
+    // the other way, and a leadership transfer.
+    const isNoticed = (election % 3 === 1) === node.options.rules.exitNotice;
     if (election % 3 === 0) {
       leader.transfer();
       continue;
@@ -87,7 +88,7 @@ export async function warmUp(
     for (const other of nodes.values()) {
       wiring.close(id, other.id);
       wiring.close(other.id, id);
-      if (election % 3 === 2) other.send({ type: 'peerExited', node: id, incarnation, term: leader.ledTerm });
+      if (isNoticed) other.send({ type: 'peerExited', node: id, incarnation, term: leader.ledTerm });
     }
     if (election + 1 < elections) await start(id, incarnation + 1, store);
   }

@@ -26,9 +26,6 @@ export interface ReplicaInit {
   readonly eventPort: MessagePort;
 }
 
-/** The environment data that a benchmark's process sets, so that its replica's node warms up before it starts. */
-export const measuredKey = 'electorate.isMeasured';
-
 export type FromReplica =
   | FromSupervisor
   /** A warning for the service's process to emit. */

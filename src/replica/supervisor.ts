@@ -3,11 +3,12 @@
  * leader lease. It has its own thread, so that a busy service cannot delay heartbeats.
  */
 import { setImmediate } from 'node:timers/promises';
-import { getEnvironmentData, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
 import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
 import { answerCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, recordReplica, storePathOf } from '../cluster/data-dir/data-dir.js';
+import { measuresWarmNodes } from '../cluster/measured.js';
 import { alarmsOn } from '../cluster/supervisor/delay-queue.js';
 import type { CertificateObservation, SupervisorEvent, SupervisorObservation } from '../cluster/events.js';
 import { resolveLinkPolicy, type LinkPolicy } from '../cluster/link.js';
@@ -41,7 +42,7 @@ import type { Monitor } from './monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
 import { Ports } from './ports.js';
 import { awaitPredecessor, type WaitOutcome } from './predecessor.js';
-import { measuredKey, type FromReplica, type ProcessStatus, type ReplicaInit } from './protocol.js';
+import type { FromReplica, ProcessStatus, ReplicaInit } from './protocol.js';
 import { waitsForGroup } from './reachability.js';
 import { certificateStatus, type Certificate } from './renewal.js';
 import { gatherHealth, type ReplicaHealth } from './health.js';
@@ -501,7 +502,7 @@ export class ReplicaSupervisor {
       configuration: this.#founding ?? outsider,
       options: coreOptions(node),
       isReplica: true,
-      isMeasured: getEnvironmentData(measuredKey) === true,
+      isMeasured: measuresWarmNodes(),
       storeName: this.#init.store,
       seed: deriveSeed(node.seed, 0, incarnation),
       store: { kind: 'disk', path: storePathOf(dataDir, id), founded: isKnown },

@@ -4,16 +4,15 @@
  */
 import { createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import { setEnvironmentData } from 'node:worker_threads';
 import { messageOf } from '../base/errors.js';
 import type { Leader } from '../cluster/leader-view.js';
+import { measureWarmNodes } from '../cluster/measured.js';
 import type { ReplicaOptions } from '../replica/options.js';
-import { measuredKey } from '../replica/protocol.js';
 import { Replica } from '../replica/replica.js';
 
 /** Serves until the process is killed. */
 export async function serveMember(port: number, options: ReplicaOptions): Promise<void> {
-  setEnvironmentData(measuredKey, true);
+  measureWarmNodes();
   const replica = await Replica.start(options);
   // `status()` would wake two threads for every poll. While there is no leader, all polls share one wait.
   let leader: Promise<Leader> | null = null;

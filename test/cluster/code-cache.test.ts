@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { once } from 'node:events';
@@ -24,9 +24,21 @@ test('a later thread uses the saved code, and a rejected cache changes only that
   await using folder = await temporaryFolder();
   const path = join(folder.path, 'node.js');
   await writeFile(path, `globalThis.result = require('node:path').join(__dirname, 'a'); // no line break`);
+  await utimes(path, 1, 1);
   const [cache, result] = [createCodeCache(), join(folder.path, 'a')];
   t.deepEqual(await runOnThread(path, cache), { isCached: false, result });
   t.deepEqual(await runOnThread(path, cache), { isCached: true, result });
   await writeFile(path, `globalThis.result = 'another program';`);
+  await utimes(path, 1, 1);
   t.deepEqual(await runOnThread(path, cache), { isCached: false, result: 'another program' });
+});
+
+test('regression: the saved code is not used for a changed file of the same length', async (t) => {
+  await using folder = await temporaryFolder();
+  const [path, cache] = [join(folder.path, 'node.js'), createCodeCache()];
+  for (const result of [1, 2]) {
+    await writeFile(path, `globalThis.result = ${result};`);
+    await utimes(path, result, result);
+    t.deepEqual(await runOnThread(path, cache), { isCached: false, result });
+  }
 });

@@ -137,6 +137,21 @@ test.serial('a temporary directory is locked too, also the store of a restarted 
   await cluster.propose('still mine');
 });
 
+test.serial(
+  'regression: in a temporary directory, a removed node keeps no lock, and a refused one writes nothing',
+  async (t) => {
+    await using cluster = await Cluster.start({ ...quick, nodes: 1, store: 'disk' });
+    const dataDir = String(cluster.options.dataDir);
+    await cluster.addNode('n2');
+    await cluster.removeNode('n2');
+    t.false(await isStoreLocked(join(dataDir, 'n2')));
+    await mkdir(join(dataDir, 'n3'));
+    await writeFile(join(dataDir, 'n3', 'diary.txt'), 'mine');
+    await t.throwsAsync(cluster.addNode('n3'), { code: 'storeForeign' });
+    t.deepEqual(await readdir(join(dataDir, 'n3')), ['diary.txt']);
+  },
+);
+
 test.serial('a directory with unrelated files is rejected and left untouched', async (t) => {
   await using folder = await temporaryFolder();
   await writeFile(join(folder.path, 'notes.txt'), 'mine');

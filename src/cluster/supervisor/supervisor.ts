@@ -85,7 +85,8 @@ export class Supervisor {
     this.#init = init;
     this.#hosting = hosting;
     this.#records = init.dataDir === null ? null : new StartRecords(init.dataDir, init);
-    this.#locks = init.isTemporary && hosting === null ? new StoreLocks() : null;
+    this.#locks =
+      init.isTemporary && init.dataDir !== null && hosting === null ? new StoreLocks(init.dataDir) : null;
     // The router's seed is derived at the position after those of the initial nodes.
     this.#router = new Router(init.nodes, deriveSeed(init.options.seed, init.nodes.length, 0), {
       nowMs: sharedNowMs,
@@ -124,11 +125,8 @@ export class Supervisor {
     const begins: (() => void)[] = [];
     const launchNext = async (): Promise<void> => {
       for (let next = nodes.next(); next.done !== true && !this.#stopping; next = nodes.next()) {
-        const store = this.#stores.get(next.value.id);
-        const [begin] = await Promise.all([
-          next.value.launch(),
-          store?.kind === 'disk' ? this.#locks?.hold(store.path) : null,
-        ]);
+        // The folder of a starting cluster is new, so its nodes need not wait for the locks.
+        const [begin] = await Promise.all([next.value.launch(), this.#locks?.hold(next.value.id)]);
         begins.push(begin);
       }
     };
@@ -221,6 +219,7 @@ export class Supervisor {
     this.#broadcastRoster();
     try {
       await this.#hosting?.prepare(ids);
+      for (const id of ids) await this.#locks?.hold(id);
       const begins = await this.#launch(nodes.values());
       // Record the nodes only after their stores exist, because a recorded node without a store counts as
       // lost.
@@ -240,6 +239,7 @@ export class Supervisor {
       this.#nodes.delete(id);
     }
     this.#broadcastRoster();
+    await Promise.all(ids.map((id) => this.#locks?.release(id)));
     await this.#records?.recordNodes([...this.#nodes.keys()], []);
   }
 
