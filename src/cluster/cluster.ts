@@ -37,7 +37,7 @@ import { checkNiceness } from './priority.js';
 import { transferFailed, type Answered, type Applied, type LogEntry } from './client/remote-node.js';
 import type { ClusterNode, ClusterStatus, FromSupervisor } from './protocol.js';
 import { checkRuntime } from './client/check-runtime.js';
-import { createCodeCache } from './code-cache.js';
+import { createCodeCache, type CodeCache } from './code-cache.js';
 import { measuresWarmNodes } from './measured.js';
 import { SupervisorThread, type SupervisorCall } from './client/supervisor-thread.js';
 
@@ -182,7 +182,7 @@ let startWithInternals: (
   internals: Internals,
   start?: StartOptions,
 ) => Promise<Cluster>;
-let codeCache: SharedArrayBuffer | undefined;
+let codeCache: CodeCache | undefined;
 
 /** Like `Cluster.start`, with internal settings. Not part of the public API. */
 export function startWith(

@@ -10,6 +10,7 @@ import type { NodeId, Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { unreachable } from '../raft/invariant.js';
+import type { CodeCache } from './code-cache.js';
 import { drain } from './drain.js';
 import { lowerPriority } from './priority.js';
 
@@ -102,7 +103,7 @@ export class NodeThread {
     settings: NodeSettings,
     entry: string | null,
     listener: NodeThreadListener,
-    codeCache?: SharedArrayBuffer,
+    codeCache?: CodeCache,
   ) {
     this.id = settings.id;
     this.incarnation = settings.incarnation;

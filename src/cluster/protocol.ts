@@ -6,6 +6,7 @@ import type { NodeId, Term } from '../raft/brands.js';
 import type { Role } from '../raft/events.js';
 import type { Leader } from './leader-view.js';
 import type { SupervisorEvent } from './events.js';
+import type { CodeCache } from './code-cache.js';
 import type { Starts } from './data-dir/identity.js';
 import type { RouterMetrics } from './router-metrics.js';
 
@@ -33,7 +34,7 @@ export interface SupervisorInit {
   /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
   readonly isMeasured: boolean;
   /** The compiled code that the node threads of all clusters in this process share. */
-  readonly codeCache: SharedArrayBuffer;
+  readonly codeCache: CodeCache;
   /** Carries calls to the methods of `Supervisor`. */
   readonly controlPort: MessagePort;
   /**

@@ -21,12 +21,15 @@ const restPerWork = 4;
 /** Resolves when the node has stopped. A rejection means a bug and must end the thread. */
 export async function runNode(init: NodeInit, code?: CompiledCode): Promise<void> {
   const warm = async (pause?: Pause): Promise<void> => {
-    const elections = code?.isCached === true ? warmUpElections.cached : warmUpElections.cold;
-    if (await warmUp(init, elections, pause)) code?.save();
+    const elections = code?.isWarm === true ? warmUpElections.cached : warmUpElections.cold;
+    if (await warmUp(init, elections, pause)) code?.save('warm');
   };
   if (init.isMeasured === true || init.options.electionTimeoutMs < shortTimeoutMs)
     await warmUpFirst(init, warm);
-  else await warmUpWhenIdle(init, warm);
+  else {
+    await warmUpWhenIdle(init, warm);
+    code?.save('stopped');
+  }
 }
 
 /** Warms up while the store opens, which mostly waits for the disk and the writer's thread. */

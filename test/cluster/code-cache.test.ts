@@ -3,20 +3,20 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { once } from 'node:events';
 import test from 'ava';
-import { createCodeCache } from '../../src/cluster/code-cache.js';
+import { createCodeCache, type CodeCache } from '../../src/cluster/code-cache.js';
 import { temporaryFolder } from './support.js';
 
 /** Runs the file on a new thread, because V8 also has a cache of its own for each thread. */
-async function runOnThread(path: string, cache: SharedArrayBuffer): Promise<unknown> {
+async function runOnThread(path: string, cache: CodeCache, slot = 'warm'): Promise<unknown> {
   const module = new URL('../../src/cluster/code-cache.js', import.meta.url).href;
-  const script = `const { workerData: { module, path, cache }, parentPort } = require('node:worker_threads');
+  const script = `const { workerData: { module, path, cache, slot }, parentPort } = require('node:worker_threads');
     import(module).then(({ compileWithCache }) => {
       const code = compileWithCache(path, cache);
       code.run();
-      code.save();
-      parentPort.postMessage({ isCached: code.isCached, result: globalThis.result });
+      code.save(slot);
+      parentPort.postMessage({ isWarm: code.isWarm, result: globalThis.result });
     });`;
-  const worker = new Worker(script, { eval: true, workerData: { module, path, cache } });
+  const worker = new Worker(script, { eval: true, workerData: { module, path, cache, slot } });
   return (await Promise.all([once(worker, 'message'), once(worker, 'exit')]))[0][0];
 }
 
@@ -26,11 +26,11 @@ test('a later thread uses the saved code, and a rejected cache changes only that
   await writeFile(path, `globalThis.result = require('node:path').join(__dirname, 'a'); // no line break`);
   await utimes(path, 1, 1);
   const [cache, result] = [createCodeCache(), join(folder.path, 'a')];
-  t.deepEqual(await runOnThread(path, cache), { isCached: false, result });
-  t.deepEqual(await runOnThread(path, cache), { isCached: true, result });
+  t.deepEqual(await runOnThread(path, cache), { isWarm: false, result });
+  t.deepEqual(await runOnThread(path, cache), { isWarm: true, result });
   await writeFile(path, `globalThis.result = 'another program';`);
   await utimes(path, 1, 1);
-  t.deepEqual(await runOnThread(path, cache), { isCached: false, result: 'another program' });
+  t.deepEqual(await runOnThread(path, cache), { isWarm: false, result: 'another program' });
 });
 
 test('regression: the saved code is not used for a changed file of the same length', async (t) => {
@@ -39,6 +39,16 @@ test('regression: the saved code is not used for a changed file of the same leng
   for (const result of [1, 2]) {
     await writeFile(path, `globalThis.result = ${result};`);
     await utimes(path, result, result);
-    t.deepEqual(await runOnThread(path, cache), { isCached: false, result });
+    t.deepEqual(await runOnThread(path, cache), { isWarm: false, result });
   }
+});
+
+test('the code of a stopped thread is saved too, but does not count as warm', async (t) => {
+  await using folder = await temporaryFolder();
+  const [path, cache] = [join(folder.path, 'node.js'), createCodeCache()];
+  await writeFile(path, 'globalThis.result = 1;');
+  await runOnThread(path, cache, 'stopped');
+  t.true(cache.stopped.byteLength > cache.warm.byteLength);
+  t.deepEqual(await runOnThread(path, cache), { isWarm: false, result: 1 });
+  t.deepEqual(await runOnThread(path, cache), { isWarm: true, result: 1 });
 });

@@ -28,9 +28,10 @@ test.serial('a warm-up in slices pauses, and ends at the first pause that says s
 
 /** Starts a node on this thread. A thread saves its code when it has warmed up. */
 async function start(t: ExecutionContext, changes: Partial<NodeInit>) {
-  const code = { isCached: false, isSaved: false, save: () => {} };
+  const code = { isWarm: false, isSaved: false, save: (_slot: string) => {} };
   const saved = new Promise<void>((resolve) => {
-    code.save = () => {
+    code.save = (slot) => {
+      if (slot !== 'warm') return;
       code.isSaved = true;
       resolve();
     };
