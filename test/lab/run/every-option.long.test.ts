@@ -121,8 +121,9 @@ for (const options of [...faulty, { logs: 'different' } as const]) {
       elections.map(({ leader }) => String(leader)),
       ['n2', 'n2'],
     );
-    // Both survivors must vote, and they are in different regions.
-    for (const { phases } of elections) t.true(phases.vote >= 2 * 6 + 12 - 1, `${phases.vote}`);
+    // Both survivors must vote, and they are in different regions. A leader that hands over votes too, and is nearer.
+    const linkMs = options.fault === 'transfer' || options.fault === 'shutdown' ? 3 : 6;
+    for (const { phases } of elections) t.true(phases.vote >= 2 * linkMs + 12 - 1, `${phases.vote}`);
     const links = new Map(
       events.flatMap((event) =>
         event.type === 'linkSet' ? [[`${event.from} ${event.to}`, event.policy] as const] : [],
