@@ -81,11 +81,15 @@ export class InjectedSettings implements Disposable {
     this.#unsubscribe();
   }
 
-  /** Waits until a script has made its settings. `onCluster` is not awaited, and may make them one by one. */
+  /**
+   * Waits until a script has made its settings. `onCluster` is not awaited, and may make them one by one. One round
+   * without a change is not enough, because the script's next call may have been sent just after ours.
+   */
   async #catchUp(): Promise<void> {
-    for (let round = 0, known = -1; known !== this.#changes && round < maxCatchUpRounds; round += 1) {
-      known = this.#changes;
+    for (let round = 0, quiet = 0; quiet < 2 && round < maxCatchUpRounds; round += 1) {
+      const known = this.#changes;
       await this.#eventsSoFar();
+      quiet = known === this.#changes ? quiet + 1 : 0;
     }
   }
 
