@@ -41,7 +41,7 @@ import { electionLimitMs } from '../faults/waiting.js';
 const exitNoticeDelayMs = 0.3;
 /** A duration longer than any election. */
 const foreverMs = 1e9;
-/** A case is given up if this many elections in a row, from its start, elect no leader. */
+/** A case is abandoned if this many elections in a row, from its start, elect no leader. */
 const hopelessAfter = 20;
 
 /** Simulates the election of each seed. `run` is the number of the first. */
