@@ -56,6 +56,8 @@ export interface NodeInit {
   /** The URL of the state machine's module, or null if there is no state machine. */
   readonly stateMachine: string | null;
   readonly snapshotAfter: number;
+  /** Whether `snapshotAfter` is the default, which then also waits for a log as large as the last snapshot. */
+  readonly scalesSnapshots?: boolean;
   readonly stateMachineTimeoutMs: number;
   readonly mailbox: MailboxBounds;
   /** The path of the vote log, or null if it is disabled. */
