@@ -20,6 +20,14 @@ import { dirname, resolve } from 'node:path';
 export const tmpdirVariable: string = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';
 
 /**
+ * Windows refuses to rename or delete a file with these errors while a virus scanner, an indexer or a reader has
+ * it open. The folders that Windows shares with other systems do too.
+ */
+const heldFileCodes = ['EPERM', 'EACCES', 'EBUSY'];
+/** The pauses between attempts on such a file, about three seconds in all. */
+const heldFilePausesMs = [1, 2, 5, 10, 20, 50, ...Array.from({ length: 30 }, () => 100)];
+
+/**
  * Creates a folder and its missing parents. It avoids `mkdirSync` with `recursive`, which loops forever where
  * the system allows no new folders, as in /proc.
  *
@@ -59,7 +67,7 @@ export function putFile(
     }
     // Unlike a rename, a hard link fails if the target exists.
     if (isNew) ignoreErrors(['EEXIST'], () => linkSync(draft, path));
-    else renameSync(draft, path);
+    else replaceFile(draft, path);
   } finally {
     rmSync(draft, { force: true });
   }
@@ -91,6 +99,29 @@ export async function putFileAsync(path: string, text: string, signal: AbortSign
   await folder.sync();
 }
 
+/** Renames a file or folder, replacing a file at `to`. Blocks for up to three seconds while either is held. */
+export function replaceFile(from: string, to: string): void {
+  retryWhileHeld(() => renameSync(from, to));
+}
+
+/** Deletes a file or a whole folder, if it exists. Blocks for up to three seconds while it is held. */
+export function removePath(path: string): void {
+  // A deleted file stays in its folder until its last reader has closed it.
+  retryWhileHeld(() => rmSync(path, { recursive: true, force: true }), [...heldFileCodes, 'ENOTEMPTY']);
+}
+
+function retryWhileHeld(act: () => void, codes: readonly string[] = heldFileCodes): void {
+  for (const pauseMs of heldFilePausesMs) {
+    try {
+      return act();
+    } catch (error) {
+      if (!hasCode(error, codes)) throw error;
+    }
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
+  }
+  act();
+}
+
 /** Writes all of `bytes` at an offset of an open file. A single system call may write only a part. */
 export function writeAllAt(file: number, bytes: Uint8Array, offset: number): void {
   for (let done = 0; done < bytes.length;)
@@ -117,6 +148,10 @@ function ignoreErrors(codes: readonly string[], act: () => void): void {
   try {
     act();
   } catch (error) {
-    if (!codes.includes(String((error as NodeJS.ErrnoException).code))) throw error;
+    if (!hasCode(error, codes)) throw error;
   }
+}
+
+function hasCode(error: unknown, codes: readonly string[]): boolean {
+  return codes.includes(String((error as NodeJS.ErrnoException).code));
 }

@@ -11,6 +11,8 @@ export interface StoredState {
   /** The consecutive entries after `base`. */
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | null;
+  /** The remains of an unfinished write that this open has dropped from the end of the log, if any. */
+  readonly droppedTail?: { readonly file: string; readonly offset: number; readonly bytes: number };
 }
 
 /**
@@ -31,7 +33,7 @@ export function isOwner(value: unknown, owner: StoreOwner): boolean {
 }
 
 /** Everything in a disk store except its snapshot, independent of the store's format. */
-export interface StoreContent extends StoreOwner, Omit<StoredState, 'snapshot'> {
+export interface StoreContent extends StoreOwner, Omit<StoredState, 'snapshot' | 'droppedTail'> {
   /** The store's start mark, or 0. See {@link StartMarks}. */
   readonly mark: number;
 }
