@@ -33,7 +33,8 @@ export function untilInterrupted(): AbortSignal {
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(name, () => {
       const reason = new Interrupted(name);
-      if (name === 'SIGHUP') process.once('exit', endByHangUp);
+      // Windows emits SIGHUP when the console closes, but cannot send it.
+      if (name === 'SIGHUP' && process.platform !== 'win32') process.once('exit', endByHangUp);
       if (!controller.signal.aborted) {
         firstMs = performance.now();
         controller.abort(reason);

@@ -41,7 +41,8 @@ async function onSignal(signal: NodeJS.Signals): Promise<void> {
   if (isHandledOnce || hasHandler(signal)) return;
 
   stopListening();
-  process.kill(process.pid, signal);
+  // On Windows, `kill` would end the process with code 1, as if it had failed.
+  if (process.platform !== 'win32') process.kill(process.pid, signal);
   // Linux ignores a signal without a handler for PID 1, as in a container, so exit explicitly.
   process.exit(exitCodeOf(signal));
 }

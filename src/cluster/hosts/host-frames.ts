@@ -108,6 +108,8 @@ const calls: Readonly<Record<RemoteMethod, readonly Check[]>> = {
   stallDisk: [isNullOr(isTime)],
   slowDisk: [isNullOr(isWriteDelay)],
   burden: [isNullOr((burden) => resolveBurden(burden as Burden) !== null)],
+  hang: [],
+  resume: [],
   stop: [isString],
 };
 

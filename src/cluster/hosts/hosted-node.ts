@@ -17,7 +17,16 @@ import { NodeThread, type NodeIncarnation, type NodeSettings } from '../node-thr
 
 /** The methods of `NodeThread` that the supervisor can call remotely. */
 export type RemoteMethod =
-  'begin' | 'deliver' | 'tellRoster' | 'peerExited' | 'stallDisk' | 'slowDisk' | 'burden' | 'stop';
+  | 'begin'
+  | 'deliver'
+  | 'tellRoster'
+  | 'peerExited'
+  | 'stallDisk'
+  | 'slowDisk'
+  | 'burden'
+  | 'hang'
+  | 'resume'
+  | 'stop';
 
 /** The settings that let other node processes connect to this one. */
 export interface ListenSettings {

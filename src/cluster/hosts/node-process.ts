@@ -73,7 +73,7 @@ export function forkNode(): ChildProcess {
     // Some loggers write to the file descriptors and not to `process.stdout`.
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
-  if (child.pid !== undefined) return child;
+  if (child.pid !== undefined) return process.platform === 'win32' ? withoutStopSignals(child) : child;
   // The spawn failed. Such a child never emits `exit`, and killing it would signal this process's whole
   // group.
   child.kill = () => false;
@@ -82,6 +82,17 @@ export function forkNode(): ChildProcess {
     child.emit('message', { type: 'exited', reason, refused: null } satisfies FromHosted);
     child.emit('exit', null, null);
   });
+  return child;
+}
+
+/** Windows cannot suspend a process, so the process blocks its node's thread instead. */
+function withoutStopSignals(child: ChildProcess): ChildProcess {
+  const kill = child.kill.bind(child);
+  child.kill = (signal) => {
+    if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') return kill(signal);
+    const verb = signal === 'SIGSTOP' ? 'hang' : 'resume';
+    return child.send({ type: 'call', verb, values: [] } satisfies ToHosted, () => {});
+  };
   return child;
 }
 
@@ -159,7 +170,7 @@ export class NodeProcess implements NodeIncarnation {
   slowDisk: NodeIncarnation['slowDisk'] = (delay) => this.#call('slowDisk', delay);
   burden: NodeIncarnation['burden'] = (burden) => this.#call('burden', burden);
 
-  /** Freezes the whole process. */
+  /** Freezes the whole process, or on Windows the node's thread. */
   hang(): void {
     this.#child.kill('SIGSTOP');
   }
