@@ -393,12 +393,16 @@ export const clusterTable = {
    * after 8 MB of entries (up to 32 MB if the last snapshot was that large). A follower that is behind the
    * compacted log receives the snapshot.
    *
-   * @default 10000
+   * Without this option, a node also waits until the log since the last snapshot is about as large as that
+   * snapshot, so that a large state does not multiply the cost of each write.
+   *
+   * @default 10000, and not before the log is as large as the last snapshot
    */
   snapshotAfter: {
     type: 'count',
     min: 1,
     default: 10_000,
+    defaultText: '10000, and not before the log is as large as the last snapshot',
     about: 'number of entries between two snapshots',
   },
   /**
@@ -662,6 +666,8 @@ export interface ResolvedClusterOptions
   readonly stateMachine: string | null;
   /** The restart limits. Null means that an unexpected exit marks the node as failed at once. */
   readonly restart: RestartLimits | null;
+  /** Present if `snapshotAfter` was given. Otherwise snapshots become rarer as the state grows. */
+  readonly isSnapshotAfterGiven?: true;
 }
 
 /**
@@ -732,6 +738,7 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     seed: given.seed ?? crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
     stateMachine: moduleFrom(given.stateMachine),
     restart: restartLimits(given.restart),
+    ...(options.snapshotAfter === undefined ? {} : { isSnapshotAfterGiven: true as const }),
   });
 }
 
@@ -741,6 +748,7 @@ export interface NodeOptions extends Pick<
   'stateMachine' | 'stateMachineTimeoutMs' | 'snapshotAfter' | 'mailbox' | 'voteLog'
 > {
   readonly options: CoreOptions;
+  readonly scalesSnapshots?: boolean;
 }
 
 export function nodeOptions(cluster: ResolvedClusterOptions): NodeOptions {
@@ -750,6 +758,7 @@ export function nodeOptions(cluster: ResolvedClusterOptions): NodeOptions {
     stateMachine,
     stateMachineTimeoutMs,
     snapshotAfter,
+    scalesSnapshots: cluster.isSnapshotAfterGiven !== true,
     mailbox,
     voteLog,
   };
@@ -766,6 +775,7 @@ export function resolveNodeOptions({
   stateMachine,
   stateMachineTimeoutMs,
   snapshotAfter,
+  scalesSnapshots,
   mailbox,
   voteLog,
 }: NodeOptions): NodeOptions {
@@ -775,7 +785,7 @@ export function resolveNodeOptions({
     ...checkNames('options', options, Object.keys(coreTable)),
     stateMachine,
     stateMachineTimeoutMs,
-    snapshotAfter,
+    snapshotAfter: scalesSnapshots === true ? undefined : snapshotAfter,
     mailbox,
     voteLog,
     electionTimeoutMs: isAdaptive ? 'adaptive' : options.electionTimeoutMs,

@@ -28,7 +28,7 @@ import { Keyring, trustingHost } from '../network/keyring.js';
 import { Network, type RemoteIncarnation } from '../network/network.js';
 import { PeerHistory } from '../network/peer-history.js';
 import { parseAddress } from '../options/address.js';
-import { coreOptions } from '../options/cluster-options.js';
+import { nodeOptions } from '../options/cluster-options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSoleVoter, type Configuration } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
@@ -500,17 +500,12 @@ export class ReplicaSupervisor {
       incarnation,
       roster: this.#router.ids,
       configuration: this.#founding ?? outsider,
-      options: coreOptions(node),
+      ...nodeOptions(node),
       isReplica: true,
       isMeasured: measuresWarmNodes(),
       storeName: this.#init.store,
       seed: deriveSeed(node.seed, 0, incarnation),
       store: { kind: 'disk', path: storePathOf(dataDir, id), founded: isKnown },
-      stateMachine: node.stateMachine,
-      stateMachineTimeoutMs: node.stateMachineTimeoutMs,
-      snapshotAfter: node.snapshotAfter,
-      mailbox: node.mailbox,
-      voteLog: node.voteLog,
     };
   }
 

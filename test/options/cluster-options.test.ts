@@ -359,6 +359,11 @@ test('a node’s options pass validation on another machine and come out unchang
   }
 });
 
+test('snapshots scale with the state unless `snapshotAfter` is given, even with the default value', (t) => {
+  t.like(nodeOptions(resolveClusterOptions()), { snapshotAfter: 10_000, scalesSnapshots: true });
+  t.false(nodeOptions(resolveClusterOptions({ snapshotAfter: 10_000 })).scalesSnapshots);
+});
+
 test('an absolute path of a state machine becomes a URL, even with characters that a URL must escape', (t) => {
   const url = new URL('a%20b%23c/counter.js', import.meta.url);
   t.is(resolveClusterOptions({ stateMachine: fileURLToPath(url) }).stateMachine, url.href);

@@ -120,7 +120,7 @@ export function startMeasured(options: ClusterOptions, start: StartOptions): Pro
  * call names a new subfolder of `dataDir`, so that no cluster continues from the data of another.
  */
 export function optionsToStart(
-  { voters, adaptiveTimeout, dataDir, restart, ...same }: ResolvedClusterOptions,
+  { voters, adaptiveTimeout, dataDir, restart, isSnapshotAfterGiven, ...same }: ResolvedClusterOptions,
   seed: number,
 ): ClusterOptions {
   return {
@@ -130,6 +130,7 @@ export function optionsToStart(
     adaptiveTimeout: adaptiveTimeout ?? undefined,
     dataDir: dataDir === null ? undefined : freshSubfolder(dataDir),
     restart: restart ?? false,
+    snapshotAfter: isSnapshotAfterGiven === true ? same.snapshotAfter : undefined,
     seed,
   };
 }

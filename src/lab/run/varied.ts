@@ -41,6 +41,7 @@ export function effectiveOptions({
     valueBytes: writes?.valueBytes,
     cluster: {
       ...others,
+      isSnapshotAfterGiven: undefined,
       adaptiveTimeout,
       nodes: voters?.length,
       electionTimeoutMs: adaptiveTimeout ? 'adaptive' : electionTimeoutMs,
