@@ -1,26 +1,38 @@
 /**
  * Exit hooks for a process that ends without stopping its replicas: by `process.exit()`, an uncaught error or
- * an empty event loop. The service's event loop no longer runs then, but the supervisor thread can still
- * notify the peers.
+ * an empty event loop. The service's event loop no longer runs then, but the supervisor thread still does.
  */
 import { realImmediate } from '../base/real-timers.js';
 
-const exitHooks = new Set<() => void>();
+const exitHooks = new Set<(isLast: boolean) => void>();
 
 /** The `exit` listeners that the hooks were moved behind in this turn of the event loop. */
 const passed = new Set<unknown>();
 
 /**
- * Calls `hook` when the process exits, after the service's own `exit` listeners. Returns a function that
- * removes the hook.
+ * Calls `hook` when the process exits, after the service's own `exit` listeners where that is possible.
+ * `isLast` is false if a listener was added just before the exit, or if the package signal-exit has handlers,
+ * which it runs after all listeners. Returns a function that removes the hook.
  */
-export function atExit(hook: () => void): () => void {
+export function atExit(hook: (isLast: boolean) => void): () => void {
   if (exitHooks.size === 0) process.on('exit', runHooks).on('newListener', stayLast);
   exitHooks.add(hook);
   return () => {
     exitHooks.delete(hook);
     if (exitHooks.size === 0) process.off('exit', runHooks).off('newListener', stayLast);
   };
+}
+
+/**
+ * Counts the copies of the package signal-exit that have handlers. Each copy has one listener for each signal.
+ * Its versions 3 and 4 keep their counts in these two places.
+ */
+export function signalExitCopies(): number {
+  const emitters: ({ readonly count: number } | undefined)[] = [
+    Reflect.get(process, '__signal_exit_emitter__'),
+    Reflect.get(globalThis, Symbol.for('signal-exit emitter')),
+  ];
+  return emitters.reduce((sum, emitter) => sum + (emitter?.count ?? 0), 0);
 }
 
 /**
@@ -44,11 +56,12 @@ function stayLast(event: string | symbol, listener: unknown): void {
  */
 function runHooks(): void {
   const { exit, exitCode } = process;
+  const isLast = process.listeners('exit').at(-1) === runHooks && signalExitCopies() === 0;
   process.exit = () => {
     throw new Error('The process is already exiting');
   };
   try {
-    for (const hook of exitHooks) hook();
+    for (const hook of exitHooks) hook(isLast);
   } finally {
     process.exit = exit;
     process.exitCode = exitCode;

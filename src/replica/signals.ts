@@ -4,6 +4,7 @@
  */
 import { constants } from 'node:os';
 import { sharedNowMs } from '../actor/clock.js';
+import { signalExitCopies } from './exit.js';
 
 const signals = ['SIGTERM', 'SIGINT'] as const;
 
@@ -53,16 +54,10 @@ function stopListening(): void {
 
 /**
  * Whether the service has its own handler. Listeners of the widely used package signal-exit do not count: it
- * exits only if it is the sole listener, so each side would wait for the other. Its versions 3 and 4 keep
- * their listener counts in these two places.
+ * exits only if it is the sole listener, so each side would wait for the other.
  */
 function hasHandler(signal: NodeJS.Signals): boolean {
-  const emitters: ({ readonly count: number } | undefined)[] = [
-    Reflect.get(process, '__signal_exit_emitter__'),
-    Reflect.get(globalThis, Symbol.for('signal-exit emitter')),
-  ];
-  const ofSignalExit = emitters.reduce((sum, emitter) => sum + (emitter?.count ?? 0), 0);
-  return process.listeners(signal).filter((listener) => listener !== onSignal).length > ofSignalExit;
+  return process.listeners(signal).filter((listener) => listener !== onSignal).length > signalExitCopies();
 }
 
 /** The exit code that a shell reports for a process killed by this signal. */

@@ -13,14 +13,14 @@ export type ExitSocketOrder = Pick<ExitSocketRequest, 'secret'> & { readonly wat
   );
 
 export class ExitSocketHolder {
-  readonly #sockets = new Set<Socket>();
+  readonly #sockets = new Map<Socket, ExitSocketOrder>();
   /** Resets the newest TCP socket of each watcher. */
   readonly #resets = new Map<NodeId, () => void>();
   #isClosed = false;
 
   /** Opens an exit socket. A failure is not reported, because the watcher asks again. */
   async open(order: ExitSocketOrder): Promise<void> {
-    if (order.kind === 'local') return this.#openLocal(order.name, order.secret);
+    if (order.kind === 'local') return this.#openLocal(order);
     // Imported lazily, so that replicas without TLS do not load it.
     const { openTcpExitSocket } = await import('./tcp-holder.js');
     if (this.#isClosed) return;
@@ -28,25 +28,32 @@ export class ExitSocketHolder {
     this.#resets.get(order.watcher)?.();
     const { socket, reset } = openTcpExitSocket(order, order.watcher, order.secret);
     this.#resets.set(order.watcher, reset);
-    this.#hold(socket);
+    this.#hold(socket, order);
+  }
+
+  /** The peers whose sockets will end in order when this process does. Windows resets TCP sockets instead. */
+  get watchers(): NodeId[] {
+    return [...this.#sockets]
+      .filter(([socket, { kind }]) => !socket.pending && (kind === 'local' || process.platform !== 'win32'))
+      .map(([, { watcher }]) => watcher);
   }
 
   /** Ends all sockets in order, which announces the exit. Call this only once the service can no longer act. */
   close(): void {
     this.#isClosed = true;
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets.keys()) socket.destroy();
   }
 
   /** Only the watcher can end a local socket, so it may close in response, as Node.js does by default. */
-  #openLocal(name: string, secret: string): void {
+  #openLocal(order: Extract<ExitSocketOrder, { kind: 'local' }>): void {
     if (this.#isClosed) return;
-    const socket = process.getBuiltinModule('node:net').connect(localAddress(name).path);
-    socket.resume().write(secret);
-    this.#hold(socket);
+    const socket = process.getBuiltinModule('node:net').connect(localAddress(order.name).path);
+    socket.resume().write(order.secret);
+    this.#hold(socket, order);
   }
 
-  #hold(socket: Socket): void {
-    this.#sockets.add(socket.unref());
+  #hold(socket: Socket, order: ExitSocketOrder): void {
+    this.#sockets.set(socket.unref(), order);
     socket.on('error', () => {});
     socket.once('close', () => this.#sockets.delete(socket));
   }
