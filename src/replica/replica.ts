@@ -144,7 +144,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
       },
     );
     this.#nodes = new Nodes(options.node, this.#thread.keepAlive, options.id);
-    this.#forgetExit = atExit(() => this.#endByExit());
+    this.#forgetExit = atExit((isLast) => this.#endByExit(isLast));
   }
 
   /**
@@ -481,15 +481,18 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Runs in the process's `exit` event. It aborts the signal before notifying the peers. This thread handles
-   * no more messages and cannot get another mandate, so the peers may elect a leader at once.
+   * no more messages and cannot get another mandate, so the peers may elect a leader once the process is gone.
+   *
+   * @param isLast Whether no exit handler of the service follows. Otherwise the node keeps leading meanwhile.
    */
-  #endByExit(): void {
+  #endByExit(isLast: boolean): void {
     this.#endWait();
     // Keep the node from campaigning again just before the process exits.
     this.#notify((supervisor) => supervisor.setWill('windsUp'));
     this.#mandates.close();
+    if (!isLast) return;
     const goodbyeSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-    this.#notify((supervisor) => supervisor.leave(goodbyeSent));
+    this.#notify((supervisor) => supervisor.leave(goodbyeSent, this.#exitSockets.watchers));
     // Waiting longer than an election timeout is pointless, because the peers time out by then.
     Atomics.wait(goodbyeSent, 0, 0, Math.min(this.options.node.electionTimeoutMs, longestExitMs));
   }

@@ -30,7 +30,7 @@ import { PeerHistory } from '../network/peer-history.js';
 import { parseAddress } from '../options/address.js';
 import { nodeOptions } from '../options/cluster-options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
-import { isSoleVoter, type Configuration } from '../raft/configuration.js';
+import { isSoleVoter, isVoter, type Configuration } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../mandate/lease-manager.js';
@@ -386,15 +386,21 @@ export class ReplicaSupervisor {
    * Notifies the peers that the process is exiting. The main thread blocks until `goodbyeSent` is 1. The node
    * is disconnected first, so that no heartbeat or vote follows the goodbye. Its thread is not awaited,
    * because the store is crash-safe.
+   *
+   * If a voter has an exit socket, there is no goodbye and the node keeps running. That socket ends only when
+   * all threads of the service have stopped.
+   *
+   * @param watchers The peers that have an exit socket from this process.
    */
-  async leave(goodbyeSent: Int32Array): Promise<void> {
-    this.#router.close();
-    this.#exitWatcher?.close();
-    if (this.#activeIncarnation !== null && !this.#isOldCopy)
-      this.#network.sayGoodbye(
-        this.#activeIncarnation.incarnation,
-        this.#activeIncarnation.counters.highestSentTerm,
-      );
+  async leave(goodbyeSent: Int32Array, watchers: readonly NodeId[]): Promise<void> {
+    const { configuration } = this.#network.members;
+    if (!watchers.some((id) => isVoter(configuration, id) && this.#network.isConnectedTo(id))) {
+      this.#router.close();
+      this.#exitWatcher?.close();
+      const node = this.#activeIncarnation;
+      if (node !== null && !this.#isOldCopy)
+        this.#network.sayGoodbye(node.incarnation, node.counters.highestSentTerm);
+    }
     // TLS holds back a frame until the previous write has completed, which takes one event loop turn.
     await setImmediate();
     Atomics.store(goodbyeSent, 0, 1);
