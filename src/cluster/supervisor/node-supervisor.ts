@@ -155,7 +155,7 @@ export class NodeSupervisor {
     const atMs = sharedNowMs();
     this.#lifecycle = 'down';
     current.planned = { cause: this.#emit({ type: 'shutDown' }, { atMs }) };
-    await current.thread.stop('it was shut down');
+    await this.#end(current, 'it was shut down');
     return { atMs };
   }
 
@@ -208,6 +208,13 @@ export class NodeSupervisor {
     this.#emit({ type: 'burdened', burden });
   }
 
+  /** Takes over the disk faults and the load that a node with this id had when it was removed. */
+  inheritFaults(removed: NodeSupervisor): void {
+    this.#stalledUntilMs = removed.#stalledUntilMs;
+    this.#writeDelay = removed.#writeDelay;
+    for (const [type, burden] of removed.#burdens) this.#burdens.set(type, burden);
+  }
+
   /** Removes the disk faults and all injected load. */
   heal(): void {
     this.#burdens.clear();
@@ -238,7 +245,8 @@ export class NodeSupervisor {
     if (current !== null) {
       this.#lifecycle = 'down';
       if (current.closed === null) current.planned ??= { cause: null };
-      await current.thread.stop('it was restarted');
+      this.#disconnect(current);
+      await this.#end(current, 'it was restarted');
     }
     await this.#relaunch(null);
   }
@@ -259,6 +267,12 @@ export class NodeSupervisor {
     if (this.#current === null) return;
     this.#current.planned ??= { cause: null };
     await this.#current.thread.stop('the cluster was stopped');
+  }
+
+  /** Stops an incarnation gracefully, unless its disk is stalled: it would then finish the blocked write. */
+  #end({ thread }: CurrentIncarnation, reason: string): Promise<void> {
+    const isStalled = this.#stalledUntilMs !== null && this.#stalledUntilMs > sharedNowMs();
+    return isStalled ? thread.terminate(reason) : thread.stop(reason);
   }
 
   /**
@@ -433,6 +447,8 @@ export class NodeSupervisor {
     clearTimeout(this.#backOff);
     this.#backOff = setTimeout(() => {
       if (current.planned !== null || current.closed !== null) return;
+      // The next incarnation would run, although nobody has called `resume`.
+      if (this.#lifecycle === 'hung') return this.#replaceLater(current, reason);
       this.#lifecycle = 'down';
       void current.thread.stop(reason);
     }, fullDiskRetryMs);
