@@ -9,12 +9,12 @@ import {
   renameSync,
   rmSync,
   statSync,
-  unlinkSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 
 /** The environment variable that selects the temporary folder on this system. */
 export const tmpdirVariable: string = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';
@@ -26,6 +26,10 @@ export const tmpdirVariable: string = process.platform === 'win32' ? 'TEMP' : 'T
 const heldFileCodes = ['EPERM', 'EACCES', 'EBUSY'];
 /** The pauses between attempts on such a file, about three seconds in all. */
 const heldFilePausesMs = [1, 2, 5, 10, 20, 50, ...Array.from({ length: 30 }, () => 100)];
+/** Unreadable folders, and many shared or FUSE file systems, cannot flush a folder. They are still usable. */
+const noFolderFlushCodes = ['EACCES', 'EPERM', 'EINVAL', 'EBADF', 'EISDIR', 'ENOTSUP', 'ENOSYS'];
+/** How exFAT, FAT and shared folders refuse a hard link. Windows reports `EISDIR` for an unsupported call. */
+const noHardLinkCodes = ['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS', 'EINVAL', 'EISDIR', 'EXDEV', 'EMLINK'];
 
 /**
  * Creates a folder and its missing parents. It avoids `mkdirSync` with `recursive`, which loops forever where
@@ -35,7 +39,9 @@ const heldFilePausesMs = [1, 2, 5, 10, 20, 50, ...Array.from({ length: 30 }, () 
  */
 export function makeFolder(path: string, mode = 0o777): void {
   const missing: string[] = [];
-  for (let folder = resolve(path); !existsSync(folder); folder = dirname(folder)) missing.unshift(folder);
+  // The root is its own parent, and on Windows it may be missing too.
+  for (let folder = resolve(path); folder !== missing[0] && !existsSync(folder); folder = dirname(folder))
+    missing.unshift(folder);
   for (const [at, folder] of missing.entries()) {
     // Another process may have created the folder since the check above.
     ignoreErrors(['EEXIST'], () => mkdirSync(folder, { mode: at === missing.length - 1 ? mode : 0o777 }));
@@ -65,11 +71,21 @@ export function putFile(
     } finally {
       closeSync(file);
     }
-    // Unlike a rename, a hard link fails if the target exists.
-    if (isNew) ignoreErrors(['EEXIST'], () => linkSync(draft, path));
+    if (isNew) publishUnlessPresent(draft, path);
     else replaceFile(draft, path);
   } finally {
-    rmSync(draft, { force: true });
+    removePath(draft);
+  }
+}
+
+function publishUnlessPresent(draft: string, path: string): void {
+  try {
+    // Unlike a rename, a hard link fails if the target exists.
+    linkSync(draft, path);
+  } catch (error) {
+    if (!hasCode(error, ['EEXIST', ...noHardLinkCodes])) throw error;
+    // Without hard links, two processes that come here at the same instant may both succeed.
+    if (!existsSync(path)) replaceFile(draft, path);
   }
 }
 
@@ -84,19 +100,35 @@ export async function putFileAsync(path: string, text: string, signal: AbortSign
   const draft = `${path}.${crypto.randomUUID()}.part`;
   // A rename that is queued in the thread pool cannot be cancelled, but it fails once the temporary file is
   // gone.
-  const withdraw = (): void => ignoreErrors(['ENOENT', 'EROFS', 'EACCES', 'EIO'], () => unlinkSync(draft));
+  const withdraw = (): void => ignoreErrors(['EROFS', 'EIO', ...heldFileCodes], () => removePath(draft));
   try {
     await writeFile(draft, text, { flag: 'wx', flush: true, signal });
     signal.throwIfAborted();
     signal.addEventListener('abort', withdraw);
-    await rename(draft, path);
+    await replaceFileAsync(draft, path, signal);
   } finally {
     signal.removeEventListener('abort', withdraw);
     await rm(draft, { force: true });
   }
   if (process.platform === 'win32') return;
-  await using folder = await open(dirname(path));
-  await folder.sync();
+  try {
+    await using folder = await open(dirname(path));
+    await folder.sync();
+  } catch (error) {
+    if (!hasCode(error, noFolderFlushCodes)) throw error;
+  }
+}
+
+async function replaceFileAsync(from: string, to: string, signal: AbortSignal): Promise<void> {
+  for (const pauseMs of heldFilePausesMs) {
+    try {
+      return await rename(from, to);
+    } catch (error) {
+      if (!hasCode(error, heldFileCodes)) throw error;
+    }
+    await setTimeout(pauseMs, undefined, { signal });
+  }
+  await rename(from, to);
 }
 
 /** Renames a file or folder, replacing a file at `to`. Blocks for up to three seconds while either is held. */
@@ -132,8 +164,7 @@ export function writeAllAt(file: number, bytes: Uint8Array, offset: number): voi
 export function flushFolder(path: string): void {
   // Windows cannot open a folder for flushing, and does not need to.
   if (process.platform === 'win32') return;
-  // Unreadable folders and some file systems do not support the flush. They are still usable.
-  ignoreErrors(['EACCES', 'EINVAL'], () => {
+  ignoreErrors(noFolderFlushCodes, () => {
     const folder = openSync(path, 'r');
     try {
       fsyncSync(folder);
@@ -152,6 +183,7 @@ function ignoreErrors(codes: readonly string[], act: () => void): void {
   }
 }
 
-function hasCode(error: unknown, codes: readonly string[]): boolean {
+/** Whether an error of the file system has one of these codes. */
+export function hasCode(error: unknown, codes: readonly string[]): boolean {
   return codes.includes(String((error as NodeJS.ErrnoException).code));
 }

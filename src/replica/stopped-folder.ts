@@ -38,7 +38,8 @@ export async function openStoppedFolder(path: string): Promise<StoppedFolder> {
     content,
     snapshot,
     close,
-  } = await readStoppedStore(storePath).catch(withRemedy);
+    ...dropped
+  } = await readStoppedStore(storePath, { isRecovery: true }).catch(withRemedy);
   try {
     if (content === null)
       throw openFailure('storeLost', storePath, 'it was created earlier, but is now empty');
@@ -48,12 +49,22 @@ export async function openStoppedFolder(path: string): Promise<StoppedFolder> {
     const own = createLog(base ?? emptyBase(record.founding), entries);
     // The replica may have exited after saving the leader's snapshot but before discarding its own log.
     const log = snapshot === null || holds(own, snapshot.position) ? own : createLog(snapshot);
-    const stored = { hardState, base, entries, snapshot };
+    const stored = { hardState, base, entries, snapshot, ...dropped };
     return { path, id, group, record, storeName, storeFormat, stored, log, close };
   } catch (error) {
     await close();
     return withRemedy(error);
   }
+}
+
+/**
+ * Returns a store's state without the text of its commands. A recovery does not need that text, and several logs
+ * may not fit into memory at once.
+ */
+export function outlineOf({ hardState, base, entries, snapshot }: StoredState): StoredState {
+  const payload = { type: 'command', json: '' } as const;
+  const outline = entries.map((entry) => (entry.payload.type === 'command' ? { ...entry, payload } : entry));
+  return { hardState, base, entries: outline, snapshot };
 }
 
 function withRemedy(error: unknown): never {

@@ -15,6 +15,7 @@ import { hasContent, readContent, replaceContent } from './format-1/level-record
 import { openFailure } from './open-failure.js';
 import { snapshotPieceBytes, verifySnapshot } from './snapshot-file.js';
 import {
+  checkIdentity,
   initialHardState,
   type StartMarks,
   type Store,
@@ -23,11 +24,11 @@ import {
   type StoreOwner,
 } from './store.js';
 import { createLog, hasLog, makeStoreFolder } from './wal/create-log.js';
-import { readLog } from './wal/read-log.js';
+import { readLog, type ReadOptions } from './wal/read-log.js';
 import { batchRecord, markRecord } from './wal/records.js';
 import { WriterThread } from './writer-thread.js';
 
-interface OpenOptions {
+interface OpenOptions extends ReadOptions {
   /** Whether the store existed before. If so, a missing store is reported as lost instead of being created again. */
   readonly founded?: boolean;
   /** For the nodes of a `Cluster`: start marks, used to reject an older copy of the store and to record this start in it. */
@@ -77,29 +78,39 @@ export async function openDiskStore(
 async function load(
   path: string,
   owner: StoreOwner,
-  { founded = false, marks }: OpenOptions,
+  options: OpenOptions,
   lock: ClassicLevel | null,
   writer: WriterThread,
 ): Promise<StoredState> {
   const snapshot = verifySnapshot(join(path, 'snapshot'));
-  if (!hasLog(path)) {
-    // Reading the database would wait for the thread pool, even if it is new.
-    const isNew = lock === null || (!hasContent(lock) && hasNoRecords(path, readdirSync(path)));
-    const old = isNew ? null : await readContent(lock, path);
-    if (old === null && (founded || snapshot !== null))
-      throw openFailure('storeLost', path, 'it was created earlier, but its write-ahead log is missing');
-    const content = old ?? { ...owner, mark: 0, hardState: initialHardState, base: null, entries: [] };
-    // A store that is refused stays in its old format.
-    checkContent(path, content, snapshot, owner, marks);
-    createLog(path, content);
-  }
-  const { entries, tail } = readLog(path);
+  const { marks } = options;
+  if (!hasLog(path)) await createOrMigrate(path, owner, options, lock, snapshot);
+  const { tail, ...found } = readLog(path, options);
   checkContent(path, tail.summary, snapshot, owner, marks);
   // This flushes the folder, so the log is durable before the old records are removed.
   await writer.request({ type: 'open', path, tail, snapshot });
   if (lock !== null && hasContent(lock)) await replaceContent(lock, null);
   if (marks !== undefined) await writer.request({ type: 'append', record: markRecord(marks.next) });
-  return { hardState: tail.summary.hardState, base: tail.summary.base, entries, snapshot };
+  return { hardState: tail.summary.hardState, base: tail.summary.base, snapshot, ...found };
+}
+
+/** Writes the log of a new store, or of one in format 1. The old entries are out of memory when it returns. */
+async function createOrMigrate(
+  path: string,
+  owner: StoreOwner,
+  { founded = false, marks }: OpenOptions,
+  lock: ClassicLevel | null,
+  snapshot: Snapshot | null,
+): Promise<void> {
+  // Reading the database would wait for the thread pool, even if it is new.
+  const isNew = lock === null || hasNoRecords(path, readdirSync(path));
+  const old = isNew ? null : await readContent(lock, path);
+  if (old === null && (founded || snapshot !== null))
+    throw openFailure('storeLost', path, 'it was created earlier, but its write-ahead log is missing');
+  const content = old ?? { ...owner, mark: 0, hardState: initialHardState, base: null, entries: [] };
+  // A store that is refused stays in its old format.
+  checkContent(path, content, snapshot, owner, marks);
+  createLog(path, content);
 }
 
 /** Rejects the store of another node, an older copy, and a store that has lost data. */
@@ -111,7 +122,11 @@ export function checkContent(
   marks: StartMarks | undefined,
 ): void {
   if (group !== owner.group || node !== owner.node)
-    throw openFailure('storeForeign', path, `it belongs to ${JSON.stringify({ group, node })}`);
+    throw openFailure(
+      'storeForeign',
+      path,
+      `it belongs to ${JSON.stringify({ group, node })}, not to ${JSON.stringify(owner)}. ${checkIdentity}`,
+    );
   if (mark < (marks?.recorded ?? 0)) throw oldCopyError(path, node);
   if (hardState.lost === true)
     throw openFailure('storeLost', path, 'it has lost entries that its node acknowledged');
@@ -142,8 +157,14 @@ function storeOf(
   let saving: Promise<unknown> = Promise.resolve();
   let closing: Promise<void> | null = null;
   return {
-    initial,
-    write: (batch) => writer.request({ type: 'append', record: batchRecord(batch) }).then(ignore, fail),
+    get initial(): StoredState {
+      return initial;
+    },
+    write(batch): Promise<void> {
+      // Otherwise the entries of the start would stay in memory after the node has compacted them.
+      if (batch.base !== null) initial = { ...initial, entries: [] };
+      return writer.request({ type: 'append', record: batchRecord(batch) }).then(ignore, fail);
+    },
     saveSnapshot(snapshot, parts): Promise<void> {
       const saved = saving.then(() => save(writer, snapshot, parts)).catch(fail);
       saving = saved.catch(ignore);

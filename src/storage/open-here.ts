@@ -5,9 +5,23 @@
  *
  * Threads that know nothing of each other still share the descriptor table, and a terminated thread leaves
  * nothing in it. The table therefore tells who has a store open and who is about to open it.
+ *
+ * LevelDB's own descriptor proves nothing, because a child process inherits it, and so does a program that replaces
+ * this one. The holder therefore opens a second, write-only descriptor of `LOCK`, which Node.js closes on `exec`.
  */
-import { closeSync, fstatSync, openSync, readdirSync, statSync, type BigIntStats } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  statSync,
+  type BigIntStats,
+} from 'node:fs';
 import { join } from 'node:path';
+import { hasCode } from '../base/files.js';
 import { realSleep } from '../base/real-timers.js';
 
 /** A thread waits about ten seconds for another thread's open to succeed or fail. */
@@ -15,6 +29,8 @@ const maxAttempts = 1000;
 const maxBackoffMs = 20;
 /** Descriptors are assigned lowest first, so a search without `/dev/fd` ends after this many unused numbers. */
 const maxDescriptorGap = 4096;
+/** Other runtimes may leave the descriptors of a thread open when it exits, so a mark could outlive its holder. */
+const usesMarks = process.platform !== 'win32' && !('bun' in process.versions || 'deno' in process.versions);
 
 /**
  * Runs `lock`, which may open the `LOCK` file of the store at `path`, while no other thread of this process
@@ -30,7 +46,7 @@ export async function unlessOpenHere<T>(path: string, lock: () => Promise<T>): P
     try {
       const isAlone = descriptorsOf(path).every((descriptor) => descriptor === announcement);
       // This search comes second, because another thread opens `LOCK` before it withdraws its announcement.
-      if (descriptorsOf(join(path, 'LOCK')).length > 0) return null;
+      if (descriptorsOf(join(path, 'LOCK')).some(isOfHolder)) return null;
       if (isAlone) return await lock();
     } finally {
       closeSync(announcement);
@@ -38,6 +54,33 @@ export async function unlessOpenHere<T>(path: string, lock: () => Promise<T>): P
     await realSleep(Math.random() * maxBackoffMs);
   }
   return null;
+}
+
+/**
+ * Marks the store as open in this process, until the returned function is called or the thread exits. Call it
+ * within the `lock` of {@link unlessOpenHere}. Removing the mark releases the lock, so close LevelDB first.
+ */
+export function markOpenHere(path: string): () => void {
+  if (!usesMarks) return () => {};
+  const mark = openSync(join(path, 'LOCK'), constants.O_WRONLY);
+  return () => closeSync(mark);
+}
+
+/** Whether a descriptor of `LOCK` belongs to a thread that has the store open, rather than being inherited. */
+function isOfHolder(descriptor: number): boolean {
+  if (!usesMarks) return true;
+  try {
+    readSync(descriptor, Buffer.alloc(1), 0, 1, 0);
+  } catch {
+    return true;
+  }
+  // An earlier release in this process sets no mark, but Linux lists the lock that it holds.
+  try {
+    return /^lock:/mu.test(readFileSync(`/proc/self/fdinfo/${descriptor}`, 'latin1'));
+  } catch (error) {
+    if (hasCode(error, ['EMFILE', 'ENFILE'])) throw error;
+    return false;
+  }
 }
 
 /** Returns this process's descriptors of a file or folder, without opening it. */

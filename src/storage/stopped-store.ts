@@ -14,11 +14,11 @@ import { readContent } from './format-1/level-records.js';
 import { openFailure } from './open-failure.js';
 import { verifySnapshot } from './snapshot-file.js';
 import { lockStore } from './store-lock.js';
-import type { StoreContent } from './store.js';
+import type { StoreContent, StoredState } from './store.js';
 import { hasLog } from './wal/create-log.js';
-import { readLog } from './wal/read-log.js';
+import { readLog, type ReadOptions } from './wal/read-log.js';
 
-export interface StoppedStore {
+export interface StoppedStore extends Pick<StoredState, 'droppedTail'> {
   readonly format: 1 | 2;
   /** Null if the process that created the store ended before it had written anything. */
   readonly content: StoreContent | null;
@@ -32,7 +32,7 @@ export interface StoppedStore {
  *
  * @throws {ElectorateError} `storeLocked`, `storeForeign`, `storeLost` or `dataDirUnusable`, with nothing left open
  */
-export async function readStoppedStore(path: string): Promise<StoppedStore> {
+export async function readStoppedStore(path: string, options: ReadOptions = {}): Promise<StoppedStore> {
   let scratch: string | null = null;
   let lock: ClassicLevel | null = null;
   const close = async (): Promise<void> => {
@@ -47,10 +47,11 @@ export async function readStoppedStore(path: string): Promise<StoppedStore> {
     if (scratch !== null && filesToLink(path).join('/') !== names.join('/'))
       throw openFailure('storeLocked', path, 'another process has just changed it');
     const format = hasLog(path) ? 2 : 1;
-    const content = format === 2 ? readLogContent(path) : await readContent(lock, path);
+    const { content, ...dropped } =
+      format === 2 ? readLogContent(path, options) : { content: await readContent(lock, path) };
     const snapshot = verifySnapshot(join(path, 'snapshot'));
     if (content !== null) checkContent(path, content, snapshot, content, undefined);
-    return { format, content, snapshot, close };
+    return { format, content, snapshot, close, ...dropped };
   } catch (error) {
     await close();
     if (!(error instanceof ElectorateError))
@@ -88,8 +89,8 @@ function removeScratch(scratch: string): void {
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 }
 
-function readLogContent(path: string): StoreContent {
-  const { entries, tail } = readLog(path);
+function readLogContent(path: string, options: ReadOptions): Pick<StoppedStore, 'content' | 'droppedTail'> {
+  const { entries, tail, ...dropped } = readLog(path, options);
   const { group, node, mark, hardState, base } = tail.summary;
-  return { group, node, mark, hardState, base, entries };
+  return { content: { group, node, mark, hardState, base, entries }, ...dropped };
 }

@@ -2,14 +2,15 @@
  * Locks a store's folder for one process. Node.js has no file locks, so the lock is an open LevelDB database in
  * that folder. Format 1 kept its data in the same database, so the lock also excludes earlier releases.
  */
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import { flushFolder, hasCode, removePath } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
-import { checkLevelFiles, hasNoRecords } from './format-1/level-files.js';
+import { checkLevelFiles, hasNoRecords, isLevelDamage } from './format-1/level-files.js';
 import { openFailure } from './open-failure.js';
-import { unlessOpenHere } from './open-here.js';
+import { markOpenHere, unlessOpenHere } from './open-here.js';
 import { draftFolderName, hasLog, makeStoreFolder } from './wal/create-log.js';
 import { logFolderName } from './wal/segment.js';
 
@@ -51,26 +52,48 @@ async function openLevel(path: string, founded: boolean): Promise<ClassicLevel> 
   const level = new ClassicLevel(path, { ...levelOptions, createIfMissing });
   try {
     await level.open();
+    // Beside a log, an interrupted conversion may have left tables. LevelDB notices their damage only in a read.
+    if (hasLog(path) && readdirSync(path).some(isTable)) await level.keys().all();
   } catch (error) {
-    if (openError(path, error).code !== 'storeLost') throw error;
+    await level.close();
+    if (!isLevelDamage(reasonOf(error))) throw error;
     // A corrupt database is replaced if it holds no data: beside a write-ahead log, or after a power loss during
     // its creation. The file `LOCK` stays, because another process may have locked it by now.
     const names = listOrCreate(path);
     if (!hasLog(path) && (founded || !hasNoRecords(path, names))) throw error;
-    for (const name of names)
-      if (levelFile.test(name) && name !== 'LOCK') rmSync(join(path, name), { force: true });
+    // A killed migration may have left the log's name unflushed.
+    flushFolder(path);
+    for (const name of names) if (levelFile.test(name) && name !== 'LOCK') removePath(join(path, name));
     await level.open({ createIfMissing: true });
+  }
+  try {
+    level.once('closed', markOpenHere(path));
+  } catch (error) {
+    await level.close();
+    throw error;
   }
   return level;
 }
 
-/** Converts an error of the file system, or of LevelDB, whose real reason is in its `cause`. */
+function isTable(name: string): boolean {
+  return /^\d+\.(?:ldb|sst)$/u.test(name);
+}
+
+/** The real reason for an error of LevelDB is in its `cause`. */
+function reasonOf(error: unknown): unknown {
+  return error instanceof Error && error.cause instanceof Error ? error.cause : error;
+}
+
+/** Converts an error of the file system or of LevelDB. */
 function openError(path: string, error: unknown): ElectorateError {
-  const reason = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  const { code } = reason as { readonly code?: unknown };
-  if (code === 'LEVEL_LOCKED')
-    return openFailure('storeLocked', path, 'another process or thread has it open', error);
-  const isMissing = code === 'LEVEL_IO_ERROR' && messageOf(reason).endsWith('No such file or directory');
-  const isLost = code === 'LEVEL_CORRUPTION' || isMissing;
-  return openFailure(isLost ? 'storeLost' : 'dataDirUnusable', path, messageOf(reason), error);
+  const reason = reasonOf(error);
+  const why = messageOf(reason);
+  if (!hasCode(reason, ['LEVEL_LOCKED']))
+    return openFailure(isLevelDamage(reason) ? 'storeLost' : 'dataDirUnusable', path, why, error);
+  // LevelDB uses that code for every failure of the lock.
+  if (/(?:No locks available|not supported|not implemented)$/u.test(why)) {
+    const remedy = 'Use a folder on a local disk';
+    return openFailure('dataDirUnusable', path, `its file system has no locks (${why}). ${remedy}`, error);
+  }
+  return openFailure('storeLocked', path, 'another process or thread has it open', error);
 }

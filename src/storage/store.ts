@@ -59,8 +59,13 @@ export interface StartMarks {
  * Appended to errors about a lost on-disk store, because the reader's first thought will be to restore a
  * backup.
  */
-export const noOlderCopy =
-  'Do not restore an older copy: it lacks votes and log entries that the other nodes rely on';
+export const noOlderCopy: string =
+  "Do not restore an older copy: it lacks votes and log entries that the other nodes rely on. Replace the node's " +
+  'disk instead: see "Damaged files" in docs/storage.md';
+
+/** Appended to errors about a folder that seems to be another node's, which damage to its identity file also causes. */
+export const checkIdentity =
+  'Check `dataDir` and the other options. If they are right, see "Damaged files" in docs/storage.md';
 
 /** The data of one `persist` effect. */
 export type StoreBatch = Omit<PersistEffect, 'type'>;
@@ -72,7 +77,7 @@ export type StoreBatch = Omit<PersistEffect, 'type'>;
  * have happened, so the node stops taking part until it reopens the store.
  */
 export interface Store {
-  /** The store's content at the time it was opened. Read it before the first write. */
+  /** The store's content at the time it was opened. Read it before the first write, which may release its entries. */
   readonly initial: StoredState;
   write(batch: StoreBatch): Promise<void>;
   /**

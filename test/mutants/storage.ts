@@ -26,8 +26,8 @@ export const storage: MutantsByFile = {
     ['a write is not flushed', '  fdatasyncSync(file);\n  segment.end = end;', '  segment.end = end;'],
     [
       'the name of a new segment is not flushed',
-      'renameSync(draft, path);\n    flushFolder(folder);',
-      'renameSync(draft, path);',
+      'replaceFile(draft, path);\n    flushFolder(folder);',
+      'replaceFile(draft, path);',
     ],
     ['the last record is not flushed on opening', '      flushAgain(file, lastAt, end);\n', ''],
     [
@@ -53,20 +53,26 @@ export const storage: MutantsByFile = {
       'next.highestIndexBefore > baseIndex',
       'next.highestIndexBefore >= baseIndex',
     ],
+    ['a clean close leaves the last write unprotected', 'this.#recordEnd(true);', ''],
+    ['a crash leaves all writes unprotected', 'this.#recordEnd(false);', ''],
     ['a full segment stays open', 'closeSync(full.file);', ''],
   ],
-  'storage/wal/read-log.ts': [
-    ['a damaged segment is read', " || segment.rest === 'damaged'", ''],
-    ['the last segment may be missing', 'if (isContinued(last))', 'if (false)'],
-    ['the first segment may be missing', 'first.summary.highestIndex > base.index', 'false'],
-    ['a full segment may be cut', 'if (broken !== undefined)', 'if (false)'],
-    ['a crash within a rotation is taken for damage', '? segments.pop() :', '? undefined :'],
-    ['an unused segment hides damage', 'unused !== undefined && !startsWith(unused, summary)', 'false'],
-    ['segments of different histories are joined', '!startsWith(segment, summary)', 'false'],
-    ['a gap between obsolete segments is refused', 'numbers.slice(afterGap)', 'numbers'],
+  'storage/wal/read-segment.ts': [
+    ['a damaged segment is read', " || rest === 'damaged'", ''],
     ['a truncation keeps its first entry', '>= (batch.truncateFrom', '> (batch.truncateFrom'],
-    ['entries may have a gap', '!continues(kept, base)', 'false'],
   ],
+  'storage/wal/read-log.ts': [
+    ['the last segment may be missing', "if (last.lastRecord === 'continued')", 'if (false)'],
+    ['a full segment may be cut', "earlier.lastRecord !== 'continued'", 'false'],
+    ['a crash within a rotation is taken for damage', '{ last: full,', '{ last: newest,'],
+    ['an unused segment hides damage', ' || !follows(newest, full)', ''],
+    ['segments of different histories are joined', '!follows(segment, earlier)', 'false'],
+    ['an obsolete segment is read', 'highestIndex <= base.index', 'highestIndex === 0'],
+    ['a truncation spares earlier segments', ' && index < below', ''],
+    ['entries may have a gap', '!continues(entries, base)', 'false'],
+    ['a log may end before its recorded end', 'known.offset <= last.end', 'true'],
+  ],
+  'storage/open-here.ts': [['an inherited descriptor counts as a lock', '.some(isOfHolder)', '.length > 0']],
   'storage/wal/records.ts': [
     ['start marks: a mark falls', 'Math.max(summary.mark, record.mark)', 'record.mark || summary.mark'],
     [

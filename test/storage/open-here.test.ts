@@ -1,11 +1,13 @@
 /** A refused second open in the same process must not release the lock that keeps other processes out. */
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
+import { ClassicLevel } from 'classic-level';
 import { openDiskStore } from '../../src/storage/disk-store.js';
 import { ownerOf } from '../../src/storage/store.js';
 import { temporaryFolder } from '../cluster/support.js';
@@ -25,7 +27,7 @@ async function evaluate(script: string): Promise<string> {
   return (await promisify(execFile)(process.execPath, ['--eval', script], { timeout: 60_000 })).stdout.trim();
 }
 
-/** Returns a script that asks LevelDB itself, because a child process inherits the descriptor of the lock file. */
+/** Returns a script that asks LevelDB itself, so that only the system's lock can refuse it. */
 function lockingWithLevel(path: string): string {
   return `import(${JSON.stringify(import.meta.resolve('classic-level'))})
     .then(({ ClassicLevel }) => new ClassicLevel(${JSON.stringify(path)}).open())
@@ -79,3 +81,29 @@ testRequiring('posix')(
     t.is(await evaluate(script), 'opened storeLocked\nLEVEL_LOCKED');
   },
 );
+
+test('a child that was spawned while the store was open can open it afterwards, and keeps its own lock', async (t) => {
+  await using folder = await temporaryFolder();
+  const store = await openDiskStore(folder.path, owner);
+  const script = `process.stdin.on('data', async () => console.log(await ${opening(folder.path)}));`;
+  const child = spawn(process.execPath, ['--eval', script], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  const openInChild = async (): Promise<unknown> => {
+    child.stdin.write('open');
+    return (await lines.next()).value;
+  };
+  const outcomes = [await openInChild()];
+  await store.close();
+  outcomes.push(await openInChild(), await openInChild(), await evaluate(lockingWithLevel(folder.path)));
+  child.stdin.end();
+  await once(child, 'exit');
+  t.deepEqual(outcomes, ['storeLocked', 'opened', 'storeLocked', 'LEVEL_LOCKED']);
+});
+
+testRequiring('linux')('the lock of an earlier release in this process survives a second open', async (t) => {
+  await using folder = await temporaryFolder();
+  await using earlier = new ClassicLevel(folder.path);
+  await earlier.open();
+  await t.throwsAsync(openDiskStore(folder.path, owner), { code: 'storeLocked' });
+  t.is(await evaluate(lockingWithLevel(folder.path)), 'LEVEL_LOCKED');
+});

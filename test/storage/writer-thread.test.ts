@@ -86,10 +86,10 @@ test('compaction frees the segments of a running store', async (t) => {
   await store.write(fillsSegment);
   await store.write(batch({ entries: [command(2, 1)] }));
   await store.saveSnapshot(snapshot, [large]);
-  t.is(readdirSync(join(path, 'wal')).length, 2);
+  t.is(readdirSync(join(path, 'wal')).length, 3);
   await store.write(batch({ base: baseAt(1, 1) }));
   await store.close();
-  t.deepEqual(readdirSync(join(path, 'wal')), [segmentName(2)]);
+  t.deepEqual(readdirSync(join(path, 'wal')), [segmentName(2), 'end']);
   t.deepEqual(await reopened(path), {
     hardState: vote(1, 'n2'),
     base: baseAt(1, 1),

@@ -3,7 +3,6 @@
  * folder. Every write is atomic.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { putFileOnThread } from '../../base/file-writer.js';
@@ -16,6 +15,7 @@ import { plainText } from '../../text/plain-text.js';
 import type { Configuration, Generation } from '../../raft/configuration.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import { isConfiguration, isGeneration } from '../../storage/parse-stored.js';
+import { checkIdentity } from '../../storage/store.js';
 
 const fileName = 'electorate.json';
 const format = 1;
@@ -105,9 +105,11 @@ export function findIdentity(folder: string, nodes: readonly string[] = []): Ide
     .filter((name) => !name.startsWith(fileName) && !isSystemFile(name))
     .filter((name) => !(nodes.includes(name) && isEmptyFolder(join(folder, name))));
   if (foreign.length === 0) return null;
+  const hasStores = foreign.some((name) => existsSync(join(folder, name, 'CURRENT')));
+  const remedy = hasStores ? `. It has no ${fileName}. ${checkIdentity}` : '';
   throw new ElectorateError(
     'storeForeign',
-    `Expected \`dataDir\` to be empty or to hold electorate data, but ${folder} contains ${plainText(foreign.slice(0, 3).join(', '))}`,
+    `Expected \`dataDir\` to be empty or to hold electorate data, but ${folder} contains ${plainText(foreign.slice(0, 3).join(', '))}${remedy}`,
     { details: { path: folder } },
   );
 }
@@ -197,7 +199,8 @@ export async function changeIdentityInPool(
   const overtaken = new AbortController();
   asyncWrites.set(folder, overtaken);
   try {
-    const identity = identityIn(folder, await readFile(path, { encoding: 'utf8', signal: overtaken.signal }));
+    // On Windows, a read in the pool would hold the file open and make a synchronous change fail.
+    const identity = readIdentity(folder);
     await putFileAsync(path, textOf({ ...identity, ...changeOf(identity) }), overtaken.signal);
     return true;
   } catch (error) {
@@ -219,17 +222,14 @@ function textOf(identity: Identity): string {
 }
 
 function readIdentity(folder: string): Identity {
-  return identityIn(folder, readFileSync(join(folder, fileName), 'utf8'));
-}
-
-function identityIn(folder: string, text: string): Identity {
   const path = join(folder, fileName);
+  const text = readFileSync(path, 'utf8');
   try {
     return parseIdentity(text);
   } catch (error) {
     throw new ElectorateError(
       'storeForeign',
-      `${path} is damaged or was written by an incompatible version: ${plainText(messageOf(error))}`,
+      `${path} is damaged or was written by an incompatible version: ${plainText(messageOf(error))}. See "Damaged files" in docs/storage.md`,
       { details: { path: folder }, cause: error },
     );
   }

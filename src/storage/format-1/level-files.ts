@@ -1,6 +1,8 @@
 /** Checks the files of a store in format 1 before LevelDB opens them, because LevelDB would hide a loss. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { messageOf } from '../../base/errors.js';
+import { hasCode } from '../../base/files.js';
 import { openFailure } from '../open-failure.js';
 import { findDamage } from './journal.js';
 
@@ -25,6 +27,21 @@ export function checkLevelFiles(path: string, names: readonly string[], founded:
     const at = findDamage(readJournal(join(path, name)));
     if (at !== null) throw openFailure('storeLost', path, `\`${name}\` is damaged at byte ${at}`);
   }
+}
+
+/**
+ * What the system says, on POSIX and on Windows, if a file is missing or a damaged `CURRENT` names no file. LevelDB
+ * provides only the text.
+ */
+const missingFile =
+  /No such file or directory|(?:Is|Not) a directory|File name too long|cannot find the (?:file|path)|syntax is incorrect|File not found/iu;
+
+/** Whether an error of LevelDB shows that a file is corrupt or missing. A lack of descriptors or space does not. */
+export function isLevelDamage(error: unknown): boolean {
+  return (
+    hasCode(error, ['LEVEL_CORRUPTION']) ||
+    (hasCode(error, ['LEVEL_IO_ERROR']) && missingFile.test(messageOf(error)))
+  );
 }
 
 /** Whether nothing was ever written to the store that has these files. */

@@ -5,13 +5,16 @@
 import { crc32 } from 'node:zlib';
 import type { ClassicLevel } from 'classic-level';
 import { messageOf } from '../../base/errors.js';
+import { hasCode } from '../../base/files.js';
 import { flattenEntries, unflattenEntries } from '../../base/flat-entries.js';
 import { isCount, isRecord } from '../../base/guards.js';
+import { segmentBytes } from '../../base/limits.js';
 import { startOfLog, type Entry, type LogPosition } from '../../raft/log.js';
 import { openFailure } from '../open-failure.js';
 import { continues, isBase, isEntry, isHardState } from '../parse-stored.js';
 import { initialHardState, type StoreContent } from '../store.js';
 import { inBatches } from '../wal/create-log.js';
+import { isLevelDamage } from './level-files.js';
 
 const ownerKey = 'owner';
 const hardStateKey = 'hardState';
@@ -41,7 +44,9 @@ export async function readContent(level: ClassicLevel, path: string): Promise<St
   try {
     for await (const [key, value] of level.iterator()) records.set(key, decode(key, value));
   } catch (error) {
-    throw openFailure('storeLost', path, messageOf(error), error);
+    // LevelDB opens its tables only now, which fails while the process has no free descriptor.
+    const isDamage = !hasCode(error, ['LEVEL_IO_ERROR']) || isLevelDamage(error);
+    throw openFailure(isDamage ? 'storeLost' : 'dataDirUnusable', path, messageOf(error), error);
   }
   if (records.size === 0) return null;
   const [owner, hardState, base = null] = [ownerKey, hardStateKey, baseKey].map((key) => records.get(key));
@@ -69,14 +74,25 @@ export async function readContent(level: ClassicLevel, path: string): Promise<St
   };
 }
 
-/** Replaces everything in the database, in one atomic and durable write. Null leaves it empty. */
+/**
+ * Replaces everything in the database, durably. Null leaves it empty. The content is written in several batches,
+ * because LevelDB keeps two copies of a batch in memory. Its owner record is invalid until the last one.
+ */
 export async function replaceContent(level: ClassicLevel, content: StoreContent | null): Promise<void> {
   const keys = await level.keys().all();
   // LevelDB would read an array of operations after this thread might have been terminated. It copies those of a
   // chained batch at once.
-  const batch = level.batch();
+  let [batch, bytes] = [level.batch(), 0];
   for (const key of keys) batch.del(key);
-  for (const [key, value] of content === null ? [] : recordsOf(content)) batch.put(key, encode(key, value));
+  for (const [key, value] of content === null ? [] : recordsOf(content)) {
+    if (bytes >= segmentBytes) {
+      await batch.write({ sync: true });
+      [batch, bytes] = [level.batch(), 0];
+    }
+    const encoded = encode(key, value);
+    batch.put(key, encoded);
+    bytes += encoded.length;
+  }
   await batch.write({ sync: true });
   // Free the space of the deleted records. All keys start with a lowercase letter.
   await level.compactRange('a', '{');
@@ -90,7 +106,7 @@ function* recordsOf({
   base,
   entries,
 }: StoreContent): Generator<[string, unknown]> {
-  yield [ownerKey, { format: ownerFormat, group, node, ...(mark === 0 ? {} : { mark }) }];
+  yield [ownerKey, 'an unfinished downgrade'];
   yield [hardStateKey, hardState];
   if (base !== null) yield [baseKey, base];
   let previous: LogPosition = base?.position ?? startOfLog;
@@ -98,12 +114,14 @@ function* recordsOf({
     yield [entriesKey(previous.index + 1), [previous.term, ...flattenEntries(run)]];
     previous = run.at(-1) ?? previous;
   }
+  yield [ownerKey, { format: ownerFormat, group, node, ...(mark === 0 ? {} : { mark }) }];
 }
 
-/** Returns the entries after `base`. `runs` is in key order. */
-function parseEntries(runs: ReadonlyMap<string, unknown>, base: LogPosition, path: string): Entry[] {
+/** Returns the entries after `base`. `runs` is in key order, and is emptied to free its memory. */
+function parseEntries(runs: Map<string, unknown>, base: LogPosition, path: string): Entry[] {
   const entries: Entry[] = [];
   for (const [key, record] of runs) {
+    runs.delete(key);
     const start = Number(key.slice(entriesKeyPrefix.length));
     const [previousTerm, ...flat] = Array.isArray(record) ? record : [null];
     const written = unflattenEntries(flat);

@@ -1,7 +1,7 @@
 /** Creates or removes a whole write-ahead log in one atomic step. */
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { flushFolder } from '../../base/files.js';
+import { flushFolder, removePath, replaceFile } from '../../base/files.js';
 import { segmentBytes } from '../../base/limits.js';
 import { bytesOf, maxBatchBytes, type Entry } from '../../raft/log.js';
 import type { StoreContent } from '../store.js';
@@ -30,7 +30,7 @@ export function makeStoreFolder(path: string): void {
 /** Creates the log of the locked store at `path`, with this content. */
 export function createLog(path: string, { group, node, mark, hardState, base, entries }: StoreContent): void {
   const draft = join(path, draftFolderName);
-  rmSync(draft, { recursive: true, force: true });
+  removePath(draft);
   // The store's own folder may be new too. Flush its name first, because no open does that once the log exists.
   flushFolder(dirname(path));
   try {
@@ -43,9 +43,9 @@ export function createLog(path: string, { group, node, mark, hardState, base, en
     } finally {
       writer.close();
     }
-    renameSync(draft, join(path, logFolderName));
+    replaceFile(draft, join(path, logFolderName));
   } finally {
-    rmSync(draft, { recursive: true, force: true });
+    removePath(draft);
   }
   flushFolder(path);
 }
@@ -53,11 +53,11 @@ export function createLog(path: string, { group, node, mark, hardState, base, en
 /** Removes the log of the locked store at `path`, if it has one, and any incomplete log. */
 export function removeLog(path: string): void {
   const draft = join(path, draftFolderName);
-  rmSync(draft, { recursive: true, force: true });
-  if (hasLog(path)) renameSync(join(path, logFolderName), draft);
+  removePath(draft);
+  if (hasLog(path)) replaceFile(join(path, logFolderName), draft);
   // The rename must be durable before the first segment disappears.
   flushFolder(path);
-  rmSync(draft, { recursive: true, force: true });
+  removePath(draft);
   flushFolder(path);
 }
 

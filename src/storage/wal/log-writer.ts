@@ -2,9 +2,10 @@
  * Appends to a write-ahead log. Every call is synchronous and returns only when its data is on the disk, so
  * a running node uses this class from its writer thread.
  */
-import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushFolder, writeAllAt } from '../../base/files.js';
+import { flushFolder, removePath, replaceFile, writeAllAt } from '../../base/files.js';
+import { endFileName, writeEnd } from './end-file.js';
 import { closedJson, continuedJson, summaryAfter, type LogRecord, type Summary } from './records.js';
 import { encodeRecord, saltBytes, segmentName } from './segment.js';
 
@@ -24,7 +25,7 @@ export interface SegmentInfo {
 /** Where an existing log ends, as found by `readLog`. */
 export interface LogTail {
   readonly summary: Summary;
-  /** The segments, oldest first. */
+  /** The segments, oldest first, including obsolete ones. */
   readonly segments: readonly SegmentInfo[];
   /** The names of files that an interrupted step has left behind. */
   readonly leftovers: readonly string[];
@@ -41,6 +42,8 @@ export interface LogTail {
   readonly isTorn: boolean;
   /** Whether the last record marks a clean close. */
   readonly wasClosed: boolean;
+  /** Whether the log has a valid end file, which does not point beyond `end`. */
+  readonly hasEndFile: boolean;
 }
 
 /** The segment that records are appended to. */
@@ -55,8 +58,11 @@ export class LogWriter {
   readonly #folder: string;
   readonly #segmentBytes: number;
   readonly #segments: SegmentInfo[];
+  readonly #endFile: number;
   #summary: Summary;
   #open: OpenSegment;
+  /** The offset after the last write in the open segment. A record that marks a close does not count. */
+  #written: number;
   /**
    * `sealed` while the last record marks a clean close. `ended` after `close`, and after a failed write, which
    * leaves the end of the file unknown.
@@ -66,15 +72,18 @@ export class LogWriter {
   private constructor(
     folder: string,
     segmentBytes: number,
-    { summary, segments, wasClosed }: Pick<LogTail, 'summary' | 'segments' | 'wasClosed'>,
+    tail: Pick<LogTail, 'summary' | 'segments' | 'lastAt' | 'wasClosed' | 'hasEndFile'>,
     open: OpenSegment,
   ) {
+    const { summary, segments, lastAt, wasClosed } = tail;
     this.#folder = folder;
     this.#segmentBytes = segmentBytes;
     this.#summary = summary;
     this.#segments = [...segments];
     this.#open = open;
+    this.#written = wasClosed ? lastAt : open.end;
     this.#state = wasClosed ? 'sealed' : 'open';
+    this.#endFile = openSync(join(folder, endFileName), tail.hasEndFile ? 'r+' : 'w');
   }
 
   /**
@@ -84,19 +93,23 @@ export class LogWriter {
    */
   static create(folder: string, summary: Summary, segmentBytes: number): LogWriter {
     const segments = [{ number: 1, highestIndexBefore: summary.highestIndex }];
-    return new LogWriter(
-      folder,
-      segmentBytes,
-      { summary, segments, wasClosed: false },
-      createSegment(folder, 1, summary),
-    );
+    const tail = { summary, segments, lastAt: saltBytes, wasClosed: false, hasEndFile: false };
+    const open = createSegment(folder, 1, summary);
+    try {
+      return new LogWriter(folder, segmentBytes, tail, open);
+    } catch (error) {
+      closeSync(open.file);
+      throw error;
+    }
   }
 
   /** Continues an existing log, after making everything that `readLog` has found durable. */
   static resume(folder: string, tail: LogTail, segmentBytes: number): LogWriter {
     const { salt, lastAt, end } = tail;
     const number = tail.segments.at(-1)?.number ?? 0;
-    for (const name of tail.leftovers) rmSync(join(folder, name), { force: true });
+    for (const name of tail.leftovers) removePath(join(folder, name));
+    // After a recovery the file may point beyond the log, so its removal must be durable before the next write.
+    if (!tail.hasEndFile) removePath(join(folder, endFileName));
     if (tail.link !== null) {
       const full = openSync(join(folder, segmentName(number - 1)), 'r+');
       try {
@@ -123,7 +136,11 @@ export class LogWriter {
     if (this.#state === 'ended') throw new Error('an earlier write has failed');
     this.#state = 'ended';
     if (this.#open.end >= this.#segmentBytes) this.#startNextSegment();
+    // The end file needs no flush here. A killed process leaves it in the page cache, and after a power loss
+    // an earlier position is still true.
+    this.#recordEnd(false);
     appendTo(this.#open, record.json);
+    this.#written = this.#open.end;
     this.#summary = summaryAfter(this.#summary, record);
     this.#state = 'open';
   }
@@ -134,20 +151,31 @@ export class LogWriter {
     for (;;) {
       const [oldest, next] = this.#segments;
       if (oldest === undefined || next === undefined || next.highestIndexBefore > baseIndex) return;
-      rmSync(join(this.#folder, segmentName(oldest.number)), { force: true });
+      // Log writes would wait for a retry, so a segment that a reader holds is left to the next compaction.
+      rmSync(join(this.#folder, segmentName(oldest.number)), { recursive: true, force: true });
       this.#segments.shift();
     }
   }
 
   close(): void {
     try {
+      if (this.#state === 'ended') return;
+      this.#recordEnd(true);
+      fdatasyncSync(this.#endFile);
+      // This record protects the last write if the end file is lost, or the next release does not know that file.
       if (this.#state === 'open') appendTo(this.#open, closedJson);
     } catch {
-      // Every write is durable already. Without this record, the log looks as it does after a crash.
+      // Every write is durable already. Without these records, the log looks as it does after a crash.
     } finally {
       this.#state = 'ended';
       closeSync(this.#open.file);
+      closeSync(this.#endFile);
     }
+  }
+
+  #recordEnd(isClosed: boolean): void {
+    const segment = this.#segments.at(-1)?.number ?? 0;
+    writeEnd(this.#endFile, { segment, salt: this.#open.salt, offset: this.#written, isClosed });
   }
 
   /** Creates the next segment before the full one refers to it, so that a missing segment is always a loss. */
@@ -161,6 +189,7 @@ export class LogWriter {
       closeSync(full.file);
     }
     this.#segments.push({ number, highestIndexBefore: this.#summary.highestIndex });
+    this.#written = this.#open.end;
   }
 }
 
@@ -186,12 +215,12 @@ function createSegment(folder: string, number: number, summary: Summary): OpenSe
     salt.writeUInt32LE(segment.salt);
     writeAllAt(segment.file, salt, 0);
     appendTo(segment, JSON.stringify(summary));
-    renameSync(draft, path);
+    replaceFile(draft, path);
     flushFolder(folder);
     return segment;
   } catch (error) {
     closeSync(segment.file);
-    rmSync(draft, { force: true });
+    removePath(draft);
     throw error;
   }
 }

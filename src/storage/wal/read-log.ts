@@ -1,177 +1,148 @@
-/** Reads and verifies a write-ahead log, without changing it. */
-import { readdirSync, readFileSync } from 'node:fs';
+/**
+ * Reads and verifies a write-ahead log, without changing it. The segments are read one at a time, newest first, so
+ * the memory holds little more than the live entries, and an obsolete segment is never read.
+ */
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { messageOf } from '../../base/errors.js';
-import { unflattenEntries } from '../../base/flat-entries.js';
-import { isCount, isRecord } from '../../base/guards.js';
+import { ElectorateError, messageOf } from '../../base/errors.js';
 import { startOfLog, type Entry } from '../../raft/log.js';
 import { openFailure } from '../open-failure.js';
-import { continues, isBase, isBatch, isHardState } from '../parse-stored.js';
-import type { LogTail } from './log-writer.js';
-import { closedJson, continuedJson, storeFormat, summaryAfter, type Summary } from './records.js';
-import { decodeSegment, logFolderName, segmentName, segmentNumber, type Segment } from './segment.js';
+import { continues } from '../parse-stored.js';
+import type { StoredState } from '../store.js';
+import { readEnd, type KnownEnd } from './end-file.js';
+import type { LogTail, SegmentInfo } from './log-writer.js';
+import { readSegment, segmentLost, type ParsedSegment } from './read-segment.js';
+import { logFolderName, segmentName, segmentNumber } from './segment.js';
 
-export interface LogContent {
+export interface LogContent extends Pick<StoredState, 'droppedTail'> {
   /** The consecutive entries after the summary's base. */
   readonly entries: readonly Entry[];
   readonly tail: LogTail;
 }
 
-/** A verified segment, with the summary that is its first record. */
-interface NumberedSegment extends Segment {
-  readonly number: number;
-  readonly summary: Summary;
+export interface ReadOptions {
+  /**
+   * Accepts a log that ends before the position that a running node had recorded, as a copy of a running store
+   * may. Only a recovery may do that, because such a log lacks acknowledged writes.
+   */
+  readonly isRecovery?: boolean;
 }
 
 /**
- * Reads the log of the store at `path`. An unfinished last write is left out. So is a last write that was
- * damaged after a crash, because nothing distinguishes the two.
+ * Reads the log of the store at `path`. An unfinished last write is left out. So are writes after the recorded end
+ * that were damaged after a crash, because nothing distinguishes the two.
  *
  * @throws {ElectorateError} `storeLost` if any other record or a segment is damaged or missing, `storeForeign`
  * for a later format, or `dataDirUnusable`
  */
-export function readLog(path: string): LogContent {
-  const names = readable(path, () => readdirSync(join(path, logFolderName)));
+export function readLog(path: string, options: ReadOptions = {}): LogContent {
+  try {
+    return read(path, options);
+  } catch (error) {
+    throw error instanceof ElectorateError
+      ? error
+      : openFailure('dataDirUnusable', path, messageOf(error), error);
+  }
+}
+
+function read(path: string, { isRecovery = false }: ReadOptions): LogContent {
+  const folder = join(path, logFolderName);
+  const names = readdirSync(folder);
   const numbers = names.flatMap((name) => segmentNumber(name) ?? []).toSorted((a, b) => a - b);
-  // Segments before a gap are obsolete ones whose deletion a power loss has undone. The check below proves it.
-  const afterGap = numbers.findLastIndex((number, at) => numbers[at - 1] !== number - 1);
-  const segments = numbers.slice(afterGap).map((number) => readSegment(path, number));
-  // The full segment, if the newest one has nothing but its summary yet.
-  const rotated = segments.at(-1)?.payloads.length === 1 ? segments.at(-2) : undefined;
-  // A crash came between the creation of a segment and the record that refers to it.
-  const unused = rotated !== undefined && !isContinued(rotated) ? segments.pop() : undefined;
+  const recorded = readEnd(folder);
+  const known = isRecovery && recorded?.isClosed === false ? null : recorded;
+  const { last, link } = findLast(path, numbers, known);
+  if (last.lastRecord === 'continued') throw segmentLost(path, last.number + 1, 'is missing');
+  if (known !== null) checkEnd(path, last, known);
 
-  const [first, last] = [segments[0], segments.at(-1)];
-  if (first === undefined || last === undefined) throw lost(path, 'its write-ahead log has no segment');
-  if (isContinued(last)) throw lost(path, `${describe(last.number + 1)} is missing`);
-  const broken = segments.find((segment) => segment !== last && !isContinued(segment));
-  if (broken !== undefined) throw damaged(path, broken.number, broken.end);
-
-  const { summary, entries } = replay(path, first.summary, segments);
-  // A segment is created only after a complete write, so its summary shows whether that write is still there.
-  if (unused !== undefined && !startsWith(unused, summary)) throw damaged(path, last.number, last.end);
-  const base = summary.base?.position ?? startOfLog;
-  if (first.summary.highestIndex > base.index) throw lost(path, `${describe(first.number - 1)} is missing`);
-  const kept = entries.filter(({ index }) => index > base.index);
-  if (!continues(kept, base)) throw lost(path, 'its log entries are not consecutive');
-
-  const used = new Set(segments.map(({ number }) => segmentName(number)));
+  const { entries, segments } = readLiveSegments(path, last);
+  const obsolete = numbers.filter((number) => number <= last.number - segments.length);
   const tail: LogTail = {
-    summary,
-    segments: segments.map((each) => ({
-      number: each.number,
-      highestIndexBefore: each.summary.highestIndex,
-    })),
-    leftovers: names.filter((name) => isSegmentOrDraft(name) && !used.has(name)),
+    summary: last.after,
+    segments: [...obsolete.map((number) => ({ number, highestIndexBefore: 0 })), ...segments],
+    leftovers: names.filter((name) => isDraft(name) || (segmentNumber(name) ?? 0) > last.number),
     salt: last.salt,
     lastAt: last.lastAt,
     end: last.end,
-    link: rotated === undefined || rotated === last ? null : { lastAt: rotated.lastAt, end: rotated.end },
-    isTorn: last.rest === 'torn',
-    wasClosed: last.payloads.at(-1) === closedJson,
+    link,
+    isTorn: last.tornBytes > 0,
+    wasClosed: last.lastRecord === 'closed',
+    hasEndFile: known !== null,
   };
-  return { entries: kept, tail };
+  if (!tail.isTorn) return { entries, tail };
+  const file = join(folder, segmentName(last.number));
+  return { entries, tail, droppedTail: { file, offset: last.end, bytes: last.tornBytes } };
 }
 
-function readSegment(path: string, number: number): NumberedSegment {
-  const bytes = readable(path, () => readFileSync(join(path, logFolderName, segmentName(number))));
-  const segment = decodeSegment(bytes);
-  const [first] = segment.payloads;
-  if (first === undefined || segment.rest === 'damaged') throw damaged(path, number, segment.end);
-  const summary = parse(first);
-  if (isRecord(summary) && isCount(summary['format']) && summary['format'] > storeFormat) {
-    const why = `it has store format ${summary['format']}, which needs a later version of electorate`;
-    throw openFailure('storeForeign', path, why);
-  }
-  if (!isSummary(summary)) throw lost(path, `${describe(number)} does not start with a valid summary`);
-  return { ...segment, number, summary };
-}
-
-/** Applies all records in order. The resulting entries still include compacted ones. */
-function replay(
+/** Returns the segment in which the log ends. That is the newest one, unless a crash has left it unused. */
+function findLast(
   path: string,
-  first: Summary,
-  segments: readonly NumberedSegment[],
-): { readonly summary: Summary; readonly entries: readonly Entry[] } {
-  let summary = first;
-  const entries: Entry[] = [];
-  for (const segment of segments) {
-    if (!startsWith(segment, summary))
-      throw lost(path, `${describe(segment.number)} does not continue the segment before it`);
-    for (const json of segment.payloads.slice(1)) {
-      if (json === closedJson || json === continuedJson) continue;
-      const record = parse(json);
-      if (isRecord(record) && isCount(record['mark'])) {
-        summary = summaryAfter(summary, {
-          hardState: null,
-          base: null,
-          highestIndex: 0,
-          mark: record['mark'],
-        });
-        continue;
-      }
-      const batch =
-        isRecord(record) && Array.isArray(record['entries'])
-          ? { ...record, entries: unflattenEntries(record['entries']) }
-          : {};
-      if (!isBatch(batch)) throw lost(path, `${describe(segment.number)} has a malformed record`);
-      while ((entries.at(-1)?.index ?? 0) >= (batch.truncateFrom ?? Infinity)) entries.pop();
-      for (const entry of batch.entries) entries.push(entry);
-      summary = summaryAfter(summary, { ...batch, highestIndex: batch.entries.at(-1)?.index ?? 0, mark: 0 });
-    }
-  }
-  return { summary, entries };
+  numbers: readonly number[],
+  known: KnownEnd | null,
+): { readonly last: ParsedSegment; readonly link: LogTail['link'] } {
+  const number = numbers.at(-1);
+  if (number === undefined) throw openFailure('storeLost', path, 'its write-ahead log has no segment');
+  const newest = readSegment(path, number);
+  // The end file names a segment only once the record that refers to that segment is durable.
+  const mayBeUnused = newest.lastRecord === 'summary' && (known?.segment ?? 0) < number;
+  const full = mayBeUnused ? unlessLost(() => readSegment(path, number - 1)) : null;
+  // A segment is created only after a complete write, so its summary shows whether that write is still there.
+  if (full === null || !follows(newest, full)) return { last: newest, link: null };
+  if (full.lastRecord === 'continued') return { last: newest, link: { lastAt: full.lastAt, end: full.end } };
+  // A crash came between the creation of the segment and the record that refers to it.
+  return { last: full, link: null };
 }
 
-function startsWith(segment: NumberedSegment, summary: Summary): boolean {
-  return JSON.stringify(segment.summary) === JSON.stringify(summary);
-}
-
-function isSegmentOrDraft(name: string): boolean {
-  return segmentNumber(name.replace(/\.new$/u, '')) !== null;
-}
-
-function isContinued({ payloads }: Segment): boolean {
-  return payloads.at(-1) === continuedJson;
-}
-
-function isSummary(value: unknown): value is Summary {
-  return (
-    isRecord(value) &&
-    value['format'] === storeFormat &&
-    typeof value['group'] === 'string' &&
-    typeof value['node'] === 'string' &&
-    isCount(value['mark']) &&
-    isHardState(value['hardState']) &&
-    (value['base'] === null || isBase(value['base'])) &&
-    isCount(value['highestIndex'])
-  );
-}
-
-function parse(json: string): unknown {
+/** The loss of a segment matters only if it has live entries, and {@link readLiveSegments} then reports it. */
+function unlessLost(readOne: () => ParsedSegment): ParsedSegment | null {
   try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
-}
-
-function readable<T>(path: string, read: () => T): T {
-  try {
-    return read();
+    return readOne();
   } catch (error) {
-    throw openFailure('dataDirUnusable', path, messageOf(error), error);
+    if (error instanceof ElectorateError && error.code === 'storeLost') return null;
+    throw error;
   }
 }
 
-function describe(number: number): string {
-  return `\`${logFolderName}/${segmentName(number)}\``;
+/** Refuses a log that ends before the position that it is known to have reached. */
+function checkEnd(path: string, last: ParsedSegment, known: KnownEnd): void {
+  if (known.segment < last.number) return;
+  if (known.segment > last.number) throw segmentLost(path, known.segment, 'is missing');
+  if (known.salt !== last.salt) throw segmentLost(path, last.number, 'belongs to another log');
+  if (known.offset <= last.end) return;
+  const why = `is damaged at byte ${last.end}, or is an older copy: its records reached byte ${known.offset}`;
+  throw segmentLost(path, last.number, why);
 }
 
-function damaged(path: string, number: number, offset: number): Error {
-  return lost(path, `${describe(number)} is damaged at byte ${offset}`);
+/** Goes back from the last segment until the base has passed all entries of the earlier ones. */
+function readLiveSegments(
+  path: string,
+  last: ParsedSegment,
+): { readonly entries: readonly Entry[]; readonly segments: readonly SegmentInfo[] } {
+  const base = last.after.base?.position ?? startOfLog;
+  const runs: Entry[][] = [];
+  const segments: SegmentInfo[] = [];
+  for (let [segment, removedFrom] = [last, Infinity]; ;) {
+    const below = removedFrom;
+    runs.push(segment.entries.filter(({ index }) => index > base.index && index < below));
+    removedFrom = Math.min(removedFrom, segment.truncatedFrom);
+    segments.push({ number: segment.number, highestIndexBefore: segment.before.highestIndex });
+    if (segment.before.highestIndex <= base.index) break;
+    const earlier = readSegment(path, segment.number - 1);
+    if (earlier.lastRecord !== 'continued')
+      throw segmentLost(path, earlier.number, `is damaged at byte ${earlier.end}`);
+    if (!follows(segment, earlier))
+      throw segmentLost(path, segment.number, 'does not continue the segment before it');
+    segment = earlier;
+  }
+  const entries = runs.toReversed().flat();
+  if (!continues(entries, base)) throw openFailure('storeLost', path, 'its log entries are not consecutive');
+  return { entries, segments: segments.toReversed() };
 }
 
-function lost(path: string, why: string): Error {
-  return openFailure('storeLost', path, why);
+function follows(segment: ParsedSegment, earlier: ParsedSegment): boolean {
+  return JSON.stringify(segment.before) === JSON.stringify(earlier.after);
+}
+
+function isDraft(name: string): boolean {
+  return name.endsWith('.new') && segmentNumber(name.slice(0, -'.new'.length)) !== null;
 }

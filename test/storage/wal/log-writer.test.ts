@@ -170,7 +170,7 @@ test('resuming erases a torn write and the files of an interrupted rotation', (t
   t.true(readLog(log.path).tail.isTorn);
   resume(log, Infinity).close();
   t.like(readLog(log.path).tail, { isTorn: false, wasClosed: true });
-  t.deepEqual(readdirSync(log.folder), [segmentName(1)]);
+  t.deepEqual(readdirSync(log.folder), [segmentName(1), 'end']);
   t.deepEqual(stateOf(log), resultOf(history(1)));
 });
 
@@ -199,7 +199,7 @@ test('compaction deletes exactly the segments without a live entry, and keeps th
   const remaining = [1, 2, 3, 4, 6].map((index) => {
     writer.append(batchRecord(batch({ base: baseAt(index, index) })));
     writer.deleteObsoleteSegments();
-    return readdirSync(log.folder).length;
+    return readdirSync(log.folder).filter((name) => name.endsWith('.wal')).length;
   });
   writer.close();
   t.deepEqual(remaining, [3, 2, 2, 1, 1]);
@@ -208,7 +208,7 @@ test('compaction deletes exactly the segments without a live entry, and keeps th
   rotating.append(markRecord(3));
   rotating.deleteObsoleteSegments();
   rotating.close();
-  t.deepEqual(readdirSync(log.folder), [segmentName(4)]);
+  t.deepEqual(readdirSync(log.folder), [segmentName(4), 'end']);
   t.like(readLog(log.path).tail.summary, { mark: 7, hardState: vote(6, 'n2'), base: baseAt(6, 6) });
 });
 

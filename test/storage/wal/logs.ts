@@ -6,7 +6,7 @@ import type { StoreBatch, StoredState } from '../../../src/storage/store.js';
 import { LogWriter } from '../../../src/storage/wal/log-writer.js';
 import { readLog } from '../../../src/storage/wal/read-log.js';
 import { batchRecord, type Summary } from '../../../src/storage/wal/records.js';
-import { decodeSegment } from '../../../src/storage/wal/segment.js';
+import { decodeSegment, segmentNumber } from '../../../src/storage/wal/segment.js';
 import { filesOf, freshFolder, putFiles } from '../folders.js';
 import { after, batch, command, nothing, owner, vote } from '../stores.js';
 
@@ -40,12 +40,17 @@ export function history(length: number): StoreBatch[] {
 
 /**
  * Returns the files of a log with these writes, either after a crash or after a clean close. Most of the
- * preallocated zeros are cut off, so that a test can visit every byte.
+ * preallocated zeros are cut off, so that a test can visit every byte. The end file is left out unless
+ * `hasEndFile` is set, as in a log of an earlier release.
  */
 export function filesAfter(
   t: ExecutionContext,
   batches: readonly StoreBatch[],
-  { segmentBytes = Infinity, isClosed = false }: { segmentBytes?: number; isClosed?: boolean } = {},
+  {
+    segmentBytes = Infinity,
+    isClosed = false,
+    hasEndFile = false,
+  }: { segmentBytes?: number; isClosed?: boolean; hasEndFile?: boolean } = {},
 ): Map<string, Buffer> {
   const { folder } = emptyLog(t);
   const writer = LogWriter.create(folder, emptySummary, segmentBytes);
@@ -53,7 +58,12 @@ export function filesAfter(
   const crashed = filesOf(folder);
   writer.close();
   const files = [...(isClosed ? filesOf(folder) : crashed)];
-  return new Map(files.map(([name, bytes]) => [name, bytes.subarray(0, decodeSegment(bytes).end + 16)]));
+  return new Map(
+    files.flatMap(([name, bytes]) => {
+      if (segmentNumber(name) === null) return hasEndFile ? [[name, bytes]] : [];
+      return [[name, bytes.subarray(0, decodeSegment(bytes).end + 16)]];
+    }),
+  );
 }
 
 /** Reads the log, after replacing its files if others are given. */

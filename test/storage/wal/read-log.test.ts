@@ -1,10 +1,12 @@
 /** A log is read with every acknowledged write, or it is refused. Reading never changes it. */
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
 import * as fc from 'fast-check';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { startOfLog } from '../../../src/raft/log.js';
 import { continues, isEntry, isHardState } from '../../../src/storage/parse-stored.js';
+import { LogWriter } from '../../../src/storage/wal/log-writer.js';
 import { readLog } from '../../../src/storage/wal/read-log.js';
 import { batchRecord, closedJson, markRecord } from '../../../src/storage/wal/records.js';
 import { decodeSegment, encodeRecord, segmentName } from '../../../src/storage/wal/segment.js';
@@ -12,7 +14,7 @@ import { alteredBytes, alteredJson } from '../../altered.js';
 import { seeded } from '../../seeded.js';
 import { filesOf, flipped } from '../folders.js';
 import { baseAt, batch, command, vote } from '../stores.js';
-import { emptyLog, emptySummary, filesAfter, history, resultOf, stateOf } from './logs.js';
+import { emptyLog, emptySummary, filesAfter, history, resultOf, resume, stateOf } from './logs.js';
 
 type Files = ReadonlyMap<string, Buffer>;
 
@@ -115,8 +117,95 @@ test('any obsolete segments may be missing, because a power loss can undo any of
   for (const deleted of [[], [1], [2], [3], [1, 2], [1, 3], [2, 3], [1, 2, 3]])
     t.deepEqual(stateOf(log, without(files, ...deleted)), resultOf(batches), `without ${deleted.join()}`);
   stateOf(log, without(files, 2));
-  t.deepEqual(readLog(log.path).tail.leftovers, [segmentName(1)]);
+  const writer = resume(log, Infinity);
+  writer.deleteObsoleteSegments();
+  writer.close();
+  t.false(filesOf(log.folder).has(segmentName(1)));
   t.throws(() => stateOf(log, without(files, 4)), { code: 'storeLost', message: /4\.wal` is missing/u });
+});
+
+test('an obsolete segment may be damaged in any way, even the one before a segment without writes', (t) => {
+  const [log, batches] = [emptyLog(t), [...history(3), batch({ base: baseAt(3, 3) })]];
+  const written = filesAfter(t, [...batches, batch({ hardState: vote(3, 'n2') })], { segmentBytes: 1 });
+  const [last, newest] = [written.size, segment(written, written.size)];
+  for (const files of [written, replacing(written, last, newest.subarray(0, endsOf(newest)[0]))]) {
+    for (let number = 1; number < last; number += 1) {
+      const bytes = segment(files, number);
+      for (const damaged of [flipped(bytes, 30), bytes.subarray(0, -60), Buffer.alloc(0), segment(files, 1)])
+        t.deepEqual(stateOf(log, replacing(files, number, damaged)), resultOf(batches), `segment ${number}`);
+    }
+  }
+});
+
+for (const isClosed of [true, false]) {
+  const what = isClosed ? 'any write of a closed log' : 'more than the last write of a crashed log';
+  test(`with the end file, a cut or zeroed segment that lacks ${what} is refused`, (t) => {
+    const [log, batches] = [emptyLog(t), history(3)];
+    const files = filesAfter(t, batches, { isClosed, hasEndFile: true });
+    const bytes = segment(files, 1);
+    const [, , secondEnd = 0, thirdEnd = 0] = endsOf(bytes);
+    for (let at = 0; at <= bytes.length; at += 1) {
+      for (const cut of [bytes.subarray(0, at), Buffer.from(bytes).fill(0, at)]) {
+        const read = (): unknown => stateOf(log, replacing(files, 1, cut));
+        if (at < (isClosed ? thirdEnd : secondEnd))
+          t.throws(read, { code: 'storeLost', message: /1\.wal` is damaged at byte/u }, `byte ${at}`);
+        else t.deepEqual(read(), resultOf(at < thirdEnd ? batches.slice(0, -1) : batches), `byte ${at}`);
+      }
+    }
+  });
+}
+
+test('the end file exposes segments that were all put back to an earlier state, or are of another log', (t) => {
+  const log = emptyLog(t);
+  const earlier = filesAfter(t, history(1), { segmentBytes, isClosed: true });
+  for (const [length, message] of [
+    [1, /1\.wal` belongs to another log/u],
+    [3, /2\.wal` is missing/u],
+  ] as const) {
+    const files = filesAfter(t, history(length), { segmentBytes, isClosed: true, hasEndFile: true });
+    const mixed = replacing(without(files, 2), 1, segment(earlier, 1));
+    t.throws(() => stateOf(log, mixed), { code: 'storeLost', message });
+  }
+});
+
+test('a damaged or outdated end file is no reason to refuse a log', (t) => {
+  const log = emptyLog(t);
+  stateOf(log, filesAfter(t, history(1), { isClosed: true, hasEndFile: true }));
+  const outdated = filesOf(log.folder).get('end') ?? Buffer.alloc(0);
+  for (const length of [2, 3, 4]) {
+    const writer = resume(log, segmentBytes);
+    for (const written of history(length).slice(-1)) writer.append(batchRecord(written));
+    writer.close();
+    const files = filesOf(log.folder);
+    const end = files.get('end') ?? Buffer.alloc(0);
+    const damaged = [...end.keys()].flatMap((at) => [flipped(end, at), end.subarray(0, at)]);
+    for (const bytes of [...(length === 2 ? damaged : []), Buffer.alloc(end.length), outdated])
+      t.deepEqual(stateOf(log, new Map([...files, ['end', bytes]])), resultOf(history(length)));
+  }
+});
+
+test('only a recovery accepts a copy of a running log that its end file has overtaken, and repairs it', (t) => {
+  const log = emptyLog(t);
+  const cutShort = (isClosed: boolean): Files => {
+    const files = filesAfter(t, history(3), { isClosed, hasEndFile: true });
+    return replacing(files, 1, segment(files, 1).subarray(0, endsOf(segment(files, 1))[1]));
+  };
+  t.throws(() => stateOf(log, cutShort(true)), { code: 'storeLost' });
+  t.throws(() => readLog(log.path, { isRecovery: true }), { code: 'storeLost' });
+  t.throws(() => stateOf(log, cutShort(false)), { code: 'storeLost' });
+  const writer = LogWriter.resume(log.folder, readLog(log.path, { isRecovery: true }).tail, Infinity);
+  t.deepEqual(stateOf(log), resultOf(history(1)));
+  writer.close();
+});
+
+test('a torn tail is reported with its file, offset and length, and a clean end is not', (t) => {
+  const [log, files] = [emptyLog(t), filesAfter(t, history(2), { hasEndFile: true })];
+  stateOf(log, files);
+  t.false('droppedTail' in readLog(log.path));
+  const { lastAt, end } = decodeSegment(segment(files, 1));
+  stateOf(log, replacing(files, 1, Buffer.from(segment(files, 1)).fill(0, end - 5)));
+  const file = join(log.folder, segmentName(1));
+  t.deepEqual(readLog(log.path).droppedTail, { file, offset: lastAt, bytes: end - 5 - lastAt });
 });
 
 test('a segment from a different history is refused', (t) => {
