@@ -1,5 +1,5 @@
 /** Tests recovery of directories as a release, a crash or an operator's mistake leaves them. */
-import { cp, readdir, readFile, truncate } from 'node:fs/promises';
+import { cp, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
@@ -7,7 +7,7 @@ import { asLogIndex, asTerm } from '../../src/raft/brands.js';
 import { configurationInForce, lastPositionOf } from '../../src/raft/log.js';
 import { firstTermAt } from '../../src/replica/first-term.js';
 import { planRecovery, writeRecovery, type Recovery } from '../../src/replica/recovery.js';
-import { openStoppedFolder, type StoppedFolder } from '../../src/replica/stopped-folder.js';
+import { openStoppedFolder, outlineOf, type StoppedFolder } from '../../src/replica/stopped-folder.js';
 import { openDiskStore } from '../../src/storage/disk-store.js';
 import type { Store } from '../../src/storage/store.js';
 import { electorate } from '../cli/electorate.js';
@@ -59,7 +59,9 @@ test('a dry run and a torn write leave the folder as it was, and a second recove
   await recover(path);
   const segment = join(path, 'a', 'wal', (await readdir(join(path, 'a', 'wal')))[0] ?? '');
   await truncate(segment, (await readFile(segment)).lastIndexOf('"generation"'));
-  t.deepEqual((await read(path)).stored, stored);
+  await t.throwsAsync(read(path), { code: 'storeLost' }, 'no crash tears a write before a clean close');
+  await rm(join(path, 'a', 'wal', 'end'));
+  t.deepEqual(outlineOf((await read(path)).stored), outlineOf(stored));
   const { term } = (await recover(path)).generation;
   t.like((await recover(path)).generation, { number: 2, term: term + 1_000_000 });
 });

@@ -17,6 +17,8 @@ async function requestsToOpen(path: string): Promise<string[]> {
 }
 
 test.serial('opening a store waits for the thread pool only to take the lock', async (t) => {
+  // Loading a module takes jobs too, unless it is part of a thread's bundle.
+  await import('../../src/storage/store-lock.js');
   await using folder = await temporaryFolder();
   const path = join(folder.path, 'n1');
   t.deepEqual(await requestsToOpen(path), ['FSREQPROMISE', 'classic_level.db.open']);
