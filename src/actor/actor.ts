@@ -254,6 +254,7 @@ class Actor {
         this.#applier.stuck = null;
         this.#reportMachine({ type: 'machineResumed' });
       },
+      died: (error) => this.#fail(error),
     });
     this.#interpreter = new Interpreter({
       ...resources,

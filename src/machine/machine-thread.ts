@@ -2,6 +2,7 @@
  * The node's handle on the worker thread that runs the user's state machine. With a separate thread, neither
  * a slow command nor a large heap delays the node's heartbeats.
  */
+import { ElectorateError } from '../base/errors.js';
 import { flattenEntries, type Flat } from '../base/flat-entries.js';
 import type { Entry } from '../raft/log.js';
 import { CallWatch, CurrentCall } from './call-watch.js';
@@ -49,6 +50,7 @@ export class MachineThread implements Machine {
   readonly #currentCall = new CurrentCall();
   #worker: MachineWorker<FromMachine>;
   #watch: CallWatch | null = null;
+  #listener: StuckListener | null = null;
   readonly #sent: Request[] = [];
   /** A `restore` that waits for a new thread, and the requests behind it. */
   readonly #unsent: Request[] = [];
@@ -84,6 +86,7 @@ export class MachineThread implements Machine {
   }
 
   watch(timeoutMs: number, listener: StuckListener): void {
+    this.#listener = listener;
     this.#watch = new CallWatch(this.#currentCall, timeoutMs, {
       stuck: (method) => {
         listener.stuck(method);
@@ -167,7 +170,7 @@ export class MachineThread implements Machine {
 
   #receive(response: FromMachine): void {
     const request = this.#sent.shift();
-    if ('error' in response) request?.reject(new Error(response.error));
+    if ('error' in response) request?.reject(new ElectorateError('stateMachineFailed', response.error));
     else {
       const { answer } = response;
       // A halted instance is never replaced, because the new one would forget the halt.
@@ -196,6 +199,7 @@ export class MachineThread implements Machine {
     this.#ended ??= error;
     this.#watch?.close();
     for (const { reject } of [...this.#sent.splice(0), ...this.#unsent.splice(0)]) reject(this.#ended);
+    if (!this.#isClosed) this.#listener?.died?.(this.#ended);
   }
 }
 

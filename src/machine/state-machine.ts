@@ -101,6 +101,8 @@ export interface StuckListener {
   stuck(method: Method | null): void;
   /** The stuck call has returned. */
   resumed(): void;
+  /** The thread has exited by itself, perhaps while no call was running. */
+  died?(error: Error): void;
 }
 
 /** Returned for every call after the state machine has halted at an unknown command. */
