@@ -23,7 +23,7 @@ import { downgradeStore } from '../storage/downgrade.js';
 import { openFailure } from '../storage/open-failure.js';
 import { ownerOf, type Store } from '../storage/store.js';
 import { firstTermAt } from './first-term.js';
-import type { StoppedFolder } from './stopped-folder.js';
+import { outlineOf, type StoppedFolder } from './stopped-folder.js';
 
 /**
  * Added to the highest known term, to stay above any elections that the lost members have held or may still
@@ -113,9 +113,9 @@ export async function writeRecovery(recovery: Recovery): Promise<void> {
   const storePath = storePathOf(path, id);
   await survivor.close();
   try {
-    const store = await openDiskStore(storePath, ownerOf(group, id), { founded: true });
+    const store = await openDiskStore(storePath, ownerOf(group, id), { founded: true, isRecovery: true });
     try {
-      if (!isDeepStrictEqual(store.initial, stored))
+      if (!isDeepStrictEqual(outlineOf(store.initial), outlineOf(stored)))
         throw openFailure('storeLocked', storePath, 'another process has just changed it');
       await writeTo(store, recovery);
     } finally {
