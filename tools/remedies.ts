@@ -28,6 +28,11 @@ const waited: Record<keyof typeof waits, Row> = {
   sameMembers: [waits.sameMembers('b', 'a, b'), 'Give all replicas the same `members`'],
   founder: [waits.founder('a'), 'If this persists, check `waitsFor` on `a`'],
   room: [waits.room('…'), 'Free disk space. The replica resumes automatically'],
+  passing: [
+    waits.passing('… EMFILE …'),
+    'The replica retries once per second. If this persists, raise the limit or repair the disk',
+  ],
+  node: [waits.node('Node a …'), 'See [A node fails](#a-node-fails)'],
   others: [waits.others(), 'None: the check takes at most one election timeout'],
   laterMembers: [
     waits.laterMembers('b', 'a'),
@@ -108,6 +113,7 @@ export const ordinaryEvents = [
   'shutDown',
   'snapshotInstalled',
   'snapshotTaken',
+  'stabilized',
   'started',
   'takingOver',
   'termAdopted',
@@ -133,17 +139,26 @@ type OrderedEvent =
   | 'partitioned'
   | 'resumed';
 
-const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[number] | OrderedEvent>, Row> = {
+const events: Record<
+  | Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[number] | OrderedEvent>
+  | 'snapshotDamaged'
+  | 'tailDropped',
+  Row
+> = {
   certificateEnding: [
     'The certificate expires in less than four weeks',
     '[Renew it](security.md#renew-certificates)',
   ],
   clusterFailed: ['The thread that supervises the replica exited', `Restart the process. ${report}`],
+  crashLooping: [
+    'The node keeps exiting, and is still being restarted',
+    'Fix the cause in `reason` and `stack`',
+  ],
   disconnected: [
     'The connection to a peer was lost',
     'The replica reconnects automatically. If this persists, see `status().links`',
   ],
-  exited: ["The node's thread exited", 'Unless `planned` is true, fix the cause in `reason`'],
+  exited: ["The node's thread exited", 'Unless `planned` is true, fix the cause in `reason` and `stack`'],
   failed: [
     'The node failed and will not be restarted',
     'Look up its `code` [below](#errors), and restart the process afterwards',
@@ -181,9 +196,13 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
     'This node lost an election round',
     'If this persists, check that a majority of the voters is connected',
   ],
+  snapshotDamaged: [
+    'The snapshot on disk or from the leader is damaged. The node replaces it by itself',
+    `Check the disk, and ${replaceDisk} if this recurs`,
+  ],
   snapshotFailed: [
-    'The state machine could not take a snapshot, so the log keeps growing',
-    'Fix the cause in `reason`: `snapshot` must return [JSON data or bytes](state-machines.md#values)',
+    'A snapshot could not be taken or saved, so the log keeps growing',
+    'Fix the cause in `reason`: free disk space, or let `snapshot` return [JSON data or bytes](state-machines.md#values)',
   ],
   snapshotReplaced: [
     'A member catches up more slowly than the state changes',
@@ -193,10 +212,14 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
   steppedDown: ['This node is no longer leader or candidate', relieve],
   storeFailed: [
     'A disk write failed',
-    'If the disk is full, free space. Otherwise repair the disk and restart the process',
+    'The node restarts by itself if the [failure may pass](#a-node-fails). Otherwise repair the disk and restart the process',
   ],
   storeLost: ['The store lacks entries that it had acknowledged', `Stop the replica, and ${replaceDisk}`],
   suspected: ['No heartbeat arrived within the election timeout', relieve],
+  tailDropped: [
+    'A start dropped an incomplete write from the end of the log',
+    'None after a crash or power loss. Otherwise see [torn end or damage](storage.md#torn-end-or-damage)',
+  ],
   transferFailed: [
     'The transfer target did not catch up in time',
     'Check that replica. The current leader remains',

@@ -2,14 +2,19 @@
 import { workerData } from 'node:worker_threads';
 import { unflattenEntries } from '../src/base/flat-entries.js';
 import { runThread } from '../src/base/launch.js';
+import { userFramesOf } from '../src/base/stack-text.js';
 import { CurrentCall } from '../src/machine/call-watch.js';
 import { describe } from '../src/machine/results.js';
 import { StateMachineHost } from '../src/machine/state-machine-host.js';
 import { memoryOf, type FromMachine, type ToMachine } from '../src/machine/machine-thread.js';
 import { loadClass, type MachineClass } from '../src/machine/load-class.js';
-import type { MachineInit } from '../src/machine/machine-worker.js';
+import type { ExitCall, MachineInit } from '../src/machine/machine-worker.js';
 
 const init = workerData as MachineInit;
+// `process.exit` emits this event synchronously, so the stack shows who called it.
+process.once('exit', () =>
+  init.port.postMessage({ exitFrames: userFramesOf(new Error()) } satisfies ExitCall),
+);
 runThread(async () => {
   // Calls that arrive while the module loads are queued in the port.
   const Machine = await loadClass(init);
@@ -37,7 +42,7 @@ function responder(
       if (message.type === 'snapshot' && Array.isArray(answer)) given = answer;
       response = { answer };
     } catch (error) {
-      response = { error: describe(error) };
+      response = { error: `${describe(error)}${userFramesOf(error)}` };
     }
     currentCall.set(null);
     init.port.postMessage(response, memoryOf(given));

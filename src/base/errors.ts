@@ -13,7 +13,10 @@ export type ErrorCode =
   | 'valueTooLarge'
   /** The cluster has no node with that id. Use one of `cluster.nodeIds`. */
   | 'unknownNode'
-  /** The node is not running, and the call had no effect. Call `restart(id)`, or use another node. */
+  /**
+   * The node is not running, or too many nodes (`details.nodes`) have failed, and the call had no effect. Call
+   * `restart(id)`, or use another node.
+   */
   | 'nodeDown'
   /**
    * The node is not the leader, and nothing was replicated. Retry at `details.leaderId`, or wait for a leader
@@ -59,14 +62,14 @@ export type ErrorCode =
    */
   | 'leadershipLost'
   /**
-   * A write to the store failed, and the node has stopped participating. Repair the disk, then call
-   * `restart(id)`. After a full disk, the node restarts by itself. A full memory store cannot recover: start
-   * a new cluster.
+   * A write to the store failed, and the node has stopped participating. After an error that may pass, such as a
+   * full disk or a lack of file descriptors, the node restarts by itself. Otherwise repair the disk, then call
+   * `restart(id)`. A full memory store cannot recover: start a new cluster.
    */
   | 'storeFailed'
   /**
-   * The state machine's module failed to load, or failed to restore its own snapshot. The message has the
-   * cause.
+   * The state machine's module failed to load or to restore its own snapshot, or its thread has died on too many
+   * nodes (`details.nodes`). The message has the cause.
    */
   | 'stateMachineFailed'
   /**

@@ -38,14 +38,24 @@ export const maxUnreadData = 32;
 export const maxClustersPerHost = 64;
 export const maxHostedNodes = 512;
 
-/** How long a starting node may take to open its store and report to the supervisor. */
+/** How long a starting node may take at least. See {@link startTimeoutMs}. */
 export const openTimeoutMs = 30_000;
-/** How long a node may take to exit after its port is closed, before its thread is terminated. */
+/**
+ * Returns how long a starting node may take to open its store and to restore its state machine. Both grow with the
+ * state, so the limit follows the option for slow calls of the state machine.
+ */
+export function startTimeoutMs(stateMachineTimeoutMs: number): number {
+  return Math.min(maxDurationMs, Math.max(openTimeoutMs, Math.ceil(1.5 * stateMachineTimeoutMs)));
+}
+/**
+ * How long a node may take to exit after its port is closed, before its thread is terminated. That loses nothing,
+ * because the store is crash-safe.
+ */
 export const stopGraceMs = 2_000;
 /** How long the supervisor may take to shut down before its thread is terminated, together with all nodes. */
 export const supervisorStopMs = 10_000;
 
-/** Interval between attempts to restart a node whose disk is full. */
+/** Interval between attempts to restart a node whose disk is full, or whose failure may pass for another reason. */
 export const fullDiskRetryMs = 1_000;
 
 /**

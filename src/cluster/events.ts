@@ -66,6 +66,8 @@ export type SupervisorObservation =
       readonly planned: boolean;
       /** Why the node exited, as text for people. */
       readonly reason: string;
+      /** The frames of the stack of the error that ended the node, if it has one. */
+      readonly stack?: string;
       /** When the supervisor saw the node's port close, in ms on the same clock as `atMs`. */
       readonly closedAtMs: number;
       /** Whether the other nodes were notified of the exit (see the `exitNotice` rule). */
@@ -73,7 +75,7 @@ export type SupervisorObservation =
       /** The highest term that this incarnation started with or sent in a message. */
       readonly term: Term;
     }
-  /** The supervisor has scheduled a restart, after an unplanned exit or because the disk is full. */
+  /** The supervisor has scheduled a restart, after an unplanned exit or a failure that may pass. */
   | {
       readonly type: 'restarting';
       /** The backoff before the restart, in ms. */
@@ -98,7 +100,24 @@ export type SupervisorObservation =
       readonly code: ErrorCode;
       /** The message of that error. */
       readonly reason: string;
+      /** The frames of the stack of the error that ended the node, if it has one. */
+      readonly stack?: string;
     }
+  /**
+   * The node has exited at least three times in a row over at least 5 s, and is still being restarted. Calls count
+   * it as failed until `stabilized`.
+   */
+  | {
+      readonly type: 'crashLooping';
+      /** The code of the latest error. */
+      readonly code: ErrorCode;
+      /** The message of that error. */
+      readonly reason: string;
+      /** The frames of the stack of the error that ended the node, if it has one. */
+      readonly stack?: string;
+    }
+  /** A crash loop is over: the node keeps running, or `restart()` was called. */
+  | { readonly type: 'stabilized' }
   /** `hang()` was called: the node is frozen. */
   | { readonly type: 'hung' }
   /** `resume()` was called: the node is no longer frozen. */

@@ -5,11 +5,13 @@ import { SendWindow } from '../actor/send-window.js';
 import { SharedCounters } from '../actor/shared-counters.js';
 import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from '../actor/protocol.js';
 import { ElectorateError, messageOf, type ErrorCode } from '../base/errors.js';
-import { oldGenerationMb, openTimeoutMs, stopGraceMs, youngGenerationMb } from '../base/limits.js';
+import { oldGenerationMb, startTimeoutMs, stopGraceMs, youngGenerationMb } from '../base/limits.js';
+import { framesOf } from '../base/stack-text.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { unreachable } from '../raft/invariant.js';
+import { heapRemedy, machineDied, slowStart } from '../text/exit-reasons.js';
 import type { CodeCache } from './code-cache.js';
 import { drain } from './drain.js';
 import { lowerPriority } from './priority.js';
@@ -38,8 +40,8 @@ export interface NodeThreadListener {
   /**
    * Called last, when the thread has exited and released its resources.
    *
-   * @param refused The error if the store could not be opened, in which case a restart would fail too;
-   * otherwise null.
+   * @param refused The error if the store could not be opened, in which case a restart at once would
+   * fail too; otherwise null. It and `reason` may contain the frames of a stack.
    */
   onExited(reason: string, refused: ElectorateError | null): void;
 }
@@ -141,7 +143,7 @@ export class NodeThread {
     else if (codeCache === undefined)
       this.#worker = new Worker(new URL('../../workers/raft-node.js', import.meta.url), options);
     else this.#worker = new Worker(new URL('../../workers/cached-node.js', import.meta.url), options);
-    this.opened = this.#listen(listener);
+    this.opened = this.#listen(listener, startTimeoutMs(settings.stateMachineTimeoutMs));
     // Prevent an unhandled rejection if the start fails before the supervisor awaits it.
     this.opened.catch(() => undefined);
     this.exited = new Promise((resolve) => this.#worker.once('exit', () => resolve()));
@@ -244,15 +246,15 @@ export class NodeThread {
     );
   }
 
-  #listen(listener: NodeThreadListener): NodeThread['opened'] {
+  #listen(listener: NodeThreadListener, limitMs: number): NodeThread['opened'] {
     return new Promise((resolve, reject) => {
       let refused: ElectorateError | null = null;
       const openTimer = setTimeout(() => {
-        const why = `its store was not open, or its state machine not loaded and restored, after ${openTimeoutMs} ms`;
+        const why = slowStart(limitMs);
         // Treat the timeout as permanent, because a restart would take just as long.
         refused = this.#startError('startFailed', why);
         void this.terminate(why);
-      }, openTimeoutMs);
+      }, limitMs);
       const receive = (message: FromNode): void => {
         switch (message.type) {
           case 'outgoing':
@@ -286,7 +288,7 @@ export class NodeThread {
       });
       // An `error` event without a listener would crash the whole process.
       this.#worker.on('error', (error) => {
-        this.#reason ??= `it threw: ${messageOf(error)}`;
+        this.#reason ??= reasonOf(error);
       });
       this.#worker.once('exit', (exitCode) => {
         clearTimeout(openTimer);
@@ -309,4 +311,13 @@ export class NodeThread {
   #post(message: ToNode): void {
     this.#raftPort.postMessage(message);
   }
+}
+
+/** Describes the error that has ended a node's thread, with the frames of its stack. */
+function reasonOf(error: unknown): string {
+  const { code } = Object(error) as { readonly code?: unknown };
+  // The message of such an error already has the frames of the user's code.
+  if (code === 'stateMachineFailed') return `${machineDied}: ${messageOf(error)}`;
+  if (code === 'ERR_WORKER_OUT_OF_MEMORY') return `it threw: ${messageOf(error)}. ${heapRemedy}`;
+  return `it threw: ${messageOf(error)}${framesOf(error)}`;
 }

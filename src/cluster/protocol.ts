@@ -83,8 +83,9 @@ export interface SupervisedNode {
    */
   readonly threadId: number | null;
   /**
-   * Why the node has failed, or why it does not participate although it is up; otherwise null. A restart can
-   * clear `storeFailed`, but `storeLost` is permanent.
+   * Why the node has failed, is being restarted, or does not participate although it is up; otherwise null. After
+   * repeated exits, it remains until the node has run twice as long as before its last exit. A restart can clear
+   * `storeFailed`, but `storeLost` is permanent.
    */
   readonly failure: WireError | null;
 }

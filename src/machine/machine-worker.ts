@@ -2,9 +2,12 @@
 import { basename } from 'node:path';
 import { unescape } from 'node:querystring';
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
-import { messageOf } from '../base/errors.js';
+import { ElectorateError, isError, messageOf } from '../base/errors.js';
 import { ownThreadOptions, userThreadOptions } from '../base/launch.js';
 import { isPnp, isPreload } from '../base/node-flags.js';
+import { userFramesOf } from '../base/stack-text.js';
+import { heapRemedy } from '../text/exit-reasons.js';
+import { describe } from './results.js';
 
 /** The `workerData` of a state machine's thread. */
 export interface MachineInit {
@@ -14,14 +17,22 @@ export interface MachineInit {
   readonly port: MessagePort;
 }
 
+/** The last message of a thread that has called `process.exit`: the frames of that call. */
+export interface ExitCall {
+  readonly exitFrames: string;
+}
+
 interface Listener<M> {
   onMessage(message: M): void;
-  /** Called once, after the last message, when the thread has exited for any reason. */
+  /**
+   * Called once, after the last message, when the thread has exited for any reason. The error has the code
+   * `stateMachineFailed`, and its message ends with the frames of the user's code.
+   */
   onEnded(error: Error): void;
 }
 
 /** @typeParam M The messages that the thread posts. */
-export class MachineWorker<M> {
+export class MachineWorker<M extends object> {
   /** The port for requests. They are queued while the user's module loads. */
   readonly port: MessagePort;
   readonly #worker: Worker;
@@ -39,18 +50,24 @@ export class MachineWorker<M> {
       workerData: { module, port: port2 } satisfies MachineInit,
       transferList: [port2],
     });
-    port1.on('message', (message: M) => listener.onMessage(message));
+    let exitFrames = '';
+    const receive = (message: M | ExitCall): void => {
+      if ('exitFrames' in message) ({ exitFrames } = message);
+      else listener.onMessage(message);
+    };
+    port1.on('message', receive);
     let thrown: Error | null = null;
     this.#worker.on('error', (error) => {
-      thrown ??= error instanceof Error ? error : new Error(String(error));
+      thrown ??= isError(error) ? error : Object.assign(new Error(describe(error)), { stack: '' });
     });
     this.#worker.once('exit', (code) => {
       // The thread's last messages may still be waiting in the port.
-      for (let next; (next = receiveMessageOnPort(port1)) !== undefined;)
-        listener.onMessage(next.message as M);
+      for (let next; (next = receiveMessageOnPort(port1)) !== undefined;) receive(next.message as M);
       port1.close();
       const error = thrown ?? new Error(`the state machine thread exited with code ${code}`);
-      listener.onEnded(this.#isStopped ? error : blamePreloads(error, module, options.execArgv));
+      const why = this.#isStopped ? error.message : explain(error, module, options.execArgv);
+      const frames = thrown === null ? exitFrames : userFramesOf(thrown);
+      listener.onEnded(new ElectorateError('stateMachineFailed', `${why}${frames}`, { cause: error }));
     });
   }
 
@@ -61,11 +78,18 @@ export class MachineWorker<M> {
   }
 }
 
+/** Returns the message of the error that has ended the thread, with a remedy if one is known. */
+function explain(error: NodeJS.ErrnoException, module: string, flags: readonly string[]): string {
+  return error.code === 'ERR_WORKER_OUT_OF_MEMORY'
+    ? `${error.message}. ${heapRemedy}`
+    : blamePreloads(error, module, flags);
+}
+
 /**
  * Names the application's preloads in an error whose stack has one of them, or has neither our code nor the
  * state machine's module. A preload often fails in a callback, as `listen` does, and is then not in the stack.
  */
-function blamePreloads(error: Error, module: string, flags: readonly string[]): Error {
+function blamePreloads(error: Error, module: string, flags: readonly string[]): string {
   const preloads = flags.filter((flag) => isPreload(flag) && !isPnp(flag));
   const stacks = [error, error.cause].map((thrown) => (thrown as Error | undefined)?.stack).join('\n');
   const isInStack = (path: string): boolean => stacks.includes(path) || stacks.includes(unescape(path));
@@ -77,9 +101,9 @@ function blamePreloads(error: Error, module: string, flags: readonly string[]): 
     '/bundled/state-machine.',
     source,
   ].some(isInStack);
-  if (preloads.length === 0 || (isExplained && !isNamed)) return error;
+  if (preloads.length === 0 || (isExplained && !isNamed)) return error.message;
   const hint =
     `The cause may be a preload (${preloads.join(' ')}), which runs again in the state machine's thread. ` +
     'Guard what must happen only once with `isMainThread` from node:worker_threads';
-  return new Error(`${messageOf(error)}. ${hint}`, { cause: error });
+  return `${messageOf(error)}. ${hint}`;
 }

@@ -378,7 +378,8 @@ export const clusterTable = {
   /**
    * How long one call of the state machine may run before the node counts it as stuck, in ms. The node then
    * emits `machineStuck`, gives up leadership and fails `/health` until the call returns. Set it well above
-   * your slowest `snapshot` and `restore`.
+   * your slowest `snapshot` and `restore`. A node's start, which reads its log and restores its snapshot, may take
+   * 1.5 times as long, and at least 30 s.
    *
    * @default 20000
    */
@@ -564,8 +565,9 @@ export const clusterTable = {
     },
   },
   /**
-   * How the supervisor restarts a node that exits unexpectedly. With `false`, the node is marked as failed at
-   * once.
+   * How the supervisor restarts a node that exits unexpectedly. A failure that may pass, such as a full disk or a
+   * lack of file descriptors, is retried once per second without a limit. With `false`, the node is marked as failed
+   * at once.
    */
   restart: {
     type: 'group',

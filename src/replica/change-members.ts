@@ -51,7 +51,8 @@ export async function changeMembers(
       // replica is starting.
       return await nodes.ask((leader) => askLeader(leader, members, caller, options), options);
     } catch (error) {
-      const isAbsent = error instanceof ElectorateError && error.code === 'nodeDown';
+      const isAbsent =
+        error instanceof ElectorateError && error.code === 'nodeDown' && 'node' in error.details;
       if (!isAbsent || sharedNowMs() >= untilMs) throw error;
     }
     await nodes.race(() => realSleep(retryMs), options);

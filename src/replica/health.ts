@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeFailure } from '../cluster/client/failures.js';
 import { isAddress } from '../options/address.js';
 import { maxNodes } from '../base/limits.js';
 import { isNodeId } from '../options/cluster-options.js';
@@ -28,6 +29,8 @@ export interface ReplicaHealth {
   readonly isLeading: boolean;
   /** Why the replica is not participating in the group, or null if it is. */
   readonly problem: string | null;
+  /** Present if the peers should not wait for this replica's node. Older versions omit it. */
+  readonly failure?: NodeFailure;
   readonly certificate: CertificateStatus | null;
   /** Null if the Raft node is not running or does not respond. */
   readonly node: {
@@ -37,6 +40,10 @@ export interface ReplicaHealth {
     readonly lastLogIndex: number;
     readonly commitIndex: number;
     readonly appliedIndex: number;
+    /** How far the state machine lags behind the log, in ms. Older versions omit it. */
+    readonly applyLagMs?: number;
+    /** Whether that lag ranks the node last for leadership. Older versions omit it. */
+    readonly isBehind?: boolean;
   } | null;
   /** All members, including this replica. Before the group has formed, those in the `members` option. */
   readonly members: readonly {
@@ -59,6 +66,7 @@ interface Sources {
   readonly options: ResolvedReplicaOptions;
   readonly store: string;
   readonly configuration: Configuration;
+  failure(): NodeFailure | null;
   status(): ProcessStatus;
   nodeStatus(): Promise<NodeStatus | null>;
   isLeading(): boolean;
@@ -75,7 +83,9 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
   const down = linksDown(links);
   const nonVoter = learners.includes(options.id) ? 'learner' : 'outsider';
   const unresponsive = node === null ? 'its Raft node does not respond' : null;
+  const failure = sources.failure();
   return {
+    ...(failure === null ? {} : { failure }),
     id: options.id,
     group: options.group,
     store: sources.store,

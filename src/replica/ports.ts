@@ -137,7 +137,7 @@ export class Ports {
    * subscribe repeatedly.
    */
   #subscribe(inbound: InboundConnection): void {
-    if (this.#leading.length > 0) inbound.send(eventFrame(this.#leading));
+    if (this.#multiplexer !== null && this.#leading.length > 0) inbound.send(eventFrame(this.#leading));
     if (this.#remoteClients.has(inbound)) return;
     const client: Client = { answer: (port, data) => inbound.send({ type: 'port', port, data }) };
     this.#remoteClients.set(inbound, client);

@@ -1,11 +1,12 @@
 /** The messages between a replica's main thread and its supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
+import type { NodeFailure } from '../cluster/client/failures.js';
 import type { FromSupervisor } from '../cluster/protocol.js';
 import type { SupervisedNode } from '../cluster/protocol.js';
 import type { ExitSocketOrder } from '../network/exit-socket/holder.js';
 import type { ExitSocketKind } from '../network/exit-socket/protocol.js';
 import type { LinkStatus } from '../network/peer.js';
-import type { Term } from '../raft/brands.js';
+import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
 import type { CertificateStatus } from './renewal.js';
 import type { ClockOffsets } from '../mandate/suspension.js';
@@ -30,6 +31,8 @@ export type FromReplica =
   | FromSupervisor
   /** A warning for the service's process to emit. */
   | { readonly type: 'warning'; readonly message: string }
+  /** The node of a peer has failed, or with null no longer counts as failed. */
+  | { readonly type: 'peerFailure'; readonly node: NodeId; readonly failure: NodeFailure | null }
   /** The service's thread must open an exit socket. */
   | { readonly type: 'openExitSocket'; readonly order: ExitSocketOrder }
   /** The service may act as leader of this term. */

@@ -219,6 +219,9 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * Resolves when the replica is stopped. Rejects with the error that `work` throws, unless the aborted
    * signal caused that error. After a rejection, the replica leaves leadership to its peers until `lead` is
    * called again.
+   *
+   * @throws {ElectorateError} `stateMachineFailed`, `nodeDown` or the code of another cause, if this replica's node
+   * or a majority of the voters has failed and will not be restarted.
    */
   async lead(work: Work): Promise<void> {
     checkListener('work', work);
@@ -255,7 +258,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     this.#work.ask();
     for (let term = 0; ;) {
       const next = this.#diagnosed(
-        this.#work.after(term, signal),
+        this.#nodes.untilHopeless((over) => this.#work.after(term, over), { signal }),
         signal,
         `${this.id} had not become the leader.`,
       );
@@ -517,6 +520,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
         return this.#nodes.publish([message.event]);
       case 'life':
         return this.#addIncarnation(message);
+      case 'peerFailure':
+        return this.#nodes.setFailure(message.node, message.failure);
       case 'warning':
         return process.emitWarning(message.message, 'ElectorateWarning');
       case 'openExitSocket':

@@ -2,7 +2,7 @@
  * The supervisor of a replica. It runs the Raft node, maintains the connections to the peers, and manages the
  * leader lease. It has its own thread, so that a busy service cannot delay heartbeats.
  */
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
 import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
@@ -14,12 +14,13 @@ import type { CertificateObservation, SupervisorEvent, SupervisorObservation } f
 import { resolveLinkPolicy, type LinkPolicy } from '../cluster/link.js';
 import { NodeThread, type NodeIncarnation, type NodeSettings } from '../cluster/node-thread.js';
 import { NodeSupervisor } from '../cluster/supervisor/node-supervisor.js';
-import { isDiskFull } from '../cluster/supervisor/restart-policy.js';
+import { isDiskFull, isPassing } from '../cluster/supervisor/passing-failure.js';
 import { Router } from '../cluster/supervisor/router.js';
 import { deriveSeed } from '../cluster/supervisor/seeds.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import { fullDiskRetryMs } from '../base/limits.js';
+import { splitStack } from '../base/stack-text.js';
 import type { Applicant } from '../network/admission.js';
 import { machineId, type ExitSocketRequest } from '../network/exit-socket/protocol.js';
 import { ExitWatcher } from '../network/exit-socket/watcher.js';
@@ -27,6 +28,7 @@ import type { Hello } from '../network/hello.js';
 import { Keyring, trustingHost } from '../network/keyring.js';
 import { Network, type RemoteIncarnation } from '../network/network.js';
 import { PeerHistory } from '../network/peer-history.js';
+import { fetchPeerInfo } from '../network/peer-info.js';
 import { parseAddress } from '../options/address.js';
 import { nodeOptions } from '../options/cluster-options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
@@ -40,6 +42,7 @@ import { outsider, type Introduction } from './founding.js';
 import { Generations } from './generations.js';
 import type { Monitor } from './monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
+import { PeerFailures } from './peer-failures.js';
 import { Ports } from './ports.js';
 import { awaitPredecessor, type WaitOutcome } from './predecessor.js';
 import type { FromReplica, ProcessStatus, ReplicaInit } from './protocol.js';
@@ -49,6 +52,9 @@ import { gatherHealth, type ReplicaHealth } from './health.js';
 import { manifest } from '../base/version.js';
 import { SharedLease } from '../mandate/shared-lease.js';
 import { waits } from '../text/waits.js';
+
+/** How long a peer may take for its health report, in ms. It waits up to a second for its own node. */
+const healthTimeoutMs = 3_000;
 
 /** The main function of the supervisor thread. The thread exits when the main thread closes its ports. */
 export async function runReplicaSupervisor(init: ReplicaInit): Promise<void> {
@@ -74,7 +80,10 @@ export class ReplicaSupervisor {
   readonly #generations: Generations;
   readonly #leaseManager: LeaseManager;
   readonly #ports: Ports;
+  readonly #peerFailures: PeerFailures;
   readonly #metadata: MetadataWriter;
+  /** Whether the store was complete at some time, so that its absence is a loss. */
+  #hadStore: boolean;
   #isOldCopy: boolean;
   readonly #keyring: Keyring | null;
   #certificateEndMs: number | null = null;
@@ -96,7 +105,6 @@ export class ReplicaSupervisor {
   #halted: { readonly incarnation: number; readonly waitsFor: string } | null = null;
   /** When the replica learned the current configuration, on the shared clock. */
   #membersLearnedMs = 0;
-  #incarnations: number;
   #lastEventId = 0;
   #monitor: Monitor | null = null;
   /** Resolves when the peers have been notified that the node has exited. */
@@ -112,7 +120,7 @@ export class ReplicaSupervisor {
     this.#init = { ...init, options };
     const record = recordReplica(dataDir, {});
     this.#founding = record.founding;
-    this.#incarnations = record.lives;
+    this.#hadStore = hasStore(storePathOf(dataDir, id));
     this.#waitsFor = record.oldCopy ?? null;
     this.#isOldCopy = this.#waitsFor !== null;
     this.#metadata = new MetadataWriter(dataDir);
@@ -181,8 +189,10 @@ export class ReplicaSupervisor {
         onMet: (remote) => this.#meet(remote),
         onMessages: (sender, messages) => this.#receive(sender, messages),
         onGoodbye: ({ id: from, incarnation, store: fromStore }, term) => {
-          this.#router.disconnect(from, incarnation);
+          const wasCurrent = this.#router.disconnect(from, incarnation);
           this.#node.peerExited(from, incarnation, term, fromStore);
+          // The connection outlives a node that has failed, and calls to that node would get no response.
+          if (wasCurrent) this.#ports.unbridge(from);
         },
         onCall: (inbound, frame) => this.#ports.call(inbound, frame),
         onAnswer: (from, frame) => this.#ports.answer(from, frame),
@@ -213,8 +223,18 @@ export class ReplicaSupervisor {
         health: () => this.#health(),
       },
     );
+    this.#peerFailures = new PeerFailures({
+      peers: () => this.#network.links,
+      healthOf: (peer, at) =>
+        fetchPeerInfo({ id: peer, group, address: at }, credentials, {
+          path: '/status',
+          timeoutMs: healthTimeoutMs,
+        }),
+      isFailing: () => this.#node.status.failure !== null,
+      onChange: (peer, failure) => this.#post({ type: 'peerFailure', node: peer, failure }),
+    });
     this.#node = new NodeSupervisor(id, {
-      previousIncarnations: this.#incarnations,
+      previousIncarnations: record.lives,
       router: {
         connect: (thread, term) => {
           this.#activeIncarnation = thread;
@@ -256,7 +276,7 @@ export class ReplicaSupervisor {
     await this.#network.listen(this.#init.options.listen);
     if (this.#isOldCopy) return;
     if (this.#founding === null) return this.#inBackground(this.#form());
-    this.#logRead = this.#begin();
+    this.#logRead = this.#begin(async (step) => await step());
     await this.#logRead;
   }
 
@@ -283,9 +303,11 @@ export class ReplicaSupervisor {
     const cutOff =
       hello && waitsForGroup({ ...hello, configuration: members.configuration, configurationAgeMs, links });
     const certificate = this.#certificateEndMs === null ? null : certificateStatus(this.#certificateEndMs);
+    const { failure } = this.#node.status;
     return {
       node: this.#node.status,
-      waitsFor: this.#waitsFor ?? halted ?? this.#stuckCall() ?? cutOff,
+      waitsFor:
+        this.#waitsFor ?? (failure && waits.node(failure.message)) ?? halted ?? this.#stuckCall() ?? cutOff,
       links,
       exitSockets: this.#exitWatcher?.sockets ?? {},
       refused,
@@ -299,6 +321,7 @@ export class ReplicaSupervisor {
       options: this.#init.options,
       store: this.#init.store,
       configuration: this.#network.members.configuration,
+      failure: () => this.#node.outage,
       status: () => this.status(),
       nodeStatus: () => this.#ports.nodeStatus(),
       isLeading: () => this.#leaseManager.isActing,
@@ -371,6 +394,7 @@ export class ReplicaSupervisor {
     this.#stopping.abort(new ElectorateError('clusterStopped', 'The replica was stopped'));
     // Flush the metadata while the store's lock still keeps other processes out of the folder.
     this.#metadata.close();
+    this.#peerFailures.close();
     if (this.#node.status.lifecycle === 'up') await this.#node.shutDown();
     await this.#node.stop();
     await this.#goodbye;
@@ -415,16 +439,35 @@ export class ReplicaSupervisor {
     return { id, group, store, members: node.voters, founding: this.#founding, configuration, ...refused };
   }
 
-  /** Runs a task that depends on peers without blocking `start`. Its error becomes `waitsFor`. */
+  /** Runs a task that depends on peers without blocking `start`. Its error is permanent, and becomes `waitsFor`. */
   #inBackground(task: Promise<void>): void {
     task.catch((error: unknown) => {
-      const why = messageOf(error);
-      // Only a full disk is retried. Any other error means that the store was refused, which is permanent and
-      // already reported.
-      const needsDiskSpace = this.#founding === null && isDiskFull(why);
-      this.#waitsFor = needsDiskSpace ? waits.room(why) : why;
-      if (needsDiskSpace) setTimeout(() => this.#inBackground(this.#form()), fullDiskRetryMs).unref();
+      this.#waitsFor = splitStack(messageOf(error)).reason;
+      if (this.#stopping.signal.aborted) return;
+      const message = `Replica ${this.#init.options.id} cannot take part in its group. ${messageOf(error)}`;
+      this.#post({ type: 'warning', message });
     });
+  }
+
+  /** Runs a step of a start in the background, and repeats it for as long as its failure may pass. */
+  async #persistently<T>(step: () => T | Promise<T>): Promise<T> {
+    const { id } = this.#init.options;
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        return await step();
+      } catch (error) {
+        const { reason } = splitStack(messageOf(error));
+        const code = error instanceof ElectorateError ? error.code : null;
+        const { lifecycle } = this.#node.status;
+        // The node's supervisor has already judged the failure of a launch.
+        const isLaunch = error instanceof ElectorateError && error.details['node'] === id;
+        if (lifecycle === 'failed' || this.#isOldCopy || !(isLaunch || isPassing(reason, code))) throw error;
+        this.#stopping.signal.throwIfAborted();
+        this.#waitsFor = isDiskFull(reason) ? waits.room(reason) : waits.passing(reason);
+        if (isFirst) this.#post({ type: 'warning', message: `Replica ${id} waits for ${this.#waitsFor}` });
+      }
+      await sleep(fullDiskRetryMs, undefined, { signal: this.#stopping.signal });
+    }
   }
 
   async #form(): Promise<void> {
@@ -436,19 +479,21 @@ export class ReplicaSupervisor {
       (why) => (this.#waitsFor = why),
       () => this.#network.wasCalled,
     );
-    recordReplica(options.dataDir, { founding });
+    await this.#persistently(() => recordReplica(options.dataDir, { founding }));
     this.#founding = founding;
-    await this.#begin();
+    await this.#begin((step) => this.#persistently(step));
   }
 
-  async #begin(): Promise<void> {
+  /** @param attempt Runs each step that uses the disk. */
+  async #begin(attempt: <T>(step: () => T | Promise<T>) => Promise<T>): Promise<void> {
     this.#learnMembers(inForce(this.#founding));
     // The node reports the configuration in its log before this resolves.
-    const begin = await this.#node.launch();
-    markFounded(this.#init.options.dataDir);
+    const begin = await attempt(() => this.#node.launch());
+    this.#hadStore = true;
+    await attempt(() => markFounded(this.#init.options.dataDir));
     // Write the incarnation again under the store's lock, because the previous process could write the file
     // until it released that lock.
-    recordReplica(this.#init.options.dataDir, { lives: this.#node.status.incarnation });
+    await attempt(() => recordReplica(this.#init.options.dataDir, { lives: this.#node.status.incarnation }));
     const takePart = (): void => {
       this.#stopping.signal.throwIfAborted();
       this.#waitsFor = null;
@@ -499,7 +544,6 @@ export class ReplicaSupervisor {
     const { id, group, node, dataDir } = this.#init.options;
     // Persist the incarnation before its first message, so that its number is never reused.
     recordReplica(dataDir, { lives: incarnation });
-    const isKnown = incarnation > this.#incarnations + 1 || hasStore(storePathOf(dataDir, id));
     return {
       id,
       group,
@@ -511,7 +555,7 @@ export class ReplicaSupervisor {
       isMeasured: measuresWarmNodes(),
       storeName: this.#init.store,
       seed: deriveSeed(node.seed, 0, incarnation),
-      store: { kind: 'disk', path: storePathOf(dataDir, id), founded: isKnown },
+      store: { kind: 'disk', path: storePathOf(dataDir, id), founded: this.#hadStore },
     };
   }
 
@@ -556,6 +600,8 @@ export class ReplicaSupervisor {
     }));
     this.#leaseManager.observeIncoming(from, messages);
     if (messages.some(({ message }) => message.type === 'appendEntries')) this.#monitor?.heardLeader();
+    if (messages.some(({ message }) => message.type.startsWith('appendEntries')))
+      this.#peerFailures.heardReplication();
     // Route messages with the same send time as one batch.
     const [first] = messages;
     if (first === undefined) return;

@@ -8,6 +8,8 @@ export const waits = {
     `${id}: it was started with different \`members\` (${theirs}); use the same list on every replica`,
   founder: (id: string): string => `${id}: it has not bootstrapped the group yet`,
   room: (why: string): string => `free disk space: ${why}`,
+  passing: (why: string): string => `a failure to pass: ${why}`,
+  node: (failure: string): string => `its Raft node: ${failure}`,
   others: (): string =>
     'the other `members`: this replica is the only voter in its own log, and asks whether the membership has changed',
   laterMembers: (other: string, id: string): string =>

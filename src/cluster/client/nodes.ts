@@ -11,7 +11,6 @@ import { realSleep, realTimeout } from '../../base/real-timers.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { toJson } from '../../options/json.js';
 import { refuseOption } from '../../options/option-table.js';
-import { quorumValue } from '../../raft/ballot.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import type { Proposal } from '../../raft/log.js';
@@ -20,11 +19,12 @@ import { Admission } from './admission.js';
 import { SessionClient } from './session-client.js';
 import type { ClusterEvent, SupervisorEvent } from '../events.js';
 import type { KeepAlive } from './keep-alive.js';
-import { MachineWarnings } from './machine-warnings.js';
+import { failureError, Failures, type NodeFailure, type Outage } from './failures.js';
 import { LeaderView, type Leader } from '../leader-view.js';
 import { PendingCalls, onAbort, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
 import { nodeDown, outcomeUnknown, RemoteNode, type Applied } from './remote-node.js';
 import { Subscribers } from './subscribers.js';
+import { Warnings } from './warnings.js';
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
 
@@ -46,11 +46,12 @@ export class Nodes {
   readonly #proposals: Admission;
   readonly #reads: Admission;
   readonly #view = new LeaderView();
-  readonly #machineWarnings = new MachineWarnings();
+  readonly #warnings = new Warnings();
   #newestTerm = 0;
-  /** The error of each node whose store has failed, until that node restarts successfully. */
-  readonly #storeFailures = new Map<NodeId, string>();
-  /** The membership as reported by the node whose store failed most recently. */
+  readonly #failures: Failures;
+  /** Why calls do not wait for a leader, or null if they do. */
+  #outage: Outage | null = null;
+  /** The latest membership that a node has reported. */
   #members: Configuration | null = null;
   /** Callbacks of the callers that wait for a leader. They run after each batch of events. */
   readonly #waiting = new Map<symbol, () => void>();
@@ -61,6 +62,7 @@ export class Nodes {
    */
   constructor(options: ResolvedClusterOptions, keepAlive: KeepAlive, localId: NodeId | null = null) {
     this.#localId = localId;
+    this.#failures = new Failures(localId);
     this.#options = options;
     this.#keepAlive = keepAlive;
     this.#subscribers = new Subscribers(keepAlive);
@@ -122,17 +124,10 @@ export class Nodes {
   publish(events: readonly (NodeEvent | SupervisorEvent)[]): void {
     for (const event of events) {
       this.#view.observe(event);
-      this.#machineWarnings.observe(event);
+      this.#warnings.observe(event);
+      this.#observeFailure(event);
       if (event.type === 'crashed' || event.type === 'exited') this.#endIncarnation(event);
-      // Clear the failure only after a successful start. On a full disk, new incarnations cannot open the
-      // store.
-      else if ((event.type === 'restarted' || event.type === 'nodeStarted') && event.node !== null)
-        this.#storeFailures.delete(event.node);
-      else if (
-        event.type === 'storeFailed' &&
-        this.#remotes.get(event.node)?.incarnation === event.incarnation
-      )
-        void this.#recordStoreFailure(event.node, event.error);
+      else if (event.type === 'configurationInForce') this.#members = event.configuration;
       else if (event.type === 'roundOpened' && event.phase === 'vote' && event.node === this.#localId)
         this.#proposeToCandidate({ id: event.node, term: event.term });
     }
@@ -143,6 +138,40 @@ export class Nodes {
       for (const [id, remote] of this.#remotes) if (id !== leader.id) remote.depose();
     }
     for (const check of this.#waiting.values()) check();
+  }
+
+  /** Records the failure of a node, or with null its end. A replica learns those of its peers without an event. */
+  setFailure(id: NodeId, failure: NodeFailure | null): void {
+    this.#failures.set(id, failure);
+    if (failure === null) this.#weighFailures();
+    else void this.#weighNewFailure();
+  }
+
+  /**
+   * Runs a replica's wait for its own leadership. Rejects and aborts the wait once its node, or a majority, has
+   * failed for good. A failure that may pass does not end the wait, because the service would never lead again.
+   */
+  async untilHopeless<T>(wait: (signal: AbortSignal) => Promise<T>, { signal }: CallOptions): Promise<T> {
+    const over = new AbortController();
+    const recheck = (): void => {
+      const id = this.#localId;
+      const own = id === null ? undefined : this.#failures.of(id);
+      if (this.#outage?.isFinal === true) over.abort(this.#outage.error);
+      // An old copy keeps running, so that its status can show the remedy.
+      else if (id !== null && own?.state === 'failed' && own.code !== 'storeLost')
+        over.abort(failureError('This replica has failed, and cannot lead', [[id, own]]));
+    };
+    const key = Symbol('waiting');
+    const forget = onAbort(signal, () => over.abort(signal?.reason));
+    this.#waiting.set(key, recheck);
+    try {
+      signal?.throwIfAborted();
+      if (this.#pending.ended === null) recheck();
+      return await wait(over.signal);
+    } finally {
+      forget();
+      this.#waiting.delete(key);
+    }
   }
 
   subscribe(listener: (event: ClusterEvent) => void): () => void {
@@ -207,6 +236,7 @@ export class Nodes {
   async ask<T>(ask: (leader: RemoteNode) => Promise<T>, options: CallOptions): Promise<T> {
     for (;;) {
       options.signal?.throwIfAborted();
+      this.#checkQuorum();
       const leader = this.#view.elected ?? (await this.#find(() => this.#view.elected, options));
       try {
         return await ask(this.remote(leader.id));
@@ -264,6 +294,15 @@ export class Nodes {
     for (const [id, remote] of this.#remotes) if (id !== candidate.id) remote.abandonProposals();
   }
 
+  #observeFailure(event: NodeEvent | SupervisorEvent): void {
+    const failure = this.#failures.changeBy(event);
+    if (failure === undefined || event.node === null) return;
+    // The event of a failed write can arrive after the next incarnation has started.
+    if (event.type === 'storeFailed' && this.#remotes.get(event.node)?.incarnation !== event.incarnation)
+      return;
+    this.setFailure(event.node, failure);
+  }
+
   #endIncarnation({ node, incarnation }: SupervisorEvent): void {
     const remote = node === null ? undefined : this.#remotes.get(node);
     if (node !== null && remote?.incarnation === incarnation) remote.end(nodeDown(node));
@@ -280,6 +319,7 @@ export class Nodes {
     let leaderlessSinceMs: number | null = null;
     for (;;) {
       options.signal?.throwIfAborted();
+      this.#checkQuorum();
       let leader = this.#view.proposedTo;
       if (leader === null) {
         leaderlessSinceMs ??= sharedNowMs();
@@ -332,23 +372,16 @@ export class Nodes {
 
   async #find(check: () => Leader | null, { signal }: CallOptions): Promise<Leader> {
     signal?.throwIfAborted();
+    this.#checkQuorum();
     const known = check();
     if (known !== null) return known;
     const key = Symbol('waiting');
     const found = new Promise<Leader>((resolve, reject) => {
       const recheck = (): void => {
         const leader = check();
-        if (leader !== null) return resolve(leader);
-        const [why] = this.#storeFailures.values();
-        // Fail instead of waiting, because no quorum can vote until an operator fixes the cause, usually a
-        // full disk.
-        if (why !== undefined && !this.#canQuorumWrite())
-          reject(
-            new ElectorateError(
-              'storeFailed',
-              `No leader can be elected because too few nodes can write to their stores. ${why}`,
-            ),
-          );
+        if (leader !== null) resolve(leader);
+        // Fail instead of waiting, because no quorum can vote until the cause is gone.
+        else if (this.#outage !== null) reject(this.#outage.error);
       };
       this.#waiting.set(key, recheck);
       recheck();
@@ -360,21 +393,31 @@ export class Nodes {
     }
   }
 
-  async #recordStoreFailure(id: NodeId, why: string): Promise<void> {
-    this.#storeFailures.set(id, why);
-    const status = await this.#remotes
-      .get(id)
-      ?.status()
-      .catch(() => null);
-    this.#members = status?.configuration ?? this.#members;
+  /** Asks the nodes for the membership first, because a failure counts only against the current voters. */
+  async #weighNewFailure(): Promise<void> {
+    const statuses = [...(await this.peek([...this.#remotes.keys()])).values()];
+    // A node that is still joining may not know any members yet.
+    const informed = statuses.filter(({ configuration }) => configuration.voters.length > 0);
+    const [newest] = informed.toSorted((a, b) => b.commitIndex - a.commitIndex);
+    this.#members = newest?.configuration ?? this.#members;
+    this.#weighFailures();
+  }
+
+  #weighFailures(): void {
+    const { voters, learners } = this.#options;
+    // A cluster's folder may have other nodes than its options, and a replica may not have met its peers.
+    const started = this.#localId === null ? [...this.#remotes.keys()] : voters;
+    this.#outage = this.#failures.outageOf(
+      this.#members ?? { voters: started.filter((id) => !learners.includes(id)), oldVoters: null, learners },
+    );
+    // Without the rule `quorumCheck`, a leader that has lost its quorum would keep its requests for ever.
+    if (this.#outage?.isFinal === true) for (const remote of this.#remotes.values()) remote.depose();
     for (const recheck of this.#waiting.values()) recheck();
   }
 
-  #canQuorumWrite(): boolean {
-    if (this.#storeFailures.size === this.#remotes.size) return false;
-    // A node that is still joining may not know any members yet.
-    if (this.#members === null || this.#members.voters.length === 0) return true;
-    return quorumValue(this.#members, (id) => (this.#storeFailures.has(id) ? 0 : 1)) === 1;
+  /** Throws if a majority has failed for good, so that even a known leader can commit nothing. */
+  #checkQuorum(): void {
+    if (this.#outage?.isFinal === true) throw this.#outage.error;
   }
 
   /**

@@ -4,16 +4,20 @@
  */
 import { sharedNowMs } from '../../actor/clock.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
-import { ElectorateError, messageOf, toWire } from '../../base/errors.js';
-import { fullDiskRetryMs } from '../../base/limits.js';
+import { ElectorateError, messageOf, toWire, type ErrorCode } from '../../base/errors.js';
+import { fullDiskRetryMs, maxDurationMs } from '../../base/limits.js';
+import { splitStack } from '../../base/stack-text.js';
 import type { RestartLimits } from '../../options/cluster-options.js';
 import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
 import type { ConfigurationInForce } from '../../raft/log.js';
 import { noOlderCopy } from '../../storage/store.js';
+import type { NodeFailure } from '../client/failures.js';
 import type { SupervisorObservation } from '../events.js';
 import type { NodeIncarnation, NodeSettings, NodeThreadListener } from '../node-thread.js';
 import type { SupervisedNode } from '../protocol.js';
-import { isDiskFull, restartDelayMs } from './restart-policy.js';
+import { CrashLoop } from './crash-loop.js';
+import { isDiskFull, isPassing, isVerdictOnStore } from './passing-failure.js';
+import { restartDelayMs } from './restart-policy.js';
 import type { Router } from './router.js';
 
 /** The services that a cluster's or a replica's supervisor provides to this class. */
@@ -53,6 +57,9 @@ interface CurrentIncarnation {
   readonly thread: NodeIncarnation;
   /** Whether the node has been told to participate. */
   begun: boolean;
+  readonly launchedMs: number;
+  /** Whether the supervisor has stopped this incarnation because its write failed. */
+  isReplaced: boolean;
   /**
    * Set if a call such as `crash` or `stop` ended this incarnation. `cause` is the id of that call's event.
    */
@@ -91,9 +98,19 @@ export class NodeSupervisor {
   /** The times of unplanned exits since the last `restart` call. */
   readonly #exitsMs: number[] = [];
   #backOff: NodeJS.Timeout | undefined;
+  readonly #loop = new CrashLoop();
+  /** True between the events `crashLooping` and `stabilized`. */
+  #isLooping = false;
+  #needsProbation = false;
+  #probation: NodeJS.Timeout | undefined;
+  /** The stack of the latest unplanned exit, as a part of an event. */
+  #stack: { readonly stack?: string } = {};
+  /** Whether the latest failure since the node last began was one that may pass. */
+  #wasPassing = false;
+  #stateMachineTimeoutMs = 0;
   /**
-   * Whether any incarnation has participated. Until then, `launch` reports a failure to its caller, even a
-   * full disk, instead of retrying.
+   * Whether any incarnation has participated. Until then, `launch` reports a failure to its caller, even one
+   * that may pass, instead of retrying.
    */
   #hasBegun = false;
   #stopping = false;
@@ -120,6 +137,15 @@ export class NodeSupervisor {
       threadId: this.#threadId,
       failure: this.#failure === null ? null : toWire(this.#failure),
     };
+  }
+
+  /** Why the peers should not count on this node, or null if it runs or is about to run again. */
+  get outage(): NodeFailure | null {
+    if (this.#failure === null) return null;
+    const { code, message: reason } = this.#failure;
+    if (this.#lifecycle === 'failed' || code === 'storeLost') return { code, reason, state: 'failed' };
+    if (this.#isLooping) return { code, reason, state: 'looping' };
+    return code === 'storeFailed' ? { code, reason, state: 'stopped' } : null;
   }
 
   /**
@@ -241,6 +267,8 @@ export class NodeSupervisor {
   async restart(): Promise<void> {
     if (this.#lifecycle === 'starting') throw this.#down('it is being started already');
     this.#exitsMs.length = 0;
+    this.#needsProbation = false;
+    this.#forgetExits();
     const current = this.#current;
     if (current !== null) {
       this.#lifecycle = 'down';
@@ -264,6 +292,7 @@ export class NodeSupervisor {
   async stop(): Promise<void> {
     this.#stopping = true;
     clearTimeout(this.#backOff);
+    clearTimeout(this.#probation);
     if (this.#current === null) return;
     this.#current.planned ??= { cause: null };
     await this.#current.thread.stop('the cluster was stopped');
@@ -277,7 +306,7 @@ export class NodeSupervisor {
 
   /**
    * Starts a later incarnation. Rejects if the store cannot be opened; the node is then marked as failed, or
-   * waits for disk space.
+   * waits for the failure to pass.
    */
   async #relaunch(cause: number | null): Promise<void> {
     if (this.#stopping) throw this.#down('the cluster is being stopped');
@@ -286,6 +315,7 @@ export class NodeSupervisor {
     if (this.#deps.isStoreLost()) {
       const why = `The store of ${this.id} is missing. ${noOlderCopy}`;
       const lost = new ElectorateError('storeLost', why, { details: { node: this.id } });
+      this.#stack = {};
       this.#fail(lost, cause);
       throw lost;
     }
@@ -295,8 +325,7 @@ export class NodeSupervisor {
   }
 
   /**
-   * Records the restart. If that fails, the node is stopped and retried as after an unplanned exit, including
-   * on a full disk.
+   * Records the restart. If that fails, the node is stopped and retried as after an unplanned exit.
    */
   async #recordRestart(): Promise<void> {
     const current = this.#current;
@@ -311,9 +340,7 @@ export class NodeSupervisor {
   async #launch(cause: number | null): Promise<() => void> {
     this.#lifecycle = 'starting';
     this.#incarnation += 1;
-    // Keep a full-disk failure until an incarnation runs, so that health checks do not pass during each
-    // attempt.
-    if (!isDiskFull(this.#failure?.message ?? '')) this.#failure = null;
+    // The failure remains until an incarnation runs, so that health checks do not pass during each attempt.
     const incarnation = this.#incarnation;
     const thread = this.#createThread(cause, {
       onOutgoing: (messages, sentMs) => this.#deps.router.route(this.id, incarnation, messages, sentMs),
@@ -321,7 +348,8 @@ export class NodeSupervisor {
       onStoreFailed: (code, error) => {
         const what = `Node ${this.id} has stopped participating: ${error}`;
         this.#failure = new ElectorateError(code, what, { details: { node: this.id } });
-        if (this.#waitsForDiskSpace(error)) this.#replaceLater(current, error);
+        clearTimeout(this.#probation);
+        if (this.#mayPass(error, code)) this.#replaceLater(current, error);
       },
       onClosed: () => this.#closed(current),
       onExited: (reason, refused) => this.#exited(current, reason, refused),
@@ -329,6 +357,8 @@ export class NodeSupervisor {
     const current: CurrentIncarnation = {
       thread,
       begun: false,
+      launchedMs: sharedNowMs(),
+      isReplaced: false,
       firstTerm: asTerm(0),
       planned: null,
       lastTerm: null,
@@ -352,14 +382,19 @@ export class NodeSupervisor {
    */
   #createThread(cause: number | null, listener: NodeThreadListener): NodeIncarnation {
     try {
-      return this.#deps.createIncarnation(this.#deps.settingsOf(this.#incarnation), listener);
+      const settings = this.#deps.settingsOf(this.#incarnation);
+      this.#stateMachineTimeoutMs = settings.stateMachineTimeoutMs;
+      return this.#deps.createIncarnation(settings, listener);
     } catch (error) {
       const why = `Cannot create the thread of node ${this.id}: ${messageOf(error)}`;
       const refused = new ElectorateError('startFailed', why, { details: { node: this.id }, cause: error });
-      if (this.#waitsForDiskSpace(why)) {
+      this.#stack = {};
+      if (this.#mayPass(why, refused.code)) {
         // The incarnation never started, so its number can be reused.
         this.#incarnation -= 1;
-        this.#awaitDiskSpace(messageOf(error), cause);
+        this.#needsProbation = false;
+        this.#loop.recordExit(sharedNowMs(), sharedNowMs(), 0);
+        this.#retryLater(messageOf(error), cause);
       } else this.#fail(refused, cause);
       throw refused;
     }
@@ -370,13 +405,16 @@ export class NodeSupervisor {
     opened: Awaited<NodeIncarnation['opened']>,
     cause: number | null,
   ): void {
-    if (current.planned !== null || current.closed !== null) throw this.#down('it exited during startup');
+    if (current.planned !== null || current.closed !== null)
+      throw this.#down(
+        `it exited during startup${this.#failure === null ? '' : `. ${this.#failure.message}`}`,
+      );
     const { thread } = current;
     this.#lifecycle = 'up';
     this.#threadId = opened.threadId;
     current.begun = true;
     this.#hasBegun = true;
-    this.#failure = null;
+    this.#wasPassing = false;
     current.firstTerm = opened.term;
     this.#deps.router.connect(thread, opened.term);
     const restarts = thread.incarnation - 1;
@@ -384,6 +422,7 @@ export class NodeSupervisor {
       restarts === 0 ? { type: 'nodeStarted', ...opened } : { type: 'restarted', ...opened, restarts },
       { cause },
     );
+    this.#beginProbation();
     if (this.#stalledUntilMs !== null) thread.stallDisk(this.#stalledUntilMs);
     if (this.#writeDelay !== null) thread.slowDisk(this.#writeDelay);
     for (const burden of this.#burdens.values()) thread.burden(burden);
@@ -393,6 +432,7 @@ export class NodeSupervisor {
   #closed(current: CurrentIncarnation): void {
     if (current.closed !== null) return;
     const atMs = sharedNowMs();
+    clearTimeout(this.#probation);
     this.#disconnect(current);
     if (this.#current === current) this.#lifecycle = 'down';
     const noticed = current.begun && this.#deps.exitNotice && !this.#stopping;
@@ -401,17 +441,19 @@ export class NodeSupervisor {
     if (noticed) this.#deps.notifyExit(current.thread.incarnation, current.lastTerm ?? asTerm(0));
   }
 
-  #exited(current: CurrentIncarnation, reason: string, refused: ElectorateError | null): void {
+  #exited(current: CurrentIncarnation, text: string, refused: ElectorateError | null): void {
     this.#closed(current);
     const { closed, planned, lastTerm } = current;
     this.#endedTerm = this.term;
     this.#current = null;
     this.#threadId = null;
+    const { reason, ...stack } = splitStack(text);
     const exit = this.#emit(
       {
         type: 'exited',
         planned: planned !== null,
         reason,
+        ...stack,
         closedAtMs: closed?.atMs ?? sharedNowMs(),
         noticed: closed?.noticed ?? false,
         term: lastTerm ?? asTerm(0),
@@ -419,24 +461,34 @@ export class NodeSupervisor {
       { cause: planned?.cause ?? null },
     );
     if (planned !== null || this.#stopping) return;
-    if (this.#waitsForDiskSpace(reason)) this.#awaitDiskSpace(reason, exit);
-    else if (refused === null) this.#restartOrFail(reason, exit);
-    else this.#fail(refused, exit);
+    this.#stack = stack;
+    // A start that succeeds proves that a failed start or write is over, but not that a crash will not recur.
+    this.#needsProbation = current.begun && !current.isReplaced;
+    this.#loop.recordExit(current.launchedMs, sharedNowMs(), this.#stateMachineTimeoutMs);
+    if (current.isReplaced || this.#mayPass(reason, refused?.code ?? null)) this.#retryLater(reason, exit);
+    else if (refused !== null) this.#fail(refused, exit);
+    else this.#restartOrFail(reason, exit);
   }
 
   #restartOrFail(reason: string, exit: number): void {
     const { restart } = this.#deps;
     this.#exitsMs.push(sharedNowMs());
-    const delayMs = restart === null ? null : restartDelayMs(this.#exitsMs, restart);
+    const delayMs = restart === null || !this.#hasBegun ? null : restartDelayMs(this.#exitsMs, restart);
     if (delayMs === null) {
       this.#fail(this.#down(`unplanned exit number ${this.#exitsMs.length}: ${reason}`), exit);
       return;
     }
-    this.#relaunchAfter(delayMs, exit);
+    const what = `Node ${this.id} was restarted after an unplanned exit: ${reason}`;
+    this.#relaunchAfter(delayMs, new ElectorateError('nodeDown', what, { details: { node: this.id } }), exit);
   }
 
-  #waitsForDiskSpace(reason: string): boolean {
-    return this.#hasBegun && !this.#stopping && this.#deps.restart !== null && isDiskFull(reason);
+  /** Whether the failure that has just happened is retried without a limit. */
+  #mayPass(reason: string, code: ErrorCode | null): boolean {
+    if (this.#stopping || this.#deps.restart === null) return false;
+    // A shortage that ends during a start can leave an error that does not name it, so one more attempt follows.
+    const followsPassing = this.#wasPassing && !isVerdictOnStore(code);
+    this.#wasPassing = isPassing(reason, code);
+    return this.#wasPassing || followsPassing;
   }
 
   /**
@@ -450,23 +502,57 @@ export class NodeSupervisor {
       // The next incarnation would run, although nobody has called `resume`.
       if (this.#lifecycle === 'hung') return this.#replaceLater(current, reason);
       this.#lifecycle = 'down';
+      current.isReplaced = true;
       void current.thread.stop(reason);
     }, fullDiskRetryMs);
   }
 
   /**
-   * Schedules a restart, which is the only way to find out whether there is disk space again. Until then, the
-   * status shows the reason.
+   * Schedules a restart, which is the only way to find out whether the failure has passed. Until then, the
+   * status shows the reason. The caller of `launch` decides whether a first start is tried again.
    */
-  #awaitDiskSpace(reason: string, exit: number | null): void {
-    const what = `Node ${this.id} is waiting for free disk space: ${reason}`;
-    this.#failure = new ElectorateError('storeFailed', what, { details: { node: this.id } });
-    this.#relaunchAfter(fullDiskRetryMs, exit);
+  #retryLater(reason: string, exit: number | null): void {
+    const what = isDiskFull(reason)
+      ? 'is waiting for free disk space'
+      : 'is retrying after a failure that may pass';
+    const failure = new ElectorateError('storeFailed', `Node ${this.id} ${what}: ${reason}`, {
+      details: { node: this.id },
+    });
+    if (this.#hasBegun) return this.#relaunchAfter(fullDiskRetryMs, failure, exit);
+    this.#lifecycle = 'down';
+    this.#failure = failure;
   }
 
-  #relaunchAfter(delayMs: number, exit: number | null): void {
+  /** Clears the failure once the new incarnation has run long enough to prove that the exits are over. */
+  #beginProbation(): void {
+    const probationMs = this.#needsProbation ? this.#loop.probationMs : 0;
+    if (probationMs > 0) {
+      this.#probation = setTimeout(() => this.#stabilize(), Math.min(maxDurationMs, probationMs));
+    } else if (this.#needsProbation && !this.#isLooping) this.#failure = null;
+    else this.#stabilize();
+  }
+
+  #stabilize(): void {
+    this.#failure = null;
+    this.#forgetExits();
+  }
+
+  #forgetExits(): void {
+    clearTimeout(this.#probation);
+    this.#loop.reset();
+    if (this.#isLooping) this.#emit({ type: 'stabilized' });
+    this.#isLooping = false;
+  }
+
+  #relaunchAfter(delayMs: number, failure: ElectorateError, exit: number | null): void {
     clearTimeout(this.#backOff);
     this.#lifecycle = 'restarting';
+    this.#failure = failure;
+    if (!this.#isLooping && this.#loop.isLasting) {
+      this.#isLooping = true;
+      const { code, message: reason } = failure;
+      this.#emit({ type: 'crashLooping', code, reason, ...this.#stack }, { cause: exit });
+    }
     const cause = this.#emit({ type: 'restarting', delayMs, restarts: this.#incarnation }, { cause: exit });
     this.#backOff = setTimeout(() => {
       // Ignore a failed start. It has already been reported, and has led to another restart or to the
@@ -480,8 +566,10 @@ export class NodeSupervisor {
   #fail(error: ElectorateError, cause: number | null): void {
     clearTimeout(this.#backOff);
     this.#lifecycle = 'failed';
-    this.#failure = error;
-    this.#emit({ type: 'failed', code: error.code, reason: error.message }, { cause });
+    const { code, details } = error;
+    const { reason } = splitStack(error.message);
+    this.#failure = new ElectorateError(code, reason, { details });
+    this.#emit({ type: 'failed', code, reason, ...this.#stack }, { cause });
   }
 
   #disconnect(current: CurrentIncarnation): void {

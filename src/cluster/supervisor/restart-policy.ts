@@ -21,14 +21,3 @@ export function restartDelayMs(exitsMs: readonly number[], limits: RestartLimits
   if (recent > limits.maxRestarts) return null;
   return Math.min(limits.maxBackoffMs, limits.backoffMs * 2 ** Math.min(recent - 1, maxDoublings));
 }
-
-/**
- * Whether a failure was caused by a full disk or an exhausted quota. Such exits do not count against the
- * restart limit, because they stop once space is freed. The message is matched because LevelDB provides no
- * error code.
- */
-export function isDiskFull(reason: string): boolean {
-  return /\b(?:ENOSPC|EDQUOT)\b|no space left on device|quota exceeded|not enough space on the disk|system error -122\b/iu.test(
-    reason,
-  );
-}

@@ -1,0 +1,108 @@
+/**
+ * Tracks the nodes that have failed by themselves, and decides when so many have that calls must not wait for a
+ * leader. Injected faults never count, because the script that caused them can also end them.
+ */
+import type { NodeEvent } from '../../actor/protocol.js';
+import { ElectorateError, type ErrorCode } from '../../base/errors.js';
+import { quorumValue } from '../../raft/ballot.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Configuration } from '../../raft/configuration.js';
+import { listed } from '../../text/format.js';
+import { machineDied } from '../../text/exit-reasons.js';
+import type { SupervisorEvent } from '../events.js';
+
+/** Why a node cannot be counted on. */
+export interface NodeFailure {
+  readonly code: ErrorCode;
+  readonly reason: string;
+  readonly stack?: string | undefined;
+  /** `'failed'`: no restart follows. `'looping'`: restarts do not help so far. `'stopped'`: a write has failed. */
+  readonly state: 'failed' | 'looping' | 'stopped';
+}
+
+/** The error for calls that find no leader. If it `isFinal`, only an operator can bring a quorum back. */
+export interface Outage {
+  readonly error: ElectorateError;
+  readonly isFinal: boolean;
+}
+
+export class Failures {
+  readonly #failures = new Map<NodeId, NodeFailure>();
+  readonly #localId: NodeId | null;
+
+  /** @param localId The node of a replica. Without it, the replica may never hear of a leader. */
+  constructor(localId: NodeId | null) {
+    this.#localId = localId;
+  }
+
+  of(id: NodeId): NodeFailure | undefined {
+    return this.#failures.get(id);
+  }
+
+  /** Returns the failure that this event gives its node, null if it ends one, and undefined if it changes nothing. */
+  changeBy(event: NodeEvent | SupervisorEvent): NodeFailure | null | undefined {
+    switch (event.type) {
+      case 'failed':
+        return { code: event.code, reason: event.reason, stack: event.stack, state: 'failed' };
+      case 'crashLooping':
+        return { code: event.code, reason: event.reason, stack: event.stack, state: 'looping' };
+      case 'storeFailed':
+        return { code: 'storeFailed', reason: event.error, state: 'stopped' };
+      case 'nodeStarted':
+      case 'restarted':
+      case 'stabilized': {
+        const failure = event.node === null ? undefined : this.of(event.node);
+        // Each round of a crash loop begins with a successful start.
+        return failure === undefined || (failure.state === 'looping' && event.type !== 'stabilized')
+          ? undefined
+          : null;
+      }
+      default:
+        return undefined;
+    }
+  }
+
+  set(id: NodeId, failure: NodeFailure | null): void {
+    if (failure === null) this.#failures.delete(id);
+    else this.#failures.set(id, failure);
+  }
+
+  /** Returns null as long as the nodes without a failure can elect a leader. */
+  outageOf(members: Configuration): Outage | null {
+    const all = [...this.#failures];
+    const final = all.filter(([, { state }]) => state === 'failed');
+    const blocksQuorum = (failed: typeof all): boolean =>
+      failed.length > 0 &&
+      quorumValue(members, (voter) => Number(failed.every(([id]) => id !== voter))) === 0;
+    if (blocksQuorum(final)) return { error: quorumError(final), isFinal: true };
+    if (blocksQuorum(all)) return { error: quorumError(all), isFinal: false };
+    const local = final.find(([id]) => id === this.#localId);
+    if (local === undefined) return null;
+    return { error: failureError('This replica has failed, and knows no leader', [local]), isFinal: false };
+  }
+}
+
+type Failed = readonly (readonly [NodeId, NodeFailure])[];
+
+function quorumError(failed: Failed): ElectorateError {
+  const ids = listed(failed.map(([id]) => id).toSorted());
+  const why = failed.every(([, { code }]) => code === 'storeFailed')
+    ? 'too few nodes can write to their stores'
+    : `${ids} ${failed.length === 1 ? 'has' : 'have'} failed`;
+  return failureError(`No leader can be elected because ${why}`, failed);
+}
+
+/** Creates the error of a call that cannot succeed because of these failures. The first one gives the cause. */
+export function failureError(what: string, failed: Failed): ElectorateError {
+  const { code = 'nodeDown', reason = '', stack }: Partial<NodeFailure> = failed[0]?.[1] ?? {};
+  const cause =
+    stack === undefined ? undefined : Object.assign(new Error(reason), { stack: `${reason}\n${stack}` });
+  return new ElectorateError(
+    reason.includes(machineDied) ? 'stateMachineFailed' : code,
+    `${what}. ${reason}`,
+    {
+      details: { nodes: failed.map(([id]) => id).toSorted() },
+      cause,
+    },
+  );
+}

@@ -1,0 +1,62 @@
+/** Turns the faults of nodes into process warnings, which a program without a listener also sees. */
+import type { NodeEvent } from '../../actor/protocol.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { SupervisorEvent } from '../events.js';
+
+/** A node that keeps failing for one reason causes one warning in this time, in ms. */
+const repeatAfterMs = 60_000;
+
+export class Warnings {
+  /** The nodes whose last snapshot failed. They keep trying, but only the first failure is a warning. */
+  readonly #failing = new Set<NodeId>();
+  /** The nodes that have run. An earlier failure rejects the call that starts the node. */
+  readonly #started = new Set<NodeId | null>();
+  /** When each recent failure was last reported, by node and reason. */
+  readonly #reportedMs = new Map<string, number>();
+
+  observe(event: NodeEvent | SupervisorEvent): void {
+    switch (event.type) {
+      case 'machineStuck':
+        return warn(`Node ${event.node} waits for ${event.waitsFor}`);
+      case 'snapshotTaken':
+        return void this.#failing.delete(event.node);
+      case 'snapshotFailed':
+        if (this.#failing.has(event.node)) return;
+        this.#failing.add(event.node);
+        return warn(`Node ${event.node} cannot take a snapshot, so its log keeps growing: ${event.reason}`);
+      case 'nodeStarted':
+      case 'restarted':
+        return void this.#started.add(event.node);
+      case 'storeFailed':
+        return this.#report(event, 'has stopped participating', event.error);
+      case 'storeLost':
+        return warn(`Node ${event.node} has stopped participating: its store has lost acknowledged entries`);
+      case 'exited':
+        if (!event.planned) this.#report(event, 'exited unexpectedly', event.reason, event.stack);
+        return;
+      case 'crashLooping':
+        return this.#report(event, 'is in a crash loop', event.reason);
+      case 'failed':
+        if (this.#started.has(event.node))
+          warn(`Node ${event.node} has failed and will not be restarted. ${event.reason}`);
+        return;
+      default:
+      // Other events need no attention.
+    }
+  }
+
+  #report({ node, atMs }: NodeEvent | SupervisorEvent, what: string, reason: string, stack?: string): void {
+    if (!this.#started.has(node)) return;
+    for (const [key, reportedMs] of this.#reportedMs)
+      if (atMs - reportedMs >= repeatAfterMs) this.#reportedMs.delete(key);
+    // The numbers in a reason, such as indexes and times, often differ between two attempts.
+    const key = `${node} ${reason.replaceAll(/\d+/gu, '')}`;
+    if (this.#reportedMs.has(key)) return;
+    this.#reportedMs.set(key, atMs);
+    warn(`Node ${node} ${what}: ${reason}${stack === undefined ? '' : `\n${stack}`}`);
+  }
+}
+
+function warn(message: string): void {
+  process.emitWarning(message, 'ElectorateWarning');
+}
