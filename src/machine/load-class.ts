@@ -9,7 +9,14 @@ import { isPreload } from '../base/node-flags.js';
 import type { MachineInit } from './machine-worker.js';
 import { redirectOutput } from './output.js';
 import type { StateMachine } from './state-machine.js';
-import { findSource, isTypeScript, loadCompiled, loadSync, resolve } from './typescript-hooks.js';
+import {
+  findSource,
+  isTypeScript,
+  loadCompiled,
+  loadSync,
+  resolve,
+  resolveStripped,
+} from './typescript-hooks.js';
 
 /** The default export of a state machine module. */
 export type MachineClass = new () => StateMachine<unknown, unknown, unknown, unknown>;
@@ -83,7 +90,10 @@ function addHooks({ isCompiledByTool }: Application): void {
   if (registerHooks === undefined) register(new URL('./typescript-hooks.js', import.meta.url));
   else if (!stripsTypes) registerHooks({ resolve, load: loadSync });
   // Code that a tool compiles may use what type stripping cannot handle, such as enums.
-  else registerHooks(isCompiledByTool ? { resolve, load: loadCompiled } : { resolve });
+  else
+    registerHooks(
+      isCompiledByTool ? { resolve: resolveStripped, load: loadCompiled } : { resolve: resolveStripped },
+    );
 }
 
 /** Returns a sentence on what to do about an error that comes from how TypeScript is run, or nothing. */
@@ -93,6 +103,8 @@ function remedy(url: string, error: unknown): string {
   const isUnsupported = /^ERR_(?:UNSUPPORTED_\w*TYPE|UNKNOWN_FILE_EXTENSION)/u.test(code);
   if (isUnsupported)
     return `. Node.js cannot run this module, or one that it imports, by itself: ${underTsx}`;
+  if (/^(?:Cannot use import statement outside|Unexpected token 'export')/u.test(messageOf(error)))
+    return '. Node.js loads this module, or one that it imports, as CommonJS: set `"type": "module"` in its package.json, or give the file the extension .mjs or .mts';
   if (!isTypeScript(url)) return '';
   if (code === 'ERR_MODULE_NOT_FOUND')
     return `. The aliases and plugins of a test runner or bundler do not apply to a state machine: install the package, import by a relative path, ${underTsx}`;

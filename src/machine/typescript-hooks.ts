@@ -2,9 +2,15 @@
  * Module hooks that let a state machine's thread import TypeScript. `resolve` and `load` are exported under
  * those names for `module.register`, which runs them on a thread of their own.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { LoadFnOutput, LoadHook } from 'node:module';
 import { compile } from './compile.js';
+
+/** The result of a `resolve` hook. */
+interface Resolved {
+  readonly url: string;
+  readonly format?: string | null | undefined;
+}
 
 /** Whether the URL names a TypeScript file. */
 export function isTypeScript(url: string): boolean {
@@ -30,6 +36,29 @@ export function resolve<C extends { readonly parentURL?: string | undefined }, R
   const { parentURL = '' } = context;
   const isRelative = /^\.\.?(?:\/|$)/u.test(specifier);
   return next(isRelative && isTypeScript(parentURL) ? findSource(specifier, parentURL) : specifier, context);
+}
+
+/** An `import` or `export` that type stripping leaves in place, and that CommonJS cannot have. */
+const moduleSyntax =
+  /(?:^|[;}])\s*(?:import|export)(?!\s+(?:type\s|interface\s|declare\s|\w+\s*=))(?:\s+\w|\s*[{*'"])/mu;
+const commonJsExport = /^\s*(?:module\.exports|export)\s*=/mu;
+
+/**
+ * {@link resolve} for type stripping. A `.ts` file that is written as an ES module loads as one, whatever the `type` of
+ * its package. Node.js would refuse it in a CommonJS package, although compilers accept it there.
+ */
+export function resolveStripped<C extends { readonly parentURL?: string | undefined }>(
+  specifier: string,
+  context: C,
+  next: (specifier: string, context: C) => Resolved,
+): Resolved {
+  const resolved = resolve(specifier, context, next);
+  const { url, format } = resolved;
+  if (!/^file:[^?#]*\.ts(?:[?#]|$)/u.test(url) || (format && format !== 'commonjs-typescript'))
+    return resolved;
+  const source = readFileSync(new URL(url), 'utf8');
+  const isModule = moduleSyntax.test(source) && !commonJsExport.test(source);
+  return isModule ? { ...resolved, format: 'module-typescript' } : resolved;
 }
 
 /** Compiles the TypeScript files that the application's own loaders do not. */

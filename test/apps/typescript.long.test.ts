@@ -103,6 +103,39 @@ for (const [version, ...flags] of [['22.6.0', '--experimental-strip-types'], [22
     await expectResult(t, folder, [await node(version), ...flags, 'app.ts']);
   });
 
+for (const version of [22, 24, 26] as const)
+  test.serial(
+    `type stripping runs an ES module in a package of \`npm init\`, on Node.js ${version}`,
+    async (t) => {
+      for (const text of ['{ "type": "commonjs" }', '{}']) {
+        const folder = writeProgram(t, { 'package.json': text, ...erasable, 'app.mjs': app(esm) });
+        const { stdout, stderr } = await runProgram(folder, [await node(version), 'app.mjs']);
+        t.is(stdout, 'result 4\n', stderr);
+        t.notRegex(stderr, /MODULE_TYPELESS/u);
+      }
+    },
+  );
+
+test.serial('type stripping runs a state machine that is written as CommonJS', async (t) => {
+  const folder = writeProgram(t, {
+    ...manifest('commonjs'),
+    'counter.ts': counter(
+      "import type { StateMachine } from 'electorate';\nconst { double } = require('./double.ts');",
+    ).replace('export default', 'module.exports ='),
+    'double.ts': 'export type Amount = number;\nexports.double = (n: Amount): Amount => 2 * n;',
+    'app.mjs': app(esm),
+  });
+  await expectResult(t, folder, [await node(24), 'app.mjs']);
+});
+
+test.serial('JavaScript that is an ES module in a CommonJS package gets a remedy that applies', async (t) => {
+  const files = { ...manifest('commonjs'), 'counter.js': 'export default class {}', 'app.mjs': app(esm) };
+  for (const version of ['this', 24] as const) {
+    const { stdout } = await runProgram(writeProgram(t, files), [await node(version), 'app.mjs']);
+    t.regex(stdout, /^stateMachineFailed .*set `"type": "module"`/u);
+  }
+});
+
 test.serial(
   'syntax that type stripping refuses gets a remedy, and runs with the flag that transforms it',
   async (t) => {
