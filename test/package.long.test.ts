@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { toolsFolder } from './apps/tools.js';
 import { freePorts } from './network/support.js';
 
 const run = promisify(execFile);
@@ -175,3 +176,20 @@ for (const [source, find] of Object.entries(sources)) {
     },
   );
 }
+
+test.serial('publint and attw find no fault in the tarball', async (t) => {
+  t.timeout(480_000);
+  const folder = await mkdtemp(join(tmpdir(), 'electorate-package-'));
+  t.teardown(() => rm(folder, { recursive: true }));
+  const [tarball, tools] = await Promise.all([packed(folder), toolsFolder('attw', 'publint')]);
+  const check = async (tool: string, ...flags: string[]): Promise<string> => {
+    const done = run(join(tools, 'node_modules/.bin', tool), [tarball, ...flags], { cwd: folder });
+    return (await done.catch((error: unknown) => error as { stdout: string })).stdout;
+  };
+  const [publint, attw] = await Promise.all([
+    check('publint', '--strict', '--level', 'warning'),
+    check('attw', '--no-definitely-typed'),
+  ]);
+  t.regex(publint, /All good/u);
+  t.regex(attw, /No problems found/u);
+});

@@ -30,7 +30,7 @@ export async function bundleModules(options: BuildOptions, urlOf: UrlOf): Promis
     write: false,
   });
   for (const { path, text } of outputFiles)
-    writeFileSync(path, path.endsWith('.js') ? restoreClassNames(text) : text);
+    writeFileSync(path, /\.c?js$/u.test(path) ? restoreClassNames(text) : text);
 }
 
 /** Like {@link bundleModules}, for CommonJS files in `folder`. */
@@ -68,6 +68,6 @@ function keepUrls(urlOf: UrlOf): Plugin {
  * that, but slows down every closure. A space replaces the underscore, so that the source map stays valid.
  */
 function restoreClassNames(text: string): string {
-  const names = new Set([...text.matchAll(/\b(\w+) = class _\1\b/gu)].map(([, name]) => name));
+  const names = new Set([...text.matchAll(/\b(\w+)\s*=\s*class _\1\b/gu)].map(([, name]) => name));
   return text.replaceAll(/\b_(\w+)/gu, (word, name: string) => (names.has(name) ? ` ${name}` : word));
 }

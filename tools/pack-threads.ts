@@ -50,6 +50,7 @@ export async function packThreads(root: string): Promise<void> {
     absWorkingDir: root,
     entryPoints: bundledThreads.map((name) => join(root, 'dist/workers', `${name}.js`)),
     outdir,
+    inject: [join(root, 'dist/src/base/linked-coverage.js')],
     plugins: [leaveLibraries],
   });
 }

@@ -3,19 +3,26 @@
  * together with its licence, so that users do not have to install the chart and certificate libraries. The other
  * `pack-` files bundle our own modules.
  */
-import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
+import { packCommonJs } from './pack-commonjs.js';
 import { packMain } from './pack-main.js';
-import { bundleAsCommonJs } from './pack-modules.js';
+import { packMaps } from './pack-maps.js';
 import { packThreads } from './pack-threads.js';
 import { removeInternalTypes } from './pack-types.js';
+import { ignoreUnusedModules } from './pack-unused.js';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const { dependencies, exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+const { version, description, bin, dependencies, exports } = JSON.parse(
+  readFileSync(join(root, 'package.json'), 'utf8'),
+) as {
+  readonly version: string;
+  readonly description: string;
+  readonly bin: Readonly<Record<string, string>>;
   readonly dependencies: Readonly<Record<string, string>>;
-  readonly exports: Readonly<Record<string, string | { readonly types: string }>>;
+  readonly exports: Readonly<Record<string, string | { readonly types: string; readonly default: string }>>;
 };
 const bare = /^import .*? from '(?<name>[^.'][^']*)';$/gmu;
 const isPacked = (name: string): boolean => !name.startsWith('node:') && !(name in dependencies);
@@ -36,6 +43,12 @@ for (const file of modules)
     file,
     readFileSync(file, 'utf8').replaceAll(/^ *\/\*\*[^]*?\*\//gmu, (text) => text.replaceAll(/./gu, '')),
   );
+// An application's bundle cannot find `package.json`, and must load far enough to report that it is bundled.
+writeFileSync(
+  join(root, 'dist/src/base/version.js'),
+  `export const manifest = ${JSON.stringify({ version, description })};\n`,
+);
+rmSync(join(root, 'dist/src/base/version.js.map'));
 await packThreads(root);
 
 /** Bundles those libraries, and leaves every other import of a compiled file unchanged. */
@@ -84,8 +97,11 @@ const { metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'node20.19',
-  // Some bundled libraries are CommonJS and call `require`.
-  banner: { js: "import{createRequire}from'node:module';const require=createRequire(import.meta.url);" },
+  // Some bundled libraries are CommonJS and call `require`, for modules of Node.js and for optional packages.
+  // `createRequire` would need `import.meta.url`, which an application's bundle may lack.
+  banner: {
+    js: "const require=n=>{const m=process.getBuiltinModule(n);if(m)return m;throw Error('Cannot find '+n)};",
+  },
   // These libraries shrink to less than half. The source maps keep the names of our own code.
   minify: true,
   lineLimit: 200,
@@ -107,22 +123,16 @@ const licences = [...packages].toSorted().map((folder) => {
 });
 writeFileSync(join(root, 'dist/src/packed/licences.txt'), licences.join(`\n${'-'.repeat(80)}\n\n`));
 
-// Node.js itself loads the ES modules for `require` too (the condition `module-sync`), but Jest has a `require` of its
-// own that cannot.
-await bundleAsCommonJs(join(root, 'dist/src'), {
-  absWorkingDir: root,
-  entryPoints: ['dist/src/index.js'],
-  outfile: 'dist/src/index.cjs',
-  packages: 'external',
-  minifyWhitespace: true,
-  lineLimit: 120,
-  sourcemap: false,
-});
+const entries = Object.values(exports).filter((entry) => typeof entry !== 'string');
+const entryModules = entries.map((entry) => entry.default);
+await packCommonJs(root, entryModules);
 await packMain(root);
+packMaps(root);
 removeInternalTypes(
   root,
-  Object.values(exports).flatMap((entry) => (typeof entry === 'string' ? [] : entry.types)),
+  entries.map(({ types }) => types),
 );
+ignoreUnusedModules(root, [...entryModules, ...Object.values(bin)]);
 
 // npm sets this mode only when it links the package, and each build replaces the file.
 chmodSync(join(root, 'dist/src/cli/main.js'), 0o755);

@@ -5,6 +5,9 @@
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { checkCanStartProcesses } from './installation.js';
+// oxlint-disable-next-line no-unassigned-import
+import './linked-coverage.js';
 import {
   acceptedByWorkers,
   formatNodeOptions,
@@ -78,8 +81,13 @@ export function runThread(main: () => Promise<void>): void {
   );
 }
 
-/** Returns the environment for a process that runs only our code. Start it without `execArgv`. */
+/**
+ * Returns the environment for a process that runs only our code. Start it without `execArgv`.
+ *
+ * @throws {ElectorateError} `startFailed` in a single executable application
+ */
 export function ownProcessEnvironment(): NodeJS.ProcessEnv {
+  checkCanStartProcesses();
   const app = application();
   const settings = parseNodeOptions(app.nodeOptions ?? '').filter(
     (flag) => !isPreload(flag) && !isForMainThread(flag),

@@ -1,5 +1,5 @@
 /**
- * Installs the real tools that applications use with electorate: test runners, process managers, package managers and
+ * Installs the real tools that applications use with electorate: test runners, bundlers, process managers, package managers and
  * other runtimes. They are too large to be devDependencies, so npm installs them on first use into the user's cache
  * folder. That needs the registry, so only `*.long.test.ts` files may call these functions.
  */
@@ -13,18 +13,23 @@ import { promisify } from 'node:util';
 
 /** The pinned package of each tool. A tool is installed as `node_modules/<key>`. */
 const packages = {
+  attw: '@arethetypeswrong/cli@0.18.5',
   bun: 'bun@1.5.0',
   deno: 'deno@2.9.6',
   'fake-timers': '@sinonjs/fake-timers@15.5.0',
   jest: 'jest@30.5.2',
+  ncc: '@vercel/ncc@0.45.0',
   nodemon: 'nodemon@3.1.14',
   pm2: 'pm2@7.0.4',
   pnpm: 'pnpm@12.30.1',
+  postject: 'postject@1.0.0-alpha.6',
+  publint: 'publint@0.3.25',
   tsx: 'tsx@4.23.16',
   // Version 5 is the last that fully supports the `node10` module resolution.
   typescript: 'typescript@5.9.3',
   // Version 4 is the last that runs on Node.js 20.
   vitest: 'vitest@4.1.12',
+  webpack: 'webpack@5.114.3',
   yarn: '@yarnpkg/cli-dist@4.19.0',
 } as const;
 

@@ -1,19 +1,24 @@
-/** Refuses a runtime whose threads do not share a clock. Leases and event times are compared across threads. */
+/**
+ * Refuses a runtime in which the threads cannot start, or do not share a clock. Leases and event times are compared
+ * across threads.
+ */
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { sharedNowMs } from '../../actor/clock.js';
 import { ElectorateError } from '../../base/errors.js';
+import { checkNotBundled } from '../../base/installation.js';
 
 /** One quick round trip reveals a difference. The first ones also contain the start of the thread. */
 const roundTrips = 20;
 
 /**
- * Checks on Bun and Deno that `process.hrtime` has the same origin in another thread. On Node.js it reads the
+ * Checks that no bundler has packed the package, and on Bun and Deno that `process.hrtime` has the same origin in another thread. On Node.js it reads the
  * operating system's monotonic clock, so no start has to wait for a check.
  *
  * @throws {ElectorateError} `startFailed`
  */
 export async function checkRuntime(): Promise<void> {
+  checkNotBundled();
   const { bun, deno } = process.versions;
   if ((bun === undefined && deno === undefined) || (await threadsShareClock())) return;
   throw new ElectorateError(

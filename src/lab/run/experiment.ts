@@ -7,6 +7,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import { deriveSeed } from '../../cluster/supervisor/seeds.js';
 import { ElectorateError } from '../../base/errors.js';
 import { refuseOption } from '../../options/option-table.js';
+import { checkNotBundled } from '../../base/installation.js';
 import { manifest } from '../../base/version.js';
 import { resolveCell, type CellOptions } from './cell.js';
 import { CellLog, type Task } from './cell-log.js';
@@ -123,6 +124,7 @@ export async function runCells(
   takeTurn: (cell: Cell, task: Task) => Promise<void>,
   { onTurn, onElection, onCluster, onResult, signal = new AbortController().signal }: ExperimentRun,
 ): Promise<Result> {
+  checkNotBundled();
   const logs = cells.map((cell) => new CellLog(cell, cells.length));
   const isReal = cells.some(({ engine }) => engine === 'threads');
   const machine = isReal ? await observeMachine(cells) : describeMachine();

@@ -1,0 +1,54 @@
+/** Detects an application that is packed in a way in which electorate's threads or processes cannot start. */
+import { existsSync } from 'node:fs';
+import { ElectorateError } from './errors.js';
+
+/**
+ * Checks that the entry points of the threads are where this module expects them. A bundler either leaves them behind,
+ * or copies some of them without the files that they load.
+ *
+ * @throws {ElectorateError} `startFailed`
+ */
+export function checkNotBundled(): void {
+  if (hasThreadFiles()) return;
+  const remedy = isSingleExecutable()
+    ? "install it beside the executable, and load it with `createRequire(process.execPath)('electorate')`"
+    : 'deploy it in `node_modules` beside the bundle';
+  throw new ElectorateError(
+    'startFailed',
+    'Cannot find the files that the threads of `electorate` run. If a bundler has packed `electorate`, mark it as ' +
+      `external, and ${remedy}`,
+  );
+}
+
+/**
+ * Checks that `process.execPath` runs the script that it is given.
+ *
+ * @throws {ElectorateError} `startFailed`
+ */
+export function checkCanStartProcesses(): void {
+  if (isSingleExecutable())
+    throw new ElectorateError(
+      'startFailed',
+      'Cannot start a process from a single executable application, which would run the application again. Use ' +
+        "`placement: 'threads'` and no contention from other processes, or run the program with `node`",
+    );
+}
+
+function hasThreadFiles(): boolean {
+  try {
+    const entry = new URL('../../workers/supervisor.js', import.meta.url);
+    // Bundlers follow the first URL, but not the second.
+    return (
+      /\/workers\/(?:bundled\/)?supervisor\.js$/u.test(entry.pathname) &&
+      existsSync(new URL('raft-node.js', entry))
+    );
+  } catch {
+    // A CommonJS bundle has no `import.meta.url`.
+    return false;
+  }
+}
+
+function isSingleExecutable(): boolean {
+  // Bun and Deno may lack the function or the module.
+  return (process.getBuiltinModule?.('node:sea') as { isSea(): boolean } | undefined)?.isSea() === true;
+}
