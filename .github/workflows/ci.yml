@@ -76,8 +76,6 @@ jobs:
   other-systems:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
-    # The tests have never run on Windows, so a failure there does not block a pull request yet.
-    continue-on-error: ${{ matrix.os == 'windows-latest' }}
     strategy:
       fail-fast: false
       matrix:
@@ -93,3 +91,5 @@ jobs:
       - run: npm ci
       - run: npm start
       - run: npm test
+        # The tests have run only under Wine, so their failure on Windows does not block a pull request yet.
+        continue-on-error: ${{ matrix.os == 'windows-latest' }}

@@ -113,6 +113,7 @@ for (const [version, findNode] of [
     t.is(await project.run(documentedCommand('npx tsc')), '');
     t.regex(await project.run(documentedCommand('node dist/main.js')), /^2\n/u);
     t.regex(await project.run('node dist/subpaths.js'), /^function function true\n/u);
+    t.is(await project.run('npx tsc --module node16 --noEmit'), '');
   });
 
   test(`the job of a PM2 project goes on after a reload on ${version}`, async (t) => {
