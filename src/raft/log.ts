@@ -103,6 +103,8 @@ export interface LogBase {
  */
 export interface Snapshot extends LogBase {
   readonly bytes: number;
+  /** The CRC-32 of the data, from the node that took the snapshot. Earlier releases omit it. */
+  readonly sum?: number;
 }
 
 /** Consecutive entries that follow a base position. */

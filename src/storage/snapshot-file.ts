@@ -1,13 +1,15 @@
 /**
  * A node's snapshot on disk, in one file that is replaced atomically. The file contains the data, a JSON
- * trailer, and the length of the trailer. Every call is synchronous.
+ * trailer, and the length of the trailer. Every read is verified against checksums in memory, because the file can
+ * be damaged long after it was opened. Every call is synchronous.
  */
-import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, rmSync, statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { flushFolder, writeAllAt } from '../base/files.js';
+import { flushFolder, replaceFile, writeAllAt } from '../base/files.js';
 import { isRecord } from '../base/guards.js';
+import { snapshotPartBytes } from '../base/limits.js';
 import type { Snapshot } from '../raft/log.js';
 import { isSnapshot } from './parse-stored.js';
 
@@ -15,24 +17,35 @@ import { isSnapshot } from './parse-stored.js';
 export const snapshotPieceBytes: number = 512 * 1024;
 const lengthBytes = 4;
 const format = 1;
+/** Data is verified in blocks of the size in which it is read. */
+const blockBytes = snapshotPartBytes;
+/** A large draft leaves this much of the disk to the log, whose failed write would stop the node. */
+const reservedBytes = 4 * snapshotPieceBytes;
+
+/** A snapshot whose data is known. */
+interface Verified {
+  readonly snapshot: Snapshot;
+  /** For each block, the checksum of the data up to its end. */
+  readonly sums: readonly number[];
+}
 
 /** The next snapshot, while it is being written. */
 interface Draft {
   readonly file: number;
   bytes: number;
   flushedBytes: number;
-  sum: number;
+  readonly sums: number[];
 }
 
 export class SnapshotFile {
   readonly #path: string;
-  #snapshot: Snapshot | null;
+  #stored: Verified | null;
   #draft: Draft | null = null;
 
   /** @param snapshot The result of {@link verifySnapshot}. */
   constructor(path: string, snapshot: Snapshot | null) {
     this.#path = path;
-    this.#snapshot = snapshot;
+    this.#stored = snapshot === null ? null : verify(path);
     // A crash may have left a partial file, or a rename that is not yet durable.
     this.discardDraft();
     flushFolder(dirname(path));
@@ -41,8 +54,9 @@ export class SnapshotFile {
   /** Adds the next piece of data to the draft of a new snapshot. */
   append(piece: Uint8Array): void {
     this.#withDraft((draft) => {
+      if (draft.bytes >= reservedBytes) checkRoom(this.#path, piece.length);
       writeAllAt(draft.file, piece, draft.bytes);
-      draft.sum = crc32(piece, draft.sum);
+      addToSums(draft.sums, draft.bytes, piece);
       draft.bytes += piece.length;
       if (draft.bytes - draft.flushedBytes < snapshotPieceBytes) return;
       fdatasyncSync(draft.file);
@@ -52,25 +66,42 @@ export class SnapshotFile {
 
   /** Replaces the snapshot by the draft. A crash at any point leaves either the old or the new one. */
   commit(snapshot: Snapshot): void {
-    this.#withDraft(({ file, bytes, sum }) => {
-      const trailer = Buffer.from(JSON.stringify({ format, sum, snapshot }));
+    this.#withDraft(({ file, bytes, sums }) => {
+      const sum = sums.at(-1) ?? 0;
+      if ((snapshot.sum ?? sum) !== sum)
+        throw new Error('the snapshot changed in memory before it was written');
+      const trailer = Buffer.from(
+        JSON.stringify({ format, sum, snapshot, metadataSum: sumOfMetadata(snapshot) }),
+      );
       const length = Buffer.alloc(lengthBytes);
       length.writeUInt32LE(trailer.length);
       writeAllAt(file, Buffer.concat([trailer, length]), bytes);
       fdatasyncSync(file);
-      renameSync(`${this.#path}.new`, this.#path);
-      this.#snapshot = snapshot;
+      replaceFile(`${this.#path}.new`, this.#path);
+      this.#stored = { snapshot, sums };
       flushFolder(dirname(this.#path));
     });
     this.discardDraft();
   }
 
-  /** Reads up to `length` bytes of the given snapshot from `offset`. Returns null if it has been replaced. */
-  read({ position }: Snapshot, offset: number, length: number): Uint8Array | null {
-    if (this.#snapshot?.position.index !== position.index) return null;
+  /**
+   * Reads up to `length` bytes of the given snapshot from `offset`. Returns null if it has been replaced.
+   *
+   * @throws if the file is missing or damaged
+   */
+  read({ position, sum }: Snapshot, offset: number, length: number): Uint8Array | null {
+    const { snapshot, sums = [] } = this.#stored ?? {};
+    if (snapshot?.position.index !== position.index || snapshot.sum !== sum) return null;
+    const end = Math.min(offset + length, snapshot.bytes);
+    if (offset >= end) return new Uint8Array();
+    const [first, last] = [Math.floor(offset / blockBytes), Math.floor((end - 1) / blockBytes)];
+    const from = first * blockBytes;
     const file = openSync(this.#path, 'r');
     try {
-      return readAt(file, offset, Math.min(length, this.#snapshot.bytes - offset));
+      const blocks = readAt(file, from, Math.min((last + 1) * blockBytes, snapshot.bytes) - from);
+      if (crc32(blocks, sums[first - 1] ?? 0) !== sums[last])
+        throw new Error(`the checksum of ${this.#path} does not match in the block at offset ${from}`);
+      return blocks.length === end - offset ? blocks : blocks.slice(offset - from, end - from);
     } finally {
       closeSync(file);
     }
@@ -85,7 +116,7 @@ export class SnapshotFile {
 
   #withDraft(write: (draft: Draft) => void): void {
     try {
-      this.#draft ??= { file: openSync(`${this.#path}.new`, 'w'), bytes: 0, flushedBytes: 0, sum: 0 };
+      this.#draft ??= { file: openSync(`${this.#path}.new`, 'w'), bytes: 0, flushedBytes: 0, sums: [] };
       write(this.#draft);
     } catch (error) {
       // The partial file may have filled the disk, and the node needs space to reopen the store.
@@ -101,6 +132,10 @@ export class SnapshotFile {
  * @throws {ElectorateError} `storeLost` if the file is corrupt
  */
 export function verifySnapshot(path: string): Snapshot | null {
+  return verify(path)?.snapshot ?? null;
+}
+
+function verify(path: string): Verified | null {
   let file: number;
   try {
     file = openSync(path, 'r');
@@ -121,7 +156,7 @@ export function verifySnapshot(path: string): Snapshot | null {
 }
 
 /** @throws if the file is truncated or corrupt */
-function check(file: number): Snapshot {
+function check(file: number): Verified {
   const { size } = fstatSync(file);
   if (size < lengthBytes) throw new Error('the file is truncated');
   const trailerBytes = Buffer.from(readAt(file, size - lengthBytes, lengthBytes)).readUInt32LE();
@@ -132,13 +167,44 @@ function check(file: number): Snapshot {
   if (!isRecord(trailer) || trailer['format'] !== format || !isSnapshot(trailer['snapshot'])) {
     throw new Error('its trailer is invalid');
   }
-  const { snapshot } = trailer;
-  let sum = 0;
-  for (let at = 0; at < bytes; at += snapshotPieceBytes) {
-    sum = crc32(readAt(file, at, Math.min(snapshotPieceBytes, bytes - at)), sum);
+  const { snapshot, metadataSum = sumOfMetadata(snapshot) } = trailer;
+  const sums: number[] = [];
+  for (let at = 0; at < bytes; at += snapshotPieceBytes)
+    addToSums(sums, at, readAt(file, at, Math.min(snapshotPieceBytes, bytes - at)));
+  const sum = sums.at(-1);
+  // An earlier release computes `sum` from whatever it has received, but keeps the one inside `snapshot`.
+  const isIntact = trailer['sum'] === sum && (snapshot.sum ?? sum) === sum && snapshot.bytes === bytes;
+  if (!isIntact || metadataSum !== sumOfMetadata(snapshot)) throw new Error('its checksum does not match');
+  return { snapshot, sums };
+}
+
+/** Protects the snapshot's position and configuration. Earlier releases neither write nor check it. */
+function sumOfMetadata(snapshot: Snapshot): number {
+  return crc32(JSON.stringify(snapshot));
+}
+
+/** Extends the checksums of the blocks by data that begins at `offset`. */
+function addToSums(sums: number[], offset: number, data: Uint8Array): void {
+  for (let at = 0; at < data.length;) {
+    const block = Math.floor((offset + at) / blockBytes);
+    const end = Math.min(data.length, (block + 1) * blockBytes - offset);
+    sums[block] = crc32(data.subarray(at, end), sums.at(-1) ?? 0);
+    at = end;
   }
-  if (snapshot.bytes !== bytes || trailer['sum'] !== sum) throw new Error('its checksum does not match');
-  return snapshot;
+}
+
+/** @throws if writing this many bytes would take the room that is reserved for the log */
+function checkRoom(path: string, bytes: number): void {
+  let disk;
+  try {
+    disk = statfsSync(dirname(path));
+  } catch {
+    // Some shared folders do not report their size, and the write itself tells.
+    return;
+  }
+  const freeBytes = (process.getuid?.() === 0 ? disk.bfree : disk.bavail) * disk.bsize;
+  if (disk.blocks > 0 && freeBytes < bytes + reservedBytes)
+    throw new Error('ENOSPC: no space left on device for the snapshot beside the log');
 }
 
 function readAt(file: number, offset: number, length: number): Uint8Array {

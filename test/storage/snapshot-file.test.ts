@@ -156,3 +156,39 @@ test('any file content is either a fully readable snapshot or refused with a cle
   );
   t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));
 });
+
+test('regression: damage after the file was opened is found when its block is read', (t) => {
+  const path = saved(t);
+  const snapshot = snapshotOf(7, large.length);
+  const reopened = open(path);
+  const bytes = readFileSync(path);
+  bytes[300_000] = Number(bytes[300_000]) ^ 8;
+  writeFileSync(path, bytes);
+  t.is(reopened.read(snapshot, 0, 2 ** 18)?.length, 2 ** 18);
+  t.throws(() => reopened.read(snapshot, 2 ** 18, 10), { message: /checksum .* at offset 262144/u });
+});
+
+test('regression: no changed bit in the trailer passes for another position or configuration', (t) => {
+  const path = pathFor(t);
+  const file = open(path);
+  const snapshot = { ...snapshotOf(7, 5), sum: crc32('state') };
+  file.append(Buffer.from('state'));
+  file.commit(snapshot);
+  const whole = readFileSync(path);
+  for (let at = 0; at < whole.length; at += 1) {
+    writeFileSync(path, whole.with(at, Number(whole[at]) ^ 1));
+    try {
+      t.deepEqual(verifySnapshot(path), snapshot);
+    } catch (error) {
+      t.like(error, { code: 'storeLost' });
+    }
+  }
+});
+
+test('data that differs from the checksum of its origin is not committed', (t) => {
+  const path = saved(t);
+  const file = open(path);
+  file.append(Buffer.from('9000'));
+  t.throws(() => file.commit({ ...snapshotOf(9, 4), sum: crc32('1000') }));
+  t.deepEqual(verifySnapshot(path), snapshotOf(7, large.length));
+});
