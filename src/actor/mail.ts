@@ -29,7 +29,10 @@ export type Mail = { readonly arrived: Time } & (
       readonly target: Members;
       readonly known: Members;
     }
-  | { readonly type: 'snapshotTaken' | 'snapshotInstalled'; readonly snapshot: Snapshot }
+  | {
+      readonly type: 'snapshotTaken' | 'snapshotInstalled' | 'snapshotDiscarded';
+      readonly snapshot: Snapshot;
+    }
   | { readonly type: 'transfer'; readonly requestId: number; readonly to: NodeId | null }
   | { readonly type: 'service'; readonly service: Service }
   | { readonly type: 'halted' | 'resumed' }

@@ -153,6 +153,7 @@ export class Mailbox {
       }
       case 'snapshotTaken':
       case 'snapshotInstalled':
+      case 'snapshotDiscarded':
         return { type: mail.type, id, snapshot: mail.snapshot };
       case 'transfer':
         return { type: 'transfer', id, requestId: mail.requestId, to: mail.to };

@@ -139,6 +139,7 @@ const checksByType: Readonly<Record<Message['type'], Check>> = {
     if (backlogMs !== undefined && !isTimeout(backlogMs)) return 'backlogMs';
     if (promiseMs !== undefined && !isPromiseMs(promiseMs)) return 'promiseMs';
     if (isWilling !== undefined && !isBoolean(isWilling)) return 'isWilling';
+    if (message['unapplied'] !== undefined && !isCount(message['unapplied'])) return 'unapplied';
     return isHalted === undefined || isBoolean(isHalted) ? null : 'isHalted';
   },
   snapshotPart({ term, snapshot, offset, data }) {

@@ -35,6 +35,7 @@ const expectations = {
   promiseMs: '0 or a positive duration in ms, within the timer limit',
   isWilling: 'true or false',
   isHalted: 'true or false',
+  unapplied: 'a whole number',
   snapshot: 'a snapshot with `position`, `inForce` and `bytes`',
   offset: 'a whole number',
   data: 'bytes that end within the snapshot',

@@ -208,7 +208,10 @@ export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'pee
   // A replica that has just stopped has not timed out yet, so keep it from being the first choice for a
   // leadership transfer.
   const peer = findPeer(state.leadership?.peers, notice.node, notice.fromStore);
-  if (peer !== undefined && state.promise !== null) peer.isWilling = false;
+  if (peer !== undefined && state.promise !== null) {
+    peer.isWilling = false;
+    peer.unapplied = Number.MAX_SAFE_INTEGER;
+  }
   if (!state.options.rules.exitNotice || state.role !== 'follower') return;
   if (state.leaderId !== notice.node) return;
   if (!isSameStore(state.leaderStore, notice.fromStore)) return;

@@ -37,6 +37,8 @@ export type StepDownReason =
   | 'quorumLost'
   /** A quorum replied to heartbeats, but no pending entry could be committed for many election timeouts. */
   | 'noProgress'
+  /** The leader replaced a damaged snapshot in the middle of its transfer, which only a new term starts over. */
+  | 'snapshotRewritten'
   /** The replica's leader lease (`Mandate`) for this term ended. */
   | 'mandateEnded'
   /** The leader transferred leadership to another node. */
@@ -64,6 +66,8 @@ export type TransferReason =
   | 'unwilling'
   /** This node's state machine has halted or is stuck, and the target's is running. */
   | 'halted'
+  /** This node's state machine has been far behind since its election, and the target's is not. */
+  | 'behind'
   /** The leader was removed from the voters. */
   | 'removed';
 

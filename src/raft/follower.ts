@@ -267,7 +267,8 @@ function sendAppendEntriesReply(
     hint,
     report: reportGaps(state, time),
   };
-  const withHalt = state.haltedMs === null ? reply : { isHalted: true, isWilling: false, ...reply };
+  const withLag = state.unapplied === 0 ? reply : { unapplied: state.unapplied, ...reply };
+  const withHalt = state.haltedMs === null ? withLag : { isHalted: true, isWilling: false, ...withLag };
   if (promise === null) return send(turn, message.fromStore, withHalt);
   const promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, promise.durableMs) : 0;
   send(turn, message.fromStore, { promiseMs, isWilling: service.will === 'willing', ...withHalt });

@@ -4,7 +4,7 @@
  * serve clients, so it transfers leadership to any voter that can, even one whose service is unwilling to
  * lead.
  */
-import { isUpToDate, mayTakeOver, successorsOf } from './succession.js';
+import { findReadySuccessor } from './succession.js';
 import { beginTransfer } from './transfer.js';
 import type { Turn } from './turn.js';
 
@@ -16,8 +16,6 @@ export function transferIfHalted(turn: Turn): void {
   // The leader applies a command first. Give the followers one election timeout to report that they halted
   // too.
   if (time.nowMs - haltedMs < timeoutMs) return;
-  const successor = successorsOf(state, time).find(
-    (peer) => peer.heartbeatsAnswered > 0 && isUpToDate(state, peer) && mayTakeOver(state, time, peer),
-  );
+  const successor = findReadySuccessor(state, time);
   if (successor !== undefined) beginTransfer(turn, successor, null, 'halted');
 }

@@ -62,6 +62,8 @@ export type Input =
    * restored from it.
    */
   | { readonly type: 'snapshotTaken' | 'snapshotInstalled'; readonly id: number; readonly snapshot: Snapshot }
+  /** The leader's snapshot arrived damaged or could not be saved, so the leader must send it again. */
+  | { readonly type: 'snapshotDiscarded'; readonly id: number; readonly snapshot: Snapshot }
   /** Transfers leadership to `to`, or to the best successor if `to` is null. A `reply` effect follows. */
   | { readonly type: 'transfer'; readonly id: number; readonly requestId: number; readonly to: NodeId | null }
   /** Replicas only: the state of the service changed. */

@@ -232,6 +232,7 @@ function recordPeerContact({ options }: RaftState, peer: Progress, answer: Appen
   peer.contact = peer.contact === null ? sent : laterOf(peer.contact, sent);
   peer.isWilling = isWilling;
   peer.isHalted = answer.isHalted ?? false;
+  peer.unapplied = answer.unapplied ?? 0;
   peer.toldMs = promiseMs ?? 0;
   if (promiseMs !== undefined) return;
   peer.promisedMs =

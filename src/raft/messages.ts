@@ -177,6 +177,8 @@ export interface AppendEntriesReply extends Envelope {
   readonly isWilling?: boolean;
   /** Whether the sender's state machine has halted. Defaults to false. */
   readonly isHalted?: boolean;
+  /** The number of entries that wait for the sender's state machine. Omitted unless it is far behind. */
+  readonly unapplied?: number;
 }
 
 /**

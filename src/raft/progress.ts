@@ -57,6 +57,8 @@ export interface Progress {
   isWilling: boolean;
   /** Whether the peer's state machine has halted. */
   isHalted: boolean;
+  /** The number of entries that wait for the peer's state machine if it is far behind, and otherwise 0. */
+  unapplied: number;
   /**
    * The time on the `now` clock since which the peer has been willing, up to date and able to take over. Null
    * if it is not.
@@ -97,6 +99,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     toldMs: 0,
     isWilling: true,
     isHalted: false,
+    unapplied: 0,
     fitSinceMs: null,
     heard: noPeak,
     heartbeatsAnswered: 0,

@@ -52,7 +52,9 @@ export function transferIfUnwilling(turn: Turn): void {
   const { leadership, service, transfer } = state;
   if (leadership === null || state.promise === null) return;
   for (const peer of leadership.peers) {
-    const isFit = peer.isWilling && isUpToDate(state, peer) && mayTakeOver(state, time, peer);
+    // A peer that is far behind will catch up, unless the load keeps this node behind too.
+    const keepsUp = peer.unapplied === 0 || state.unapplied > 0;
+    const isFit = peer.isWilling && keepsUp && isUpToDate(state, peer) && mayTakeOver(state, time, peer);
     peer.fitSinceMs = isFit ? (peer.fitSinceMs ?? time.nowMs) : null;
   }
   if (service.will !== 'unwilling' || transfer !== null) return;

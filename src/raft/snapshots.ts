@@ -2,7 +2,7 @@
  * Snapshots and log compaction (§5). The log discards entries that a snapshot covers. A follower that needs
  * entries which the leader has discarded receives the snapshot instead, in chunks.
  */
-import { adoptTerm } from './roles.js';
+import { adoptTerm, becomeFollower } from './roles.js';
 import { asLogIndex } from './brands.js';
 import { applyConfiguration } from './follower.js';
 import { invariant } from './invariant.js';
@@ -33,8 +33,9 @@ export function handleSnapshotTaken(turn: Turn, snapshot: Snapshot): void {
   const { log } = state;
   const { index } = snapshot.position;
   const earlierIndex = state.snapshot?.position.index ?? 0;
+  if (index === earlierIndex) return replaceSnapshot(turn, snapshot);
   // A newer snapshot from the leader was installed in the meantime.
-  if (index <= earlierIndex) return;
+  if (index < earlierIndex) return;
   invariant(
     index <= state.commitIndex,
     () => `a snapshot at index ${index} is beyond the commit index ${state.commitIndex}`,
@@ -50,6 +51,22 @@ export function handleSnapshotTaken(turn: Turn, snapshot: Snapshot): void {
     if (peer.nextIndex > keptIndex || !isCatchingUp(state, turn.time, peer)) continue;
     observe(turn, { type: 'snapshotReplaced', peer: peer.id, index });
   }
+}
+
+/**
+ * Adopts a snapshot that replaced a damaged one at the same index. If its bytes differ, a peer could mix parts of the
+ * two. Peers of every release start over in a new term, so the leader steps down.
+ */
+function replaceSnapshot(turn: Turn, snapshot: Snapshot): void {
+  const { state } = turn;
+  const { index } = snapshot.position;
+  const isSame = snapshot.sum === state.snapshot?.sum && snapshot.bytes === state.snapshot?.bytes;
+  if (isSame) return;
+  state.snapshot = snapshot;
+  const isSent = ({ matchIndex, receipt }: Progress): boolean =>
+    receipt?.index === index && matchIndex < index;
+  if (state.leadership?.peers.some(isSent) === true)
+    becomeFollower(turn, 'snapshotRewritten', 'electionTimer');
 }
 
 /**
@@ -105,6 +122,11 @@ export function handleSnapshotPart(turn: Turn, part: SnapshotPart): void {
     }
   }
   sendSnapshotPartReply(turn, snapshot.position);
+}
+
+/** Forgets a snapshot that was received in full. The reply to the leader's next chunk restarts the transfer. */
+export function handleSnapshotDiscarded({ state }: Turn, { position, bytes }: Snapshot): void {
+  if (state.receipt?.index === position.index && state.receipt.bytes === bytes) state.receipt = null;
 }
 
 /** Resets the log to start after the leader's snapshot, once the state machine has been restored from it. */

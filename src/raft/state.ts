@@ -256,6 +256,13 @@ export interface RaftState {
   service: Service;
   /** The time on the `now` clock at which the state machine halted, or null if it is running. */
   haltedMs: number | null;
+  /** The number of entries that wait for the state machine if it is far behind (`apply-lag.ts`), and otherwise 0. */
+  unapplied: number;
+  /**
+   * Whether this node passes leadership on while it is far behind. It does not if it fell behind as leader, or if a
+   * leader chose it although it was behind.
+   */
+  yieldsLeadership: boolean;
   /**
    * How often this node has transferred leadership because its service was unwilling, and when it last did,
    * on the `now` clock.
@@ -329,6 +336,8 @@ export function createState(init: StateInit): RaftState {
     promise: init.isReplica === true ? { writtenMs: promiseMs, durableMs: 0 } : null,
     service: { will: 'willing', endedTerm: 0 },
     haltedMs: null,
+    unapplied: 0,
+    yieldsLeadership: true,
     gaveWay: { times: 0, lastMs: 0 },
     noticedLeader: null,
     round: null,

@@ -15,6 +15,7 @@
  * `handleElectionTimeout` in `election.ts` starts an election. "Pitfall n" in this folder refers to the
  * numbered list in `docs/protocol.md`.
  */
+import { transferIfBehind } from './apply-lag.js';
 import { isSameStore } from './configuration.js';
 import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './disks.js';
 import type { Effect } from './effects.js';
@@ -44,6 +45,7 @@ import { markLeaseDurable, persistLeaseDuration } from './durable-lease.js';
 import { leaveGroup } from './roles.js';
 import { stepDownIfMandateEnded, transferIfUnwilling } from './service.js';
 import {
+  handleSnapshotDiscarded,
   handleSnapshotInstalled,
   handleSnapshotPart,
   handleSnapshotPartReply,
@@ -169,6 +171,8 @@ function dispatchInput(turn: Turn, input: Input): void {
       return handleSnapshotTaken(turn, input.snapshot);
     case 'snapshotInstalled':
       return handleSnapshotInstalled(turn, input.snapshot);
+    case 'snapshotDiscarded':
+      return handleSnapshotDiscarded(turn, input.snapshot);
     case 'storeFailed':
       observe(turn, { type: 'storeFailed', error: input.error });
       return leaveGroup(turn);
@@ -244,6 +248,7 @@ function dispatchTimer(turn: Turn, input: Extract<Input, { type: 'timer' }>): vo
     case 'heartbeat':
       handleHeartbeatTimeout(turn);
       transferIfHalted(turn);
+      transferIfBehind(turn);
       transferIfUnwilling(turn);
       return transferByPriority(turn);
     case 'quorumCheck':

@@ -30,8 +30,8 @@ export function rankSuccessors(state: RaftState, time: Time): void {
 
 /**
  * Returns the other voters, best successor first. The criteria, in order, are: replied within the election
- * timeout, state machine not halted, willing to lead and higher priority (both only among up-to-date peers),
- * longer log, and order in the configuration.
+ * timeout, state machine not halted; among up-to-date peers, state machine not far behind, willing to lead and
+ * higher priority; then longer log, fewer unapplied entries, and order in the configuration.
  */
 export function successorsOf(state: RaftState, time: Time): Progress[] {
   const { configuration } = configurationInForce(state.log);
@@ -49,9 +49,20 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress): boo
   const silent = isUnresponsive(state, time, a);
   if (silent !== isUnresponsive(state, time, b)) return !silent;
   if (a.isHalted !== b.isHalted) return b.isHalted;
-  if (a.isWilling !== b.isWilling && isUpToDate(state, a) && isUpToDate(state, b)) return a.isWilling;
+  if (isUpToDate(state, a) && isUpToDate(state, b)) {
+    if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
+    if (a.isWilling !== b.isWilling) return a.isWilling;
+  }
   const preference = preferenceOf(state, a) - preferenceOf(state, b);
-  return preference === 0 ? a.matchIndex > b.matchIndex : preference > 0;
+  if (preference !== 0) return preference > 0;
+  return a.matchIndex === b.matchIndex ? a.unapplied < b.unapplied : a.matchIndex > b.matchIndex;
+}
+
+/** Returns the best successor that has reported its state in this term and could take over at once, if any. */
+export function findReadySuccessor(state: RaftState, time: Time): Progress | undefined {
+  return successorsOf(state, time).find(
+    (peer) => peer.heartbeatsAnswered > 0 && isUpToDate(state, peer) && mayTakeOver(state, time, peer),
+  );
 }
 
 /** Returns the peer's priority, or the lowest possible value if the peer is not up to date. */

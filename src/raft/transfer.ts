@@ -64,7 +64,8 @@ export function transferByPriority(turn: Turn): void {
     !isAlike ||
     !mayTakeOver(state, time, peer) ||
     priorityOf(state, peer.id) <= priorityOf(state, state.id) ||
-    !isUpToDate(state, peer)
+    !isUpToDate(state, peer) ||
+    peer.unapplied > 0
   ) {
     leadership.preferred = null;
   } else if (leadership.preferred?.id !== peer.id) {
@@ -204,6 +205,7 @@ export function handleTimeoutNow(turn: Turn, { from, incarnation, term, counter 
   }
   observe(turn, { type: 'takingOver', term, leaderId: from });
   dropLease(state);
+  if (state.unapplied > 0) state.yieldsLeadership = false;
   // There was no pre-vote to show which peers are responsive, so assume that all are.
   state.responsive = otherVoters(configurationInForce(state.log).configuration, state.id);
   becomeCandidate(turn, { leaderId: from, term, counter });

@@ -91,6 +91,7 @@ const reasonWords: Readonly<Record<RoundLossReason | StepDownReason, string>> = 
   quorumLost: 'no quorum replied in time',
   mandateEnded: 'its service lost the leader lease for this term',
   noProgress: 'no quorum accepts its entries',
+  snapshotRewritten: 'it replaced a damaged snapshot',
   handedOver: 'it transferred leadership',
   roundLost: 'it lost the election',
   voteTimedOut: 'the election timed out',

@@ -4,6 +4,7 @@
  */
 import { expiryOf, type Mail } from '../actor/mail.js';
 import { drawDelayNs } from '../options/delay.js';
+import { recordApplyLag } from '../raft/apply-lag.js';
 import { recordWriteLatency } from '../raft/disks.js';
 import {
   writesTerm,
@@ -154,10 +155,19 @@ export class Driver {
       node.handled = mail;
       node.handledNs = this.#timeline.nowNs;
       const input = node.mailbox.inputOf(mail, node.lastInputId, node.state);
+      this.#reportReplay(node);
       const effects = step(node.state, input, time);
       this.#world.observer.stepped?.(node, input, time, effects);
       if (!this.#runEffects(node, effects, 0)) return;
     }
+  }
+
+  /** Tells the core how much of the stored log the state machine has yet to replay. */
+  #reportReplay({ state, replayedNs }: SimulatedNode): void {
+    const { replayMsPerEntry } = this.#world.options;
+    if (replayMsPerEntry === undefined) return;
+    const leftMs = Math.max(0, replayedNs - this.#timeline.nowNs) / 1e6;
+    recordApplyLag(state, Math.ceil(leftMs / replayMsPerEntry), Infinity);
   }
 
   /** Applies committed entries to the node's state machine, in order, up to index `upTo`. */

@@ -121,6 +121,7 @@ export function planHistory(seed: number, settings: HistorySettings): HistoryPla
     ...(drawInt(random, 2) === 0 ? {} : { loopLag: { probability: 0.01, delay: drawDelay(random) } }),
     ...(drawInt(random, 2) === 0 ? {} : { clockRates }),
     ...drawSnapshots(seed),
+    ...drawReplay(seed),
   };
   if (settings.profile === 'replicas') return { seed, ...planReplicas(seed, world) };
   const faults = drawFaults(random, enough.virtualMs, 150, () => drawFault(random, ids.length));
@@ -370,6 +371,12 @@ function drawQuorumPatience(seed: number, adaptiveTimeout: AdaptiveTimeout | nul
 function drawSnapshots(seed: number): { readonly snapshotAfter?: number } {
   const random = createRandom(seed + 0.03125e9);
   return drawInt(random, 2) === 0 ? {} : { snapshotAfter: 1 + drawInt(random, 20) };
+}
+
+/** Makes restarted nodes replay their logs slowly in a quarter of the histories. Uses a separate random generator. */
+function drawReplay(seed: number): { readonly replayMsPerEntry?: number } {
+  const random = createRandom(seed + 0.75e9);
+  return drawInt(random, 4) > 0 ? {} : { replayMsPerEntry: 1 + drawInt(random, 50) };
 }
 
 /** Adds membership changes to half of the histories. Uses a separate random generator. */

@@ -101,6 +101,8 @@ export interface SimulatedNode {
   life: number;
   readonly disk: Disk;
   machine: Machine;
+  /** The time at which the state machine will have replayed the stored log. */
+  replayedNs: number;
   saving: Saving | null;
   /** The chunks of the leader's snapshot that have arrived. */
   received: Uint8Array[];
@@ -165,6 +167,7 @@ export function createNode(
     life: 1,
     disk,
     machine: newMachine(),
+    replayedNs: 0,
     saving: null,
     received: [],
     timers: {

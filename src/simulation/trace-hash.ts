@@ -19,6 +19,7 @@ const kinds: Readonly<Record<Input['type'], number>> = {
   service: 11,
   halted: 12,
   resumed: 13,
+  snapshotDiscarded: 14,
 };
 const roles: Readonly<Record<Role, number>> = { follower: 0, candidate: 1, leader: 2 };
 

@@ -12,7 +12,7 @@ import type { NodeId } from '../raft/brands.js';
 import type { Configuration, Members } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
 import { invariant } from '../raft/invariant.js';
-import type { Proposal } from '../raft/log.js';
+import { lastIndexOf, type Proposal } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
 import type { CoreOptions } from '../raft/options.js';
 import { createRandom, drawUint32, type RandomState } from '../raft/random.js';
@@ -318,6 +318,8 @@ export class World {
 
   #start(node: SimulatedNode): void {
     restoreMachine(node);
+    const entries = lastIndexOf(node.disk) - node.machine.index;
+    node.replayedNs = this.#timeline.nowNs + entries * (this.options.replayMsPerEntry ?? 0) * 1e6;
     this.#interceptor?.opened?.(node);
     this.#driver.accept(node, { type: 'start', arrived: timeAt(node, this.#timeline.nowNs) });
   }

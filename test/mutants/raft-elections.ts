@@ -29,6 +29,11 @@ export const raftElections: MutantsByFile = {
       'descending[Math.max(0, quorumSize(voters.length) - 2)]',
     ],
   ],
+  'raft/apply-lag.ts': [
+    ['a leader that falls behind under load gives up', 'state.leadership === null;', 'true;'],
+    ['a replaying leader hands over to a replaying peer', 'successor?.unapplied === 0', 'successor !== undefined'],
+    ['a chosen leader passes leadership on', ' || !state.yieldsLeadership', ''],
+  ],
   'raft/succession.ts': [
     [
       'replicas: hands over to a node that is no voter any more',
@@ -44,9 +49,11 @@ export const raftElections: MutantsByFile = {
     ],
     [
       'priorities are not read',
-      'preference === 0 ? a.matchIndex > b.matchIndex : preference > 0',
-      'a.matchIndex > b.matchIndex',
+      'if (preference !== 0) return preference > 0;',
+      '',
     ],
+    ['a node that replays ranks like the others', '(a.unapplied === 0) !== (b.unapplied === 0)', 'false'],
+    ['the longer replay goes first', 'a.unapplied < b.unapplied', 'a.unapplied > b.unapplied'],
     ['rule rankedSuccessors is not read', '  if (!state.options.rules.rankedSuccessors) return;\n', ''],
     [
       'pitfall 21: the silent are ranked like the others',

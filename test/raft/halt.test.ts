@@ -1,5 +1,6 @@
 /** A node whose state machine has halted leads only if no other node can. */
 import test from 'ava';
+import { recordApplyLag } from '../../src/raft/apply-lag.js';
 import { successorsOf } from '../../src/raft/succession.js';
 import { exchange, follower, h, Outcome, T, type Setup, type TestNode } from './harness.js';
 
@@ -72,4 +73,15 @@ test('a halted follower is ranked last, and a requested transfer to it is refuse
     ['n3', 'n2'],
   );
   t.deepEqual(n1.transfer('n2').replies, [{ type: 'transferFailed', reason: 'halted' }]);
+});
+
+test('a leader that falls behind under load stays, because its successor would get the same load', (t) => {
+  const {
+    nodes: [n1],
+    run,
+  } = group();
+  recordApplyLag(n1.state, 0, 0);
+  recordApplyLag(n1.state, 500, 2 * T);
+  run(20 * T);
+  t.false(new Outcome(n1.effects).has('transferBegun'));
 });

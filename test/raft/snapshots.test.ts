@@ -306,3 +306,28 @@ test('§4.2.1 a new voter that responds while installing a snapshot is not too s
     t.is(hasFailed, !isAnswered);
   }
 });
+
+test('a follower that discards a whole snapshot asks for it from the start', (t) => {
+  const node = followerOf('n2', { term: 2 });
+  const snapshot = snapshotAt(2, 20);
+  node.peer('n2').sendsPart(snapshot, 0, 100);
+  // This is about another snapshot, whose transfer was overtaken.
+  node.step({ type: 'snapshotDiscarded', id: 0, snapshot: snapshotAt(2, 10) });
+  t.like(node.peer('n2').sendsPart(snapshot, 100, 0).sent, [{ receivedBytes: 100 }]);
+  node.step({ type: 'snapshotDiscarded', id: 0, snapshot });
+  t.like(node.peer('n2').sendsPart(snapshot, 100, 0).sent, [{ receivedBytes: 0, installed: false }]);
+  t.deepEqual(keptIn(node.peer('n2').sendsPart(snapshot, 0, 40)), [[0, 40]]);
+});
+
+test('a leader whose snapshot gets other bytes during its transfer steps down, so that no peer mixes the two', (t) => {
+  const node = leaderOf(20);
+  const take = (sum: number): Outcome =>
+    node.step({ type: 'snapshotTaken', id: 0, snapshot: { ...snapshotAt(2, 20), sum } });
+  take(1);
+  t.false(take(2).has('steppedDown'));
+  const hint = { term: null, index: at(0, 1).index };
+  t.like(partsIn(node.peer('n3').answersAppend(batchTo(node, 'n3'), { hint })), [{ snapshot: { sum: 2 } }]);
+  t.false(take(2).has('steppedDown'));
+  t.like(take(3).event('steppedDown'), { reason: 'snapshotRewritten' });
+  t.is(node.state.snapshot?.sum, 3);
+});

@@ -1,0 +1,35 @@
+/**
+ * Handling of a state machine that is far behind its log, as during the replay after a restart. Such a node
+ * votes and stores entries like any other, but as leader it would make every client wait. It therefore ranks last
+ * as a successor (`succession.ts`), and passes leadership on if it wins an election anyway.
+ */
+import type { RaftState } from './state.js';
+import { findReadySuccessor } from './succession.js';
+import { beginTransfer } from './transfer.js';
+import type { Turn } from './turn.js';
+
+/**
+ * Records how far the state machine is behind. The driver calls this before each turn.
+ *
+ * @param entries The number of entries that wait for the state machine.
+ * @param waitedMs How long the oldest of them has waited. Infinity while the stored log is replayed.
+ */
+export function recordApplyLag(state: RaftState, entries: number, waitedMs: number): void {
+  state.unapplied = waitedMs > state.timeoutMs ? entries : 0;
+  if (state.unapplied === 0) state.yieldsLeadership = state.leadership === null;
+}
+
+/**
+ * Starts a leadership transfer if this leader has been far behind since its election. A leader that falls behind
+ * later stays, because its successor would get the same load. Called with every heartbeat.
+ */
+export function transferIfBehind(turn: Turn): void {
+  const { state, time } = turn;
+  const { leadership, service, timeoutMs, transfer } = state;
+  if (leadership === null || state.unapplied === 0 || !state.yieldsLeadership) return;
+  // A short replay ends sooner than a transfer would pay.
+  if (transfer !== null || service.will === 'windsUp' || time.nowMs - leadership.since.nowMs < timeoutMs)
+    return;
+  const successor = findReadySuccessor(state, time);
+  if (successor?.unapplied === 0) beginTransfer(turn, successor, null, 'behind');
+}
