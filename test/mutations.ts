@@ -30,13 +30,14 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     .map((name) => `raft/${name}.test.js`)
     .concat(
       'scenarios.test.js',
+      'simulation/replay.test.js',
       'simulation/replication.test.js',
       'simulation/slow-disks.test.js',
       'simulation/slow-links.test.js',
       'simulation/replicas.test.js',
     ),
   actor:
-    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier'
+    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier snapshot-keeper'
       .split(' ')
       .map((name) => `actor/${name}.test.js`)
       .concat('replica/replacement.test.js'),

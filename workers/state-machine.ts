@@ -4,6 +4,7 @@ import { unflattenEntries } from '../src/base/flat-entries.js';
 import { runThread } from '../src/base/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
 import { CurrentCall } from '../src/machine/call-watch.js';
+import { lengthOf, packResults } from '../src/machine/large-result.js';
 import { describe } from '../src/machine/results.js';
 import { StateMachineHost } from '../src/machine/state-machine-host.js';
 import { memoryOf, type FromMachine, type ToMachine } from '../src/machine/machine-thread.js';
@@ -29,35 +30,51 @@ runThread(async () => {
   });
 });
 
+/**
+ * The thread runs no further query while the node has yet to receive answers of this length. That bounds the memory
+ * of any number of concurrent reads, and lets commands come between them.
+ */
+const maxUnreceivedLength = 4 * 2 ** 20;
+
 function responder(
   instance: InstanceType<MachineClass>,
   currentCall: CurrentCall,
 ): (message: ToMachine) => Promise<void> {
   const host = new StateMachineHost(instance, currentCall);
+  let sentLength = 0;
+  const take = async (
+    message: ToMachine,
+  ): Promise<readonly [answer: unknown, transferred: ArrayBuffer[]]> => {
+    switch (message.type) {
+      case 'apply': {
+        const results = await host.apply(unflattenEntries(message.entries));
+        return [results, packResults(results)];
+      }
+      case 'query': {
+        const room = maxUnreceivedLength - (sentLength - message.receivedLength);
+        const results = await host.query(message.queries, room);
+        for (const result of results) sentLength += lengthOf(result);
+        return [results, packResults(results)];
+      }
+      case 'snapshot': {
+        const parts = await host.snapshot();
+        return [parts, Array.isArray(parts) ? memoryOf(parts) : []];
+      }
+      case 'restore':
+        return [await host.restore(message.parts), []];
+    }
+  };
   return async (message) => {
     let response: FromMachine;
-    let given: readonly Uint8Array[] = [];
+    let transferred: ArrayBuffer[] = [];
     try {
-      const answer = await take(host, message);
-      if (message.type === 'snapshot' && Array.isArray(answer)) given = answer;
+      let answer: unknown;
+      [answer, transferred] = await take(message);
       response = { answer };
     } catch (error) {
       response = { error: `${describe(error)}${userFramesOf(error)}` };
     }
     currentCall.set(null);
-    init.port.postMessage(response, memoryOf(given));
+    init.port.postMessage(response, transferred);
   };
-}
-
-function take(host: StateMachineHost, message: ToMachine): Promise<unknown> {
-  switch (message.type) {
-    case 'apply':
-      return host.apply(unflattenEntries(message.entries));
-    case 'query':
-      return host.query(message.queries);
-    case 'snapshot':
-      return host.snapshot();
-    case 'restore':
-      return host.restore(message.parts);
-  }
 }

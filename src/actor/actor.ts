@@ -137,6 +137,9 @@ async function openMachine(
   }
 }
 
+/** How far the default snapshot interval may stretch. A memory store must keep room for two snapshots. */
+const maxDeferredBytes = { disk: Infinity, memory: 32 * 2 ** 20 };
+
 interface Resources extends Opened {
   readonly transport: Transport;
   readonly reporter: Reporter;
@@ -227,12 +230,14 @@ class Actor {
     this.#outcomes = outcomes;
     this.#applier = new Applier({
       ...resources,
+      loop,
       snapshotAfter: init.snapshotAfter,
+      maxDeferredBytes: init.scalesSnapshots === true ? maxDeferredBytes[init.store.kind] : 0,
       outcomes,
       halted: (index, waitsFor) => {
         this.#reportMachine({ type: 'machineHalted', index, waitsFor });
       },
-      snapshotFailed: (index, reason) => this.#report({ type: 'snapshotFailed', index, reason }),
+      report: (event) => this.#report(event),
       hasSuccessor: () =>
         this.#state.leadership?.peers.some((peer) => mayTakeOver(this.#state, this.#clock.read(), peer)) ??
         false,
@@ -278,6 +283,8 @@ class Actor {
       status: () =>
         statusAt(this.#state, this.#clock.read(), this.#lastTurn, {
           appliedIndex: this.#applier.appliedIndex,
+          applyLagMs: this.#applier.lagMs(this.#clock.read()),
+          isBehind: this.#state.unapplied > 0,
           ...(this.#applier.stuck === null ? {} : { waitsFor: this.#applier.stuck }),
           ...(this.#applier.waitsFor === null ? {} : { waitsFor: this.#applier.waitsFor }),
           ...(this.#differences.size === 0 ? {} : { differences: [...this.#differences.values()] }),
@@ -328,6 +335,7 @@ class Actor {
       this.#stopping = true;
       this.#burdens?.close();
       await this.#work;
+      this.#applier.close();
       this.#control.close();
       await this.#resources.machine.close();
       await this.#resources.store.close();
@@ -336,6 +344,7 @@ class Actor {
     } finally {
       this.#stopping = true;
       this.#cancelRun?.();
+      this.#applier.close();
       this.#timers.close();
       this.#burdens?.close();
       this.#stallReporter.close();
@@ -360,6 +369,8 @@ class Actor {
       case 'begin':
         this.#begun = true;
         this.#offer({ type: 'start', arrived: this.#clock.read() });
+        if (this.#resources.store.initial.droppedTail !== undefined)
+          this.#report({ type: 'tailDropped', ...this.#resources.store.initial.droppedTail });
         if (this.#resources.halt !== null)
           this.#applier.halt(this.#resources.halt, 'snapshot', this.#applier.appliedIndex);
         break;
@@ -584,6 +595,7 @@ class Actor {
     this.#maxAgeMs = Math.max(this.#maxAgeMs, time.nowMs - mail.arrived.nowMs);
     const cause = this.#causeOf(mail, time.nowMs);
     const input = this.#mailbox.inputOf(mail, cause.id, this.#state);
+    this.#applier.reportLag(this.#state, time);
     const effects = this.#runtime.step(this.#state, input, time);
     this.#gaps.observe(this.#state);
     const writing = this.#interpreter.execute(effects, cause, time.nowMs, timerFired(mail));

@@ -1,42 +1,42 @@
 /**
- * Applies committed entries to the state machine and handles snapshots: it saves local ones, sends them to
- * followers, and installs those from a leader. This work runs concurrently with the turns of the core.
+ * Applies committed entries to the state machine, runs queries, and replies to their clients. This work runs
+ * concurrently with the turns of the core.
  */
-import { entryBytes, maxKeptBytes, snapshotBytes, snapshotPartBytes } from '../base/limits.js';
+import { snapshotPartBytes } from '../base/limits.js';
 import type { Outcomes } from '../machine/outcomes.js';
-import { isHalt, type Halt, type Machine } from '../machine/state-machine.js';
+import { deferred, isHalt, type Halt, type Machine, type QueryResult } from '../machine/state-machine.js';
+import { recordApplyLag } from '../raft/apply-lag.js';
 import { asLogIndex, type LogIndex } from '../raft/brands.js';
 import type { KeepPartEffect, Outcome, SendPartEffect } from '../raft/effects.js';
-import { baseAt, bytesOf, entriesFrom, type Entry, type Snapshot } from '../raft/log.js';
-import type { SnapshotPart } from '../raft/messages.js';
-import { mayTakeSnapshot } from '../raft/snapshots.js';
+import { invariant } from '../raft/invariant.js';
+import { bytesOf, entriesFrom, firstBatchOf, lastIndexOf, type Entry, type RaftLog } from '../raft/log.js';
 import type { RaftState } from '../raft/state.js';
 import type { Time } from '../raft/time.js';
 import type { Store } from '../storage/store.js';
 import { waits } from '../text/waits.js';
+import { ApplyLag } from './apply-lag.js';
+import type { Cancel } from './event-loop.js';
 import type { Reply } from './protocol.js';
+import { SnapshotKeeper, type SnapshotDeps } from './snapshot-keeper.js';
 
 type Committed = Extract<Outcome, { type: 'committed' }>;
 
-interface ApplierDeps {
-  readonly machine: Machine;
-  readonly store: Pick<Store, 'initial' | 'saveSnapshot' | 'readSnapshot'>;
-  readonly snapshotAfter: number;
+interface ApplierDeps extends SnapshotDeps {
   /** Records command results for comparison with peers. It is null if there is no state machine. */
   readonly outcomes: Outcomes | null;
   /** Called when the state machine halts at the entry or snapshot at `index`. */
   halted(index: LogIndex, waitsFor: string): void;
-  /** Called when the state machine could not take the snapshot at `index`. */
-  snapshotFailed(index: LogIndex, reason: string): void;
   /** Whether this node is the leader and has a peer to transfer leadership to. */
   hasSuccessor(): boolean;
   answer(requestId: number, reply: Reply): void;
-  send(part: SnapshotPart): void;
-  /** Called when a snapshot is durable, whether it was taken locally or received from the leader. */
-  saved(type: 'snapshotTaken' | 'snapshotInstalled', snapshot: Snapshot): void;
-  /** Called when the state machine or the store fails. */
-  failed(error: unknown): void;
 }
+
+/**
+ * Bounds the entries that the state machine has been sent but has not applied. Copying a whole log to its thread at
+ * once would block the node for many election timeouts.
+ */
+const maxSubmitted = { entries: 8_192, bytes: 4 * 2 ** 20 };
+const maxBatchEntries = 2_048;
 
 /**
  * Restores the stored snapshot into a new state machine. Resolves when the machine is ready or has halted,
@@ -69,19 +69,40 @@ export class Applier {
   /** The index of the last entry submitted to the state machine. `#appliedIndex` trails it. */
   #submittedIndex: LogIndex;
   #appliedIndex: LogIndex;
-  /** The entries and bytes submitted to the state machine since the last snapshot. */
-  #sinceSnapshot = { entries: 0, bytes: 0 };
-  /** The snapshot write in progress, if any. The next one waits for it. */
-  #saving: Promise<void> | null = null;
-  #received: Uint8Array[] = [];
+  #submittedBytes = 0;
+  #cancelSubmit: Cancel | null = null;
+  /** The log and its commit index after the last turn whose writes are durable. */
+  #log: RaftLog | null = null;
+  #commitIndex: LogIndex;
+  /** The last index of the stored log, until the state machine has replayed it. */
+  #replayIndex: number;
+  readonly #lag = new ApplyLag();
+  readonly #snapshots: SnapshotKeeper;
   #waitsFor: string | null = null;
-  /** A description of the call in which the state machine is stuck, or null. The actor sets it. */
-  stuck: string | null = null;
+  #stuck: string | null = null;
 
   constructor(deps: ApplierDeps) {
     this.#deps = deps;
-    this.#submittedIndex = deps.store.initial.snapshot?.position.index ?? asLogIndex(0);
+    const { entries, snapshot } = deps.store.initial;
+    this.#submittedIndex = snapshot?.position.index ?? asLogIndex(0);
     this.#appliedIndex = this.#submittedIndex;
+    this.#commitIndex = this.#submittedIndex;
+    this.#replayIndex = entries.at(-1)?.index ?? 0;
+    this.#snapshots = new SnapshotKeeper(deps, {
+      submittedIndex: () => this.#submittedIndex,
+      isHalted: () => this.#waitsFor !== null,
+      restore: (index, parts) => this.#restore(index, parts),
+    });
+  }
+
+  /** A description of the call in which the state machine is stuck, or null. The actor sets it. */
+  get stuck(): string | null {
+    return this.#stuck;
+  }
+
+  set stuck(call: string | null) {
+    this.#stuck = call;
+    this.#wakeReaders();
   }
 
   get appliedIndex(): LogIndex {
@@ -104,9 +125,25 @@ export class Applier {
     return stuck === null ? null : this.#retryOr({ type: 'mailboxFull', stuck });
   }
 
-  /** The number of entries that were submitted to the state machine but are not applied yet. */
+  /** The number of committed entries that are not applied yet. */
   get behind(): number {
-    return this.#submittedIndex - this.#appliedIndex;
+    return Math.max(0, this.#commitIndex - this.#appliedIndex);
+  }
+
+  /** Returns how long the oldest committed entry has been waiting for the state machine. */
+  lagMs({ runningMs }: Time): number {
+    return this.#lag.waitedMs(runningMs);
+  }
+
+  /** Tells the core how far the state machine is behind. The actor calls this before each turn. */
+  reportLag(state: RaftState, time: Time): void {
+    if (this.#deps.outcomes === null) return;
+    // The end of the stored log may not have been committed, and a leader may have truncated it.
+    if (this.#replayIndex > 0) this.#replayIndex = Math.min(this.#replayIndex, lastIndexOf(state.log));
+    const toReplay = this.#replayIndex - this.#appliedIndex;
+    if (toReplay > 0) return recordApplyLag(state, Math.max(toReplay, this.behind), Infinity);
+    this.#replayIndex = 0;
+    recordApplyLag(state, this.behind, this.lagMs(time));
   }
 
   /**
@@ -116,27 +153,20 @@ export class Applier {
     // A sole voter advances its commit index before its own write. If that write failed, the entries must not
     // be applied.
     if (!state.participating) return this.#failPending();
-    const { commitIndex, log } = state;
+    const { commitIndex } = state;
+    if (commitIndex > this.#commitIndex) {
+      this.#commitIndex = commitIndex;
+      if (commitIndex > this.#appliedIndex) this.#lag.committed(commitIndex, time.runningMs);
+    }
     if (this.#waitsFor !== null) {
       // A halted machine gets no entries, but the index must advance because snapshots from the leader are
       // compared with it.
       if (this.#submittedIndex < commitIndex) this.#submittedIndex = commitIndex;
       return;
     }
-    if (commitIndex > this.#submittedIndex) {
-      const entries = entriesFrom(log, this.#submittedIndex + 1, commitIndex - this.#submittedIndex);
-      this.#submittedIndex = commitIndex;
-      this.#run(this.#apply(entries));
-      this.#wakeReaders();
-    }
-    const { entries, bytes } = this.#sinceSnapshot;
-    // Snapshot a large state less often, so that snapshots do not dominate the work.
-    const dueBytes = Math.min(4 * snapshotBytes, Math.max(snapshotBytes, state.snapshot?.bytes ?? 0));
-    const isDue = entries >= this.#deps.snapshotAfter || bytes >= dueBytes;
-    const isFull = bytes + entries * entryBytes >= maxKeptBytes;
-    if (this.#saving === null && (isFull || (isDue && mayTakeSnapshot(state, time)))) {
-      this.#save(this.#takeSnapshot(baseAt(log, this.#submittedIndex)));
-    }
+    this.#log = state.log;
+    this.#submit();
+    this.#snapshots.takeIfDue(state, time);
   }
 
   /** Replies to a committed proposal as soon as the state machine has applied it. */
@@ -172,44 +202,61 @@ export class Applier {
       return;
     }
     const readIndex = this.#submittedIndex;
-    const answered = this.#deps.machine.query(json);
-    this.#run(
-      answered.then((reaction) =>
-        // The halt or the stuck call is already recorded, so the repeated call refuses the query.
-        isHalt(reaction)
-          ? this.query(requestId, json, index)
-          : this.#deps.answer(requestId, { type: 'answered', index: readIndex, reaction }),
-      ),
-    );
+    const reply = (reaction: QueryResult): void => {
+      if (reaction === deferred)
+        this.#deps.answer(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
+      // The halt or the stuck call is already recorded, so the repeated call refuses the query.
+      else if (isHalt(reaction)) this.query(requestId, json, index);
+      else this.#deps.answer(requestId, { type: 'answered', index: readIndex, reaction });
+    };
+    this.#run(this.#deps.machine.query(json).then(reply));
   }
 
-  /**
-   * Reads a part of the snapshot from the store and sends it. Sends nothing if the snapshot has been replaced
-   * in the meantime.
-   */
-  sendPart({ message }: SendPartEffect): void {
-    const { store, send } = this.#deps;
-    const reading = store.readSnapshot(message.snapshot, message.offset, snapshotPartBytes);
-    this.#run(reading.then((data) => (data === null ? undefined : send({ ...message, data }))));
+  sendPart(effect: SendPartEffect): void {
+    this.#snapshots.sendPart(effect);
   }
 
-  keepPart({ snapshot, offset, data }: KeepPartEffect): void {
-    if (offset === 0) this.#received = [];
-    this.#received.push(data);
-    if (offset + data.length < snapshot.bytes) return;
-    const parts = this.#received;
-    this.#received = [];
-    this.#save((this.#saving ?? Promise.resolve()).then(() => this.#install(snapshot, parts)));
+  keepPart(effect: KeepPartEffect): void {
+    this.#snapshots.keepPart(effect);
+  }
+
+  /** Submits nothing more. Entries that were submitted are still applied. */
+  close(): void {
+    this.#log = null;
+    this.#cancelSubmit?.();
+    this.#snapshots.close();
   }
 
   #retryOr(refusal: Reply): Reply {
     return this.#deps.hasSuccessor() ? { type: 'leaderUnconfirmed' } : refusal;
   }
 
+  /** Submits committed entries as far as there is room. */
+  #submit(): void {
+    const from = this.#submittedIndex;
+    while (
+      this.#log !== null &&
+      this.#waitsFor === null &&
+      this.#submittedIndex < this.#commitIndex &&
+      this.#submittedIndex - this.#appliedIndex < maxSubmitted.entries &&
+      this.#submittedBytes < maxSubmitted.bytes
+    ) {
+      const count = Math.min(maxBatchEntries, this.#commitIndex - this.#submittedIndex);
+      const entries = firstBatchOf(entriesFrom(this.#log, this.#submittedIndex + 1, count));
+      invariant(entries.length > 0, 'the log has every committed entry that was not submitted');
+      this.#submittedIndex = asLogIndex(this.#submittedIndex + entries.length);
+      this.#run(this.#apply(entries));
+    }
+    if (this.#submittedIndex > from) this.#wakeReaders();
+  }
+
   async #apply(entries: readonly Entry[]): Promise<void> {
-    this.#sinceSnapshot.entries += entries.length;
-    for (const entry of entries) this.#sinceSnapshot.bytes += bytesOf(entry);
+    let bytes = 0;
+    for (const entry of entries) bytes += bytesOf(entry);
+    this.#snapshots.count(entries.length, bytes);
+    this.#submittedBytes += bytes;
     const reactions = await this.#deps.machine.apply(entries);
+    this.#submittedBytes -= bytes;
     for (const [at, { index }] of entries.entries()) {
       const reaction = reactions[at] ?? null;
       if (isHalt(reaction)) return this.halt(reaction, 'command', index);
@@ -224,41 +271,26 @@ export class Applier {
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is
     // expensive to collect.
     if (this.#proposals.size === 0) this.#proposals = new Map();
+    this.#lag.applied(this.#appliedIndex);
+    this.#submitLater();
   }
 
-  /**
-   * Takes a snapshot and saves it.
-   *
-   * @param base The log state at the last submitted entry. The machine takes the snapshot right after it
-   * applies that entry.
-   */
-  async #takeSnapshot(base: Omit<Snapshot, 'bytes'>): Promise<void> {
-    this.#sinceSnapshot = { entries: 0, bytes: 0 };
-    const { machine, store, saved } = this.#deps;
-    const parts = await machine.snapshot();
-    // The machine halted before reaching `base`, so the log must keep the unapplied entries.
-    if (this.#waitsFor !== null) return;
-    // The log still has every entry, so the node can continue and try again when the next snapshot is due.
-    if ('failed' in parts) return this.#deps.snapshotFailed(base.position.index, parts.failed);
-    const snapshot = { ...base, bytes: parts.reduce((sum, { length }) => sum + length, 0) };
-    await store.saveSnapshot(snapshot, parts);
-    saved('snapshotTaken', snapshot);
+  /** Continues in the next event loop iteration, because without a thread the whole log would run as microtasks. */
+  #submitLater(): void {
+    if (this.#submittedIndex >= this.#commitIndex) return;
+    this.#cancelSubmit ??= this.#deps.loop.soon(() => {
+      this.#cancelSubmit = null;
+      this.#submit();
+    });
   }
 
-  async #install(snapshot: Snapshot, parts: readonly Uint8Array[]): Promise<void> {
-    const { machine, store, saved } = this.#deps;
-    const { index } = snapshot.position;
-    // Another leader may have sent these entries in the meantime.
-    if (index <= this.#submittedIndex) return;
-    await store.saveSnapshot(snapshot, parts);
-    if (index <= this.#submittedIndex) return saved('snapshotTaken', snapshot);
+  async #restore(index: LogIndex, parts: readonly Uint8Array[]): Promise<void> {
     this.#submittedIndex = index;
-    this.#sinceSnapshot = { entries: 0, bytes: 0 };
-    const halt = await machine.restore(parts);
+    const halt = await this.#deps.machine.restore(parts);
     if (isHalt(halt)) this.halt(halt, 'snapshot', index);
     else this.#appliedIndex = index;
+    this.#lag.applied(this.#appliedIndex);
     this.#wakeReaders();
-    saved('snapshotInstalled', snapshot);
   }
 
   #wakeReaders(): void {
@@ -272,20 +304,13 @@ export class Applier {
    */
   #failPending(): void {
     this.#participating = false;
+    this.#log = null;
     this.#wakeReaders();
     for (const [index, { requestId }] of this.#proposals) {
       if (index <= this.#submittedIndex) continue;
       this.#proposals.delete(index);
       this.#deps.answer(requestId, { type: 'outcomeUnknown' });
     }
-  }
-
-  #save(work: Promise<void>): void {
-    const saving = work.finally(() => {
-      if (this.#saving === saving) this.#saving = null;
-    });
-    this.#saving = saving;
-    this.#run(saving);
   }
 
   #run(work: Promise<void>): void {

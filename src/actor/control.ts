@@ -4,16 +4,20 @@
  */
 import { payloadAt, type Flat } from '../base/flat-entries.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
+import { isLarge, type LargeResult, type MachineResult } from '../machine/state-machine.js';
 import { asLogIndex, type LogIndex } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import type { ProposalRequest } from '../raft/inputs.js';
 import { bytesOf, maxBatchBytes } from '../raft/log.js';
 import type { EventLoop } from './event-loop.js';
+import { bufferOf, HeldResults } from './held-results.js';
 import type { Mail } from './mail.js';
 import { Outbox } from './outbox.js';
 import {
   proposalWidth,
   queryWidth,
+  sliceWidth,
+  type HeldResult,
   type NodeControl,
   type NodeInit,
   type Reply,
@@ -47,13 +51,17 @@ export class Control {
   #lastCall = 0;
   /** Queries that wait for the core to determine their read index, by request id. */
   readonly #queries = new Map<number, string>();
+  readonly #held: HeldResults;
+  /** The pending requests of clients that cannot fetch slices. */
+  readonly #wantWhole = new Set<number>();
 
   constructor(
-    loop: Pick<EventLoop, 'soon'>,
+    loop: Pick<EventLoop, 'soon' | 'after'>,
     { controlPort, requestPort }: Pick<NodeInit, 'controlPort' | 'requestPort'>,
     controlled: Controlled,
   ) {
     this.#controlled = controlled;
+    this.#held = new HeldResults(loop);
     this.#replies = new Outbox(loop, (answers) => requestPort.postMessage(answers));
     requestPort.on('message', (requests: Requests) => this.#take(requests));
     const control: NodeControl = {
@@ -72,13 +80,14 @@ export class Control {
       this.#queries.delete(requestId);
       if (reply.type === 'readable') return this.#controlled.query(requestId, query, reply.index);
     }
+    const isWhole = this.#wantWhole.size > 0 && this.#wantWhole.delete(requestId);
     if (requestId < 0) {
       this.#calls.get(requestId)?.(reply);
       this.#calls.delete(requestId);
     } else if (reply.type === 'committed') {
-      this.#replies.rows.push(requestId, reply.index, reply.term, reply.reaction);
+      this.#replies.rows.push(requestId, reply.index, reply.term, this.#resultOf(reply.reaction, isWhole));
     } else if (reply.type === 'answered') {
-      this.#replies.rows.push(requestId, reply.index, 0, reply.reaction);
+      this.#replies.rows.push(requestId, reply.index, 0, this.#resultOf(reply.reaction, isWhole));
     } else if (reply.type === 'readable') {
       this.#replies.rows.push(requestId, reply.index, 0, null);
     } else {
@@ -91,10 +100,20 @@ export class Control {
    * exited.
    */
   close(): void {
+    this.#held.close();
     this.#replies.flush();
   }
 
-  #take({ type, rows }: Requests): void {
+  #resultOf(result: MachineResult | LargeResult, isWhole: boolean): MachineResult | HeldResult {
+    if (!isLarge(result)) return result;
+    return isWhole ? bufferOf(result.bytes).toString() : this.#held.hold(result.bytes);
+  }
+
+  #take({ type, rows, fetchesSlices }: Requests): void {
+    if (fetchesSlices !== true && (type === 'propose' || type === 'query')) {
+      const width = type === 'query' ? queryWidth : proposalWidth;
+      for (let at = 0; at < rows.length; at += width) this.#wantWhole.add(idAt(rows, at));
+    }
     switch (type) {
       case 'propose':
         this.#propose(rows);
@@ -104,6 +123,12 @@ export class Control {
         return;
       case 'query':
         this.#query(rows);
+        return;
+      case 'slice':
+        for (let at = 0; at < rows.length; at += sliceWidth) {
+          const slice = this.#held.slice(rows[at + 1] as number, rows[at + 2] as number);
+          this.#replies.rows.push(idAt(rows, at), 0, 0, slice);
+        }
         return;
       default:
         unreachable(type);

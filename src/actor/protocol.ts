@@ -10,7 +10,7 @@ import type { Input, Service, TimerName } from '../raft/inputs.js';
 import type { ConfigurationInForce, Entry } from '../raft/log.js';
 import type { CoreOptions } from '../raft/options.js';
 import type { Difference } from '../machine/outcomes.js';
-import type { MachineResult } from '../machine/state-machine.js';
+import type { LargeResult, MachineResult } from '../machine/state-machine.js';
 import type { StartMarks } from '../storage/store.js';
 import type { Burden, WriteDelay } from './burden.js';
 import type { Cause } from './cause.js';
@@ -207,8 +207,8 @@ export type ActorEvent =
   /** The call that `machineStuck` reported has returned, and the node serves clients again. */
   | { readonly type: 'machineResumed' }
   /**
-   * The state machine's `snapshot` threw, or returned something other than JSON data or bytes. The node keeps
-   * its log, which grows until a later snapshot succeeds.
+   * The state machine's `snapshot` threw or returned something other than JSON data or bytes, or the store could not
+   * save a snapshot. The node keeps its log, which grows until a later snapshot succeeds.
    */
   | {
       readonly type: 'snapshotFailed';
@@ -216,6 +216,30 @@ export type ActorEvent =
       readonly index: LogIndex;
       /** The message of the error. */
       readonly reason: string;
+    }
+  /**
+   * The node's stored snapshot is damaged, and the node replaces it from its state machine. Or the leader's snapshot
+   * arrived damaged, and the node asks for it again.
+   */
+  | {
+      readonly type: 'snapshotDamaged';
+      /** The index of the last entry that the snapshot covers. */
+      readonly index: LogIndex;
+      /** What is wrong with the snapshot. */
+      readonly reason: string;
+    }
+  /**
+   * The node's log ended with an incomplete or damaged record, which the start dropped. After a crash or power loss,
+   * that is a write which was never acknowledged.
+   */
+  | {
+      readonly type: 'tailDropped';
+      /** The path of the log's last segment. */
+      readonly file: string;
+      /** The offset in that file at which the log now ends. */
+      readonly offset: number;
+      /** The number of bytes that were dropped. */
+      readonly bytes: number;
     }
   /**
    * A command had a different result on `peer` than on this node, so their states may have diverged. Replace
@@ -294,6 +318,16 @@ export interface NodeStatus {
   readonly commitIndex: LogIndex;
   /** The index of the last entry that the state machine has applied. */
   readonly appliedIndex: LogIndex;
+  /**
+   * How long the oldest committed entry has been waiting for the state machine, in ms, or 0 if none is waiting. Absent
+   * if the node runs an earlier release.
+   */
+  readonly applyLagMs?: number;
+  /**
+   * Whether the state machine is far behind, so that the node ranks last as a successor: it still replays the stored
+   * log, or `applyLagMs` exceeds the election timeout. Absent if the node runs an earlier release.
+   */
+  readonly isBehind?: boolean;
   /** If the state machine has halted or is stuck, a description of what the node waits for. Absent otherwise. */
   readonly waitsFor?: string;
   /** The latest `outcomesDiffer` finding for each peer in this incarnation. Absent if there is none. */
@@ -404,9 +438,10 @@ export interface LateHeartbeat {
  */
 export type Reply =
   | Exclude<Outcome, { type: 'committed' }>
-  | (Extract<Outcome, { type: 'committed' }> & { readonly reaction: MachineResult })
+  | (Extract<Outcome, { type: 'committed' }> & { readonly reaction: MachineResult | LargeResult })
   /** The result of a query, computed after the state machine had applied the log up to `index`. */
-  | { readonly type: 'answered'; readonly index: LogIndex; readonly reaction: MachineResult }
+  | { readonly type: 'answered'; readonly index: LogIndex; readonly reaction: MachineResult | LargeResult }
+  | Deferred
   | Dropped
   | Stuck
   | Halted;
@@ -427,6 +462,24 @@ export interface Stuck {
   readonly stuck: string;
 }
 
+/**
+ * The query was not run, because large answers are ahead of it. The client sends it again once it has received those.
+ * The type is one that clients of earlier releases retry too.
+ */
+export interface Deferred {
+  readonly type: 'leaderUnconfirmed';
+  readonly isDeferred: true;
+}
+
+/** Stands for a large result that the node holds. The client fetches it in slices of {@link sliceBytes}. */
+export interface HeldResult {
+  readonly handle: number;
+  /** The size of the result in UTF-8. */
+  readonly size: number;
+}
+
+export const sliceBytes: number = 256 * 1024;
+
 /** The request was dropped because the node is overloaded. */
 interface Dropped {
   readonly type: 'mailboxFull';
@@ -434,28 +487,33 @@ interface Dropped {
 
 /**
  * A batch of client requests to a node. Requests are batched because there can be thousands a second. Each
- * has an id, which its reply repeats.
+ * has an id, which its reply repeats. A client of an earlier release omits `fetchesSlices`, and gets whole results.
  */
-export type Requests =
+export type Requests = { readonly fetchesSlices?: boolean } &
   /** Rows of {@link proposalWidth} values: the request id, then the proposal as `pushPayload` encodes it. */
-  | { readonly type: 'propose'; readonly rows: Flat }
-  /**
-   * Request ids only. Each asks for the read index: the log index that must be applied for a linearizable
-   * read.
-   */
-  | { readonly type: 'readIndex'; readonly rows: Flat }
-  /**
-   * Rows of {@link queryWidth} values: the request id, the query as JSON, and the log index that must be
-   * applied first. A null index stands for the read index.
-   */
-  | { readonly type: 'query'; readonly rows: Flat };
+  (
+    | { readonly type: 'propose'; readonly rows: Flat }
+    /**
+     * Request ids only. Each asks for the read index: the log index that must be applied for a linearizable
+     * read.
+     */
+    | { readonly type: 'readIndex'; readonly rows: Flat }
+    /**
+     * Rows of {@link queryWidth} values: the request id, the query as JSON, and the log index that must be
+     * applied first. A null index stands for the read index.
+     */
+    | { readonly type: 'query'; readonly rows: Flat }
+    /** Rows of {@link sliceWidth} values: the request id, the handle of a {@link HeldResult}, and a slice's number. */
+    | { readonly type: 'slice'; readonly rows: Flat }
+  );
 
 export const proposalWidth = 5;
 export const queryWidth = 3;
+export const sliceWidth = 3;
 
 /**
- * Rows of {@link answerWidth} values: a request id, an index, a term and the state machine's result. In a
- * refusal, a {@link Reply} takes the place of the index.
+ * Rows of {@link answerWidth} values: a request id, an index, a term and the state machine's result or a
+ * {@link HeldResult}. In a refusal, a {@link Reply} takes the place of the index.
  */
 export type Answers = Flat;
 

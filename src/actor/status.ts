@@ -11,7 +11,8 @@ import { mayTakeOver } from '../raft/succession.js';
 import type { Time } from '../raft/time.js';
 import type { NodeStatus } from './protocol.js';
 
-type OfActor = 'appliedIndex' | 'waitsFor' | 'differences' | 'mailbox' | 'lostMs' | 'strain';
+type OfActor =
+  'appliedIndex' | 'applyLagMs' | 'isBehind' | 'waitsFor' | 'differences' | 'mailbox' | 'lostMs' | 'strain';
 
 /**
  * The part of the status that is captured after each turn, so that the status never shows state that is still

@@ -6,10 +6,14 @@ import { ElectorateError } from '../base/errors.js';
 import { flattenEntries, type Flat } from '../base/flat-entries.js';
 import type { Entry } from '../raft/log.js';
 import { CallWatch, CurrentCall } from './call-watch.js';
+import { lengthOf } from './large-result.js';
 import { MachineWorker } from './machine-worker.js';
 import {
+  deferred,
   isHalt,
   type Halt,
+  type LargeResult,
+  type QueryResult,
   type Machine,
   type MachineResult,
   type NoSnapshot,
@@ -22,7 +26,8 @@ import {
  */
 export type ToMachine =
   | { readonly type: 'apply'; readonly entries: Flat }
-  | { readonly type: 'query'; readonly queries: readonly string[] }
+  /** `receivedLength` is the length of all answers that the node had received from this thread when it sent these. */
+  | { readonly type: 'query'; readonly queries: readonly string[]; receivedLength: number }
   | { readonly type: 'snapshot' }
   | { readonly type: 'restore'; readonly parts: readonly Uint8Array[] };
 
@@ -34,7 +39,7 @@ interface Waiting<T> {
   reject(error: Error): void;
 }
 
-type Query = Waiting<MachineResult | Halt> & { readonly json: string };
+type Query = Waiting<QueryResult> & { readonly json: string };
 
 interface Request extends Waiting<unknown> {
   readonly message: ToMachine;
@@ -57,6 +62,7 @@ export class MachineThread implements Machine {
   /** The queries of the current event loop turn, which are sent as one batch. */
   #queries: Query[] = [];
   #instance: 'new' | 'used' | 'halted' | 'ending' = 'new';
+  #receivedLength = 0;
   #isClosed = false;
   #ended: Error | null = null;
 
@@ -67,12 +73,12 @@ export class MachineThread implements Machine {
     this.#worker = this.#start();
   }
 
-  apply(entries: readonly Entry[]): Promise<readonly (MachineResult | Halt)[]> {
+  apply(entries: readonly Entry[]): Promise<readonly (MachineResult | LargeResult | Halt)[]> {
     const hasCommand = entries.some(({ payload }) => payload.type === 'command');
     return this.#call({ type: 'apply', entries: flattenEntries(entries) }, hasCommand);
   }
 
-  query(json: string): Promise<MachineResult | Halt> {
+  query(json: string): Promise<QueryResult> {
     if (this.#queries.length === 0) setImmediate(() => this.#flushQueries());
     return new Promise((resolve, reject) => this.#queries.push({ json, resolve, reject }));
   }
@@ -108,6 +114,7 @@ export class MachineThread implements Machine {
       onEnded: (error) => {
         if (this.#instance !== 'ending' || this.#isClosed) return this.#end(error);
         this.#instance = 'new';
+        this.#receivedLength = 0;
         this.#worker = this.#start();
         this.#send();
       },
@@ -127,11 +134,13 @@ export class MachineThread implements Machine {
     if (queries.length === 0) return;
     this.#queries = [];
     this.#enqueue({
-      message: { type: 'query', queries: queries.map(({ json }) => json) },
+      message: { type: 'query', queries: queries.map(({ json }) => json), receivedLength: 0 },
       usesInstance: true,
       queries,
-      resolve: (results: readonly (MachineResult | Halt)[]) => {
-        for (const [at, { resolve }] of queries.entries()) resolve(results[at] ?? null);
+      resolve: (results: readonly QueryResult[]) => {
+        for (const result of results) this.#receivedLength += lengthOf(result);
+        for (const [at, { resolve }] of queries.entries())
+          resolve(at < results.length ? (results[at] ?? null) : deferred);
       },
       reject: (error) => {
         for (const { reject } of queries) reject(error);
@@ -153,6 +162,7 @@ export class MachineThread implements Machine {
       if (usesInstance && this.#instance === 'new') this.#instance = 'used';
       this.#unsent.shift();
       this.#sent.push(next);
+      if (message.type === 'query') message.receivedLength = this.#receivedLength;
       // Transfer a snapshot instead of copying it, because copying 40 MB blocks the node for 40 ms.
       this.#worker.port.postMessage(message, message.type === 'restore' ? memoryOf(message.parts) : []);
     }

@@ -7,7 +7,7 @@
 import type { NodeId } from '../raft/brands.js';
 import type { Comparison, Message } from '../raft/messages.js';
 import { isExtended } from './results.js';
-import type { MachineResult } from './state-machine.js';
+import { isLarge, type LargeResult, type MachineResult } from './state-machine.js';
 
 /**
  * A detected divergence: at least one command from `firstIndex` to `lastIndex` had a different result on
@@ -64,11 +64,11 @@ export class Outcomes {
    * Records the result of an applied entry. Call this in log order. After a gap, such as a snapshot, the
    * known range restarts.
    */
-  note(index: number, result: MachineResult): void {
+  note(index: number, result: MachineResult | LargeResult): void {
     this.#firstIndex =
       index === this.#lastIndex + 1 ? Math.max(this.#firstIndex, index - keptEntries + 2) : index;
     this.#lastIndex = index;
-    const extended = isExtended(result);
+    const extended = isExtended(isLarge(result) ? result.sample : result);
     add(this.#sums, index, hashOf(index, extended ? { error: '' } : result));
     add(this.#extendedSums, index, extended ? hashOf(index, result) : 0);
   }
@@ -142,14 +142,29 @@ function isHeartbeatOrReply(message: Message): boolean {
  * Hashes one result. This function is part of the wire protocol: versions that hash differently would report
  * false divergence.
  */
-function hashOf(index: number, result: MachineResult): number {
+function hashOf(index: number, result: MachineResult | LargeResult): number {
   if (result === null) return 0;
+  if (isLarge(result)) return hashText(index, result.length, result.sample, 1);
   // Ignore the text of an error, which can change between versions of the state machine or of Node.js.
   const text = typeof result === 'string' ? result : 'error' in result ? 'error' : 'expired';
-  const stride = Math.ceil(text.length / hashedCharacters);
-  let hash = mix(mix(1, index), text.length);
+  return hashText(index, text.length, text, strideOf(text));
+}
+
+function hashText(index: number, length: number, text: string, stride: number): number {
+  let hash = mix(mix(1, index), length);
   for (let at = 0; at < text.length; at += stride) hash = mix(hash, text.charCodeAt(at));
   return mix(hash, 0);
+}
+
+/** Returns the characters of a result that its hash covers. */
+export function sampleOf(text: string): string {
+  let sample = '';
+  for (let at = 0; at < text.length; at += strideOf(text)) sample += text.charAt(at);
+  return sample;
+}
+
+function strideOf(text: string): number {
+  return Math.ceil(text.length / hashedCharacters);
 }
 
 function mix(hash: number, value: number): number {

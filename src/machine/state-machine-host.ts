@@ -7,6 +7,7 @@ import type { JsonValue } from '../base/json-value.js';
 import { toJson } from '../options/json.js';
 import type { Entry } from '../raft/log.js';
 import type { CurrentCall } from './call-watch.js';
+import { lengthOf } from './large-result.js';
 import { describe, writeResult, writeThrown } from './results.js';
 import { Sessions } from './sessions.js';
 import type { Halt, MachineResult, NoSnapshot, StateMachine } from './state-machine.js';
@@ -47,12 +48,17 @@ export class StateMachineHost {
     return results;
   }
 
-  async query(queries: readonly string[]): Promise<(MachineResult | Halt)[]> {
+  /** Runs queries until their results have `maxLength` characters, and leaves the others out. */
+  async query(queries: readonly string[], maxLength: number = Infinity): Promise<(MachineResult | Halt)[]> {
     const results: (MachineResult | Halt)[] = [];
+    let length = 0;
     for (const json of queries) {
+      if (length >= maxLength) break;
       this.#currentCall?.set('query', results.length);
       const pending = this.#halt ?? this.#invoke(runQuery, json, writeThrown);
-      results.push(pending instanceof Promise ? await pending : pending);
+      const result = pending instanceof Promise ? await pending : pending;
+      results.push(result);
+      length += lengthOf(result);
     }
     return results;
   }
@@ -78,21 +84,20 @@ export class StateMachineHost {
     // might drop.
     if (this.#halt !== null) return this.#halt;
     this.#currentCall?.set('restore');
-    const snapshot = joined(parts);
-    if (this.#machine === null && snapshot[0] !== noKind)
+    const header = copyOf(parts, 0, headerBytes);
+    if (this.#machine === null && header[0] !== noKind)
       throw new Error(
         'The snapshot was taken with a state machine, but the `stateMachine` option is not set',
       );
-    if (this.#machine !== null && snapshot[0] === noKind)
+    if (this.#machine !== null && header[0] === noKind)
       throw new Error(
         'The snapshot was taken without a state machine, so the commands before it were discarded and cannot be applied',
       );
-    const sessionsEnd = headerBytes + new DataView(snapshot.buffer).getUint32(1);
-    // Pass a copy, because the state machine may read the whole underlying buffer.
-    const state = snapshot.slice(sessionsEnd);
-    this.#sessions = new Sessions(parse(snapshot.subarray(headerBytes, sessionsEnd)));
+    const sessionsEnd = headerBytes + new DataView(header.buffer).getUint32(1);
+    const state = copyOf(parts, sessionsEnd, Infinity);
+    this.#sessions = new Sessions(parse(copyOf(parts, headerBytes, sessionsEnd)));
     try {
-      await this.#machine?.restore(snapshot[0] === bytesKind ? state : parse(state));
+      await this.#machine?.restore(header[0] === bytesKind ? state : parse(state));
     } catch (error) {
       this.#halt = haltOf(error);
       if (this.#halt === null) throw error;
@@ -183,12 +188,15 @@ function parse(text: Uint8Array): JsonValue {
   return JSON.parse(new TextDecoder().decode(text)) as JsonValue;
 }
 
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+/** Copies a range of the concatenated parts into a buffer of its own, which a state machine may read as a whole. */
+function copyOf(parts: readonly Uint8Array[], from: number, to: number): Uint8Array {
+  const bytes = parts.reduce((sum, { length }) => sum + length, 0);
+  const copy = new Uint8Array(Math.min(to, bytes) - from);
   let at = 0;
   for (const part of parts) {
-    whole.set(part, at);
+    if (at < to && at + part.length > from)
+      copy.set(part.subarray(Math.max(0, from - at), to - at), Math.max(0, at - from));
     at += part.length;
   }
-  return whole;
+  return copy;
 }

@@ -75,6 +75,22 @@ export type MachineResult =
   /** The command's session has expired. The command was not applied now, but may have been earlier. */
   | { readonly expired: true };
 
+/** A serialized return value that travels as bytes, because it is too large to copy (`large-result.ts`). */
+export interface LargeResult {
+  /** The text in UTF-8. */
+  readonly bytes: Uint8Array;
+  /** The length of the text, and the characters of it that divergence checks compare. */
+  readonly length: number;
+  readonly sample: string;
+}
+
+export function isLarge(result: MachineResult | LargeResult): result is LargeResult {
+  return typeof result === 'object' && result !== null && 'bytes' in result;
+}
+
+/** Returned for a query that was not run, because the answers before it must reach their clients first. */
+export const deferred: unique symbol = Symbol('deferred');
+
 /** An error that the state machine threw. Earlier releases send only `error`. */
 export type Thrown = {
   /** The error's message. */
@@ -115,12 +131,14 @@ export function isHalt(answer: unknown): answer is Halt {
   return typeof answer === 'object' && answer !== null && 'unknown' in answer;
 }
 
+export type QueryResult = MachineResult | LargeResult | Halt | typeof deferred;
+
 /** A node's interface to its state machine. Calls run in order, concurrently with the Raft core. */
 export interface Machine {
   /** Applies entries and returns one result for each. */
-  apply(entries: readonly Entry[]): Promise<readonly (MachineResult | Halt)[]>;
+  apply(entries: readonly Entry[]): Promise<readonly (MachineResult | LargeResult | Halt)[]>;
   /** Runs a query. If the state machine gets stuck first, the query ends with a `Halt` as well. */
-  query(json: string): Promise<MachineResult | Halt>;
+  query(json: string): Promise<QueryResult>;
   /** Returns the whole state in parts, or no parts if the state machine has halted. */
   snapshot(): Promise<readonly Uint8Array[] | NoSnapshot>;
   restore(parts: readonly Uint8Array[]): Promise<Halt | void>;

@@ -95,7 +95,7 @@ export class FairQueue<Client> {
         add(sent, 1, bytes);
         add(this.#sent, 1, bytes);
       }
-      this.#send(client, { type, rows: rows.slice(from, account.at) });
+      this.#send(client, { ...batch, rows: rows.slice(from, account.at) });
       if (account.at < rows.length) return;
       batches.shift();
       account.at = 0;

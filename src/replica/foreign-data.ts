@@ -2,7 +2,14 @@
  * Validates port messages from other processes: requests for the local node, and responses and events from
  * remote nodes. The threads behind the ports trust their input.
  */
-import { answerWidth, proposalWidth, queryWidth, type Reply, type Requests } from '../actor/protocol.js';
+import {
+  answerWidth,
+  proposalWidth,
+  queryWidth,
+  sliceWidth,
+  type Reply,
+  type Requests,
+} from '../actor/protocol.js';
 import { isNodeEvent, leaderEvents } from '../cluster/leader-view.js';
 import { payloadAt } from '../base/flat-entries.js';
 import type { PortName } from '../network/frames.js';
@@ -19,6 +26,7 @@ export const requestWidths: Readonly<Record<Requests['type'], number>> = {
   propose: proposalWidth,
   readIndex: 1,
   query: queryWidth,
+  slice: sliceWidth,
 };
 
 /** The reply types that report a failed request. */
@@ -76,12 +84,13 @@ function areMembers(value: unknown): value is Members {
 }
 
 function isRequests({ type, rows }: Fields): boolean {
-  if (!Array.isArray(rows) || (type !== 'propose' && type !== 'readIndex' && type !== 'query')) return false;
-  const width = requestWidths[type];
+  if (!Array.isArray(rows) || typeof type !== 'string' || !Object.hasOwn(requestWidths, type)) return false;
+  const width = requestWidths[type as Requests['type']];
   if (rows.length % width !== 0) return false;
   for (let at = 0; at < rows.length; at += width) {
     if (!isCount(rows[at])) return false;
     if (type === 'propose' && !isProposal(payloadAt(rows, at + 1))) return false;
+    if (type === 'slice' && !(isCount(rows[at + 1]) && isCount(rows[at + 2]))) return false;
     // Remote queries go only to the leader, which determines the read index itself. So the request must not
     // carry one.
     if (type === 'query' && (typeof rows[at + 1] !== 'string' || rows[at + 2] !== null)) return false;
@@ -115,7 +124,8 @@ function areAnswers(rows: readonly unknown[]): boolean {
 function isReaction(value: unknown): boolean {
   if (value === null || typeof value === 'string') return true;
   if (!isRecord(value)) return false;
-  const { error, fields = '', stack = '', expired } = value;
+  const { error, fields = '', stack = '', expired, handle, size } = value;
+  if ('handle' in value) return isCount(handle) && isCount(size) && size > 0;
   return 'error' in value
     ? [error, fields, stack].every((text) => typeof text === 'string')
     : expired === true;

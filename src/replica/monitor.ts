@@ -216,6 +216,16 @@ function scrapeGauges(health: ReplicaHealth, { links, refused }: ProcessStatus):
   gauge('term', 'The current term', node?.term);
   gauge('commit_index', 'Index of the last log entry known to be committed', node?.commitIndex);
   gauge('applied_index', 'Index of the last log entry applied to the state machine', node?.appliedIndex);
+  gauge(
+    'apply_lag_seconds',
+    'Time for which the oldest committed entry has been waiting for the state machine',
+    (node?.applyLagMs ?? 0) / 1_000,
+  );
+  gauge(
+    'behind',
+    '1 while the state machine is far behind, so that the replica ranks last as a successor',
+    node?.isBehind,
+  );
   const voters = members.filter(({ votes }) => votes);
   gauge('voters', 'Number of voting members', voters.length);
   gauge(

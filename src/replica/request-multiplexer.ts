@@ -99,7 +99,7 @@ export class RequestMultiplexer {
     const renumbered = [...rows];
     for (let at = 0; at < rows.length; at += requestWidths[type])
       renumbered[at] = this.#number(client, rows[at], bytesAt(requests, at));
-    this.#requests.postMessage({ type, rows: renumbered } satisfies Requests);
+    this.#requests.postMessage({ ...requests, rows: renumbered } satisfies Requests);
   }
 
   #answer(answers: Answers): void {

@@ -1,15 +1,17 @@
 /** How a node applies entries to its state machine and takes snapshots. */
 import test from 'ava';
 import { Applier } from '../../src/actor/applier.js';
+import { nodeEventLoop } from '../../src/actor/clock.js';
 import { maxKeptBytes, snapshotBytes } from '../../src/base/limits.js';
 import type { Reply } from '../../src/actor/protocol.js';
+import { Outcomes } from '../../src/machine/outcomes.js';
 import type { Machine } from '../../src/machine/state-machine.js';
 import { baseAt, emptyBase, lastPositionOf, type Snapshot } from '../../src/raft/log.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import { at, commands, followerOf, leader, members, type Outcome, type TestNode } from '../raft/harness.js';
 
 /** An applier for the node, with a state machine and a store that complete everything immediately. */
-function applierOf({ state, time }: TestNode): {
+function applierOf({ state, time }: TestNode, maxDeferredBytes = 0): {
   readonly applier: Applier;
   readonly taken: Snapshot[];
   readonly answers: (readonly [requestId: number, type: Reply['type']])[];
@@ -19,8 +21,10 @@ function applierOf({ state, time }: TestNode): {
   const answers: [number, Reply['type']][] = [];
   const applier = new Applier({
     outcomes: null,
+    loop: nodeEventLoop,
+    maxDeferredBytes,
     halted: () => {},
-    snapshotFailed: () => {},
+    report: () => {},
     hasSuccessor: () => false,
     machine: {
       apply: async () => [],
@@ -194,7 +198,9 @@ test('a slow state machine applies every entry once and in order, whatever snaps
     const applier = new Applier({
       outcomes: null,
       halted: () => {},
-      snapshotFailed: () => {},
+      loop: nodeEventLoop,
+      maxDeferredBytes: 0,
+      report: () => {},
       hasSuccessor: () => false,
       machine: slow.machine,
       store: {
@@ -248,4 +254,54 @@ test('a slow state machine applies every entry once and in order, whatever snaps
       t.true(answer.type === 'answered' && Number(answer.reaction) >= answer.index);
   }
   t.is(kinds.size, 2);
+});
+
+test('regression: a long log reaches the state machine in bounded batches, and counts as lag until it is applied', async (t) => {
+  const entries = commands(Array.from({ length: 20_000 }, () => 1));
+  const { state, time } = followerOf('n2', { term: 1, entries });
+  const waiting: (() => void)[] = [];
+  let submitted = 0;
+  const applier = new Applier({
+    loop: nodeEventLoop,
+    outcomes: new Outcomes(),
+    machine: {
+      apply: (batch) => ((submitted += batch.length), later(waiting, () => [])),
+      query: async () => null,
+      snapshot: async () => ({ failed: 'not needed' }),
+      restore: async () => {},
+      close: async () => {},
+    },
+    store: {
+      initial: { hardState: state, base: null, entries, snapshot: null },
+      saveSnapshot: async () => {},
+      readSnapshot: async () => null,
+    },
+    snapshotAfter: 1e6,
+    maxDeferredBytes: 0,
+    hasSuccessor: () => false,
+    halted: () => {},
+    report: () => {},
+    answer: () => {},
+    send: () => {},
+    saved: () => {},
+    failed: (error) => t.fail(String(error)),
+  });
+  const unappliedAfter = (ms: number): number => {
+    applier.reportLag(state, { ...time, runningMs: time.runningMs + ms });
+    return state.unapplied;
+  };
+  t.is(unappliedAfter(0), 20_000);
+  state.commitIndex = at(1, 20_000).index;
+  applier.advance(state, time);
+  t.is(submitted, 8192);
+  while (applier.appliedIndex < 20_000) {
+    waiting.shift()?.();
+    await new Promise(setImmediate);
+  }
+  t.is(unappliedAfter(1e6), 0);
+  // After the replay, only an entry that has waited for an election timeout makes the node far behind.
+  state.log.entries.push(...commands([1], 20_001));
+  state.commitIndex = at(1, 20_001).index;
+  applier.advance(state, time);
+  t.deepEqual([unappliedAfter(state.timeoutMs), unappliedAfter(state.timeoutMs + 1)], [0, 1]);
 });

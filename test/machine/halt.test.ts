@@ -1,6 +1,7 @@
 /** A state machine that halts on an unknown command, and the calls that are pending when it does. */
 import test from 'ava';
 import { Applier } from '../../src/actor/applier.js';
+import { nodeEventLoop } from '../../src/actor/clock.js';
 import { StateMachineHost } from '../../src/machine/state-machine-host.js';
 import { MachineThread } from '../../src/machine/machine-thread.js';
 import ReplicatedMap from '../../src/machine/map.js';
@@ -53,7 +54,9 @@ test('a snapshot requested after the halting command is not saved, and every wai
     snapshotAfter: 1,
     outcomes: null,
     halted: (index) => t.is(index, asLogIndex(2)),
-    snapshotFailed: (_index, reason) => t.fail(reason),
+    loop: nodeEventLoop,
+    maxDeferredBytes: 0,
+    report: ({ reason }) => t.fail(reason),
     hasSuccessor: () => false,
     answer: (requestId, { type }) => void (answers[requestId] = type),
     send: () => {},

@@ -2,13 +2,16 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const actor: MutantsByFile = {
+  'actor/snapshot-keeper.ts': [
+    ['a slow peer takes all memory of its leader', 'logBytes >= maxKeptBytes || ', ''],
+    ['a large state is written down again and again', 'Math.max(snapshotBytes, stateBytes)', 'snapshotBytes'],
+    ['small writes pay for the whole state', 'Math.min(stateBytes / 2, maxDeferredBytes)', '0'],
+    ['a damaged snapshot from the leader is installed', '(snapshot.sum ?? sum) === sum', 'true'],
+    ['a damaged snapshot is never replaced', 'this.#needsRepair = true;', ''],
+    ['a snapshot that was not saved compacts the log', 'if (await this.#store(snapshot, parts)) saved', 'await this.#store(snapshot, parts);\n    saved'],
+  ],
   'actor/applier.ts': [
-    ['a slow peer takes all memory of its leader', 'isFull || (isDue', '(isDue'],
-    [
-      'a large state is written down again and again',
-      'Math.max(snapshotBytes, state.snapshot?.bytes ?? 0)',
-      'snapshotBytes',
-    ],
+    ['a replay does not count as lag', 'if (toReplay > 0)', 'if (false)'],
     [
       '§6.4: a node answers a read before it has caught up',
       'if (index > this.#submittedIndex) {',

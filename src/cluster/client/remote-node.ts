@@ -1,7 +1,7 @@
 /** The client side of one incarnation of a node: sends calls to it and receives its events. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Remote } from 'comlink';
-import type { Halted, NodeControl, NodeEvent, NodeStatus, Strain } from '../../actor/protocol.js';
+import type { Halted, HeldResult, NodeControl, NodeEvent, NodeStatus, Strain } from '../../actor/protocol.js';
 import { callsTo } from '../../actor/remote-calls.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { JsonValue } from '../../base/json-value.js';
@@ -15,7 +15,8 @@ import type { Entry, Proposal, Ticket } from '../../raft/log.js';
 import { drain } from '../drain.js';
 import type { KeepAlive } from './keep-alive.js';
 import { PendingCalls, type RaceOptions } from '../../base/pending-calls.js';
-import { Requests, type Answer } from './requests.js';
+import { isHeld, Requests, type Answer } from './requests.js';
+import { SliceFetcher } from './slice-fetcher.js';
 
 /** The position of a committed value in the log. */
 export interface Committed {
@@ -95,6 +96,7 @@ export class RemoteNode {
   readonly #ports: readonly MessagePort[];
   readonly #keepAlive: KeepAlive;
   readonly #requests: Requests;
+  readonly #slices: SliceFetcher;
   /** The counters that `peek` has taken from the node, which belong to the next `status`. */
   #strain: Strain | null = null;
   #peek: Promise<NodeStatus> | null = null;
@@ -125,6 +127,9 @@ export class RemoteNode {
     eventPort.on('message', (events: readonly NodeEvent[]) => listener.onEvents(events));
     this.#calls = callsTo<NodeControl>(controlPort);
     this.#requests = new Requests(requestPort, keepAlive);
+    this.#slices = new SliceFetcher((handle, number) =>
+      this.#pending.ended === null ? this.#requests.slice(handle, number) : Promise.resolve(null),
+    );
     // Deliver pending events along with each reply. A client may retry at once, and must know by then that
     // this node has transferred leadership.
     requestPort.on('message', () =>
@@ -169,10 +174,11 @@ export class RemoteNode {
    */
   async propose(proposal: Proposal, { signal }: CallOptions = {}): Promise<Applied<unknown>> {
     this.#check(signal);
-    const answer = await this.#requests.propose(proposal, signal);
+    let answer = await this.#requests.propose(proposal, signal);
+    if (answer.type === 'done' && isHeld(answer.reaction)) answer = await this.#fetch(answer, answer.reaction, signal);
     if (answer.type === 'done') {
       const { index, term, reaction } = answer;
-      const { value: result, lost } = resultOf(this.#id, 'commandFailed', reaction);
+      const { value: result, lost } = resultOf(this.#id, 'commandFailed', reaction as MachineResult);
       return lost === undefined ? { index, term, result } : { index, term, result, resultLost: lost };
     }
     const { ended } = this.#pending;
@@ -201,9 +207,14 @@ export class RemoteNode {
     index: LogIndex | null,
     { signal }: CallOptions = {},
   ): Promise<Answered<unknown>> {
-    this.#check(signal);
-    const answer = await this.#requests.query(json, index, signal);
-    const reaction = answer.type === 'done' ? answer.reaction : null;
+    let answer: Answer;
+    do {
+      const hasRoom = !this.#slices.isFull || (await this.#pending.race(this.#slices.room(), { signal }));
+      this.#check(signal);
+      answer = hasRoom ? await this.#requests.query(json, index, signal) : { type: 'outcomeUnknown' };
+    } while ('isDeferred' in answer);
+    if (answer.type === 'done' && isHeld(answer.reaction)) answer = await this.#fetch(answer, answer.reaction, signal);
+    const reaction = answer.type === 'done' ? (answer.reaction as MachineResult) : null;
     const { value, lost } = resultOf(this.#id, 'queryFailed', reaction);
     if (lost === undefined) return { index: this.#indexOf(answer), answer: value };
     const why = `The result of \`query\` cannot be serialized: ${lost}`;
@@ -244,6 +255,7 @@ export class RemoteNode {
    */
   depose(): void {
     this.#requests.abandon('forLeader');
+    this.#slices.abandon();
   }
 
   /** Rejects the pending proposals with `outcomeUnknown`, so that their sessions retry them elsewhere. */
@@ -255,6 +267,7 @@ export class RemoteNode {
   end(error: ElectorateError): void {
     this.#pending.end(error);
     this.#requests.abandon('all');
+    this.#slices.abandon();
   }
 
   /** Closes the ports, so that no more events arrive. */
@@ -266,6 +279,12 @@ export class RemoteNode {
   #check(signal: AbortSignal | undefined): void {
     if (this.#pending.ended !== null) throw this.#pending.ended;
     signal?.throwIfAborted();
+  }
+
+  /** Replaces a held result by its text. If the text is lost, the caller may repeat the request. */
+  async #fetch(answer: Extract<Answer, { type: 'done' }>, held: HeldResult, signal: AbortSignal | undefined): Promise<Answer> {
+    const text = await new PendingCalls().race(this.#slices.fetch(held, signal), { signal });
+    return text === null ? { type: 'outcomeUnknown' } : { ...answer, reaction: text };
   }
 
   #indexOf(answer: Answer): LogIndex {

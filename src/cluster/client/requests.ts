@@ -5,8 +5,11 @@
 import type { MessagePort } from 'node:worker_threads';
 import {
   answerWidth,
+  sliceBytes,
   type Answers,
+  type Deferred,
   type Halted,
+  type HeldResult,
   type Requests as Batch,
   type Stuck,
 } from '../../actor/protocol.js';
@@ -27,9 +30,15 @@ import { realImmediate } from '../../base/real-timers.js';
  * A node's reply: either the log index, the term (0 for a read) and the state machine's result, or a refusal.
  */
 export type Answer =
-  | { readonly type: 'done'; readonly index: LogIndex; readonly term: Term; readonly reaction: MachineResult }
+  | {
+      readonly type: 'done';
+      readonly index: LogIndex;
+      readonly term: Term;
+      readonly reaction: MachineResult | HeldResult;
+    }
   | Exclude<ProposalOutcome | ReadOutcome, { type: 'committed' | 'readable' }>
   | { readonly type: 'mailboxFull' }
+  | Deferred
   | Stuck
   | Halted;
 
@@ -41,6 +50,10 @@ interface Waiting {
   readonly kind: Kind;
   /** Null once the request is no longer pending. */
   settle: ((answer: Answer) => void) | null;
+}
+
+export function isHeld(result: MachineResult | HeldResult): result is HeldResult {
+  return typeof result === 'object' && result !== null && 'handle' in result;
 }
 
 export class Requests {
@@ -56,8 +69,15 @@ export class Requests {
     this.#port = port;
     this.#keepAlive = keepAlive;
     const outbox = (type: Batch['type']): Outbox =>
-      new Outbox(callerEventLoop, (rows) => port.postMessage({ type, rows } satisfies Batch));
-    this.#outboxes = { propose: outbox('propose'), readIndex: outbox('readIndex'), query: outbox('query') };
+      new Outbox(callerEventLoop, (rows) =>
+        port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch),
+      );
+    this.#outboxes = {
+      propose: outbox('propose'),
+      readIndex: outbox('readIndex'),
+      query: outbox('query'),
+      slice: outbox('slice'),
+    };
     port.on('message', (answers: Answers) => this.#settle(answers));
   }
 
@@ -93,6 +113,14 @@ export class Requests {
     const answer = this.#wait(json.length, index === null ? 'read' : 'query', signal);
     this.#outboxes.query.rows.push(this.#lastId, json, index);
     return answer;
+  }
+
+  /** Asks for a slice of a large result. Resolves with null if the node no longer has it, or has exited. */
+  async slice(handle: number, number: number): Promise<string | null> {
+    const waiting = this.#wait(0, 'query', undefined);
+    this.#outboxes.slice.rows.push(this.#lastId, handle, number);
+    const answer = await waiting;
+    return answer.type === 'done' && typeof answer.reaction === 'string' ? answer.reaction : null;
   }
 
   /** Settles pending requests with `outcomeUnknown`: all, those that only a leader can serve, or the proposals. */
@@ -149,9 +177,13 @@ export class Requests {
       const [index, term, reaction] = [
         answers[at + 1],
         answers[at + 2] as Term,
-        answers[at + 3] as MachineResult,
+        answers[at + 3] as MachineResult | HeldResult,
       ];
-      this.#take(answers[at] as number)?.(
+      const settle = this.#take(answers[at] as number);
+      // The call was cancelled. Asking for a slice past its end makes the node drop the result.
+      if (settle === null && isHeld(reaction))
+        this.#outboxes.slice.rows.push(0, reaction.handle, Math.floor(reaction.size / sliceBytes) + 1);
+      settle?.(
         typeof index === 'number'
           ? { type: 'done', index: index as LogIndex, term, reaction }
           : (index as Answer),

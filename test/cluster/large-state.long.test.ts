@@ -1,0 +1,141 @@
+/** Large answers, damaged snapshots and slow replays, on real threads, processes and replicas. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { Cluster } from '../../src/cluster/cluster.js';
+import type ReplicatedMap from '../../src/machine/map.js';
+import type LargeResults from '../children/large-results.js';
+import { Group } from '../replica/group.js';
+import { eventually, followersOf, quick, settle, temporaryFolder, Watch } from './support.js';
+
+const largeResults = new URL('../children/large-results.js', import.meta.url);
+const map = new URL('../../src/machine/map.js', import.meta.url);
+const patient = { ...quick, electionTimeoutMs: 2000 };
+
+type Client = Pick<Cluster<LargeResults>, 'read' | 'propose'>;
+
+/** Returns the lengths of many concurrent results, of a very large one, and of the number of queries that ran. */
+async function askForMuch(client: Client): Promise<unknown> {
+  const read = async (length: number): Promise<number> => String(await client.read(length)).length;
+  const write = async (length: number): Promise<number> => (await client.propose(length)).result.length;
+  const before = Number(await client.read('count'));
+  const lengths = await Promise.all([
+    ...Array.from({ length: 100 }, () => read(1_000_000)),
+    ...Array.from({ length: 20 }, () => write(1_000_000)),
+  ]);
+  return [new Set(lengths), await read(60_000_000), Number(await client.read('count')) - before];
+}
+
+/** Each query ran once. */
+const expected = [new Set([1_000_000]), 60_000_000, 102];
+
+for (const placement of ['threads', 'processes'] as const) {
+  test.serial(`regression: large answers arrive, and the leader stays, in ${placement}`, async (t) => {
+    await using cluster = await Cluster.start<LargeResults>({
+      ...patient,
+      placement,
+      stateMachine: largeResults,
+    });
+    const leader = await settle(cluster);
+    t.deepEqual(await askForMuch(cluster), expected);
+    t.deepEqual(await cluster.waitForLeader(), leader);
+  });
+}
+
+test.serial('regression: large answers reach the service of the leader and of a follower', async (t) => {
+  await using group = await Group.create();
+  const replicas = await group.startAll({ electionTimeoutMs: 2000, stateMachine: largeResults });
+  for (const replica of replicas) t.deepEqual(await askForMuch(replica as unknown as Client), expected);
+});
+
+test.serial(
+  'regression: a burst of large reads is run only as fast as the client takes the answers',
+  async (t) => {
+    await using cluster = await Cluster.start<LargeResults>({
+      ...patient,
+      nodes: 1,
+      stateMachine: largeResults,
+    });
+    await cluster.read(1);
+    const end = new AbortController();
+    const reads = Array.from({ length: 1000 }, () => cluster.read(1_000_000, { signal: end.signal }));
+    await Promise.any(reads);
+    end.abort();
+    await Promise.allSettled(reads);
+    t.true(Number(await cluster.read('count')) < 50);
+  },
+);
+
+const harms: Record<string, (path: string) => void> = {
+  changed: (path) =>
+    writeFileSync(path, readFileSync(path, 'latin1').replace('",1000]', '",9000]'), 'latin1'),
+  'cut short': (path) => writeFileSync(path, readFileSync(path).subarray(0, 20)),
+  missing: (path) => rmSync(path),
+};
+for (const [name, harm] of Object.entries(harms)) {
+  test.serial(
+    `regression: a leader's snapshot that is ${name} is replaced, and reaches no follower`,
+    async (t) => {
+      await using folder = await temporaryFolder();
+      const options = {
+        ...patient,
+        store: 'disk',
+        dataDir: folder.path,
+        stateMachine: map,
+        snapshotAfter: 20,
+      } as const;
+      await using cluster = await Cluster.start<ReplicatedMap>(options);
+      const watch = new Watch(cluster);
+      const { id: leader } = await settle(cluster);
+      const [follower] = await followersOf(cluster, leader);
+      await cluster.shutDown(follower);
+      // Stop at the snapshot's own index, so that its replacement has the same one.
+      for (let { index } = await cluster.propose({ set: 'balance', to: 1000 }); index < 20;)
+        ({ index } = await cluster.propose({ set: 'other', to: index }));
+      await watch.until('snapshotTaken', { node: leader });
+      harm(join(folder.path, leader, 'snapshot'));
+      await cluster.restart(follower);
+      t.deepEqual((await cluster.node(follower).read({ get: 'balance' })).answer, { balance: 1000 });
+      t.like(watch.all('snapshotDamaged'), [{ node: leader, index: 20 }]);
+      t.deepEqual(watch.all('exited', { planned: false }), []);
+      await cluster.restart(leader);
+      t.deepEqual((await cluster.node(leader).read({ get: 'balance' })).answer, { balance: 1000 });
+    },
+  );
+}
+
+test.serial('regression: a shutdown hands over to the follower that is not replaying its log', async (t) => {
+  await using folder = await temporaryFolder();
+  const [gate, path] = [join(folder.path, 'gate'), join(folder.path, 'gated.mjs')];
+  // Only an instance that starts while the file exists is slow, and it waits until the file is gone.
+  writeFileSync(
+    path,
+    `import { existsSync } from 'node:fs';
+    import { setTimeout } from 'node:timers/promises';
+    const isHeld = () => existsSync(${JSON.stringify(gate)});
+    const isSlow = isHeld();
+    export default class {
+      async apply() { while (isSlow && isHeld()) await setTimeout(5); }
+      snapshot() { return null; }
+      restore() {}
+    }`,
+  );
+  await using cluster = await Cluster.start({ ...patient, stateMachine: path });
+  const { id: leader } = await settle(cluster);
+  const [replaying, ready] = await followersOf(cluster, leader);
+  await cluster.propose(1);
+  await eventually(async () => (await cluster.node(replaying).status()).appliedIndex >= 3);
+  writeFileSync(gate, '');
+  await cluster.restart(replaying);
+  const heartbeats = async (): Promise<number> =>
+    (await cluster.node(leader).status()).peers.find(({ id }) => id === replaying)?.heartbeatsAnswered ?? 0;
+  const before = await heartbeats();
+  await eventually(async () => (await heartbeats()) > before + 2);
+  const status = await cluster.node(replaying).status();
+  t.true(status.isBehind);
+  t.true(Number(status.applyLagMs) > 0);
+  await cluster.shutDown(leader);
+  t.is((await cluster.waitForLeader()).id, ready);
+  rmSync(gate);
+  await eventually(async () => (await cluster.node(replaying).status()).isBehind === false);
+});
