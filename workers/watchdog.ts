@@ -3,5 +3,7 @@
  */
 import { guard } from '../src/contention/guard.js';
 
+// A service manager signals all processes at once, and this one must survive to clean up.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 await guard(process.stdin);
 process.exit();

@@ -607,7 +607,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   /**
    * Shuts a node down gracefully. A leader first tries to transfer leadership. The node is then disconnected,
    * finishes its current write and closes its store. Resolves when its thread has exited. The node stays down
-   * until {@link Cluster.restart}.
+   * until {@link Cluster.restart}. A write that {@link Cluster.stallDisk} blocks is lost.
    *
    * @param id The node to shut down.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
@@ -661,8 +661,8 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   }
 
   /**
-   * Cuts the links between one node and all others. The node keeps running. Undo it with {@link
-   * Cluster.heal}.
+   * Cuts the links between one node and all others, including nodes that are added later. The node keeps
+   * running. Undo it with {@link Cluster.heal}.
    *
    * @param id The node to isolate.
    * @throws {ElectorateError} `unknownNode`; `invalidOption` for an invalid `direction`.
@@ -701,7 +701,8 @@ export class Cluster<M = undefined> implements AsyncDisposable {
    * Partitions the network: cuts every link between different groups, and restores every cut link within a
    * group. Undo it with {@link Cluster.heal}.
    *
-   * @param groups Lists of node ids. The nodes that are not listed together form one more group.
+   * @param groups Lists of node ids. The nodes that are not listed together form one more group, which
+   * also gets the nodes that are added later.
    * @throws {ElectorateError} `unknownNode`; `invalidOption` if `groups` is not a list of lists or names a
    * node twice.
    * @example
@@ -889,7 +890,8 @@ export class Cluster<M = undefined> implements AsyncDisposable {
 
   /**
    * Starts a new incarnation of a node from its store. A node that is still running is stopped first.
-   * Resolves when the node has opened its store and is running.
+   * Resolves when the node has opened its store and is running. This ends a hang, but no network fault, disk
+   * fault or load.
    *
    * @param id The node to restart.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is already starting; `storeLost`,

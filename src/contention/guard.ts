@@ -1,34 +1,14 @@
 /**
- * The main code of the watchdog process. It reads from stdin which resources the command holds. If stdin ends
- * without `allIsWell`, as when the command is killed, it cleans them up.
+ * The main code of the watchdog process. It reads from stdin which resources its parent holds. If stdin ends
+ * without `allIsWell`, as when the parent is killed, it cleans them up.
  */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
+import { nothingHeld, type Held, type ToGuard } from '../cluster/watchdog.js';
 import { systemFolders } from './cgroup-folders.js';
 import { membersOf, removeGroup } from './temporary-cgroup.js';
-
-/** The resources to clean up. They are sent as one line of JSON. */
-export interface Held {
-  /** The ids of process groups. */
-  readonly groups: readonly number[];
-  readonly cgroups: readonly HeldCgroup[];
-  /** The temporary folders of those processes. */
-  readonly folders: readonly string[];
-}
-
-/** A cgroup that is to be emptied, then removed. */
-export interface HeldCgroup {
-  readonly folder: string;
-  /** The cgroup that receives any processes that cannot be killed. */
-  readonly home: string;
-}
-
-/** One line of input: the complete current list of resources, or `allIsWell` to exit without cleaning up. */
-export type ToGuard = Held | 'allIsWell';
-
-export const nothingHeld: Held = { groups: [], cgroups: [], folders: [] };
 
 /** The maximum time to wait for the processes to exit. */
 const cleanUpMs = 10_000;
@@ -58,7 +38,9 @@ function parse(line: string): ToGuard | null {
  * Kills the processes, including stopped ones, and waits for them to exit. Only then can their cgroups and
  * folders be removed.
  */
-async function cleanUp({ groups, cgroups, folders }: Held): Promise<void> {
+async function cleanUp({ processes, groups, cgroups, folders }: Held): Promise<void> {
+  // These are not awaited. If the thread that started them was terminated, they remain as zombies.
+  for (const id of processes) end(id);
   // In cgroup v1, a frozen process cannot be killed.
   for (const { folder } of cgroups) thaw(folder);
   for (let leftMs = cleanUpMs; leftMs > 0; leftMs -= retryMs) {
@@ -79,13 +61,11 @@ async function cleanUp({ groups, cgroups, folders }: Held): Promise<void> {
   );
 }
 
-/** Resumes and kills a process, or a process group if `id` is negative. Returns whether it existed. */
+/** Kills a process, even a stopped one, or a process group if `id` is negative. Returns whether it existed. */
 function end(id: number): boolean {
   try {
-    // Windows has neither process groups nor SIGCONT. The load processes exit with the group's leader.
-    if (process.platform === 'win32') return process.kill(Math.abs(id), 'SIGKILL');
-    process.kill(id, 'SIGCONT');
-    return process.kill(id, 'SIGKILL');
+    // Windows has no process groups. The load processes exit with the group's leader.
+    return process.kill(process.platform === 'win32' ? Math.abs(id) : id, 'SIGKILL');
   } catch {
     return false;
   }

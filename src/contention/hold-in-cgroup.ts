@@ -6,7 +6,7 @@ import { codeOf, systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { enableCpu, parentFor } from './cgroup-v2.js';
 import type { HeldProcess } from './load-generator.js';
 import { TemporaryCgroup, removeGroup } from './temporary-cgroup.js';
-import { Watchdog } from './watchdog.js';
+import { Watchdog } from '../cluster/watchdog.js';
 
 /** Access to the machine's cgroups. Tests substitute a fake. */
 export interface Place {

@@ -4,7 +4,7 @@ import type { NodeId } from '../raft/brands.js';
 import type { NodeChoice } from './level.js';
 import type { RunningLoad } from './running-load.js';
 import type { Pressure, Evidence } from './pressure.js';
-import type { Watchdog } from './watchdog.js';
+import type { Watchdog } from '../cluster/watchdog.js';
 
 /** The resource that a load takes away. `all` means that the whole process is paused. */
 export type Resource = 'processor' | 'disk' | 'all';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readContention } from '../../src/contention/contentions.js';
 import type { HeldProcess, ExternalLoad } from '../../src/contention/load-generator.js';
-import { Watchdog } from '../../src/contention/watchdog.js';
+import { Watchdog } from '../../src/cluster/watchdog.js';
 
 /** The child burns CPU, as do its two children, which notice its exit only while they run. */
 const burning = `

@@ -15,7 +15,7 @@ testRequiring('linux', '/proc').serial(
     import { burnInProcesses, burnInThreads } from '${at('burners')}';
     import { readContention } from '${at('contentions')}';
     import { PressureWatch } from '${at('watch-pressure')}';
-    import { Watchdog } from '${at('watchdog')}';
+    import { Watchdog } from '${at('../cluster/watchdog')}';
     const generators = [];
     for (const one of readContention('quota:50+stop:5/10').generators) {
       if ((await one.refusal()) === null) generators.push(one);

@@ -15,7 +15,7 @@ import { parentFor } from '../../src/contention/cgroup-v2.js';
 import { membersOf } from '../../src/contention/temporary-cgroup.js';
 import type { NeighbourLoad } from '../../src/contention/neighbour.js';
 import { holdInQuota } from '../../src/contention/quota.js';
-import { Watchdog } from '../../src/contention/watchdog.js';
+import { Watchdog } from '../../src/cluster/watchdog.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 import { testRequiring, type Need } from '../requirements.js';
 import { isThere, processStates, stateOf } from './process-state.js';

@@ -32,8 +32,10 @@ import { plainText } from '../../text/plain-text.js';
 import { hostProtocol, readToHost, writeHostFrame, type FromHost, type ToHost } from './host-frames.js';
 import { HostSecret, secretHeader } from './host-secret.js';
 import type { ToHosted } from './hosted-node.js';
-import { forkNode, isFromHosted } from './node-process.js';
+import { forkNode } from './fork-node.js';
+import { isFromHosted } from './node-process.js';
 import { makeProcessFolder } from '../data-dir/process-folder.js';
+import { Watchdog } from '../watchdog.js';
 
 /**
  * Starts a host.
@@ -48,11 +50,19 @@ export async function openHost(
   credentials: Credentials | null,
   log: (line: string) => void,
 ): Promise<AsyncDisposable & { readonly address: string }> {
-  const host = new Host(address, credentials, await makeProcessFolder('host'), log);
+  const watchdog = await Watchdog.start();
+  let host: Host | undefined;
+  const close = async (): Promise<void> => {
+    await host?.close();
+    await watchdog[Symbol.asyncDispose]();
+  };
   try {
-    return { address: await host.open(), [Symbol.asyncDispose]: () => host.close() };
+    const folder = await makeProcessFolder('host');
+    watchdog.holdFolder(folder);
+    host = new Host(address, credentials, { folder, watchdog }, log);
+    return { address: await host.open(), [Symbol.asyncDispose]: close };
   } catch (error) {
-    await host.close();
+    await close();
     throw error;
   }
 }
@@ -63,6 +73,7 @@ class Host {
   readonly #group: string | null;
   readonly #secret: HostSecret | null;
   readonly #folder: string;
+  readonly #watchdog: Watchdog;
   readonly #log: (line: string) => void;
   readonly #server: Server;
   readonly #webSockets: WebSocketServer;
@@ -73,13 +84,14 @@ class Host {
   constructor(
     address: Address,
     credentials: Credentials | null,
-    folder: string,
+    { folder, watchdog }: Pick<SessionContext, 'folder' | 'watchdog'>,
     log: (line: string) => void,
   ) {
     this.#address = address;
     this.#group = credentials === null ? null : checkCredentials(credentials, () => 'certificate').group;
     this.#secret = credentials === null ? new HostSecret() : null;
     this.#folder = folder;
+    this.#watchdog = watchdog;
     this.#log = log;
     this.#webSockets = new WebSocketServer({
       noServer: true,
@@ -159,6 +171,7 @@ class Host {
       listenHost: this.#address.host,
       hasTls: this.#group !== null,
       folder: join(this.#folder, `cluster-${this.#lastSession}`),
+      watchdog: this.#watchdog,
       hasCapacity: () => [...this.#sessions].reduce((sum, { nodes }) => sum + nodes, 0) < maxHostedNodes,
       onProtocolError: (why) =>
         this.#logRefusal(`The cluster at ${remoteAddress} violated the protocol: ${why}`),
@@ -201,6 +214,7 @@ interface SessionContext {
   readonly hasTls: boolean;
   /** The folder for the cluster's stores. It is created when the first node starts. */
   readonly folder: string;
+  readonly watchdog: Watchdog;
   hasCapacity(): boolean;
   onProtocolError(why: string): void;
 }
@@ -288,7 +302,7 @@ class ClusterSession {
       return this.#send({ type: 'ended', process, code: null, signal: null });
     }
     mkdirSync(folder, { recursive: true });
-    const child = forkNode();
+    const child = forkNode(this.#context.watchdog);
     this.#processes.set(process, child);
     this.#deliverers.set(
       child,

@@ -79,6 +79,8 @@ export function hostNode(): void {
     else hosted?.take(message);
   });
   process.once('disconnect', () => process.exit());
+  // The parent may have ended while this module was loading.
+  if (!process.connected) process.exit();
 }
 
 class HostedNode {

@@ -2,17 +2,15 @@
  * The supervisor's handle to one incarnation of a node that runs in its own process. It mirrors `NodeThread`,
  * with sockets instead of ports.
  */
-import { fork, type ChildProcess } from 'node:child_process';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
-import { ElectorateError, messageOf } from '../../base/errors.js';
+import { ElectorateError } from '../../base/errors.js';
 import { isRecord } from '../../base/guards.js';
-import { ownProcessEnvironment } from '../../base/launch.js';
-import { openTimeoutMs, stopGraceMs } from '../../base/limits.js';
-import { connectToRelay } from '../../machine/output.js';
+import { startTimeoutMs, stopGraceMs } from '../../base/limits.js';
 import type { PortName } from '../../network/frames.js';
 import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
 import { unreachable } from '../../raft/invariant.js';
+import { slowStart } from '../../text/exit-reasons.js';
 import type { FromHosted, ListenSettings, ToHosted, RemoteMethod } from './hosted-node.js';
 import type { Channels, NodeIncarnation, NodeSettings, NodeThreadListener } from '../node-thread.js';
 
@@ -44,56 +42,6 @@ export interface Hosting {
   /** The maximum error when comparing timestamps of two nodes, in ms. It is 0 if they share one clock. */
   readonly clockErrorMs: number;
   close(): Promise<void>;
-}
-
-const loopback: ListenSettings = { host: '127.0.0.1', name: '127.0.0.1', credentials: null };
-
-/** Runs nodes as local processes, for `placement: 'processes'`. */
-export function localHosting(): Hosting {
-  const output = connectToRelay();
-  const forkPrinting = (): ChildProcess =>
-    forkNode().on('message', (message) => {
-      if (isRecord(message) && message['type'] === 'printed') output?.postMessage(message);
-    });
-  return {
-    channels: new SocketChannels(),
-    prepare: async () => {},
-    createIncarnation: (settings, listener) => new NodeProcess(settings, listener, forkPrinting(), loopback),
-    clockErrorMs: 0,
-    close: async () => output?.close(),
-  };
-}
-
-/** Spawns a node process, which then waits for a `start` message. */
-export function forkNode(): ChildProcess {
-  const child = fork(new URL('../../../workers/node-process.js', import.meta.url), {
-    execArgv: [],
-    env: ownProcessEnvironment(),
-    serialization: 'advanced',
-    // Some loggers write to the file descriptors and not to `process.stdout`.
-    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-  });
-  if (child.pid !== undefined) return process.platform === 'win32' ? withoutStopSignals(child) : child;
-  // The spawn failed. Such a child never emits `exit`, and killing it would signal this process's whole
-  // group.
-  child.kill = () => false;
-  child.once('error', (error) => {
-    const reason = `its process could not be started: ${messageOf(error)}`;
-    child.emit('message', { type: 'exited', reason, refused: null } satisfies FromHosted);
-    child.emit('exit', null, null);
-  });
-  return child;
-}
-
-/** Windows cannot suspend a process, so the process blocks its node's thread instead. */
-function withoutStopSignals(child: ChildProcess): ChildProcess {
-  const kill = child.kill.bind(child);
-  child.kill = (signal) => {
-    if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') return kill(signal);
-    const verb = signal === 'SIGSTOP' ? 'hang' : 'resume';
-    return child.send({ type: 'call', verb, values: [] } satisfies ToHosted, () => {});
-  };
-  return child;
 }
 
 const hostedTypes: Readonly<Record<FromHosted['type'], true>> = {
@@ -157,7 +105,7 @@ export class NodeProcess implements NodeIncarnation {
     for (const port of ['control', 'requests'] as const)
       this.#ports[port].on('message', (data: unknown) => this.#post({ type: 'port', port, data }));
     this.exited = new Promise((resolve) => this.#child.once('exit', () => resolve()));
-    this.opened = this.#listen(listener);
+    this.opened = this.#listen(listener, startTimeoutMs(settings.stateMachineTimeoutMs));
     // Prevent an unhandled rejection if the start fails before the supervisor awaits it.
     this.opened.catch(() => undefined);
   }
@@ -166,16 +114,23 @@ export class NodeProcess implements NodeIncarnation {
   tellRoster: NodeIncarnation['tellRoster'] = (roster) => this.#call('tellRoster', roster);
   peerExited: NodeIncarnation['peerExited'] = (node, incarnation, term) =>
     this.#call('peerExited', node, incarnation, term);
-  stallDisk: NodeIncarnation['stallDisk'] = (untilMs) => this.#call('stallDisk', untilMs);
+  stallDisk: NodeIncarnation['stallDisk'] = (untilMs) =>
+    // Hosts get JSON, which would turn an endless stall into null.
+    this.#call('stallDisk', untilMs === Infinity ? Number.MAX_SAFE_INTEGER / 2 : untilMs);
   slowDisk: NodeIncarnation['slowDisk'] = (delay) => this.#call('slowDisk', delay);
   burden: NodeIncarnation['burden'] = (burden) => this.#call('burden', burden);
 
-  /** Freezes the whole process, or on Windows the node's thread. */
+  /**
+   * Freezes the whole process. The node's thread is blocked too, because Windows has no SIGSTOP, and a shell's
+   * `fg` sends SIGCONT to all processes of the script.
+   */
   hang(): void {
+    this.#call('hang');
     this.#child.kill('SIGSTOP');
   }
 
   resume(): void {
+    this.#call('resume');
     this.#child.kill('SIGCONT');
   }
 
@@ -206,14 +161,12 @@ export class NodeProcess implements NodeIncarnation {
     this.#post({ type: 'line', peer, to: end });
   }
 
-  #listen(listener: NodeThreadListener): NodeIncarnation['opened'] {
+  #listen(listener: NodeThreadListener, limitMs: number): NodeIncarnation['opened'] {
     return new Promise((resolve, reject) => {
       const openTimer = setTimeout(() => {
-        this.#refused = this.#startError(
-          `its store was not open, or its state machine not loaded and restored, after ${openTimeoutMs} ms`,
-        );
+        this.#refused = this.#startError(slowStart(limitMs));
         void this.terminate(this.#refused.message);
-      }, openTimeoutMs);
+      }, limitMs);
       this.#child.on('message', (message: FromHosted) => {
         if (!isFromHosted(message)) return;
         switch (message.type) {

@@ -29,6 +29,7 @@ import { checkNiceness, setThreadPriority } from '../priority.js';
 import type { FromSupervisor, SupervisorInit, SupervisorStatus } from '../protocol.js';
 import { Router } from './router.js';
 import { deriveSeed } from './seeds.js';
+import { StandingCuts } from './standing-cuts.js';
 import { StartRecords } from './start-records.js';
 import { StoreLocks } from './store-locks.js';
 
@@ -43,10 +44,11 @@ export async function runSupervisor(init: SupervisorInit): Promise<void> {
  * Returns the backend that runs nodes as processes, or null if they are threads. Backends are imported lazily
  * because they load the networking code.
  */
-async function hostingFor({ group, options }: SupervisorInit): Promise<Hosting | null> {
+async function hostingFor({ group, options, dataDir, isTemporary }: SupervisorInit): Promise<Hosting | null> {
   const { hosts, certificate, placement } = options;
   if (hosts !== null) return new (await import('../hosts/hosts.js')).Hosts({ group, hosts, certificate });
-  return placement === 'processes' ? (await import('../hosts/node-process.js')).localHosting() : null;
+  if (placement !== 'processes') return null;
+  return (await import('../hosts/local-hosting.js')).localHosting(isTemporary ? dataDir : null);
 }
 
 /** Opens no direct channel, so nodes send every message to the router. */
@@ -65,10 +67,11 @@ export class Supervisor {
    */
   readonly #stores = new Map<NodeId, StoreInit>();
   /**
-   * The last incarnation of each removed node. If the node is added again, numbering continues, so that peers
-   * do not mistake it for an exited incarnation.
+   * The supervisor of each removed node. If the node is added again, it keeps its injected faults, and its
+   * incarnations are numbered on, so that peers do not mistake it for an exited one.
    */
-  readonly #incarnationsOfRemoved = new Map<NodeId, number>();
+  readonly #removed = new Map<NodeId, NodeSupervisor>();
+  readonly #cuts = new StandingCuts();
   /** The recorded start marks, or null if the stores are in memory. */
   readonly #records: StartRecords | null;
   /** Null unless the nodes are threads with stores in a temporary folder. */
@@ -168,7 +171,8 @@ export class Supervisor {
 
   isolate(id: NodeId, direction: Direction): { readonly atMs: number } {
     const atMs = sharedNowMs();
-    for (const other of this.#others(id)) {
+    this.#cuts.isolate(id, direction);
+    for (const other of this.#linked(id)) {
       if (direction !== 'in') this.#router.setCut(id, other, true);
       if (direction !== 'out') this.#router.setCut(other, id, true);
     }
@@ -178,9 +182,9 @@ export class Supervisor {
   }
 
   partition(groups: readonly (readonly NodeId[])[]): void {
-    const groupOf = (id: NodeId): number => groups.findIndex((group) => group.includes(id));
-    for (const id of this.#nodes.keys()) {
-      for (const other of this.#others(id)) this.#router.setCut(id, other, groupOf(id) !== groupOf(other));
+    this.#cuts.partition(groups);
+    for (const id of this.#router.ids) {
+      for (const other of this.#linked(id)) this.#router.setCut(id, other, this.#cuts.isCut(id, other));
     }
     this.#emit({ type: 'partitioned', groups });
   }
@@ -200,7 +204,8 @@ export class Supervisor {
     // Emit the event first, so that its timestamp precedes its effects.
     this.#emit({ type: 'healed' });
     this.#router.heal();
-    for (const node of this.#nodes.values()) node.heal();
+    this.#cuts.heal();
+    for (const node of [...this.#nodes.values(), ...this.#removed.values()]) node.heal();
   }
 
   status(): SupervisorStatus {
@@ -225,6 +230,7 @@ export class Supervisor {
       // lost.
       await this.#records?.recordNodes([...this.#nodes.keys()], ids);
       for (const begin of begins) begin();
+      this.#reportCuts(ids);
     } catch (error) {
       await this.removeNodes(ids);
       throw error;
@@ -235,7 +241,7 @@ export class Supervisor {
   async removeNodes(ids: readonly NodeId[]): Promise<void> {
     await Promise.all(ids.map((id) => this.#node(id).retire()));
     for (const id of ids) {
-      this.#incarnationsOfRemoved.set(id, this.#node(id).status.incarnation);
+      this.#removed.set(id, this.#node(id));
       this.#nodes.delete(id);
     }
     this.#broadcastRoster();
@@ -273,9 +279,11 @@ export class Supervisor {
         ? { kind: 'memory', journal: createJournal() }
         : { kind: 'disk', path: storePathOf(dataDir, id), founded, isLockedElsewhere: this.#locks !== null });
     this.#stores.set(id, foundedOf(store));
-    this.#router.add(id);
+    this.#addLinks(id);
+    const removed = this.#removed.get(id);
+    this.#removed.delete(id);
     const node = new NodeSupervisor(id, {
-      previousIncarnations: this.#incarnationsOfRemoved.get(id) ?? 0,
+      previousIncarnations: removed?.status.incarnation ?? 0,
       router: this.#router,
       restart: options.restart,
       exitNotice: options.rules.exitNotice,
@@ -297,8 +305,29 @@ export class Supervisor {
         for (const other of this.#others(id)) this.#node(other).peerExited(id, incarnation, term);
       },
     });
+    if (removed !== undefined) node.inheritFaults(removed);
     this.#nodes.set(id, node);
     return node;
+  }
+
+  /** Links a new node, without bridging an isolation or a partition. A removed node has kept its links. */
+  #addLinks(id: NodeId): void {
+    if (this.#router.ids.includes(id)) return;
+    this.#router.add(id);
+    for (const other of this.#linked(id)) {
+      this.#router.setCut(id, other, this.#cuts.isCut(id, other));
+      this.#router.setCut(other, id, this.#cuts.isCut(other, id));
+    }
+  }
+
+  /** Emits the cut links of added nodes, because listeners know only the links that existed at each fault. */
+  #reportCuts(added: readonly NodeId[]): void {
+    for (const from of this.#nodes.keys()) {
+      for (const to of this.#others(from)) {
+        if ((added.includes(from) || added.includes(to)) && this.#router.linkBetween(from, to).cut)
+          this.#emit({ type: 'linkCut', from, to, oneWay: true });
+      }
+    }
   }
 
   #createIncarnation(settings: NodeSettings, listener: NodeThreadListener): NodeIncarnation {
@@ -357,6 +386,11 @@ export class Supervisor {
 
   #others(id: NodeId): NodeId[] {
     return [...this.#nodes.keys()].filter((other) => other !== id);
+  }
+
+  /** The other nodes, including removed ones, which may be added again. */
+  #linked(id: NodeId): NodeId[] {
+    return this.#router.ids.filter((other) => other !== id);
   }
 
   #node(id: NodeId): NodeSupervisor {

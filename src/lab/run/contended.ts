@@ -11,7 +11,7 @@ import { timeLimit } from '../../base/pending-calls.js';
 import { makeProcessFolder } from '../../cluster/data-dir/process-folder.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
 import type { ExternalLoad } from '../../contention/load-generator.js';
-import { Watchdog } from '../../contention/watchdog.js';
+import { Watchdog } from '../../cluster/watchdog.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { invariant } from '../../raft/invariant.js';
 import type { ContendedReport, ContendedTask } from './contended-run.js';

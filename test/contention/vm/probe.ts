@@ -9,7 +9,7 @@ import { setTimeout } from 'node:timers/promises';
 import { messageOf } from '../../../src/base/errors.js';
 import { readContention } from '../../../src/contention/contentions.js';
 import type { ExternalLoad } from '../../../src/contention/load-generator.js';
-import { Watchdog } from '../../../src/contention/watchdog.js';
+import { Watchdog } from '../../../src/cluster/watchdog.js';
 
 const args = process.argv.slice(2);
 const watchdog = await Watchdog.start();

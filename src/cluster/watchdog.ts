@@ -1,6 +1,6 @@
 /**
- * The handle of the watchdog process. It outlives the command, even after `kill -9`, and then cleans up the
- * command's processes, cgroups and temporary folders.
+ * The handle of the watchdog process, whose code is in `contention/guard.ts`. It outlives the thread that started
+ * it, even after `kill -9`, and then cleans up that thread's processes, cgroups and temporary folders.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,28 @@ import { fileURLToPath } from 'node:url';
 import { ownProcessEnvironment } from '../base/launch.js';
 import { ElectorateError } from '../base/errors.js';
 import { invariant } from '../raft/invariant.js';
-import { nothingHeld, type Held, type HeldCgroup, type ToGuard } from './guard.js';
+
+/** The resources to clean up. They are sent as one line of JSON. */
+export interface Held {
+  readonly processes: readonly number[];
+  /** The ids of process groups. */
+  readonly groups: readonly number[];
+  readonly cgroups: readonly HeldCgroup[];
+  /** The temporary folders of those processes. */
+  readonly folders: readonly string[];
+}
+
+/** A cgroup that is to be emptied, then removed. */
+export interface HeldCgroup {
+  readonly folder: string;
+  /** The cgroup that receives any processes that cannot be killed. */
+  readonly home: string;
+}
+
+/** One line of input: the complete current list of resources, or `allIsWell` to exit without cleaning up. */
+export type ToGuard = Held | 'allIsWell';
+
+export const nothingHeld: Held = { processes: [], groups: [], cgroups: [], folders: [] };
 
 /** Runs from `start` until it is disposed of. It then cleans up any resource that has not been released. */
 export class Watchdog implements AsyncDisposable {
@@ -38,7 +59,9 @@ export class Watchdog implements AsyncDisposable {
       detached: true,
       cwd: '/',
       env: ownProcessEnvironment(),
-      stdio: ['pipe', 'ignore', 'ignore'],
+      // It holds this process's output open, so a test runner that reads it waits for the cleanup. As its own
+      // stdout, Node.js would reset the terminal at its exit.
+      stdio: ['pipe', 'ignore', 'ignore', ...(process.platform === 'win32' ? [] : [1, 2])],
     });
     try {
       await once(child, 'spawn');
@@ -47,11 +70,21 @@ export class Watchdog implements AsyncDisposable {
     }
     // Let the command exit even if it never disposes of the watchdog.
     child.unref();
+    invariant(child.stdin !== null, 'a spawned watchdog has its input');
     return new Watchdog(child, child.stdin);
   }
 
   get pid(): number {
     return this.#process.pid ?? 0;
+  }
+
+  /**
+   * Registers a child process for cleanup. It does not throw if the watchdog has exited, so that a node can still
+   * be restarted. Returns a function to call at the process's exit, because the system may reuse its id.
+   */
+  holdProcess(pid: number): () => void {
+    this.#send({ ...this.#held, processes: [...this.#held.processes, pid] });
+    return () => this.#send({ ...this.#held, processes: this.#held.processes.filter((one) => one !== pid) });
   }
 
   /**
@@ -113,7 +146,7 @@ export class Watchdog implements AsyncDisposable {
 
   #hold(held: Held): void {
     if (this.#isGone) {
-      const what = `The watchdog, process ${this.pid}, has exited, so contention could not be cleaned up after a crash`;
+      const what = `The watchdog, process ${this.pid}, has exited, so nothing could be cleaned up after a crash`;
       throw new ElectorateError('startFailed', what);
     }
     this.#send(held);

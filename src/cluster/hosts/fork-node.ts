@@ -1,0 +1,38 @@
+/** Spawns the process of a node, on the script's machine or on a host. */
+import { fork, type ChildProcess } from 'node:child_process';
+import { messageOf } from '../../base/errors.js';
+import { ownProcessEnvironment } from '../../base/launch.js';
+import type { Watchdog } from '../watchdog.js';
+import type { FromHosted } from './hosted-node.js';
+
+/**
+ * Spawns a node process, which then waits for a `start` message.
+ *
+ * @param watchdog Kills the process if this thread ends first. A stopped process cannot notice that itself.
+ */
+export function forkNode(watchdog: Watchdog): ChildProcess {
+  const child = fork(new URL('../../../workers/node-process.js', import.meta.url), {
+    execArgv: [],
+    env: ownProcessEnvironment(),
+    serialization: 'advanced',
+    // Some loggers write to the file descriptors and not to `process.stdout`.
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+  });
+  if (child.pid === undefined) reportFailedSpawn(child);
+  else if (process.platform === 'win32') {
+    // Node.js throws for SIGSTOP and SIGCONT here. The system ends the process together with its parent.
+    const kill = child.kill.bind(child);
+    child.kill = (signal) => signal === 'SIGKILL' && kill(signal);
+  } else child.once('exit', watchdog.holdProcess(child.pid));
+  return child;
+}
+
+/** Such a child never emits `exit`, and killing it would signal this process's whole group. */
+function reportFailedSpawn(child: ChildProcess): void {
+  child.kill = () => false;
+  child.once('error', (error) => {
+    const reason = `its process could not be started: ${messageOf(error)}`;
+    child.emit('message', { type: 'exited', reason, refused: null } satisfies FromHosted);
+    child.emit('exit', null, null);
+  });
+}
