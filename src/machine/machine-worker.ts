@@ -42,7 +42,7 @@ export class MachineWorker<M extends object> {
     const { port1, port2 } = new MessageChannel();
     this.port = port1;
     // The built-in map needs none of the application's loaders.
-    const isOurs = module.endsWith('/dist/src/machine/map.js');
+    const isOurs = /\/dist\/src\/machine\/map\.c?js$/u.test(module);
     const options = isOurs ? ownThreadOptions() : userThreadOptions();
     this.#worker = new Worker(new URL('../../workers/state-machine.js', import.meta.url), {
       ...options,
