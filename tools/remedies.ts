@@ -140,9 +140,7 @@ type OrderedEvent =
   | 'resumed';
 
 const events: Record<
-  | Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[number] | OrderedEvent>
-  | 'snapshotDamaged'
-  | 'tailDropped',
+  Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[number] | OrderedEvent>,
   Row
 > = {
   certificateEnding: [
@@ -254,14 +252,20 @@ const errors: Record<Exclude<ErrorCode, OtherCode>, Row> = {
   memberAnswers: ['`recover` found a member that is still running', 'Stop that member'],
   newQuorumMissing: ['No majority of the requested members is reachable', 'Start those members first'],
   nodeDown: [
-    'The replica is unreachable, or its node exceeded the restart limit',
+    'The replica is unreachable, or too many nodes exceeded the restart limit',
     'Start it, and fix the cause in the message',
   ],
   notLeader: ['Another replica is the leader', 'Retry on the replica in `details.leaderId`'],
   outcomeUnknown: ['The value may or may not be committed', 'Read before you propose it again'],
   queryFailed: ['`query` threw', 'Correct the query, or the class'],
-  startFailed: ['A port is in use, or a thread could not be created', 'Fix the cause in the message'],
-  stateMachineFailed: ["The class can't be loaded, or refuses its snapshot", 'Fix the module'],
+  startFailed: [
+    'A port is in use, a thread could not be created, or the start took too long',
+    'Fix the cause in the message',
+  ],
+  stateMachineFailed: [
+    "The class can't be loaded, refuses its snapshot, or has ended its thread on too many nodes",
+    'Fix the module. See [A node fails](#a-node-fails)',
+  ],
   storeFailed: events.storeFailed,
   storeForeign: ['The folder belongs to another replica or program', 'Correct `dataDir`, `id` or `group`'],
   storeLocked: [

@@ -115,6 +115,8 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   machineStuck: ({ waitsFor }) => `waits for ${waitsFor}`,
   machineResumed: () => 'resumed: its state machine is no longer stuck',
   snapshotFailed: ({ reason }) => `could not take a snapshot: ${reason}`,
+  snapshotDamaged: ({ reason }) => `found a damaged snapshot: ${reason}`,
+  tailDropped: ({ file, bytes }) => `dropped ${counted(bytes, 'byte')} of an incomplete write from ${file}`,
   outcomesDiffer: ({ peer, firstIndex, lastIndex }) =>
     `diverged from ${peer}: a command between index ${firstIndex} and ${lastIndex} had a different result`,
   suspected: describeEvent,

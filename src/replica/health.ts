@@ -41,9 +41,9 @@ export interface ReplicaHealth {
     readonly commitIndex: number;
     readonly appliedIndex: number;
     /** How far the state machine lags behind the log, in ms. Older versions omit it. */
-    readonly applyLagMs?: number;
+    readonly applyLagMs?: number | undefined;
     /** Whether that lag ranks the node last for leadership. Older versions omit it. */
-    readonly isBehind?: boolean;
+    readonly isBehind?: boolean | undefined;
   } | null;
   /** All members, including this replica. Before the group has formed, those in the `members` option. */
   readonly members: readonly {
@@ -100,6 +100,8 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
       lastLogIndex: node.lastLogIndex,
       commitIndex: node.commitIndex,
       appliedIndex: node.appliedIndex,
+      applyLagMs: node.applyLagMs,
+      isBehind: node.isBehind,
     },
     members: [...new Set([...voters, ...learners])].map((id) => {
       const link = links.find((other) => other.id === id);

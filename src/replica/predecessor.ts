@@ -13,8 +13,11 @@ import type { ResolvedReplicaOptions } from './options.js';
 
 /** The interval between two probes, in ms. */
 const probeMs = 50;
-/** A wait that lasts this long is reported, in ms, so that a wrong port does not look like a hang. */
-const reportAfterMs = 1_000;
+/**
+ * How long a predecessor may take apart from its graceful shutdown, in ms. PM2 lets 3 s pass before it sends the
+ * signal, and the transfer of leadership and the exit follow.
+ */
+const handOverMs = 5_000;
 
 /** How a wait ended. An error means that the time ran out. */
 export type WaitOutcome = 'free' | 'cancelled' | ElectorateError;
@@ -36,7 +39,9 @@ export async function awaitPredecessor(
   options: ResolvedReplicaOptions,
   listener: Listener,
 ): Promise<WaitOutcome> {
-  const { id, predecessorTimeoutMs } = options;
+  const { id, predecessorTimeoutMs, windUpMs } = options;
+  // Report a longer wait than that of a normal deployment, so that a wrong port does not look like a hang.
+  const reportAfterMs = windUpMs + handOverMs;
   const fromMs = performance.now();
   const limit = `\`predecessorTimeoutMs\` (${predecessorTimeoutMs} ms)`;
   for (let isReported = false; ; await setTimeout(probeMs)) {

@@ -276,7 +276,7 @@ export class ReplicaSupervisor {
     await this.#network.listen(this.#init.options.listen);
     if (this.#isOldCopy) return;
     if (this.#founding === null) return this.#inBackground(this.#form());
-    this.#logRead = this.#begin(async (step) => await step());
+    this.#logRead = this.#begin(false);
     await this.#logRead;
   }
 
@@ -481,14 +481,16 @@ export class ReplicaSupervisor {
     );
     await this.#persistently(() => recordReplica(options.dataDir, { founding }));
     this.#founding = founding;
-    await this.#begin((step) => this.#persistently(step));
+    await this.#begin(true);
   }
 
-  /** @param attempt Runs each step that uses the disk. */
-  async #begin(attempt: <T>(step: () => T | Promise<T>) => Promise<T>): Promise<void> {
+  /** @param isInBackground Whether `start` has returned, so that no caller could retry a failure that may pass. */
+  async #begin(isInBackground: boolean): Promise<void> {
+    const attempt = async <T>(step: () => T | Promise<T>): Promise<T> =>
+      await (isInBackground ? this.#persistently(step) : step());
     this.#learnMembers(inForce(this.#founding));
     // The node reports the configuration in its log before this resolves.
-    const begin = await attempt(() => this.#node.launch());
+    const begin = await attempt(() => this.#node.launch(isInBackground));
     this.#hadStore = true;
     await attempt(() => markFounded(this.#init.options.dataDir));
     // Write the incarnation again under the store's lock, because the previous process could write the file
@@ -517,7 +519,7 @@ export class ReplicaSupervisor {
     if (other === null) return;
     const reason = waits.laterMembers(other, node.id);
     // Persist the verdict, because the peers may be unreachable at the next start.
-    recordReplica(options.dataDir, { oldCopy: reason });
+    await this.#persistently(() => recordReplica(options.dataDir, { oldCopy: reason }));
     await this.#node.stop();
     this.#emit(
       { type: 'failed', code: 'storeLost', reason },

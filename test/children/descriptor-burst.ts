@@ -69,7 +69,7 @@ if (step === 'forming') {
     restart,
   });
   await cluster.propose({});
-  const act = (): Promise<unknown> => (step === 'restart' ? cluster.restart('n1') : cluster.propose({}));
+  const act = (): Promise<unknown> => cluster.restart('n1');
   await report(
     cluster,
     await during(act, async () => (await cluster.status()).nodes[0]?.failure?.message ?? null),

@@ -27,14 +27,14 @@ for (const placement of ['threads', 'processes'] as const) {
         const earlier = t.throwsAsync(cluster.waitForLeader({ afterTerm: 1_000 }), expected);
         await cluster.propose({ death }).catch(() => {});
         const error = await earlier;
-        t.regex((error.cause as Error).stack ?? '', /AuditLog .*mortal\.js/u);
+        t.regex((error.cause as Error).stack ?? '', /AuditLog .*mortal\.[jt]s/u);
         await eventually(async () => (await cluster.status()).leader === null);
         await t.throwsAsync(cluster.propose({}), expected);
         await t.throwsAsync(cluster.read(null), expected);
         await t.throwsAsync(cluster.transferLeadership(), expected);
         await t.throwsAsync(cluster.changeMembers({ voters: ['n1'] }), expected);
         const exits = warnings.filter((text) => text.includes('exited unexpectedly'));
-        t.regex(exits[0] ?? '', /its state machine died: .*\n +at \w+AuditLog .*mortal\.js/u);
+        t.regex(exits[0] ?? '', /its state machine died: .*\n +at [\w.]+AuditLog .*mortal\.[jt]s/u);
         t.true(exits.length <= 3, 'each node warns once of the same exit');
       },
     );

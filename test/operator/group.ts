@@ -150,6 +150,11 @@ export class Group {
       this.tally.acknowledged += 1;
       this.check(this.history.checkWrite(report.write));
     } else if (report.type === 'digest') host.digests.set(report.value, report.digest);
+    // The operator kills processes in mid-write, and may grow a group without updating the founder's `members`.
+    else if (report.type === 'warning' && isCurrent && !host.isOldCopy)
+      this.check(
+        /has dropped|lists only/u.test(report.message) ? null : `${host.name} warns: ${report.message}`,
+      );
     else if (report.type === 'event') this.#observe(host, report.event, isCurrent && !host.isOldCopy);
   }
 

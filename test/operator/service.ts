@@ -37,6 +37,7 @@ export type Report =
   | { readonly type: 'outcome'; readonly call: number; readonly outcome: Outcome<unknown> }
   | { readonly type: 'token'; readonly term: number }
   | { readonly type: 'acknowledged'; readonly write: Acknowledgement }
+  | { readonly type: 'warning'; readonly message: string }
   | { readonly type: 'digest'; readonly value: string; readonly digest: string }
   | { readonly type: 'event'; readonly event: Electorate.ClusterEvent };
 
@@ -102,6 +103,7 @@ async function writeForever(): Promise<never> {
   for (;;) await Promise.all([calls.write({}).catch(() => {}), sleep(writePauseMs)]);
 }
 
+process.on('warning', ({ message }) => report({ type: 'warning', message }));
 process.on('disconnect', () => process.exit());
 new BroadcastChannel('digests').addEventListener('message', (event) =>
   report({ type: 'digest', ...(event as MessageEvent).data }),

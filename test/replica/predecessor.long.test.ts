@@ -10,9 +10,9 @@ import { testRequiring } from '../requirements.js';
 import { Group } from './group.js';
 import { startProgram, type Program } from './program.js';
 
-const patient = { predecessorTimeoutMs: 120_000 };
+const patient = { predecessorTimeoutMs: 120_000, windUpMs: 0 };
 
-/** Resolves with the warning that a replica emits after it has waited for a second. */
+/** Resolves with the warning that a replica emits once it has waited longer than a normal deployment takes. */
 async function nextWarning(): Promise<string> {
   const [warning] = await once(process, 'warning', { signal: AbortSignal.timeout(60_000) });
   return (warning as Error).message;

@@ -131,7 +131,7 @@ for (const [mode, settings] of [
     await project.prints(token, project.matches(token).length + 2);
     t.true(Number(project.matches(token).at(-1)) > before);
     t.deepEqual(project.matches(started).toSorted(), ['0', '0', '1', '1', '2', '2']);
-    t.deepEqual(project.matches(/startFailed|storeLocked|SIGKILL/gu), []);
+    t.deepEqual(project.matches(/startFailed|storeLocked|SIGKILL|ElectorateWarning.*/gu), []);
   });
 }
 

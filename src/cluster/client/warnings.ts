@@ -11,6 +11,8 @@ export class Warnings {
   readonly #failing = new Set<NodeId>();
   /** The nodes that have run. An earlier failure rejects the call that starts the node. */
   readonly #started = new Set<NodeId | null>();
+  /** The incarnation of each node that a script has crashed last. */
+  readonly #crashed = new Map<NodeId | null, number>();
   /** When each recent failure was last reported, by node and reason. */
   readonly #reportedMs = new Map<string, number>();
 
@@ -19,11 +21,23 @@ export class Warnings {
       case 'machineStuck':
         return warn(`Node ${event.node} waits for ${event.waitsFor}`);
       case 'snapshotTaken':
+      case 'snapshotInstalled':
         return void this.#failing.delete(event.node);
       case 'snapshotFailed':
         if (this.#failing.has(event.node)) return;
         this.#failing.add(event.node);
         return warn(`Node ${event.node} cannot take a snapshot, so its log keeps growing: ${event.reason}`);
+      case 'snapshotDamaged':
+        return this.#report(event, 'has found a damaged snapshot, and will replace it', event.reason);
+      case 'tailDropped':
+        // A script that crashes a node expects a torn write.
+        if (this.#crashed.get(event.node) === event.incarnation - 1) return;
+        return warn(
+          `Node ${event.node} has dropped ${event.bytes} bytes at offset ${event.offset} of ${event.file}. ` +
+            'After a crash or power loss, that is an unacknowledged write. Otherwise check the disk',
+        );
+      case 'crashed':
+        return void this.#crashed.set(event.node, event.incarnation);
       case 'nodeStarted':
       case 'restarted':
         return void this.#started.add(event.node);
@@ -32,8 +46,8 @@ export class Warnings {
       case 'storeLost':
         return warn(`Node ${event.node} has stopped participating: its store has lost acknowledged entries`);
       case 'exited':
-        if (!event.planned) this.#report(event, 'exited unexpectedly', event.reason, event.stack);
-        return;
+        if (event.planned || !this.#started.has(event.node)) return;
+        return this.#report(event, 'exited unexpectedly', event.reason, event.stack);
       case 'crashLooping':
         return this.#report(event, 'is in a crash loop', event.reason);
       case 'failed':
@@ -46,7 +60,6 @@ export class Warnings {
   }
 
   #report({ node, atMs }: NodeEvent | SupervisorEvent, what: string, reason: string, stack?: string): void {
-    if (!this.#started.has(node)) return;
     for (const [key, reportedMs] of this.#reportedMs)
       if (atMs - reportedMs >= repeatAfterMs) this.#reportedMs.delete(key);
     // The numbers in a reason, such as indexes and times, often differ between two attempts.

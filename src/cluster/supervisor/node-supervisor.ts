@@ -113,6 +113,7 @@ export class NodeSupervisor {
    * that may pass, instead of retrying.
    */
   #hasBegun = false;
+  #isLaunchRetried = false;
   #stopping = false;
 
   constructor(id: NodeId, deps: NodeSupervisorDeps) {
@@ -151,8 +152,12 @@ export class NodeSupervisor {
   /**
    * Starts the first incarnation. Resolves when its store is open, with a function that makes the node
    * participate.
+   *
+   * @param isRetried Whether the caller tries again after a failure that may pass. The node is then not marked as
+   * failed.
    */
-  async launch(): Promise<() => void> {
+  async launch(isRetried = false): Promise<() => void> {
+    this.#isLaunchRetried = isRetried;
     return await this.#launch(null);
   }
 
@@ -484,7 +489,8 @@ export class NodeSupervisor {
 
   /** Whether the failure that has just happened is retried without a limit. */
   #mayPass(reason: string, code: ErrorCode | null): boolean {
-    if (this.#stopping || this.#deps.restart === null) return false;
+    if (this.#stopping || this.#deps.restart === null || !(this.#hasBegun || this.#isLaunchRetried))
+      return false;
     // A shortage that ends during a start can leave an error that does not name it, so one more attempt follows.
     const followsPassing = this.#wasPassing && !isVerdictOnStore(code);
     this.#wasPassing = isPassing(reason, code);

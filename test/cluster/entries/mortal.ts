@@ -33,7 +33,7 @@ export default class Mortal {
     return [this.#count, this.#isRestorable];
   }
 
-  restore([count, isRestorable]: [number, boolean]): void {
+  restore([count, isRestorable]: [number, boolean]): void | Promise<void> {
     if (!isRestorable) flushAuditLog();
     this.#count = count;
   }
