@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { ownProcessEnvironment } from '../base/launch.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import { checkNotBundled } from '../base/installation.js';
 import { maxBurners } from '../base/limits.js';
 import { checkValue } from '../options/option-table.js';
 import { spinMs } from './burn.js';
@@ -25,6 +26,7 @@ const run = promisify(execFile);
  * running.
  */
 export async function burnInThreads(count: number, nice: number): Promise<RunningLoad> {
+  checkNotBundled();
   const entry = new URL('../../workers/cpu-burner.js', import.meta.url);
   const threads = Array.from(
     { length: count },
