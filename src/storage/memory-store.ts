@@ -1,26 +1,22 @@
 /**
- * A node's in-memory store: a journal in shared memory that outlives the node's thread, but not the process.
- *
- * The header has one word for the journal's valid byte range and one flag for a full journal. Each record
- * that follows is a Uint32 length and that many bytes. The first record names the owner. A batch takes three
- * records and a snapshot two. On log compaction, the journal is rewritten beside the old one, so that it does
- * not grow forever. The range is updated last and atomically, so a thread that is terminated during a write
- * leaves the journal unchanged.
+ * A node's in-memory store, on a {@link Journal}. The first record names the owner. A batch takes three records and a
+ * snapshot two. On log compaction, the journal is rewritten beside the old one, so that it does not grow forever.
  */
 import { Buffer } from 'node:buffer';
+import { setImmediate } from 'node:timers/promises';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { flattenEntries, unflattenEntries } from '../base/flat-entries.js';
 import { memoryStoreMb } from '../base/limits.js';
 import type { HardState } from '../raft/effects.js';
 import { applyLogWrite, startOfLog, type LogBase, type Snapshot, type WrittenLog } from '../raft/log.js';
 import { isRecord } from '../base/guards.js';
+import { corrupt, Journal, numberBytes, type JournalRecord } from './journal.js';
 import { continues, isBatch, isSnapshot } from './parse-stored.js';
 import { initialHardState, isOwner, type Store, type StoreBatch, type StoreOwner } from './store.js';
 
-const headerBytes = 2 * BigInt64Array.BYTES_PER_ELEMENT;
-const lengthBytes = Uint32Array.BYTES_PER_ELEMENT;
-const numberBytes = Float64Array.BYTES_PER_ELEMENT;
 const initialBytes = 16 * 1024;
+/** A larger snapshot is copied in pieces of this size, so that heartbeats can come between. */
+const pieceBytes = 2 ** 20;
 
 /**
  * Creates an empty journal that can grow to `maxBytes`. That much address space is reserved, but only written
@@ -63,15 +59,15 @@ export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): S
         return Promise.reject(error as Error);
       }
     },
-    saveSnapshot(snapshot, parts): Promise<void> {
-      try {
-        const next = { snapshot, data: Buffer.concat(parts) };
-        journal.append(recordsOfSnapshot(next));
-        content.saved = next;
-        return Promise.resolve();
-      } catch (error) {
-        return Promise.reject(error as Error);
+    async saveSnapshot(snapshot, parts): Promise<void> {
+      if (snapshot.bytes > pieceBytes) {
+        // It becomes part of the journal with the compaction that follows. Until then the log covers its entries.
+        content.saved = await draftSnapshot(journal, owner, snapshot, parts);
+        return;
       }
+      const next = { snapshot, data: Buffer.concat(parts) };
+      journal.append(recordsOfSnapshot(next));
+      content.saved = next;
     },
     readSnapshot({ position }, offset, length): Promise<Uint8Array | null> {
       if (content.saved?.snapshot.position.index !== position.index) return Promise.resolve(null);
@@ -82,101 +78,25 @@ export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): S
   };
 }
 
-/** The content of one record. Strings are written as UTF-8 and numbers as Float64. */
-type JournalRecord = Uint8Array | string | number[];
-
-class Journal {
-  readonly #buffer: SharedArrayBuffer;
-  /** A view of the buffer, refreshed whenever the buffer grows. */
-  #bytes: Buffer = Buffer.alloc(0);
-  #view: DataView = new DataView(this.#bytes.buffer);
-  /**
-   * Word 0 packs the byte offsets `from` and `to` of the valid range. Word 1 is set to 1 once a write did not
-   * fit.
-   */
-  readonly #header: BigInt64Array;
-  #from: number;
-  #to: number;
-
-  constructor(buffer: SharedArrayBuffer) {
-    this.#buffer = buffer;
-    this.#header = new BigInt64Array(buffer, 0, 2);
-    // The range word is 0 in an empty journal.
-    const valid = Atomics.load(this.#header, 0);
-    this.#from = Number(valid >> 32n) || headerBytes;
-    this.#to = Number(valid & 0xffff_ffffn) || headerBytes;
-  }
-
-  read(): Buffer[] {
-    if (Atomics.load(this.#header, 1) === 1n) throw this.#full();
-    const bytes = Buffer.from(this.#buffer);
-    const records: Buffer[] = [];
-    for (let at = this.#from; at < this.#to;) {
-      const begin = at + lengthBytes;
-      if (begin > this.#to) throw corrupt('a record is truncated');
-      at = begin + bytes.readUInt32LE(at);
-      if (at > this.#to) throw corrupt('a record is truncated');
-      records.push(bytes.subarray(begin, at));
+/** Copies a large snapshot to where the next journal will begin. */
+async function draftSnapshot(
+  journal: Journal,
+  owner: StoreOwner,
+  snapshot: Snapshot,
+  parts: readonly Uint8Array[],
+): Promise<Saved> {
+  const saved = { snapshot, data: new Uint8Array(snapshot.bytes) };
+  const fill = journal.draft([JSON.stringify(owner), JSON.stringify({ snapshot })], saved.data);
+  let filled = 0;
+  for (const part of parts) {
+    for (let at = 0; at < part.length; at += pieceBytes) {
+      const piece = part.subarray(at, at + pieceBytes);
+      saved.data.set(piece, filled);
+      fill(filled, (filled += piece.length));
+      await setImmediate();
     }
-    return records;
   }
-
-  /**
-   * Appends records atomically.
-   * @throws ElectorateError `storeFailed` if they do not fit. Nothing is written, and the journal is marked
-   * full
-   */
-  append(records: readonly JournalRecord[]): void {
-    this.#publish(this.#from, this.#write(this.#to, records));
-  }
-
-  /** Atomically replaces the whole journal, writing the new records beside the old ones. */
-  replace(records: readonly JournalRecord[]): void {
-    const begin = headerBytes + sizeOf(records) <= this.#from ? headerBytes : this.#to;
-    this.#publish(begin, this.#write(begin, records));
-  }
-
-  #publish(from: number, to: number): void {
-    Atomics.store(this.#header, 0, (BigInt(from) << 32n) | BigInt(to));
-    this.#from = from;
-    this.#to = to;
-  }
-
-  /** Writes records at byte offset `from` and returns the offset after the last one. */
-  #write(from: number, records: readonly JournalRecord[]): number {
-    this.#grow(from + sizeOf(records));
-    let at = from;
-    for (const record of records) {
-      const begin = at + lengthBytes;
-      let { length } = record;
-      if (Array.isArray(record)) {
-        record.forEach((number, place) => this.#view.setFloat64(begin + place * numberBytes, number, true));
-        length *= numberBytes;
-      } else if (typeof record !== 'string') this.#bytes.set(record, begin);
-      else if (length > 0) length = this.#bytes.write(record, begin);
-      this.#view.setUint32(at, length, true);
-      at = begin + length;
-    }
-    return at;
-  }
-
-  #grow(needed: number): void {
-    if (needed <= this.#bytes.length) return;
-    const { byteLength, maxByteLength } = this.#buffer;
-    if (needed > maxByteLength) {
-      Atomics.store(this.#header, 1, 1n);
-      throw this.#full();
-    }
-    if (needed > byteLength) this.#buffer.grow(Math.min(maxByteLength, Math.max(needed, byteLength * 2)));
-    this.#bytes = Buffer.from(this.#buffer, 0, this.#buffer.byteLength);
-    this.#view = new DataView(this.#buffer, 0, this.#bytes.length);
-  }
-
-  #full(): ElectorateError {
-    const maxBytes = this.#buffer.maxByteLength;
-    const why = `The memory store is full: it holds at most ${Math.round(maxBytes / 1024 / 1024)} MB`;
-    return new ElectorateError('storeFailed', why, { details: { maxBytes } });
-  }
+  return saved;
 }
 
 /** The state that results from replaying all records. */
@@ -277,21 +197,10 @@ function batchOf(head: unknown, numbers: Buffer | undefined, texts: Buffer | und
   return isBatch(batch) ? batch : null;
 }
 
-function sizeOf(records: readonly JournalRecord[]): number {
-  let size = records.length * lengthBytes;
-  for (const record of records)
-    size += Array.isArray(record) ? record.length * numberBytes : Buffer.byteLength(record);
-  return size;
-}
-
 function parse(record: Uint8Array): unknown {
   try {
     return JSON.parse(Buffer.from(record).toString());
   } catch (error) {
     throw corrupt(messageOf(error), error);
   }
-}
-
-function corrupt(why: string, cause?: unknown): ElectorateError {
-  return new ElectorateError('storeLost', `The memory store is corrupt: ${why}`, { cause });
 }
