@@ -10,7 +10,7 @@ import { eventually, followersOf, quick, settle, temporaryFolder, Watch } from '
 
 const largeResults = new URL('../children/large-results.js', import.meta.url);
 const map = new URL('../../src/machine/map.js', import.meta.url);
-const patient = { ...quick, electionTimeoutMs: 2000 };
+const patient = { ...quick, store: 'disk', electionTimeoutMs: 2000 } as const;
 
 type Client = Pick<Cluster<LargeResults>, 'read' | 'propose'>;
 
@@ -79,7 +79,6 @@ for (const [name, harm] of Object.entries(harms)) {
       await using folder = await temporaryFolder();
       const options = {
         ...patient,
-        store: 'disk',
         dataDir: folder.path,
         stateMachine: map,
         snapshotAfter: 20,

@@ -26,10 +26,17 @@ interface Waiting {
   next: Waiting | null;
 }
 
+/**
+ * Further calls wait while the running ones have values of this size. Every thread on the way to the leader's disk
+ * copies what arrives together without a pause, and more would delay its heartbeats.
+ */
+const maxRunningBytes = 2 * 2 ** 20;
+
 export class Admission {
   readonly #limits: AdmissionLimits;
   readonly #overloaded: () => ElectorateError;
   #running = 0;
+  #runningBytes = 0;
   /** The size of the values of all running and waiting calls. */
   #bytes = 0;
   #waiting = 0;
@@ -71,9 +78,7 @@ export class Admission {
     if (signal?.aborted === true || this.isFull || this.#bytes + bytes > maxLaneBytes)
       return this.refuse(signal);
     this.#bytes += bytes;
-    return this.#running < this.#limits.maxRunning
-      ? this.#start(bytes, call)
-      : this.#wait(bytes, signal, call);
+    return this.#hasRoom ? this.#start(bytes, call) : this.#wait(bytes, signal, call);
   }
 
   /**
@@ -90,18 +95,24 @@ export class Admission {
     }));
   }
 
+  get #hasRoom(): boolean {
+    return this.#running < this.#limits.maxRunning && this.#runningBytes < maxRunningBytes;
+  }
+
   #start<T>(bytes: number, call: () => Promise<T>): Promise<T> {
     this.#running += 1;
+    this.#runningBytes += bytes;
     const result = call();
     // This runs before the caller continues, so a caller that awaits each call finds the place that it has freed.
     const finish = (): void => {
       this.#running -= 1;
+      this.#runningBytes -= bytes;
       this.#bytes -= bytes;
       if (this.#running < this.#limits.maxRunning / 2) this.#isOverloaded = false;
-      const next = this.#first;
-      if (next === null) return;
-      this.#remove(next);
-      this.#start(next.bytes, next.call).then(next.resolve, next.reject);
+      for (let next; this.#hasRoom && (next = this.#first) !== null;) {
+        this.#remove(next);
+        this.#start(next.bytes, next.call).then(next.resolve, next.reject);
+      }
     };
     result.then(finish, finish);
     return result;

@@ -148,3 +148,12 @@ test('an aborted call leaves the queue without being started, and frees its plac
   t.is(started.join(''), 'abcd');
   t.is(getEventListeners(kept.signal, 'abort').length, 0);
 });
+
+test('regression: large values run a few at a time, so that no thread copies them all at once', async (t) => {
+  const { call, finish, started } = client();
+  void call('a', 3_000_000);
+  for (const name of 'bc') void call(name);
+  t.is(started.join(''), 'a');
+  await finish();
+  t.is(started.join(''), 'abc');
+});
