@@ -12,6 +12,7 @@ import { isRecord } from '../base/guards.js';
 import { snapshotPartBytes } from '../base/limits.js';
 import type { Snapshot } from '../raft/log.js';
 import { isSnapshot } from './parse-stored.js';
+import { noOlderCopy } from './store.js';
 
 /** A snapshot is written and flushed in pieces of this size, so a log write waits for one piece at most. */
 export const snapshotPieceBytes: number = 512 * 1024;
@@ -146,10 +147,8 @@ function verify(path: string): Verified | null {
   try {
     return check(file);
   } catch (error) {
-    throw new ElectorateError('storeLost', `The snapshot at ${path} is damaged: ${messageOf(error)}`, {
-      details: { path },
-      cause: error,
-    });
+    const message = `The snapshot at ${path} is damaged: ${messageOf(error)}. ${noOlderCopy}`;
+    throw new ElectorateError('storeLost', message, { details: { path }, cause: error });
   } finally {
     closeSync(file);
   }
