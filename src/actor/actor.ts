@@ -228,9 +228,12 @@ class Actor {
     this.#lastTurn = lastTurnOf(this.#state);
     const outcomes = init.stateMachine === null ? null : new Outcomes();
     this.#outcomes = outcomes;
+    const beforeWrite = (isLight: boolean): Promise<void> | null =>
+      this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight)) ?? null;
     this.#applier = new Applier({
       ...resources,
       loop,
+      beforeWrite,
       snapshotAfter: init.snapshotAfter,
       maxDeferredBytes: init.scalesSnapshots === true ? maxDeferredBytes[init.store.kind] : 0,
       outcomes,
@@ -271,7 +274,7 @@ class Actor {
             sentMs,
           ),
       },
-      beforeWrite: (isLight) => this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight)) ?? null,
+      beforeWrite,
       timers: this.#timers,
       snapshots: this.#applier,
       reply: (requestId, outcome) => {
@@ -536,7 +539,7 @@ class Actor {
     const { id: from, group, incarnation, mailbox, seed } = this.#init;
     const { loop } = this.#runtime;
     // Flood messages bypass the core and the vote log. That is safe because receivers ignore them.
-    const flood = createFlood({ group, from, incarnation }, [...this.#peers], mailbox.control, (messages) =>
+    const flood = createFlood({ group, from, incarnation }, this.#peers, mailbox.control, (messages) =>
       this.#resources.transport.send(messages, loop.nowMs()),
     );
     this.#burdens = new Burdens(loop, flood, seed);

@@ -21,6 +21,8 @@ export interface SnapshotDeps {
   readonly loop: EventLoop;
   readonly machine: Machine;
   readonly store: Pick<Store, 'initial' | 'saveSnapshot' | 'readSnapshot'>;
+  /** Returns a promise if an injected disk fault may delay the write. */
+  beforeWrite?(isTermOnly: boolean): Promise<void> | null;
   readonly snapshotAfter: number;
   /** Up to this size in bytes, the log may grow to half the size of the last snapshot before another is due. */
   readonly maxDeferredBytes: number;
@@ -176,6 +178,8 @@ export class SnapshotKeeper {
 
   /** Returns false, and reports the reason, if the store could not save the snapshot. */
   async #store(snapshot: Snapshot, parts: readonly Uint8Array[]): Promise<boolean> {
+    const writable = this.#deps.beforeWrite?.(false) ?? null;
+    if (writable !== null) await writable;
     try {
       await this.#deps.store.saveSnapshot(snapshot, parts);
     } catch (error) {

@@ -161,6 +161,42 @@ for (const name of ['isolate', 'partition'] as const) {
   });
 }
 
+test.serial(
+  'a burden holds for a node that is removed and added again, and a flood reaches a new node',
+  async (t) => {
+    await using cluster = await Cluster.start(quick);
+    await cluster.burden('n3', { type: 'hog', forMs: 2, everyMs: 20, random: false });
+    await retried(() => cluster.removeNode('n3'));
+    await retried(() => cluster.addNode('n3'));
+    await eventually(async () => (await cluster.node('n3').status()).strain.blockedMs > 0);
+    await cluster.burden('n3', { type: 'flood', fill: 0.5 });
+    await retried(() => cluster.addNode('n4'));
+    await t.notThrowsAsync(
+      eventually(async () => (await cluster.node('n4').status()).strain.maxWaiting.data > 50),
+    );
+  },
+);
+
+test.serial('a stalled disk does not store a snapshot either', async (t) => {
+  await using cluster = await Cluster.start(options);
+  await retried(() => cluster.transferLeadership('n1'));
+  await settle(cluster);
+  const node = cluster.node('n3');
+  const { index } = await cluster.propose(null);
+  await eventually(async () => (await node.status()).appliedIndex >= index);
+  await cluster.cut('n1', 'n3');
+  const watch = new Watch(cluster);
+  while (watch.all('snapshotTaken', { node: 'n1' }).length < 3) await cluster.propose(null);
+  await cluster.stallDisk('n3');
+  await Promise.all([cluster.setLink('n1', 'n3', {}), cluster.setLink('n3', 'n1', {})]);
+  await eventually(async () => (await node.status()).leaderId === 'n1');
+  // The leader sends its snapshot during these writes.
+  for (let write = 0; write < 200; write += 1) await cluster.propose(null);
+  t.is((await node.status()).appliedIndex, index);
+  await cluster.heal();
+  await watch.until('snapshotInstalled', { node: 'n3' });
+});
+
 testRequiring('posix').serial(
   "a hung process stays hung after a shell's `fg` has sent SIGCONT",
   async (t) => {

@@ -107,12 +107,11 @@ export class Burdens {
         });
       }
       case 'flood': {
-        const { peers } = this.#flood;
-        if (peers === 0) return () => {};
+        if (this.#flood.peers === 0) return () => {};
         // Flood one peer at a time, so that each burst blocks the event loop only briefly.
         return this.#repeat(withinMs(floodMs), (dueMs) => {
           this.#flood.sendNext(burden.fill);
-          return Math.max(this.#loop.nowMs(), dueMs + floodMs / peers);
+          return Math.max(this.#loop.nowMs(), dueMs + floodMs / Math.max(1, this.#flood.peers));
         });
       }
     }

@@ -15,7 +15,7 @@ export class DiskStall {
   #untilMs = Number.NEGATIVE_INFINITY;
   #delay: WriteDelay | null = null;
   #ended = false;
-  #wake: () => void = () => {};
+  readonly #waiting = new Set<() => void>();
 
   /** @param seed The seed for the random delays. */
   constructor(loop: EventLoop, seed: number) {
@@ -26,23 +26,23 @@ export class DiskStall {
   /** Blocks writes until `untilMs` on the shared clock. Null ends the stall and releases a waiting write. */
   set(untilMs: number | null): void {
     this.#untilMs = untilMs ?? Number.NEGATIVE_INFINITY;
-    this.#wake();
+    this.#wakeAll();
   }
 
   /** Delays all writes that start from now on. Null removes the delay and releases a waiting write. */
   slow(delay: WriteDelay | null): void {
     this.#delay = delay;
-    this.#wake();
+    this.#wakeAll();
   }
 
   /** Releases writes permanently, so that a stopping node can finish its current write. */
   end(): void {
     this.#ended = true;
-    this.#wake();
+    this.#wakeAll();
   }
 
   /**
-   * Resolves when a write may start. Only one write may wait at a time.
+   * Resolves when a write may start.
    *
    * @param isTermOnly Whether the write only records a new term.
    */
@@ -52,13 +52,19 @@ export class DiskStall {
       const untilMs = this.#delay === null ? this.#untilMs : Math.max(this.#untilMs, slowUntilMs);
       if (this.#ended || untilMs <= this.#loop.nowMs()) return;
       await new Promise<void>((resolve) => {
-        const cancel = alarmAt(this.#loop, untilMs, resolve);
-        this.#wake = () => {
+        const wake = (): void => {
           cancel();
+          this.#waiting.delete(wake);
           resolve();
         };
+        const cancel = alarmAt(this.#loop, untilMs, wake);
+        this.#waiting.add(wake);
       });
     }
+  }
+
+  #wakeAll(): void {
+    for (const wake of this.#waiting) wake();
   }
 
   #drawUntilMs(isTermOnly: boolean): number {

@@ -37,11 +37,12 @@ export interface Flood {
 /**
  * Creates the sender of flood bursts.
  *
+ * @param roster The peers. It is read anew for each burst, because nodes are added and removed.
  * @param perLane The number of messages per lane in a burst with a `fill` of 1.
  */
 export function createFlood(
   self: Omit<Envelope, 'to'>,
-  peers: readonly NodeId[],
+  roster: Iterable<NodeId>,
   perLane: number,
   send: (messages: readonly Message[]) => void,
 ): Flood {
@@ -49,8 +50,11 @@ export function createFlood(
   // The generator shares the node's thread. Reusing the bursts leaves only the cost of sending them there.
   const bursts = new Map<NodeId, readonly Message[]>();
   return {
-    peers: peers.length,
+    get peers() {
+      return [...roster].length;
+    },
     sendNext(fill) {
+      const peers = [...roster];
       const to = peers[next % peers.length];
       if (to === undefined) return;
       next += 1;
