@@ -37,7 +37,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       'simulation/replicas.test.js',
     ),
   actor:
-    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier snapshot-keeper'
+    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier snapshotter'
       .split(' ')
       .map((name) => `actor/${name}.test.js`)
       .concat('replica/replacement.test.js'),

@@ -17,7 +17,7 @@ import { waits } from '../text/waits.js';
 import { ApplyLag } from './apply-lag.js';
 import type { Cancel } from './event-loop.js';
 import type { Reply } from './protocol.js';
-import { SnapshotKeeper, type SnapshotDeps } from './snapshot-keeper.js';
+import { Snapshotter, type SnapshotDeps } from './snapshotter.js';
 
 type Committed = Extract<Outcome, { type: 'committed' }>;
 
@@ -77,7 +77,7 @@ export class Applier {
   /** The last index of the stored log, until the state machine has replayed it. */
   #replayIndex: number;
   readonly #lag = new ApplyLag();
-  readonly #snapshots: SnapshotKeeper;
+  readonly #snapshots: Snapshotter;
   #waitsFor: string | null = null;
   #stuck: string | null = null;
 
@@ -88,7 +88,7 @@ export class Applier {
     this.#appliedIndex = this.#submittedIndex;
     this.#commitIndex = this.#submittedIndex;
     this.#replayIndex = entries.at(-1)?.index ?? 0;
-    this.#snapshots = new SnapshotKeeper(deps, {
+    this.#snapshots = new Snapshotter(deps, {
       submittedIndex: () => this.#submittedIndex,
       isHalted: () => this.#waitsFor !== null,
       restore: (index, parts) => this.#restore(index, parts),

@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const actor: MutantsByFile = {
-  'actor/snapshot-keeper.ts': [
+  'actor/snapshotter.ts': [
     ['a slow peer takes all memory of its leader', 'logBytes >= maxKeptBytes || ', ''],
     ['a large state is written down again and again', 'Math.max(snapshotBytes, stateBytes)', 'snapshotBytes'],
     ['small writes pay for the whole state', 'Math.min(stateBytes / 2, maxDeferredBytes)', '0'],

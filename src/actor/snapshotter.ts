@@ -46,7 +46,7 @@ interface Applied {
 /** The wait before a failed repair or installation is tried again doubles between these times. */
 const retryMs = { first: 250, longest: 30_000 };
 
-export class SnapshotKeeper {
+export class Snapshotter {
   readonly #deps: SnapshotDeps;
   readonly #applied: Applied;
   /** The entries and bytes submitted to the state machine since the last snapshot. */

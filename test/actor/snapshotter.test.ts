@@ -1,7 +1,7 @@
 /** When snapshots are due, and what a node does when one is damaged or cannot be saved. */
 import { crc32 } from 'node:zlib';
 import test from 'ava';
-import { SnapshotKeeper } from '../../src/actor/snapshot-keeper.js';
+import { Snapshotter } from '../../src/actor/snapshotter.js';
 import { entryBytes } from '../../src/base/limits.js';
 import { baseAt, type Snapshot } from '../../src/raft/log.js';
 import type { SnapshotPart } from '../../src/raft/messages.js';
@@ -15,7 +15,7 @@ function fail(reason: string | undefined): void {
   if (reason !== undefined) throw new Error(reason);
 }
 
-function keeperOf({ maxDeferredBytes = 0, stateBytes = data.length } = {}) {
+function snapshotterOf({ maxDeferredBytes = 0, stateBytes = data.length } = {}) {
   const { state, time } = follower({ term: 1, log: [1, 1] });
   state.commitIndex = asLogIndex(2);
   const stored = { ...baseAt(state.log, 1), bytes: stateBytes };
@@ -23,7 +23,7 @@ function keeperOf({ maxDeferredBytes = 0, stateBytes = data.length } = {}) {
   const loop = new FakeLoop();
   const seen: string[] = [];
   const faults: { save?: string | undefined; read?: string | undefined } = {};
-  const keeper = new SnapshotKeeper(
+  const snapshotter = new Snapshotter(
     {
       loop,
       machine: {
@@ -51,53 +51,59 @@ function keeperOf({ maxDeferredBytes = 0, stateBytes = data.length } = {}) {
       restore: async () => void seen.push('restored'),
     },
   );
-  /** Lets the keeper finish its work, and returns what it has done since the last call. */
+  /** Lets the snapshotter finish its work, and returns what it has done since the last call. */
   const settle = async (afterMs = 0): Promise<string[]> => {
     await new Promise(setImmediate);
     loop.advance(afterMs);
-    keeper.takeIfDue(state, time);
+    snapshotter.takeIfDue(state, time);
     await new Promise(setImmediate);
     return seen.splice(0);
   };
   const sendPart = (): void =>
-    keeper.sendPart({ type: 'sendPart', message: { snapshot: stored, offset: 0 } as Omit<SnapshotPart, 'data'> });
+    snapshotter.sendPart({
+      type: 'sendPart',
+      message: { snapshot: stored, offset: 0 } as Omit<SnapshotPart, 'data'>,
+    });
   const receive = (bytes: Uint8Array, sum: Pick<Snapshot, 'sum'> = { sum: crc32(data) }): void => {
     const snapshot = { ...stored, position: at(1, 9), ...sum };
-    keeper.keepPart({ type: 'keepPart', snapshot, offset: 0, data: bytes.subarray(0, 5) });
-    keeper.keepPart({ type: 'keepPart', snapshot, offset: 5, data: bytes.subarray(5) });
+    snapshotter.keepPart({ type: 'keepPart', snapshot, offset: 0, data: bytes.subarray(0, 5) });
+    snapshotter.keepPart({ type: 'keepPart', snapshot, offset: 5, data: bytes.subarray(5) });
   };
-  return { keeper, faults, settle, sendPart, receive };
+  return { snapshotter, faults, settle, sendPart, receive };
 }
 
 test('by default, a snapshot waits until the log is half as large as the state', async (t) => {
-  const { keeper, settle } = keeperOf({ maxDeferredBytes: Infinity, stateBytes: 2_000 * entryBytes });
-  keeper.count(999, 0);
+  const { snapshotter, settle } = snapshotterOf({
+    maxDeferredBytes: Infinity,
+    stateBytes: 2_000 * entryBytes,
+  });
+  snapshotter.count(999, 0);
   t.deepEqual(await settle(), []);
-  keeper.count(1, 0);
+  snapshotter.count(1, 0);
   t.deepEqual(await settle(), ['snapshotTaken']);
 });
 
 test('an explicit snapshotAfter counts entries, however large the state is', async (t) => {
-  const { keeper, settle } = keeperOf({ stateBytes: 1e9 });
-  keeper.count(9, 0);
+  const { snapshotter, settle } = snapshotterOf({ stateBytes: 1e9 });
+  snapshotter.count(9, 0);
   t.deepEqual(await settle(), []);
-  keeper.count(1, 0);
+  snapshotter.count(1, 0);
   t.deepEqual(await settle(), ['snapshotTaken']);
 });
 
 test('regression: a full disk fails the snapshot, and not the node', async (t) => {
-  const { keeper, faults, settle } = keeperOf();
+  const { snapshotter, faults, settle } = snapshotterOf();
   faults.save = 'ENOSPC';
-  keeper.count(10, 0);
+  snapshotter.count(10, 0);
   t.deepEqual(await settle(), ['snapshotFailed']);
   t.deepEqual(await settle(), []);
   faults.save = undefined;
-  keeper.count(10, 0);
+  snapshotter.count(10, 0);
   t.deepEqual(await settle(), ['snapshotTaken']);
 });
 
 test('regression: a damaged snapshot is not sent, but replaced, with a backoff while that fails', async (t) => {
-  const { faults, settle, sendPart } = keeperOf();
+  const { faults, settle, sendPart } = snapshotterOf();
   Object.assign(faults, { read: 'its checksum does not match', save: 'ENOSPC' });
   sendPart();
   t.deepEqual(await settle(), ['snapshotDamaged', 'snapshotFailed']);
@@ -112,7 +118,7 @@ test('regression: a damaged snapshot is not sent, but replaced, with a backoff w
 });
 
 test('a lack of descriptors is not taken for damage', async (t) => {
-  const { faults, settle, sendPart } = keeperOf();
+  const { faults, settle, sendPart } = snapshotterOf();
   faults.read = 'EMFILE: too many open files';
   sendPart();
   t.deepEqual(await settle(), []);
@@ -122,7 +128,7 @@ test('a lack of descriptors is not taken for damage', async (t) => {
 });
 
 test('regression: a snapshot that arrives damaged is neither stored nor restored, and is asked for again', async (t) => {
-  const { settle, receive } = keeperOf();
+  const { settle, receive } = snapshotterOf();
   receive(new TextEncoder().encode('balance 9000'));
   t.deepEqual(await settle(), ['snapshotDamaged']);
   t.deepEqual(await settle(1000), ['snapshotDiscarded']);
@@ -131,14 +137,14 @@ test('regression: a snapshot that arrives damaged is neither stored nor restored
 });
 
 test("the leader's snapshot is asked for again if it cannot be saved", async (t) => {
-  const { faults, settle, receive } = keeperOf();
+  const { faults, settle, receive } = snapshotterOf();
   faults.save = 'ENOSPC';
   receive(data);
   t.deepEqual(await settle(1000), ['snapshotFailed', 'snapshotDiscarded']);
 });
 
 test('the snapshot of an earlier release is installed, and gets a checksum', async (t) => {
-  const { settle, receive } = keeperOf();
+  const { settle, receive } = snapshotterOf();
   receive(data, {});
   t.deepEqual(await settle(), ['restored', 'snapshotInstalled']);
 });
