@@ -17,6 +17,7 @@ export interface StoppedFolder {
   /** The random id by which the group knows the store. */
   readonly storeName: string;
   readonly storeFormat: 1 | 2;
+  /** See {@link outlineOf}. */
   readonly stored: StoredState;
   /** The log as the replica's next start would see it. */
   readonly log: RaftLog;
@@ -38,18 +39,17 @@ export async function openStoppedFolder(path: string): Promise<StoppedFolder> {
     content,
     snapshot,
     close,
-    ...dropped
   } = await readStoppedStore(storePath, { isRecovery: true }).catch(withRemedy);
   try {
     if (content === null)
       throw openFailure('storeLost', storePath, 'it was created earlier, but is now empty');
-    const { group, node, hardState, base, entries } = content;
+    const { group, node } = content;
     if (node !== id)
       throw openFailure('storeForeign', storePath, `it belongs to ${JSON.stringify({ group, node })}`);
-    const own = createLog(base ?? emptyBase(record.founding), entries);
+    const stored = outlineOf({ ...content, snapshot });
+    const own = createLog(stored.base ?? emptyBase(record.founding), stored.entries);
     // The replica may have exited after saving the leader's snapshot but before discarding its own log.
     const log = snapshot === null || holds(own, snapshot.position) ? own : createLog(snapshot);
-    const stored = { hardState, base, entries, snapshot, ...dropped };
     return { path, id, group, record, storeName, storeFormat, stored, log, close };
   } catch (error) {
     await close();

@@ -14,11 +14,11 @@ import { readContent } from './format-1/level-records.js';
 import { openFailure } from './open-failure.js';
 import { verifySnapshot } from './snapshot-file.js';
 import { lockStore } from './store-lock.js';
-import type { StoreContent, StoredState } from './store.js';
+import type { StoreContent } from './store.js';
 import { hasLog } from './wal/create-log.js';
 import { readLog, type ReadOptions } from './wal/read-log.js';
 
-export interface StoppedStore extends Pick<StoredState, 'droppedTail'> {
+export interface StoppedStore {
   readonly format: 1 | 2;
   /** Null if the process that created the store ended before it had written anything. */
   readonly content: StoreContent | null;
@@ -47,11 +47,10 @@ export async function readStoppedStore(path: string, options: ReadOptions = {}):
     if (scratch !== null && filesToLink(path).join('/') !== names.join('/'))
       throw openFailure('storeLocked', path, 'another process has just changed it');
     const format = hasLog(path) ? 2 : 1;
-    const { content, ...dropped } =
-      format === 2 ? readLogContent(path, options) : { content: await readContent(lock, path) };
+    const content = format === 2 ? readLogContent(path, options) : await readContent(lock, path);
     const snapshot = verifySnapshot(join(path, 'snapshot'));
     if (content !== null) checkContent(path, content, snapshot, content, undefined);
-    return { format, content, snapshot, close, ...dropped };
+    return { format, content, snapshot, close };
   } catch (error) {
     await close();
     if (!(error instanceof ElectorateError))
@@ -89,8 +88,8 @@ function removeScratch(scratch: string): void {
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 }
 
-function readLogContent(path: string, options: ReadOptions): Pick<StoppedStore, 'content' | 'droppedTail'> {
-  const { entries, tail, ...dropped } = readLog(path, options);
+function readLogContent(path: string, options: ReadOptions): StoreContent {
+  const { entries, tail } = readLog(path, options);
   const { group, node, mark, hardState, base } = tail.summary;
-  return { content: { group, node, mark, hardState, base, entries }, ...dropped };
+  return { group, node, mark, hardState, base, entries };
 }

@@ -56,7 +56,8 @@ async function openLevel(path: string, founded: boolean): Promise<ClassicLevel> 
     if (hasLog(path) && readdirSync(path).some(isTable)) await level.keys().all();
   } catch (error) {
     await level.close();
-    if (!isLevelDamage(reasonOf(error))) throw error;
+    const isUnreadable = hasLog(path) && messageOf(reasonOf(error)).endsWith('Input/output error');
+    if (!isUnreadable && !isLevelDamage(reasonOf(error))) throw error;
     // A corrupt database is replaced if it holds no data: beside a write-ahead log, or after a power loss during
     // its creation. The file `LOCK` stays, because another process may have locked it by now.
     const names = listOrCreate(path);

@@ -8,7 +8,10 @@ import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
 import type { Need } from '../requirements.js';
 
+/** The two releases of version 0.1.0, which use store format 1. */
 export const releases = ['cc8e636', 'd02c2cb'] as const;
+/** The first release that uses store format 2. It does not know the log's end file. */
+export const thirdRelease = '41f75d43';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const run = promisify(execFile);
@@ -24,11 +27,11 @@ export const history: Need = { trait: 'the full git history: git fetch --unshall
 let folder: Awaited<ReturnType<typeof temporaryFolder>> | undefined;
 
 /** Declares the hooks that build the releases before the first test, and remove them after the last. */
-export function buildReleases(): void {
+export function buildReleases(commits: readonly string[] = releases): void {
   test.before(async () => {
     if (!isInHistory) return;
     folder = await temporaryFolder();
-    for (const commit of releases) {
+    for (const commit of commits) {
       const cwd = join(folder.path, commit);
       await mkdir(cwd);
       const files = ['package.json', 'tsconfig.json', 'src', 'workers', 'test/children'];

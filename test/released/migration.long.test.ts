@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { ExecutionContext } from 'ava';
+import { segmentBytes } from '../../src/base/limits.js';
 import * as current from '../../src/index.js';
 import type ReplicatedMap from '../../src/machine/map.js';
 import { openDiskStore } from '../../src/storage/disk-store.js';
@@ -14,7 +15,7 @@ import { electorate } from '../cli/electorate.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { testRequiring } from '../requirements.js';
-import { buildReleases, fileOf, history, importFrom, releases } from './builds.js';
+import { buildReleases, fileOf, history, importFrom, releases, thirdRelease } from './builds.js';
 import { checksumsIn, copyReleased } from './folders.js';
 
 const run = promisify(execFile);
@@ -35,7 +36,7 @@ const isPresent = await onSmallDisk('true').then(
   () => false,
 );
 
-buildReleases();
+buildReleases([...releases, thirdRelease]);
 
 /** The vote, log and snapshot of a store. Client sessions are part of the entries and of the snapshot's data. */
 async function contentOf(store: Store): Promise<unknown> {
@@ -135,6 +136,36 @@ testRequiring('posix', history).serial(
       await t.throwsAsync(start('Replica', dataDir, commit), { code: 'storeLost' });
   },
 );
+
+for (const kind of ['Cluster', 'Replica'] as const)
+  testRequiring('posix', history).serial(
+    `a ${kind} changes between ${thirdRelease} and this checkout, while that release leaves the end file behind`,
+    async (t) => {
+      t.timeout(300_000);
+      await using folder = await temporaryFolder();
+      const written: Record<string, number> = {};
+      const checkAndWrite = async (version: string | undefined, padding: number): Promise<void> => {
+        await using started = await start(kind, folder.path, version);
+        t.deepEqual<unknown, object>(await started.read({ list: 'k' }), written);
+        for (let count = 0; count < 25; count += 1) {
+          const to = Object.keys(written).length;
+          await started.propose({ set: `k${to}`, to });
+          await started.propose({ set: 'padding', to: count < 20 ? 'x'.repeat(padding) : '' });
+          written[`k${to}`] = to;
+        }
+      };
+      // With padding, the release starts new segments and deletes the one that the end file names.
+      for (const padding of [0, 0, segmentBytes / 16])
+        for (const version of [thirdRelease, undefined]) await checkAndWrite(version, version ? padding : 0);
+      await run(
+        process.execPath,
+        [fileOf(thirdRelease, 'src/cli/main.js'), 'downgrade', folder.path],
+        limits,
+      );
+      await checkAndWrite(releases[1], 0);
+      await checkAndWrite(undefined, 0);
+    },
+  );
 
 /** Returns a store in the format that a conversion starts from, and its content according to a release. */
 async function storeFor(direction: string, folder: string): Promise<{ original: string; expected: unknown }> {

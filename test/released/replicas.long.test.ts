@@ -11,12 +11,12 @@ import { freePorts } from '../network/support.js';
 import { growPastCopy, startWithCopy } from '../replica/old-copy.js';
 import { endlessLeases, Processes } from '../replica/processes.js';
 import { testRequiring } from '../requirements.js';
-import { buildReleases, fileOf, history, importFrom, releases } from './builds.js';
+import { buildReleases, fileOf, history, importFrom, releases, thirdRelease } from './builds.js';
 
 const [first, second] = releases;
 const withRelease = testRequiring('posix', history).serial;
 
-buildReleases();
+buildReleases([...releases, thirdRelease]);
 
 function programOf(commit: string): string {
   return fileOf(commit, 'test/children/replica.js');
@@ -25,7 +25,7 @@ function programOf(commit: string): string {
 /** `UPGRADES=10` takes some minutes. */
 const upgrades = Number(process.env['UPGRADES'] ?? 1);
 
-for (const commit of [first, second])
+for (const commit of [first, second, thirdRelease])
   withRelease(
     `a group of ${commit} is upgraded one by one and rolled back while all write, and each version leads the other`,
     async (t) => {
@@ -44,7 +44,7 @@ for (const commit of [first, second])
           await (at === 1 ? processes.kill(id) : processes.end(id));
           await processes.reigning();
           const isRollback = roll % 2 === 1;
-          if (isRollback)
+          if (isRollback && commit !== thirdRelease)
             t.regex((await electorate(['downgrade', join(processes.path, id)])).stdout, /: converted to/u);
           await processes.start(id, isRollback ? { program } : {});
           await Promise.all(processes.ids.map((each) => processes.writes(each)));

@@ -7,7 +7,7 @@ import { asLogIndex, asTerm } from '../../src/raft/brands.js';
 import { configurationInForce, lastPositionOf } from '../../src/raft/log.js';
 import { firstTermAt } from '../../src/replica/first-term.js';
 import { planRecovery, writeRecovery, type Recovery } from '../../src/replica/recovery.js';
-import { openStoppedFolder, outlineOf, type StoppedFolder } from '../../src/replica/stopped-folder.js';
+import { openStoppedFolder, type StoppedFolder } from '../../src/replica/stopped-folder.js';
 import { openDiskStore } from '../../src/storage/disk-store.js';
 import type { Store } from '../../src/storage/store.js';
 import { electorate } from '../cli/electorate.js';
@@ -61,7 +61,7 @@ test('a dry run and a torn write leave the folder as it was, and a second recove
   await truncate(segment, (await readFile(segment)).lastIndexOf('"generation"'));
   await t.throwsAsync(read(path), { code: 'storeLost' }, 'no crash tears a write before a clean close');
   await rm(join(path, 'a', 'wal', 'end'));
-  t.deepEqual(outlineOf((await read(path)).stored), outlineOf(stored));
+  t.deepEqual((await read(path)).stored, stored);
   const { term } = (await recover(path)).generation;
   t.like((await recover(path)).generation, { number: 2, term: term + 1_000_000 });
 });

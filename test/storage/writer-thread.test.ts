@@ -1,14 +1,17 @@
 /** The disk store when its writer thread is busy, fails or dies, and when its lock database is corrupt. */
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { segmentBytes } from '../../src/base/limits.js';
 import { openDiskStore } from '../../src/storage/disk-store.js';
+import { downgradeStore } from '../../src/storage/downgrade.js';
 import { snapshotPieceBytes } from '../../src/storage/snapshot-file.js';
 import { segmentName } from '../../src/storage/wal/segment.js';
-import { freshFolder, reopened } from './folders.js';
+import { testRequiring } from '../requirements.js';
+import { filesOf, flipped, freshFolder, putFiles, reopened } from './folders.js';
+import { readOldStore, storeWithHistory } from './format-1/old-stores.js';
 import { baseAt, batch, command, owner, vote } from './stores.js';
 
 const large = Buffer.alloc(3 * snapshotPieceBytes + 1, 'state');
@@ -116,6 +119,39 @@ test('a corrupt or missing lock database beside a good log is replaced', async (
     t.deepEqual(store.initial.entries, first.entries);
   }
 });
+
+test('a damaged table that an interrupted migration has left beside the log blocks no start or downgrade', async (t) => {
+  const old = await storeWithHistory(t);
+  await readOldStore(old);
+  const leftovers = filesOf(old);
+  const expected = await reopened(old);
+  const [name = '', table = Buffer.alloc(0)] = [...leftovers].find(([each]) => each.endsWith('.ldb')) ?? [];
+  for (const use of [reopened, downgradeStore]) {
+    for (const damaged of [table.subarray(0, 100), Buffer.alloc(table.length), flipped(table, 0)]) {
+      const path = freshFolder(t);
+      putFiles(path, new Map([...leftovers, [name, damaged]]));
+      cpSync(join(old, 'wal'), join(path, 'wal'), { recursive: true });
+      await use(path);
+      t.deepEqual(await reopened(path), expected);
+    }
+  }
+});
+
+testRequiring('posix')(
+  'the log goes on after a snapshot that could not be saved, and the next snapshot is whole',
+  async (t) => {
+    const path = freshFolder(t);
+    const store = await openDiskStore(path, owner);
+    // This link leads nowhere, so the draft cannot be created.
+    symlinkSync(join(path, 'no', 'folder'), join(path, 'snapshot.new'));
+    await t.throwsAsync(store.saveSnapshot(snapshot, [large]), { code: 'storeFailed' });
+    rmSync(join(path, 'snapshot.new'), { force: true });
+    await store.write(first);
+    await store.saveSnapshot(snapshot, [large]);
+    await store.close();
+    t.like(await reopened(path), { entries: first.entries, snapshot });
+  },
+);
 
 test('a store that has lost its whole log is refused if it existed before or has a snapshot', async (t) => {
   const path = freshFolder(t);

@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ElectorateError, isError, messageOf } from '../../base/errors.js';
 import { makeFolder } from '../../base/files.js';
-import { checkIdentity, noOlderCopy } from '../../storage/store.js';
+import { noOlderCopy } from '../../storage/store.js';
 import { logFolderName } from '../../storage/wal/segment.js';
 import {
   changeIdentity,
@@ -69,7 +69,7 @@ export async function openDataDir(dataDir: string, members: Members): Promise<Da
   if (describeMembers(identity) !== describeMembers(members)) {
     throw new ElectorateError(
       'storeForeign',
-      `Expected \`dataDir\` to belong to a cluster with ${describeMembers(members)}, but ${path} belongs to one with ${describeMembers(identity)}. ${checkIdentity}`,
+      `Expected \`dataDir\` to belong to a cluster with ${describeMembers(members)}, but ${path} belongs to one with ${describeMembers(identity)}`,
       { details: { path, voters, learners } },
     );
   }

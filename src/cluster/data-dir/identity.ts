@@ -4,6 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { putFileOnThread } from '../../base/file-writer.js';
 import { flushFolder, putFile, putFileAsync } from '../../base/files.js';
@@ -19,6 +20,7 @@ import { checkIdentity } from '../../storage/store.js';
 
 const fileName = 'electorate.json';
 const format = 1;
+const checksumLine = '\n"checksum":';
 
 /** The abort controller of the asynchronous write in progress, by folder. */
 const asyncWrites = new Map<string, AbortController>();
@@ -217,8 +219,17 @@ function write(folder: string, identity: Identity, isNew: boolean): void {
   flushFolder(folder);
 }
 
+/**
+ * The checksum counts only on a line of its own. An earlier release keeps the field when it changes the file, but
+ * writes everything on one line.
+ */
 function textOf(identity: Identity): string {
-  return `${JSON.stringify(identity)}\n`;
+  return `${JSON.stringify(identity).slice(0, -1)},${checksumLine}${checksumOf(identity)}}\n`;
+}
+
+/** Leaves out the two lists that docs/scripts.md lets users edit. A start compares them with the stores. */
+function checksumOf(identity: object): number {
+  return crc32(JSON.stringify({ ...identity, nodes: undefined, removed: undefined }));
 }
 
 function readIdentity(folder: string): Identity {
@@ -262,7 +273,10 @@ function parseIdentity(text: string): Identity {
     const value = parsed[name];
     if (!fits(value)) throw new Error(`expected \`${name}\` to be ${rule}, got ${JSON.stringify(value)}`);
   }
-  return parsed as unknown as Identity;
+  const { checksum, ...identity } = parsed;
+  if (text.includes(checksumLine) && checksum !== checksumOf(identity))
+    throw new Error('its checksum does not match');
+  return identity as unknown as Identity;
 }
 
 function isReplicaRecord(value: unknown): value is ReplicaRecord {

@@ -36,11 +36,15 @@ export function checkLevelFiles(path: string, names: readonly string[], founded:
 const missingFile =
   /No such file or directory|(?:Is|Not) a directory|File name too long|cannot find the (?:file|path)|syntax is incorrect|File not found/iu;
 
+/** LevelDB maps a table into memory, and reports a read beyond its end like this. */
+const truncatedTable = /\.(?:ldb|sst): Invalid argument/u;
+
 /** Whether an error of LevelDB shows that a file is corrupt or missing. A lack of descriptors or space does not. */
 export function isLevelDamage(error: unknown): boolean {
   return (
     hasCode(error, ['LEVEL_CORRUPTION']) ||
-    (hasCode(error, ['LEVEL_IO_ERROR']) && missingFile.test(messageOf(error)))
+    (hasCode(error, ['LEVEL_IO_ERROR']) &&
+      [missingFile, truncatedTable].some((text) => text.test(messageOf(error))))
   );
 }
 

@@ -18,11 +18,13 @@ import {
   removeTemporary,
   storePathOf,
 } from '../../../src/cluster/data-dir/data-dir.js';
+import { findIdentity } from '../../../src/cluster/data-dir/identity.js';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
 import { alteredBytes, alteredJson } from '../../altered.js';
 import { temporaryFolder } from '../support.js';
 import { seeded } from '../../seeded.js';
+import { flipped } from '../../storage/folders.js';
 import { testRequiring } from '../../requirements.js';
 
 const source = new URL('../../../src/cluster/data-dir/data-dir.js', import.meta.url);
@@ -346,3 +348,30 @@ test('a temporary directory is removed with its cluster, unless it is set to be 
   t.is(process.listenerCount('exit'), exitListeners);
   await rm(kept.path, { recursive: true });
 });
+
+withFolder(
+  'a flipped bit in the identity file is refused or harmless, and a rewritten file is no damage',
+  async (t) => {
+    const { folder } = t.context;
+    const path = join(folder, 'electorate.json');
+    await openDataDir(folder, members);
+    recordReplica(folder, { lives: 7 });
+    const [bytes, expected] = [await readFile(path), findIdentity(folder)];
+    for (let at = 0; at < bytes.length; at += 1) {
+      await writeFile(path, flipped(bytes, at, 1));
+      try {
+        t.like(findIdentity(folder), { group: expected?.group, voters: nodes, replica: { lives: 7 } });
+      } catch (error) {
+        t.regex(String(error), /is damaged.*"Damaged files"/su);
+      }
+    }
+    // An earlier release keeps the outdated checksum, and a user may edit the list of nodes.
+    await writeFile(path, JSON.stringify({ ...JSON.parse(String(bytes)), founded: true }));
+    t.deepEqual<unknown, object>(findIdentity(folder), { ...expected, founded: true });
+    await writeFile(
+      path,
+      String(bytes).replace('"nodes":["n1","n2"],"removed":[]', '"nodes":["n1"],"removed":["n2"]'),
+    );
+    t.like(findIdentity(folder), { nodes: ['n1'], removed: ['n2'] });
+  },
+);
