@@ -65,13 +65,13 @@ export const status: CommandSpec = {
 function blocksOf(found: Survey): Block[] {
   const { members, leader, outsider } = found;
   const rows = members.map(
-    ({ id, answers, role, connectedTo, lastLogIndex, appliedIndex, version, certificate }) =>
+    ({ id, answers, role, connectedTo, lastLogIndex, appliedIndex, isBehind, version, certificate }) =>
       [
         id,
         answers ? (role ?? (id === leader?.id ? 'leader' : null)) : 'no response',
         connectedTo && `${connectedTo.length} of ${members.length - 1}`,
         lastLogIndex,
-        appliedIndex,
+        isBehind === true ? `${appliedIndex} (behind)` : appliedIndex,
         version ?? (answers ? 'earlier' : null),
         certificate?.endsAt.slice(0, 10),
       ].map((cell) => String(cell ?? '–')),

@@ -50,6 +50,8 @@ export interface Member {
   readonly lastLogIndex: number | null;
   readonly commitIndex: number | null;
   readonly appliedIndex: number | null;
+  /** Whether the state machine is far behind the log. That is normal after a start, so it is no problem. */
+  readonly isBehind: boolean | null;
   readonly connectedTo: readonly string[] | null;
   readonly certificate: CertificateStatus | null;
   /** Empty if the member is healthy. */
@@ -231,6 +233,7 @@ function describe(
     lastLogIndex: node?.lastLogIndex ?? matchIndex,
     commitIndex: node?.commitIndex ?? null,
     appliedIndex: node?.appliedIndex ?? null,
+    isBehind: typeof node?.isBehind === 'boolean' ? node.isBehind : null,
     connectedTo:
       members?.filter((other) => other.connected && other.id !== id).map((other) => other.id) ?? null,
     certificate: certificate && { endsAt: certificate.endsAt, daysLeft: certificate.daysLeft },

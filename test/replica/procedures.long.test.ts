@@ -52,7 +52,7 @@ class Deployment implements AsyncDisposable {
   }
 
   async restartAll(optionsOf: (id: string) => Promise<Partial<ReplicaOptions>>): Promise<void> {
-    for (const id of [...this.#monitors.keys()]) {
+    for (const id of [...this.#monitors.keys()].toSorted()) {
       await this.stop(id);
       await this.start(id, await optionsOf(id));
       await this.settle();
