@@ -38,14 +38,14 @@ export const maxUnreadData = 32;
 export const maxClustersPerHost = 64;
 export const maxHostedNodes = 512;
 
-/** How long a starting node may take at least. See {@link startTimeoutMs}. */
-export const openTimeoutMs = 30_000;
+/** How long a starting node may take, however short `stateMachineTimeoutMs` is. */
+const minStartTimeoutMs = 30_000;
 /**
  * Returns how long a starting node may take to open its store and to restore its state machine. Both grow with the
  * state, so the limit follows the option for slow calls of the state machine.
  */
 export function startTimeoutMs(stateMachineTimeoutMs: number): number {
-  return Math.min(maxDurationMs, Math.max(openTimeoutMs, Math.ceil(1.5 * stateMachineTimeoutMs)));
+  return Math.min(maxDurationMs, Math.max(minStartTimeoutMs, Math.ceil(1.5 * stateMachineTimeoutMs)));
 }
 /**
  * How long a node may take to exit after its port is closed, before its thread is terminated. That loses nothing,

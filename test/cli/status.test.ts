@@ -184,6 +184,14 @@ test.serial('a replaced process that still runs is not shown instead of its succ
   t.is((await survey(successor.address, null)).outsider, null);
 });
 
+test.serial('a state machine that is behind is marked, but is no problem', async (t) => {
+  using a = await standIn();
+  const health = followerOf('a', 'a', { a: a.address });
+  a.told = { ...health, node: { ...health.node, role: 'leader', isBehind: true } };
+  t.regex((await electorate(['status', a.address])).stdout, /5 \(behind\)/u);
+  t.like((await survey(a.address, null)).members[0], { isBehind: true, problems: [] });
+});
+
 test.serial('responses are validated, shown as plain text, and fit 80 columns', async (t) => {
   using other = await standIn();
   const id = 'n'.repeat(64);

@@ -483,7 +483,7 @@ export class NodeSupervisor {
       this.#fail(this.#down(`unplanned exit number ${this.#exitsMs.length}: ${reason}`), exit);
       return;
     }
-    const what = `Node ${this.id} was restarted after an unplanned exit: ${reason}`;
+    const what = `Node ${this.id} exited unexpectedly: ${reason}`;
     this.#relaunchAfter(delayMs, new ElectorateError('nodeDown', what, { details: { node: this.id } }), exit);
   }
 
