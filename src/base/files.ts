@@ -24,8 +24,19 @@ export const tmpdirVariable: string = process.platform === 'win32' ? 'TEMP' : 'T
  * it open. The folders that Windows shares with other systems do too.
  */
 const heldFileCodes = ['EPERM', 'EACCES', 'EBUSY'];
-/** The pauses between attempts on such a file, about three seconds in all. */
-const heldFilePausesMs = [1, 2, 5, 10, 20, 50, ...Array.from({ length: 30 }, () => 100)];
+/**
+ * The pauses between attempts on such a file: about 3 s in all on Windows. Elsewhere they add up to 0.3 s, because
+ * these errors are usually permanent there, as for a file that is mounted into a container.
+ */
+const heldFilePausesMs = [
+  1,
+  2,
+  5,
+  10,
+  20,
+  50,
+  ...Array<number>(process.platform === 'win32' ? 30 : 2).fill(100),
+];
 /** Unreadable folders, and many shared or FUSE file systems, cannot flush a folder. They are still usable. */
 const noFolderFlushCodes = ['EACCES', 'EPERM', 'EINVAL', 'EBADF', 'EISDIR', 'ENOTSUP', 'ENOSYS'];
 /** How exFAT, FAT and shared folders refuse a hard link. Windows reports `EISDIR` for an unsupported call. */
@@ -131,12 +142,12 @@ async function replaceFileAsync(from: string, to: string, signal: AbortSignal): 
   await rename(from, to);
 }
 
-/** Renames a file or folder, replacing a file at `to`. Blocks for up to three seconds while either is held. */
+/** Renames a file or folder, replacing a file at `to`. Blocks and retries while either is held. */
 export function replaceFile(from: string, to: string): void {
   retryWhileHeld(() => renameSync(from, to));
 }
 
-/** Deletes a file or a whole folder, if it exists. Blocks for up to three seconds while it is held. */
+/** Deletes a file or a whole folder, if it exists. Blocks and retries while it is held. */
 export function removePath(path: string): void {
   // A deleted file stays in its folder until its last reader has closed it.
   retryWhileHeld(() => rmSync(path, { recursive: true, force: true }), [...heldFileCodes, 'ENOTEMPTY']);

@@ -1,5 +1,5 @@
 /** Saves the JSON result of an experiment, and its partial results meanwhile, in case the process is killed. */
-import { rmSync } from 'node:fs';
+import { removePath } from '../base/files.js';
 import { textOf } from '../lab/result/long-result.js';
 import type { Result } from '../lab/result/result.js';
 import { isMeasured } from '../report/conditions.js';
@@ -53,7 +53,7 @@ export class ResultFile {
     await writeDocument(path, () => textOf(result), this.#signal);
     if (!result.complete) this.#partialPath = path;
     else if (this.#partialPath !== null && this.#partialPath !== path)
-      rmSync(this.#partialPath, { force: true });
+      removePath(this.#partialPath);
     return path;
   }
 }
