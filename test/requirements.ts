@@ -19,8 +19,9 @@ const traits: Record<Trait, () => boolean> = {
   linux: () => process.platform === 'linux',
   /** Signals, process groups, file modes, symbolic links and `sh`: every system but Windows. */
   posix: () => process.platform !== 'win32',
-  '/proc': () => existsSync('/proc/self/stat'),
-  '/dev/full': () => existsSync('/dev/full'),
+  // Wine shows these files of its host.
+  '/proc': () => traits.posix() && existsSync('/proc/self/stat'),
+  '/dev/full': () => traits.posix() && existsSync('/dev/full'),
 };
 
 const tools: Record<Tool, () => boolean> = {

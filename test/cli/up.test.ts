@@ -13,6 +13,7 @@ import { printEvents } from '../../src/cli/up.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { explode } from '../cluster/entries/bomb.js';
 import { eventually, quick, temporaryFolder } from '../cluster/support.js';
+import { testRequiring } from '../requirements.js';
 import { main } from './electorate.js';
 
 const supervisor = new URL('../cluster/entries/supervisor.js', import.meta.url).href;
@@ -161,7 +162,10 @@ async function upWithScreen(makeHome: boolean): Promise<{
   };
 }
 
-test.serial('the process list does not reveal the address of the page', async (t) => {
+/** The script needs `sh`, and Windows has no signal that lets a child process clean up. */
+const screenTest = testRequiring('posix').serial;
+
+screenTest('the process list does not reveal the address of the page', async (t) => {
   await using up = await upWithScreen(true);
   await eventually(async () => existsSync(up.opened));
   const given = (await readFile(up.opened, 'utf8')).trim();
@@ -175,14 +179,14 @@ test.serial('the process list does not reveal the address of the page', async (t
   t.deepEqual(await readdir(up.home), []);
 });
 
-test.serial('if no browser connects, the redirect file is removed when up exits', async (t) => {
+screenTest('if no browser connects, the redirect file is removed when up exits', async (t) => {
   await using up = await upWithScreen(true);
   t.is((await readdir(up.home)).length, 1);
   await up.end();
   t.deepEqual(await readdir(up.home), []);
 });
 
-test.serial(
+screenTest(
   'with an unwritable home directory, up prints the address of the page and opens nothing',
   async (t) => {
     await using up = await upWithScreen(false);
