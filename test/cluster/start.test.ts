@@ -1,10 +1,11 @@
 /** Tests starting and stopping a cluster, and every way in which a start can fail. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { tmpdirVariable } from '../../src/base/files.js';
 import { isStoreLocked } from '../../src/storage/lock-probe.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { damageRecord, segmentsOf } from './log-files.js';
@@ -171,7 +172,7 @@ test.serial('a folder of other nodes, and a store from another cluster, are refu
     code: 'storeForeign',
   });
   await rm(join(mine, 'n2'), { recursive: true });
-  await run('cp', ['-r', join(theirs, 'n2'), join(mine, 'n2')]);
+  await cp(join(theirs, 'n2'), join(mine, 'n2'), { recursive: true });
   await t.throwsAsync(Cluster.start({ ...quick, nodes: 2, store: 'disk', dataDir: mine }), {
     code: 'storeForeign',
   });
@@ -206,9 +207,10 @@ test.serial('an unwritable temporary directory gives one clear error with a fix'
   const script = `import { Cluster } from '${library}';
     await Cluster.start().catch(({ code, message }) => console.log(code, message));`;
   const { stdout } = await run(process.execPath, ['--input-type=module', '-e', script], {
-    env: { ...process.env, TMPDIR: '/dev/null' },
+    env: { ...process.env, [tmpdirVariable]: process.execPath },
   });
-  t.regex(stdout, /^dataDirUnusable .*\/dev\/null.*TMPDIR/u);
+  t.regex(stdout, new RegExp(`^dataDirUnusable .*Set ${tmpdirVariable} to`, 'u'));
+  t.true(stdout.includes(process.execPath));
 });
 
 test.serial(
