@@ -66,7 +66,8 @@ const actions: Record<string, (cluster: Cluster, fault: Fault) => Promise<unknow
   },
   'a restart of the node that needs a snapshot': restartIfRunning,
   'a restart of the node by the supervisor': async (cluster, { lifecycle }) => {
-    if (lifecycle !== undefined) return;
+    // Hosts run no state machine that could exit.
+    if (lifecycle !== undefined || cluster.options.hosts !== null) return;
     const restarted = new Watch(cluster).until('restarted', { node: 'n3' });
     await Promise.allSettled([cluster.node('n3').read(null as never, { consistency: 'local' })]);
     await restarted;
@@ -129,7 +130,7 @@ for (const placement of ['threads', 'processes'] as const) {
 for (const name of ['hang', 'isolate', 'stallDisk'] as const) {
   test.serial(`${name} holds on a host`, async (t) => {
     await using host = await openHost({ host: '127.0.0.1', port: 0 }, null, () => {});
-    await holdsThroughout(t, { hosts: [host.address] }, faults[name]);
+    await holdsThroughout(t, { hosts: [host.address], stateMachine: undefined }, faults[name]);
   });
 }
 
