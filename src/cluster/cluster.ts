@@ -3,7 +3,7 @@
  * node.
  */
 import { inspect } from 'node:util';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, openSync, statSync } from 'node:fs';
 import { resolveBurden, type Burden } from '../actor/burden.js';
 import { sharedNowMs } from '../actor/clock.js';
 import type { NodeStatus } from '../actor/protocol.js';
@@ -1132,7 +1132,10 @@ function checkVoteLog(path: string | null): void {
   if (path === null) return;
   try {
     closeSync(openSync(path, 'a'));
+    // Windows opens a folder for appending too.
+    if (!statSync(path).isDirectory()) return;
   } catch {
-    refuseOption('voteLog', path, 'to be the path of a writable file');
+    // Refused below.
   }
+  refuseOption('voteLog', path, 'to be the path of a writable file');
 }

@@ -93,23 +93,29 @@ test('each sample covers the time since the previous one, and the final result c
   );
 });
 
-test('a thread that restarts under a new id counts as one thread, without the unsampled time of the old one', (t) => {
-  const system = new FakeSystem(t);
-  system.thread(1, 100, 0);
-  const sampler = new PressureSampler(system.files);
-  sampler.name('n1', 1);
-  system.thread(1, 110, 4);
-  sampler.sample();
-  system.endThread(1);
-  system.thread(2, 5, 1);
-  sampler.name('n1', 2);
-  sampler.name('n1', 2);
-  const { samples, threads } = sampler.end();
-  t.deepEqual(samples.at(-1)?.threads, [times('n1', 5, 1)]);
-  t.deepEqual(threads, [times('n1', 15, 5)]);
-});
+/** Windows cannot remove the folder of a thread while the sampler has its file open. */
+const withEndedThread = testRequiring('posix');
 
-test('the wait of a writer thread that starts with a restarted node is sampled', (t) => {
+withEndedThread(
+  'a thread that restarts under a new id counts as one thread, without the unsampled time of the old one',
+  (t) => {
+    const system = new FakeSystem(t);
+    system.thread(1, 100, 0);
+    const sampler = new PressureSampler(system.files);
+    sampler.name('n1', 1);
+    system.thread(1, 110, 4);
+    sampler.sample();
+    system.endThread(1);
+    system.thread(2, 5, 1);
+    sampler.name('n1', 2);
+    sampler.name('n1', 2);
+    const { samples, threads } = sampler.end();
+    t.deepEqual(samples.at(-1)?.threads, [times('n1', 5, 1)]);
+    t.deepEqual(threads, [times('n1', 15, 5)]);
+  },
+);
+
+withEndedThread('the wait of a writer thread that starts with a restarted node is sampled', (t) => {
   const system = new FakeSystem(t);
   system.thread(1, 100, 0);
   const sampler = new PressureSampler(system.files);
