@@ -1,5 +1,5 @@
 /** Finds out whether a store is locked, without disturbing the process that uses it. */
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { lstat, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ClassicLevel } from 'classic-level';
@@ -18,6 +18,8 @@ async function isLockedElsewhere(path: string): Promise<boolean> {
   try {
     scratch = await mkdtemp(join(tmpdir(), 'electorate-lock-'));
     await symlink(resolve(path, 'LOCK'), join(scratch, 'LOCK'));
+    // Wine reports success without making a link.
+    await lstat(join(scratch, 'LOCK'));
     return await failsOnLock(scratch);
   } catch {
     // The temporary folder is read-only, or links need a privilege, as on Windows. Only `LOG` is affected.

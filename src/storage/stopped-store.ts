@@ -2,7 +2,7 @@
  * Locks and reads the store of a stopped node, in either format, without changing it. LevelDB rewrites its files at
  * every open, so it opens a scratch folder of symbolic links instead. The link `LOCK` still locks the real store.
  */
-import { mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
@@ -77,6 +77,8 @@ function linkToScratch(path: string, names: readonly string[]): string | null {
   try {
     scratch = mkdtempSync(join(tmpdir(), 'electorate-read-'));
     for (const name of [...names, 'LOCK']) symlinkSync(resolve(path, name), join(scratch, name));
+    // Wine reports success without making a link.
+    lstatSync(join(scratch, 'LOCK'));
     return scratch;
   } catch {
     if (scratch !== null) removeScratch(scratch);

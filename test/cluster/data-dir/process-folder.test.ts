@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { tmpdirVariable } from '../../../src/base/files.js';
 import { temporaryFolder } from '../support.js';
 import { testRequiring } from '../../requirements.js';
 
@@ -20,7 +21,7 @@ async function owner(
     process.stdout.write(await makeProcessFolder('${kind}'));
     setInterval(() => {}, 1000);`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], {
-    env: { ...process.env, TMPDIR: parent },
+    env: { ...process.env, [tmpdirVariable]: parent },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [folder] = await once(child.stdout, 'data');
@@ -62,7 +63,7 @@ test('the directory of a stress case is kept while its process runs', async (t) 
 async function hostFoldersIn(parent: string): Promise<unknown> {
   const script = `import { findProcessFolders } from '${library}';
     process.stdout.write(JSON.stringify(await findProcessFolders('host')));`;
-  const env = { ...process.env, TMPDIR: parent };
+  const env = { ...process.env, [tmpdirVariable]: parent };
   const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', script], {
     env,
   });
