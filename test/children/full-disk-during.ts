@@ -47,10 +47,14 @@ const pause = (): Promise<void> => setTimeout(20);
 const writing = (async (): Promise<void> => {
   while (!end.signal.aborted) await write(step === 'preallocation' ? 8000 : 1, end.signal).catch(pause);
 })();
-const { reason } = await watch.until('exited');
+const { reason } = await (step === 'a snapshot' ? watch.until('snapshotFailed') : watch.until('exited'));
 const hasSnapshot = readdirSync(store).includes('snapshot');
 const segments = segmentsOf(store).length;
-await watch.when(() => watch.all('restarting')[2], 'three restarts');
+await watch.when(
+  () => watch.all(step === 'a snapshot' ? 'snapshotFailed' : 'restarting')[2],
+  'three attempts',
+);
+const hasExited = watch.all('exited').length > 0;
 end.abort();
 await writing;
 
@@ -66,7 +70,7 @@ await using reopened = await Cluster.start(options);
 const kept = Object.keys((await reopened.read({ list: 'key/' } as never)) as object);
 process.stdout.write(
   JSON.stringify({
-    whileFull: { reason: /ENOSPC/u.exec(reason)?.[0], hasSnapshot, segments },
+    whileFull: { reason: /ENOSPC/u.exec(reason)?.[0], hasSnapshot, segments, hasExited },
     failed: watch.all('failed').length,
     lost: acknowledged.filter((key) => !kept.includes(key)),
     segments: segmentsOf(store).length,

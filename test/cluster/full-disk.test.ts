@@ -34,7 +34,7 @@ for (const step of ['preallocation', 'a rotation', 'a snapshot']) {
   mounting(`a node recovers by itself from a disk that fills up during ${step}`, async (t) => {
     const during = fileURLToPath(new URL('../children/full-disk-during.js', import.meta.url));
     t.deepEqual(JSON.parse(await onSmallDisk(process.execPath, during, step)), {
-      whileFull: { reason: 'ENOSPC', hasSnapshot: false, segments: 1 },
+      whileFull: { reason: 'ENOSPC', hasSnapshot: false, segments: 1, hasExited: step !== 'a snapshot' },
       failed: 0,
       lost: [],
       segments: step === 'a rotation' ? 2 : 1,
