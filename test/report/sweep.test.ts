@@ -12,6 +12,7 @@ import { renderPage } from '../../src/report/page.js';
 import { renderPictures } from '../../src/report/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/text.js';
+import { testRequiring } from '../requirements.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf, throughputOf, unwon } from './fixture.js';
 
 const around = (ms: number, count = 40): Election[] =>
@@ -166,7 +167,8 @@ test('a CSV has one row per election, one column per varied option, and empty fi
   t.is(linesOf(sweepOf([{}, around(100, 12_000)])).length, 12_001);
 });
 
-test('names in a CSV never become formulas, and negative numbers stay numbers', (t) => {
+// Other systems refuse `niceness`.
+testRequiring('linux')('names in a CSV never become formulas, and negative numbers stay numbers', (t) => {
   const names = ['=1+1', '@SUM(A1)', '-2+3', ' +1', 'a"b', 'größer'];
   const result = sweepOf(
     ...names.map((name, at) => [{ name, cluster: { niceness: at } }, around(100, 1)] as const),

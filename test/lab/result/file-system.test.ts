@@ -36,7 +36,7 @@ test('the mount table of macOS is read too', (t) => {
 const isPresent =
   existsSync('/proc/mounts') && / \/dev\/shm tmpfs /u.test(readFileSync('/proc/mounts', 'utf8'));
 
-testRequiring({ trait: 'a tmpfs at /dev/shm', isPresent })(
+testRequiring('linux', { trait: 'a tmpfs at /dev/shm', isPresent })(
   'a data folder that will be created on a tmpfs, behind a link, is recorded as memory',
   async (t) => {
     const folder = await mkdtemp(join(tmpdir(), 'electorate-file-system-'));
