@@ -165,9 +165,7 @@ for (const state of states)
             t.is(Object.keys((await node.read({ list: 'k' })) ?? {}).length, count, title);
             await node.stop();
           }
-          // The stated limit: after a kill, damage to the last write looks like a torn write.
-          const isAtLimit = state === 'killed' && what === 'the last segment';
-          const allowed = [count, ...(kind.isNeeded ? ['refused'] : []), ...(isAtLimit ? [count - 1] : [])];
+          const allowed = [count, ...(kind.isNeeded ? ['refused'] : [])];
           const outcome = await outcomeOf(owner, dataDir);
           if (!allowed.includes(outcome))
             wrong.push(`${title}: expected ${allowed.join(' or ')}, got ${outcome}`);

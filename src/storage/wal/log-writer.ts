@@ -136,11 +136,11 @@ export class LogWriter {
     if (this.#state === 'ended') throw new Error('an earlier write has failed');
     this.#state = 'ended';
     if (this.#open.end >= this.#segmentBytes) this.#startNextSegment();
+    appendTo(this.#open, record.json);
+    this.#written = this.#open.end;
     // The end file needs no flush here. A killed process leaves it in the page cache, and after a power loss
     // an earlier position is still true.
     this.#recordEnd(false);
-    appendTo(this.#open, record.json);
-    this.#written = this.#open.end;
     this.#summary = summaryAfter(this.#summary, record);
     this.#state = 'open';
   }
@@ -189,7 +189,6 @@ export class LogWriter {
       closeSync(full.file);
     }
     this.#segments.push({ number, highestIndexBefore: this.#summary.highestIndex });
-    this.#written = this.#open.end;
   }
 }
 

@@ -138,18 +138,18 @@ test('an obsolete segment may be damaged in any way, even the one before a segme
 });
 
 for (const isClosed of [true, false]) {
-  const what = isClosed ? 'any write of a closed log' : 'more than the last write of a crashed log';
+  const what = isClosed ? 'any write of a closed log' : 'any write of a killed process';
   test(`with the end file, a cut or zeroed segment that lacks ${what} is refused`, (t) => {
     const [log, batches] = [emptyLog(t), history(3)];
     const files = filesAfter(t, batches, { isClosed, hasEndFile: true });
     const bytes = segment(files, 1);
-    const [, , secondEnd = 0, thirdEnd = 0] = endsOf(bytes);
+    const [, , , thirdEnd = 0] = endsOf(bytes);
     for (let at = 0; at <= bytes.length; at += 1) {
       for (const cut of [bytes.subarray(0, at), Buffer.from(bytes).fill(0, at)]) {
         const read = (): unknown => stateOf(log, replacing(files, 1, cut));
-        if (at < (isClosed ? thirdEnd : secondEnd))
+        if (at < thirdEnd)
           t.throws(read, { code: 'storeLost', message: /1\.wal` is damaged at byte/u }, `byte ${at}`);
-        else t.deepEqual(read(), resultOf(at < thirdEnd ? batches.slice(0, -1) : batches), `byte ${at}`);
+        else t.deepEqual(read(), resultOf(batches), `byte ${at}`);
       }
     }
   });
@@ -199,7 +199,7 @@ test('only a recovery accepts a copy of a running log that its end file has over
 });
 
 test('a torn tail is reported with its file, offset and length, and a clean end is not', (t) => {
-  const [log, files] = [emptyLog(t), filesAfter(t, history(2), { hasEndFile: true })];
+  const [log, files] = [emptyLog(t), filesAfter(t, history(2))];
   stateOf(log, files);
   t.false('droppedTail' in readLog(log.path));
   const { lastAt, end } = decodeSegment(segment(files, 1));
