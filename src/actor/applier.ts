@@ -285,6 +285,10 @@ export class Applier {
   }
 
   async #restore(index: LogIndex, parts: readonly Uint8Array[]): Promise<void> {
+    // The snapshot skips these entries, so their results are known only to the sessions.
+    for (const [at, { requestId }] of this.#proposals)
+      if (at > this.#submittedIndex && at <= index && this.#proposals.delete(at))
+        this.#deps.answer(requestId, { type: 'outcomeUnknown' });
     this.#submittedIndex = index;
     const halt = await this.#deps.machine.restore(parts);
     if (isHalt(halt)) this.halt(halt, 'snapshot', index);

@@ -56,7 +56,7 @@ export interface NodeInit {
   /** The URL of the state machine's module, or null if there is no state machine. */
   readonly stateMachine: string | null;
   readonly snapshotAfter: number;
-  /** Whether `snapshotAfter` is the default, which then also waits for a log as large as the last snapshot. */
+  /** Whether `snapshotAfter` is the default, which then also waits for a log of half the last snapshot's size. */
   readonly scalesSnapshots?: boolean;
   readonly stateMachineTimeoutMs: number;
   readonly mailbox: MailboxBounds;

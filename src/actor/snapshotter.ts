@@ -56,6 +56,7 @@ export class Snapshotter {
   /** The last snapshot that was saved, and whether reading it has failed. */
   #stored: { readonly snapshot: Snapshot | null; isDamaged: boolean };
   #needsRepair = false;
+  #isClosed = false;
   #received = { parts: [] as Uint8Array[], sum: 0 };
   #retryMs = retryMs.first;
   #nextRepairMs = 0;
@@ -126,6 +127,7 @@ export class Snapshotter {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#cancelRetry?.();
   }
 
@@ -134,7 +136,7 @@ export class Snapshotter {
     const stored = this.#stored;
     const isStored = stored.snapshot?.position.index === index && stored.snapshot.sum === sum;
     // A lack of descriptors or memory says nothing about the file, and the leader sends the part again.
-    if (!isStored || this.#saving !== null || /\b(?:EMFILE|ENFILE|ENOMEM)\b|store is closed/u.test(reason))
+    if (!isStored || this.#isClosed || this.#saving !== null || /\b(?:EMFILE|ENFILE|ENOMEM)\b/u.test(reason))
       return;
     if (!stored.isDamaged) this.#deps.report({ type: 'snapshotDamaged', index, reason });
     stored.isDamaged = true;
@@ -183,6 +185,8 @@ export class Snapshotter {
     try {
       await this.#deps.store.saveSnapshot(snapshot, parts);
     } catch (error) {
+      // The store of a node that stops refuses the save, which is no failure.
+      if (this.#isClosed) return false;
       this.#deps.report({ type: 'snapshotFailed', index: snapshot.position.index, reason: messageOf(error) });
       return false;
     }
@@ -195,6 +199,7 @@ export class Snapshotter {
   /** Asks the leader for the snapshot again, after a wait that keeps a lasting fault from flooding the link. */
   #discard(snapshot: Snapshot): void {
     this.#cancelRetry?.();
+    if (this.#isClosed) return;
     this.#cancelRetry = this.#deps.loop.after(this.#backOff(), () =>
       this.#deps.saved('snapshotDiscarded', snapshot),
     );

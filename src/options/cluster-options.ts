@@ -394,16 +394,16 @@ export const clusterTable = {
    * after 8 MB of entries (up to 32 MB if the last snapshot was that large). A follower that is behind the
    * compacted log receives the snapshot.
    *
-   * Without this option, a node also waits until the log since the last snapshot is about as large as that
-   * snapshot, so that a large state does not multiply the cost of each write.
+   * Without this option, a node also waits until the log since the last snapshot is half as large as that
+   * snapshot (at most 32 MB with a memory store), so that a large state does not multiply the cost of each write.
    *
-   * @default 10000, and not before the log is as large as the last snapshot
+   * @default 10000, and not before the log is half as large as the last snapshot
    */
   snapshotAfter: {
     type: 'count',
     min: 1,
     default: 10_000,
-    defaultText: '10000, and not before the log is as large as the last snapshot',
+    defaultText: '10000, and not before the log is half as large as the last snapshot',
     about: 'number of entries between two snapshots',
   },
   /**

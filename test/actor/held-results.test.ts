@@ -10,16 +10,21 @@ import { asNodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
 import { FakeLoop } from './fake-loop.js';
 
+const call = { isForLeader: true, signal: undefined };
+
 function connected() {
   const loop = new FakeLoop();
   const held = new HeldResults(loop);
   const requests = { total: 0, open: 0, mostOpen: 0 };
-  const fetcher = new SliceFetcher(async (handle, number) => {
-    requests.total += 1;
-    requests.mostOpen = Math.max(requests.mostOpen, (requests.open += 1));
-    await new Promise(setImmediate);
-    requests.open -= 1;
-    return held.slice(handle, number);
+  const fetcher = new SliceFetcher({
+    async slice(handle, number) {
+      requests.total += 1;
+      requests.mostOpen = Math.max(requests.mostOpen, (requests.open += 1));
+      await new Promise(setImmediate);
+      requests.open -= 1;
+      return held.slice(handle, number);
+    },
+    release: ({ handle, size }) => void held.slice(handle, size),
   });
   return { loop, held, fetcher, requests, hold: (text: string) => held.hold(new TextEncoder().encode(text)) };
 }
@@ -30,7 +35,7 @@ test('a result arrives whole wherever the slices cut its characters, and is then
     for (let shift = 0; shift < 4; shift += 1) {
       const text = `${'x'.repeat(sliceBytes - shift)}${character.repeat(2)}`;
       const result = hold(text);
-      t.true((await fetcher.fetch(result, undefined)) === text);
+      t.deepEqual(await fetcher.fetch(result, call), { text });
       t.is(held.slice(result.handle, 0), null);
     }
   }
@@ -38,30 +43,35 @@ test('a result arrives whole wherever the slices cut its characters, and is then
 
 test('only a few slices are on their way, and queries wait until most have arrived', async (t) => {
   const { fetcher, requests, hold } = connected();
-  const fetches = [1, 2].map(() => fetcher.fetch(hold('x'.repeat(10 * sliceBytes)), undefined));
+  const fetches = [1, 2].map(() => fetcher.fetch(hold('x'.repeat(10 * sliceBytes)), call));
   t.true(fetcher.isFull);
-  t.true(await fetcher.room());
+  t.true(await fetcher.room(true));
   await Promise.all(fetches);
   t.deepEqual(requests, { total: 20, open: 0, mostOpen: 4 });
 });
 
 test('a cancelled call releases its result without fetching the rest', async (t) => {
   const { held, fetcher, requests, hold } = connected();
-  const [result, call] = [hold('x'.repeat(20 * sliceBytes)), new AbortController()];
-  const fetching = fetcher.fetch(result, call.signal);
-  call.abort();
-  t.is(await fetching, null);
+  const [result, end] = [hold('x'.repeat(20 * sliceBytes)), new AbortController()];
+  const fetching = fetcher.fetch(result, { ...call, signal: end.signal });
+  end.abort();
+  t.is(await fetching, 'abandoned');
   await new Promise(setImmediate);
-  t.is(requests.total, 5);
+  t.is(requests.total, 4);
   t.is(held.slice(result.handle, 0), null);
 });
 
-test('nothing waits for a node that was abandoned', async (t) => {
-  const fetcher = new SliceFetcher(() => new Promise(() => {}));
-  const waits = [fetcher.fetch({ handle: 1, size: 20 * sliceBytes }, undefined), fetcher.room()];
-  fetcher.abandon();
-  t.deepEqual(await Promise.all(waits), [null, false]);
-  t.false(fetcher.isFull);
+test('regression: a deposed node ends only the calls that were meant for the leader', async (t) => {
+  const { fetcher, hold } = connected();
+  const text = 'x'.repeat(20 * sliceBytes);
+  const waits = [true, false].flatMap((isForLeader) => [
+    fetcher
+      .fetch(hold(text), { ...call, isForLeader })
+      .then((fetched) => (typeof fetched === 'string' ? fetched : fetched.text.length)),
+    fetcher.room(isForLeader),
+  ]);
+  fetcher.abandon('forLeader');
+  t.deepEqual(await Promise.all(waits), ['abandoned', false, text.length, true]);
 });
 
 test('a result that nobody fetches is dropped', async (t) => {
@@ -69,7 +79,7 @@ test('a result that nobody fetches is dropped', async (t) => {
   const result = hold('x');
   loop.advance(121_000);
   t.is(loop.waiting, 0);
-  t.is(await fetcher.fetch(result, undefined), null);
+  t.is(await fetcher.fetch(result, call), 'lost');
 });
 
 test('one response carries a bounded amount of text', (t) => {

@@ -148,3 +148,11 @@ test('the snapshot of an earlier release is installed, and gets a checksum', asy
   receive(data, {});
   t.deepEqual(await settle(), ['restored', 'snapshotInstalled']);
 });
+
+test('regression: a shutdown during a snapshot is not reported as a failure', async (t) => {
+  const { snapshotter, faults, settle, receive } = snapshotterOf();
+  faults.save = 'the store is closed';
+  receive(data);
+  snapshotter.close();
+  t.deepEqual(await settle(1000), []);
+});

@@ -111,3 +111,23 @@ test.serial('a majority that the script has crashed or hung causes no warning, a
   t.is(await read, 0);
   t.deepEqual(warnings, []);
 });
+
+test.serial('regression: a node that is removed in a crash loop no longer counts as failed', async (t) => {
+  collectWarnings(t);
+  await using folder = await temporaryFolder();
+  const [flag, stateMachine] = [join(folder.path, 'flag'), join(folder.path, 'flagged.mjs')];
+  writeFileSync(
+    stateMachine,
+    `import { existsSync } from 'node:fs';
+    if (existsSync(${JSON.stringify(flag)})) setTimeout(() => process.exit(3), 1500);
+    export default class { apply() {} snapshot() { return null; } restore() {} }`,
+  );
+  await using cluster = await Cluster.start({ ...quick, stateMachine, restart: { withinMs: 1 } });
+  const watch = new Watch(cluster);
+  const [node] = await followersOf(cluster, (await settle(cluster)).id);
+  writeFileSync(flag, '');
+  await cluster.restart(node);
+  await watch.until('crashLooping', { node });
+  await cluster.removeNode(node);
+  t.like(await watch.until('stabilized'), { node });
+});

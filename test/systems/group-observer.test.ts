@@ -3,6 +3,7 @@ import test from 'ava';
 import { sharedNowMs } from '../../src/actor/clock.js';
 import { measureSystems } from '../../src/systems/measure.js';
 import { GroupObserver } from '../../src/systems/group-observer.js';
+import { testRequiring } from '../requirements.js';
 
 const { signal } = new AbortController();
 const never = (): Promise<never> => new Promise(() => {});
@@ -62,7 +63,7 @@ test('members are polled in turn, and not again while a poll is outstanding', as
   t.deepEqual([id, polled], ['c', 'abcbc']);
 });
 
-test('options that a system does not support are rejected by name', async (t) => {
+testRequiring('posix')('options that a system does not support are rejected by name', async (t) => {
   for (const [options, message] of [
     [{ cluster: { heartbeatMs: 31 } }, /`heartbeatMs` to be at most a fifth .* for etcd, got 31/u],
     [{ cluster: { heartbeatMs: 2.5 } }, /`heartbeatMs` to be whole/u],

@@ -127,9 +127,7 @@ export class RemoteNode {
     eventPort.on('message', (events: readonly NodeEvent[]) => listener.onEvents(events));
     this.#calls = callsTo<NodeControl>(controlPort);
     this.#requests = new Requests(requestPort, keepAlive);
-    this.#slices = new SliceFetcher((handle, number) =>
-      this.#pending.ended === null ? this.#requests.slice(handle, number) : Promise.resolve(null),
-    );
+    this.#slices = new SliceFetcher(this.#requests);
     // Deliver pending events along with each reply. A client may retry at once, and must know by then that
     // this node has transferred leadership.
     requestPort.on('message', () =>
@@ -175,7 +173,9 @@ export class RemoteNode {
   async propose(proposal: Proposal, { signal }: CallOptions = {}): Promise<Applied<unknown>> {
     this.#check(signal);
     let answer = await this.#requests.propose(proposal, signal);
-    if (answer.type === 'done' && isHeld(answer.reaction)) answer = await this.#fetch(answer, answer.reaction, signal);
+    // A retry gets a lost result from the client's session.
+    if (answer.type === 'done' && isHeld(answer.reaction))
+      answer = (await this.#fetch(answer, answer.reaction, true, signal)) ?? { type: 'outcomeUnknown' };
     if (answer.type === 'done') {
       const { index, term, reaction } = answer;
       const { value: result, lost } = resultOf(this.#id, 'commandFailed', reaction as MachineResult);
@@ -207,13 +207,16 @@ export class RemoteNode {
     index: LogIndex | null,
     { signal }: CallOptions = {},
   ): Promise<Answered<unknown>> {
-    let answer: Answer;
+    const isForLeader = index === null;
+    let answer: Answer | null;
     do {
-      const hasRoom = !this.#slices.isFull || (await this.#pending.race(this.#slices.room(), { signal }));
+      const hasRoom =
+        !this.#slices.isFull || (await this.#pending.race(this.#slices.room(isForLeader), { signal }));
       this.#check(signal);
       answer = hasRoom ? await this.#requests.query(json, index, signal) : { type: 'outcomeUnknown' };
-    } while ('isDeferred' in answer);
-    if (answer.type === 'done' && isHeld(answer.reaction)) answer = await this.#fetch(answer, answer.reaction, signal);
+      if (answer.type === 'done' && isHeld(answer.reaction))
+        answer = await this.#fetch(answer, answer.reaction, isForLeader, signal);
+    } while (answer === null || 'isDeferred' in answer);
     const reaction = answer.type === 'done' ? (answer.reaction as MachineResult) : null;
     const { value, lost } = resultOf(this.#id, 'queryFailed', reaction);
     if (lost === undefined) return { index: this.#indexOf(answer), answer: value };
@@ -255,7 +258,7 @@ export class RemoteNode {
    */
   depose(): void {
     this.#requests.abandon('forLeader');
-    this.#slices.abandon();
+    this.#slices.abandon('forLeader');
   }
 
   /** Rejects the pending proposals with `outcomeUnknown`, so that their sessions retry them elsewhere. */
@@ -267,7 +270,7 @@ export class RemoteNode {
   end(error: ElectorateError): void {
     this.#pending.end(error);
     this.#requests.abandon('all');
-    this.#slices.abandon();
+    this.#slices.abandon('all');
   }
 
   /** Closes the ports, so that no more events arrive. */
@@ -281,10 +284,19 @@ export class RemoteNode {
     signal?.throwIfAborted();
   }
 
-  /** Replaces a held result by its text. If the text is lost, the caller may repeat the request. */
-  async #fetch(answer: Extract<Answer, { type: 'done' }>, held: HeldResult, signal: AbortSignal | undefined): Promise<Answer> {
-    const text = await new PendingCalls().race(this.#slices.fetch(held, signal), { signal });
-    return text === null ? { type: 'outcomeUnknown' } : { ...answer, reaction: text };
+  /** Replaces a held result by its text. Returns null if the node has dropped it, so that the call must be repeated. */
+  async #fetch(
+    answer: Extract<Answer, { type: 'done' }>,
+    held: HeldResult,
+    isForLeader: boolean,
+    signal: AbortSignal | undefined,
+  ): Promise<Answer | null> {
+    if (this.#pending.ended !== null) return { type: 'outcomeUnknown' };
+    const fetched = await new PendingCalls().race(this.#slices.fetch(held, { isForLeader, signal }), {
+      signal,
+    });
+    if (fetched === 'lost') return null;
+    return fetched === 'abandoned' ? { type: 'outcomeUnknown' } : { ...answer, reaction: fetched.text };
   }
 
   #indexOf(answer: Answer): LogIndex {

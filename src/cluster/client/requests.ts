@@ -116,11 +116,16 @@ export class Requests {
   }
 
   /** Asks for a slice of a large result. Resolves with null if the node no longer has it, or has exited. */
-  async slice(handle: number, number: number): Promise<string | null> {
-    const waiting = this.#wait(0, 'query', undefined);
+  async slice(handle: number, number: number, isForLeader: boolean): Promise<string | null> {
+    const waiting = this.#wait(0, isForLeader ? 'read' : 'query', undefined);
     this.#outboxes.slice.rows.push(this.#lastId, handle, number);
     const answer = await waiting;
     return answer.type === 'done' && typeof answer.reaction === 'string' ? answer.reaction : null;
+  }
+
+  /** Makes the node drop a large result, by asking for a slice past its end. Nobody waits for the reply. */
+  release({ handle, size }: HeldResult): void {
+    this.#outboxes.slice.rows.push(0, handle, Math.floor(size / sliceBytes) + 1);
   }
 
   /** Settles pending requests with `outcomeUnknown`: all, those that only a leader can serve, or the proposals. */
@@ -180,9 +185,8 @@ export class Requests {
         answers[at + 3] as MachineResult | HeldResult,
       ];
       const settle = this.#take(answers[at] as number);
-      // The call was cancelled. Asking for a slice past its end makes the node drop the result.
-      if (settle === null && isHeld(reaction))
-        this.#outboxes.slice.rows.push(0, reaction.handle, Math.floor(reaction.size / sliceBytes) + 1);
+      // The call was cancelled.
+      if (settle === null && isHeld(reaction)) this.release(reaction);
       settle?.(
         typeof index === 'number'
           ? { type: 'done', index: index as LogIndex, term, reaction }

@@ -3,7 +3,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { messageOf } from '../../base/errors.js';
 import { ownProcessEnvironment } from '../../base/launch.js';
 import type { Watchdog } from '../watchdog.js';
-import type { FromHosted } from './hosted-node.js';
+import type { FromHosted, ToHosted } from './hosted-node.js';
 
 /**
  * Spawns a node process, which then waits for a `start` message.
@@ -18,12 +18,21 @@ export function forkNode(watchdog: Watchdog): ChildProcess {
     // Some loggers write to the file descriptors and not to `process.stdout`.
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
-  if (child.pid === undefined) reportFailedSpawn(child);
-  else if (process.platform === 'win32') {
-    // Node.js throws for SIGSTOP and SIGCONT here. The system ends the process together with its parent.
-    const kill = child.kill.bind(child);
-    child.kill = (signal) => signal === 'SIGKILL' && kill(signal);
-  } else child.once('exit', watchdog.holdProcess(child.pid));
+  if (child.pid === undefined) {
+    reportFailedSpawn(child);
+    return child;
+  }
+  const isWindows = process.platform === 'win32';
+  // On Windows, the system ends the process together with its parent.
+  if (!isWindows) child.once('exit', watchdog.holdProcess(child.pid));
+  const kill = child.kill.bind(child);
+  child.kill = (signal) => {
+    if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') return kill(signal);
+    // Block the node's thread too: Windows has neither signal, and a shell's `fg` sends SIGCONT to every process.
+    const call: ToHosted = { type: 'call', verb: signal === 'SIGSTOP' ? 'hang' : 'resume', values: [] };
+    if (child.connected) child.send(call, () => {});
+    return isWindows || kill(signal);
+  };
   return child;
 }
 

@@ -120,17 +120,12 @@ export class NodeProcess implements NodeIncarnation {
   slowDisk: NodeIncarnation['slowDisk'] = (delay) => this.#call('slowDisk', delay);
   burden: NodeIncarnation['burden'] = (burden) => this.#call('burden', burden);
 
-  /**
-   * Freezes the whole process. The node's thread is blocked too, because Windows has no SIGSTOP, and a shell's
-   * `fg` sends SIGCONT to all processes of the script.
-   */
+  /** Freezes the whole process. */
   hang(): void {
-    this.#call('hang');
     this.#child.kill('SIGSTOP');
   }
 
   resume(): void {
-    this.#call('resume');
     this.#child.kill('SIGCONT');
   }
 

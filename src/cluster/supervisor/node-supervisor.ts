@@ -290,6 +290,8 @@ export class NodeSupervisor {
    */
   async retire(): Promise<void> {
     if (this.#lifecycle === 'up' || this.#lifecycle === 'hung') await this.shutDown();
+    // A node that is added under the same id must not count as looping.
+    this.#forgetExits();
     await this.stop();
   }
 

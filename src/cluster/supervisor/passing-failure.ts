@@ -7,6 +7,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
 import type { ErrorCode } from '../../base/errors.js';
+import { machineDied } from '../../text/exit-reasons.js';
 
 const passingCodes = /\b(?:EMFILE|ENFILE|ENOMEM|ENOBUFS|EAGAIN|EIO|EBUSY|EINTR|ENOLCK|ESTALE|ETIMEDOUT)\b/u;
 const passingTexts =
@@ -24,6 +25,9 @@ export function isDiskFull(reason: string): boolean {
 
 /** Whether another attempt may succeed later. Call it right after the failure. */
 export function isPassing(reason: string, code: ErrorCode | null = null): boolean {
+  // The rest of that reason is the user's error, whose codes say nothing about the node's own files.
+  if (reason.includes(machineDied))
+    return /\b(?:EMFILE|ENFILE|ENOMEM)\b|failure: EAGAIN/u.test(reason) || lacksDescriptors();
   if (code === 'storeLocked' || isDiskFull(reason)) return true;
   if (passingCodes.test(reason) || passingTexts.test(reason)) return true;
   // Module loaders hide the error of a file that they cannot open, and report a missing addon or a syntax error.

@@ -127,3 +127,22 @@ test('events emitted before a response are delivered before it, so a retrying cl
   t.deepEqual(heard, ['events', 'events', 'answer']);
   remote.close();
 });
+
+test('regression: a query whose large answer the node has dropped is sent again, and so is a deferred one', async (t) => {
+  const bytes = new TextEncoder().encode('"large"');
+  const steps = ['deferred', 'dropped', 'answered'];
+  const { node, remote } = connect({
+    query(requestId: number) {
+      const step = steps.shift();
+      if (step === 'deferred') return node.answer(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
+      // The node holds nothing under this handle.
+      const reaction =
+        step === 'dropped' ? ({ handle: 99, size: 7 } as never) : { bytes, length: 7, sample: '' };
+      return node.answer(requestId, { type: 'answered', index: asLogIndex(1), reaction });
+    },
+  });
+  t.like(await remote.query('null', asLogIndex(1)), { answer: 'large' });
+  t.deepEqual(steps, []);
+  node.close();
+  remote.close();
+});

@@ -20,3 +20,9 @@ test('a bug, a full heap, a missing permission and a damaged store do not pass',
   t.false(isPassing('EACCES: permission denied, open', 'dataDirUnusable'));
   t.false(isPassing('`wal/000000000001.wal` is damaged at byte 4', 'storeLost'));
 });
+
+test("regression: the code of a state machine's own error is not taken for a failure of the disk", (t) => {
+  for (const text of ['connect ETIMEDOUT', 'EIO: i/o error', 'ENOSPC'])
+    t.false(isPassing(`its state machine died: ${text}`));
+  t.true(isPassing('its state machine died: EMFILE: too many open files'));
+});
