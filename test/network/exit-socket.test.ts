@@ -193,7 +193,8 @@ test.serial(
     await pair.answer(request);
     await pair.untilOpen();
     await Promise.all(silent);
-    t.regex(await endOf(connect(path)), /^(?:ECONNREFUSED|ENOENT)$/u, 'nothing listens any more');
+    // On Windows, the name of a pipe exists while it has a connection, and a client waits for a listener in vain.
+    t.regex(await endOf(connect(path)), /^(?:ECONNREFUSED|ENOENT|ETIMEDOUT)$/u, 'nothing listens any more');
     t.false(folder !== null && existsSync(folder));
     t.deepEqual(pair.exits, []);
   },
