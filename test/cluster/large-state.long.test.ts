@@ -1,4 +1,4 @@
-/** Large answers, damaged snapshots and slow replays, on real threads, processes and replicas. */
+/** Large answers, damaged files and slow replays, on real threads, processes and replicas. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -6,7 +6,9 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import type ReplicatedMap from '../../src/machine/map.js';
 import type LargeResults from '../children/large-results.js';
 import { Group } from '../replica/group.js';
-import { eventually, followersOf, quick, settle, temporaryFolder, Watch } from './support.js';
+import { segmentsOf } from './log-files.js';
+import { eventually, followersOf, quick, settle, temporaryFolder, valuesAt, Watch } from './support.js';
+import { collectWarnings } from './warnings.js';
 
 const largeResults = new URL('../children/large-results.js', import.meta.url);
 const map = new URL('../../src/machine/map.js', import.meta.url);
@@ -137,4 +139,21 @@ test.serial('regression: a shutdown hands over to the follower that is not repla
   t.is((await cluster.waitForLeader()).id, ready);
   rmSync(gate);
   await eventually(async () => (await cluster.node(replaying).status()).isBehind === false);
+});
+
+test.serial('regression: a start that drops a torn write says so', async (t) => {
+  const warnings = collectWarnings(t);
+  await using folder = await temporaryFolder();
+  await using cluster = await Cluster.start({ nodes: 1, dataDir: folder.path });
+  const watch = new Watch(cluster);
+  await cluster.propose('kept');
+  await cluster.crash('n1');
+  const [file = ''] = segmentsOf(join(folder.path, 'n1'));
+  const bytes = readFileSync(file);
+  const offset = bytes.findLastIndex((byte) => byte !== 0) + 1;
+  writeFileSync(file, bytes.fill('torn', offset, offset + 40));
+  await cluster.restart('n1');
+  t.like(await watch.until('tailDropped'), { node: 'n1', file, offset, bytes: 40 });
+  t.deepEqual(await valuesAt(cluster, 'n1'), ['kept']);
+  t.is(warnings.length, 1);
 });
