@@ -521,8 +521,9 @@ export const clusterTable = {
     about: "scheduling priority (nice value) of the cluster's threads; Linux only",
   },
   /**
-   * Maximum size of a proposed value, in characters of JSON. A node handles no messages while it receives a
-   * value (about 20 ms per MB), so raise the election timeout together with this limit.
+   * Maximum size of a proposed value, in characters of JSON. A node's thread handles no messages while it copies a
+   * value, for about 5 ms per MB. A node's process takes up to 100 ms per MB, so with `placement: 'processes'` the
+   * default election timeout grows to that.
    *
    * @default 1000000
    */
@@ -704,9 +705,11 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   const voters = membersFrom('nodes', nodes, 0);
   const learners = membersFrom('learners', learning, voters.length);
   checkMembers('nodes', voters, learners);
+  const placement = given.hosts === null ? given.placement : 'processes';
+  const { electionTimeoutMs = defaultTimeoutMs(placement, given.maxValueBytes) } = options;
   const core = coreOptions({
     ...options,
-    ...timeoutsFrom(options, given.adaptiveTimeout),
+    ...timeoutsFrom({ ...options, electionTimeoutMs }, given.adaptiveTimeout),
     rules: { ...(given.profile === 'standard' ? standardRules : vanillaRules), ...given.rules },
   });
   checkPriorities(given.priorities, voters);
@@ -714,7 +717,6 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   checkRules(core, given.unsafeCombination);
   const { store, dataDir, keep } = given;
   check('dataDir', dataDir, store === 'disk' || dataDir === null, "to be left out when `store` is 'memory'");
-  const placement = given.hosts === null ? given.placement : 'processes';
   const survives = store === 'disk' || placement === 'threads';
   check(
     'store',
@@ -815,6 +817,12 @@ function adaptiveDefaults({ minMs, maxMs }: AdaptiveTimeout): Partial<CoreOption
     quorumPatience: 3,
     stallGraceMs: maxMs,
   };
+}
+
+/** A node's process sends no heartbeat while it encodes a value for its sockets, for up to 100 ms per MB. */
+function defaultTimeoutMs(placement: string, maxValueBytes: number): number {
+  const neededMs = placement === 'processes' ? Math.ceil(maxValueBytes / 10_000) : 0;
+  return Math.max(coreTable.electionTimeoutMs.default, neededMs);
 }
 
 function timeoutsFrom(

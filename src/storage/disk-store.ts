@@ -9,7 +9,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import type { Snapshot } from '../raft/log.js';
+import { bytesOf, maxBatchBytes, type Snapshot } from '../raft/log.js';
 import { hasNoRecords } from './format-1/level-files.js';
 import { hasContent, readContent, replaceContent } from './format-1/level-records.js';
 import { openFailure } from './open-failure.js';
@@ -19,6 +19,7 @@ import {
   initialHardState,
   type StartMarks,
   type Store,
+  type StoreBatch,
   type StoreContent,
   type StoredState,
   type StoreOwner,
@@ -27,6 +28,7 @@ import { createLog, hasLog, makeStoreFolder } from './wal/create-log.js';
 import { readLog, type ReadOptions } from './wal/read-log.js';
 import { batchRecord, markRecord } from './wal/records.js';
 import { WriterThread } from './writer-thread.js';
+import type { WriterRequest } from './writer.js';
 
 interface OpenOptions extends ReadOptions {
   /** Whether the store existed before. If so, a missing store is reported as lost instead of being created again. */
@@ -163,7 +165,7 @@ function storeOf(
     write(batch): Promise<void> {
       // Otherwise the entries of the start would stay in memory after the node has compacted them.
       if (batch.base !== null) initial = { ...initial, entries: [] };
-      return writer.request({ type: 'append', record: batchRecord(batch) }).then(ignore, fail);
+      return writer.request(requestFor(batch)).then(ignore, fail);
     },
     saveSnapshot(snapshot, parts): Promise<void> {
       const saved = saving.then(() => save(writer, snapshot, parts)).catch(fail);
@@ -174,6 +176,15 @@ function storeOf(
       closing === null ? await writer.request({ type: 'readSnapshot', snapshot, offset, length }) : null,
     close: () => (closing ??= saving.then(close)),
   };
+}
+
+/**
+ * Small entries cross threads faster as one string. A large value is encoded by the writer, because that takes several
+ * times as long as copying it.
+ */
+function requestFor(batch: StoreBatch): WriterRequest {
+  const isLarge = batch.base === null && batch.entries.some((entry) => bytesOf(entry) > maxBatchBytes);
+  return isLarge ? { type: 'appendBatch', batch } : { type: 'append', record: batchRecord(batch) };
 }
 
 /** Sends one piece at a time, so that writes to the log can come between them. */

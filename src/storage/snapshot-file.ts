@@ -101,8 +101,10 @@ export class SnapshotFile {
     try {
       const blocks = readAt(file, from, Math.min((last + 1) * blockBytes, snapshot.bytes) - from);
       if (crc32(blocks, sums[first - 1] ?? 0) !== sums[last])
-        throw new Error(`the checksum of ${this.#path} does not match in the block at offset ${from}`);
+        throw new Error(`the checksum does not match in the block at offset ${from}`);
       return blocks.length === end - offset ? blocks : blocks.slice(offset - from, end - from);
+    } catch (error) {
+      throw new Error(`${this.#path}: ${messageOf(error)}`, { cause: error });
     } finally {
       closeSync(file);
     }

@@ -9,8 +9,9 @@ import { messageOf } from '../base/errors.js';
 import { segmentBytes } from '../base/limits.js';
 import type { Snapshot } from '../raft/log.js';
 import { SnapshotFile } from './snapshot-file.js';
+import type { StoreBatch } from './store.js';
 import { LogWriter, type LogTail } from './wal/log-writer.js';
-import type { LogRecord } from './wal/records.js';
+import { batchRecord, type LogRecord } from './wal/records.js';
 import { logFolderName } from './wal/segment.js';
 
 /** `open` is the first request, and `close` is the last. */
@@ -22,6 +23,8 @@ export type WriterRequest =
       readonly snapshot: Snapshot | null;
     }
   | { readonly type: 'append'; readonly record: LogRecord }
+  /** A large write, which this thread encodes. */
+  | { readonly type: 'appendBatch'; readonly batch: StoreBatch }
   | { readonly type: 'appendSnapshot'; readonly piece: Uint8Array }
   | { readonly type: 'commitSnapshot'; readonly snapshot: Snapshot }
   | {
@@ -73,6 +76,9 @@ function serve(
   switch (request.type) {
     case 'append':
       log.append(request.record);
+      return null;
+    case 'appendBatch':
+      log.append(batchRecord(request.batch));
       return null;
     case 'appendSnapshot':
       snapshots.append(request.piece);

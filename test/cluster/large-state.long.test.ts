@@ -155,5 +155,15 @@ test.serial('regression: a start that drops a torn write says so', async (t) => 
   await cluster.restart('n1');
   t.like(await watch.until('tailDropped'), { node: 'n1', file, offset, bytes: 40 });
   t.deepEqual(await valuesAt(cluster, 'n1'), ['kept']);
-  t.is(warnings.length, 1);
+  // A script that has crashed the node expects a torn write.
+  t.deepEqual(warnings, []);
+});
+
+test.serial('a large value, which the log writer encodes, survives a restart', async (t) => {
+  await using cluster = await Cluster.start({ ...patient, nodes: 1, maxValueBytes: 4_000_000 });
+  const value = 'é"'.repeat(1_000_000);
+  await cluster.propose(value);
+  await cluster.restart('n1');
+  await cluster.waitForLeader();
+  t.true((await valuesAt(cluster, 'n1'))[0] === value);
 });

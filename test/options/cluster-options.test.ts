@@ -369,3 +369,11 @@ test('an absolute path of a state machine becomes a URL, even with characters th
   t.is(resolveClusterOptions({ stateMachine: fileURLToPath(url) }).stateMachine, url.href);
   t.throws(() => resolveClusterOptions({ stateMachine: 'counter.js' }), { message: /URL or absolute path/u });
 });
+
+test('regression: with processes, the default election timeout covers the largest value', (t) => {
+  const large = { maxValueBytes: 8_000_000, placement: 'processes' } as const;
+  t.like(resolveClusterOptions(large), { electionTimeoutMs: 800, heartbeatMs: 160 });
+  t.is(resolveClusterOptions({ ...large, electionTimeoutMs: 200 }).electionTimeoutMs, 200);
+  t.is(resolveClusterOptions({ ...large, placement: 'threads' }).electionTimeoutMs, 150);
+  t.is(resolveClusterOptions({ placement: 'processes' }).electionTimeoutMs, 150);
+});
