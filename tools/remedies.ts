@@ -139,10 +139,7 @@ type OrderedEvent =
   | 'partitioned'
   | 'resumed';
 
-const events: Record<
-  Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[number] | OrderedEvent>,
-  Row
-> = {
+const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[number] | OrderedEvent>, Row> = {
   certificateEnding: [
     'The certificate expires in less than four weeks',
     '[Renew it](security.md#renew-certificates)',
@@ -257,7 +254,7 @@ const errors: Record<Exclude<ErrorCode, OtherCode>, Row> = {
   ],
   notLeader: ['Another replica is the leader', 'Retry on the replica in `details.leaderId`'],
   outcomeUnknown: ['The value may or may not be committed', 'Read before you propose it again'],
-  queryFailed: ['`query` threw', 'Correct the query, or the class'],
+  queryFailed: ['`query` threw, got stuck or ended its thread', 'Correct the query, or the class'],
   startFailed: [
     'A port is in use, a thread could not be created, or the start took too long',
     'Fix the cause in the message',

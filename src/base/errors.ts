@@ -83,8 +83,8 @@ export type ErrorCode =
    */
   | 'unknownCommand'
   /**
-   * The state machine's `query` threw (see `cause`), got stuck, or returned a value that cannot be serialized,
-   * or the class has no such method.
+   * The state machine's `query` threw or its thread died (see `cause`), it got stuck or returned a value that
+   * cannot be serialized, or the class has no such method.
    */
   | 'queryFailed'
   /** Another cluster or process has the store open. Stop it, or choose another `dataDir`. */

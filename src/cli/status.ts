@@ -33,6 +33,10 @@ const table = {
   json: { type: 'switch', default: false, flag: '--json', about: 'print JSON instead of a table' },
 } as const;
 
+const behindNote =
+  '(behind): the state machine is far behind its log, so the replica leads only if no other can. That is ' +
+  'normal after a start. If it lasts, `apply` is too slow for the rate of writes.';
+
 export const status: CommandSpec = {
   usage: 'status <address>',
   description:
@@ -88,6 +92,7 @@ function blocksOf(found: Survey): Block[] {
         say(`${member.id}${member.address === null ? '' : ` at ${member.address}`}: ${note}`),
       ),
     ),
+    ...(members.some(({ isBehind }) => isBehind === true) ? [say(behindNote)] : []),
     ...(outsider?.problems ?? []).map((problem) =>
       say(`${outsider?.id} at ${outsider?.address} is not a member: ${problem}`),
     ),

@@ -104,8 +104,8 @@ export type SupervisorObservation =
       readonly stack?: string;
     }
   /**
-   * The node has exited at least three times in a row over at least 5 s, and is still being restarted. Calls count
-   * it as failed until `stabilized`.
+   * The node has exited at least three times in a row over at least 5 s, and is still being restarted. Until
+   * `stabilized`, calls count it as failed whenever it, or another node in a crash loop, is down.
    */
   | {
       readonly type: 'crashLooping';

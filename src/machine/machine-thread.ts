@@ -4,6 +4,7 @@
  */
 import { ElectorateError } from '../base/errors.js';
 import { flattenEntries, type Flat } from '../base/flat-entries.js';
+import { splitStack } from '../base/stack-text.js';
 import type { Entry } from '../raft/log.js';
 import { CallWatch, CurrentCall } from './call-watch.js';
 import { lengthOf } from './large-result.js';
@@ -18,6 +19,7 @@ import {
   type MachineResult,
   type NoSnapshot,
   type StuckListener,
+  type Thrown,
 } from './state-machine.js';
 
 /**
@@ -48,6 +50,12 @@ interface Request extends Waiting<unknown> {
   /** The callers of a batch of queries. */
   readonly queries?: readonly Query[];
 }
+
+/**
+ * How long the node outlives its state machine's thread, in ms. Its last replies must reach their callers, or they
+ * would retry at the next leader the very read that has ended the thread.
+ */
+const lastRepliesMs = 50;
 
 export class MachineThread implements Machine {
   readonly #module: string;
@@ -112,7 +120,8 @@ export class MachineThread implements Machine {
     const worker = new MachineWorker<FromMachine>(this.#module, this.#node, {
       onMessage: (message) => this.#receive(message),
       onEnded: (error) => {
-        if (this.#instance !== 'ending' || this.#isClosed) return this.#end(error);
+        if (this.#isClosed) return this.#end(error);
+        if (this.#instance !== 'ending') return this.#die(error);
         this.#instance = 'new';
         this.#receivedLength = 0;
         this.#worker = this.#start();
@@ -191,18 +200,33 @@ export class MachineThread implements Machine {
     this.#send();
   }
 
-  /**
-   * Settles the queries that wait for a stuck state machine. The query that is running fails for good, and so
-   * do its copies, because their callers would otherwise retry at the next leader and block that one too.
-   */
+  /** Settles the queries that wait for a stuck state machine. */
   #releaseQueries(timeoutMs: number): void {
-    this.#flushQueries();
+    const error = `\`query\` did not return within \`stateMachineTimeoutMs\` (${timeoutMs})`;
+    this.#failRunningQuery({ error, isStuck: true });
+    for (const { resolve } of this.#waitingQueries()) resolve({ unknown: 'the state machine is stuck' });
+  }
+
+  /**
+   * Fails the query that is running for good, and its copies too, because their callers would otherwise retry at the
+   * next leader and do the same harm there.
+   */
+  #failRunningQuery(failure: Thrown): void {
     const { method, position } = this.#currentCall;
     const running = method === 'query' ? this.#sent[0]?.queries?.[position]?.json : undefined;
-    const error = `\`query\` did not return within \`stateMachineTimeoutMs\` (${timeoutMs})`;
-    for (const { queries = [] } of [...this.#sent, ...this.#unsent])
-      for (const { json, resolve } of queries)
-        resolve(json === running ? { error, isStuck: true } : { unknown: 'the state machine is stuck' });
+    for (const { json, resolve } of this.#waitingQueries()) if (json === running) resolve(failure);
+  }
+
+  #waitingQueries(): Query[] {
+    this.#flushQueries();
+    return [...this.#sent, ...this.#unsent].flatMap(({ queries = [] }) => queries);
+  }
+
+  /** Handles an exit of the thread that the node has not asked for. */
+  #die(error: Error): void {
+    this.#instance = 'ending';
+    this.#failRunningQuery({ error: splitStack(error.message).reason, stack: error.message, isFatal: true });
+    setTimeout(() => this.#end(error), lastRepliesMs);
   }
 
   #end(error: Error): void {

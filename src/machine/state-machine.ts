@@ -101,6 +101,8 @@ export type Thrown = {
   readonly stack?: string;
   /** Set if the query did not throw, but never returned. */
   readonly isStuck?: boolean;
+  /** Set if the state machine's thread died with this error while it ran the query. */
+  readonly isFatal?: boolean;
 };
 
 /** The response of a state machine that could not take a snapshot. */

@@ -29,6 +29,8 @@ export interface ReplicaHealth {
   readonly isLeading: boolean;
   /** Why the replica is not participating in the group, or null if it is. */
   readonly problem: string | null;
+  /** Whether `problem` is a failure of the node. Older versions omit it. */
+  readonly isFailing?: boolean;
   /** Present if the peers should not wait for this replica's node. Older versions omit it. */
   readonly failure?: NodeFailure;
   readonly certificate: CertificateStatus | null;
@@ -80,7 +82,9 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
   const { oldVoters, learners, places } = configuration;
   const voters =
     configuration.voters.length === 0 ? options.node.voters : [...configuration.voters, ...(oldVoters ?? [])];
-  const down = linksDown(links);
+  const isFailing = supervised.failure !== null;
+  // Each restart of a failing node makes its connections again, which is no sign of a network problem.
+  const down = linksDown(isFailing ? links.filter(({ problem }) => problem !== null) : links);
   const nonVoter = learners.includes(options.id) ? 'learner' : 'outsider';
   const unresponsive = node === null ? 'its Raft node does not respond' : null;
   const failure = sources.failure();
@@ -92,6 +96,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
     version,
     isLeading: sources.isLeading(),
     problem: supervised.failure?.message ?? (waitsFor === null ? unresponsive : `it waits for ${waitsFor}`),
+    isFailing,
     certificate,
     node: node && {
       role: node.learner ? nonVoter : node.role,

@@ -77,5 +77,6 @@ function readFailure(value: unknown): NodeFailure | null {
     code: code === 'storeFailed' || code === 'stateMachineFailed' ? code : 'nodeDown',
     reason: plainText(reason.slice(0, maxReasonLength)),
     state,
+    isRunning: value['isRunning'] === true,
   };
 }

@@ -196,7 +196,9 @@ function problemsOf({ health }: Answer, unreachable: ReadonlyMap<string, string 
   if (health === null) return [];
   const { problem, members, certificate } = health;
   const own = sanitize(problem ?? '');
-  const problems = problem === null ? [] : [own];
+  const lacksRemedy = health.isFailing === true && !own.includes(' in docs/');
+  const problems =
+    problem === null ? [] : [lacksRemedy ? `${own}. See "A node fails" in docs/troubleshooting.md` : own];
   for (const link of members.filter(({ connected }) => !connected)) {
     if (link.problem === undefined) {
       // An older version gives no cause, and a replica that has not joined its group has no links.

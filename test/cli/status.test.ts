@@ -231,3 +231,12 @@ test.serial(
     t.regex(stdout, /^a leads g in term \d+, but does not hold the leader lease/u);
   },
 );
+
+test('status explains the mark of a state machine that is behind, which is no problem', async (t) => {
+  using stub = await standIn();
+  const health = followerOf('a', 'a', { a: stub.address });
+  stub.told = { ...health, isLeading: true, node: { ...health.node, role: 'leader', isBehind: true } };
+  const { code, stdout } = await electorate(['status', stub.address]);
+  t.is(code, 0);
+  t.regex(stdout, /5 \(behind\).*^\(behind\): the state machine is far behind its log/msu);
+});

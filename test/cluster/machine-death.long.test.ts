@@ -131,3 +131,37 @@ test.serial('regression: a node that is removed in a crash loop no longer counts
   await cluster.removeNode(node);
   t.like(await watch.until('stabilized'), { node });
 });
+
+for (const placement of ['threads', 'processes'] as const) {
+  test.serial(`regression: ${placement}: a read that kills the state machine is not retried`, async (t) => {
+    collectWarnings(t);
+    await using cluster = await Cluster.start<Mortal>({ ...options, placement, store: 'disk' });
+    const watch = new Watch(cluster);
+    await settle(cluster);
+    const [fatal, harmless] = [cluster.read('fatal'), cluster.read(null).catch(String)];
+    const error = await t.throwsAsync(fatal, {
+      code: 'queryFailed',
+      message: /died.*the audit log is down/u,
+    });
+    t.regex((error.cause as Error).stack ?? '', /writeAuditLog .*mortal\.[jt]s/u);
+    t.is(await harmless, 0);
+    await watch.until('restarted');
+    t.is(watch.all('exited').length, 1);
+  });
+}
+
+test.serial('regression: a failover right after a crash loop does not fail calls', async (t) => {
+  collectWarnings(t);
+  await using folder = await temporaryFolder();
+  const cure = join(folder.path, 'cure');
+  await using cluster = await Cluster.start<Mortal>({ ...options, restart: { withinMs: 1 } });
+  const watch = new Watch(cluster);
+  await t.throwsAsync(cluster.propose({ death: 'exit', afterMs: 1_000, cure }), { code: 'outcomeUnknown' });
+  writeFileSync(cure, '');
+  await eventually(() => cluster.propose({}).then(Boolean, () => false));
+  const leader = await settle(cluster);
+  await eventually(async () => (await cluster.status()).nodes.every(({ lifecycle }) => lifecycle === 'up'));
+  t.log(`${watch.all('stabilized').length} nodes had stabilized`);
+  await cluster.crash(leader.id);
+  await t.notThrowsAsync(cluster.propose({}));
+});

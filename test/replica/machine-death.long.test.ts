@@ -1,5 +1,6 @@
 /** Tests that a service and its probes learn of a state machine that dies. */
 import test from 'ava';
+import { survey } from '../../src/replica/survey.js';
 import { eventually } from '../cluster/support.js';
 import { collectWarnings } from '../cluster/warnings.js';
 import { freePorts } from '../network/support.js';
@@ -80,5 +81,32 @@ test.serial(
     await t.throwsAsync(replica.propose({}), { code: 'stateMachineFailed' });
     await eventually(async () => warnings.length > 0);
     t.regex(warnings.join('\n'), /^Replica a cannot take part in its group\. .* failed to load/u);
+  },
+);
+
+test.serial(
+  'regression: a read that kills the state machine is not retried, and status names the cause',
+  async (t) => {
+    collectWarnings(t);
+    await using group = await Group.create();
+    const replicas = await group.startAll({
+      stateMachine,
+      electionTimeoutMs: 1_000,
+      restart: { backoffMs: 60_000, maxBackoffMs: 60_000 },
+    });
+    const leader = await replicas[0]?.waitForLeader();
+    const follower = replicas.find(({ id }) => id !== leader?.id);
+    if (follower === undefined) throw new Error('Expected a follower');
+    const read = follower.read('fatal' as never, { signal: AbortSignal.timeout(8_000) });
+    await t.throwsAsync(read, { ...died, code: 'queryFailed' });
+    t.is<unknown, number>(await follower.read(null as never), 0);
+    const dead = replicas.find(({ id }) => id === leader?.id);
+    await eventually(async () => (await dead?.status())?.supervised.lifecycle === 'restarting');
+    const { members } = await survey(group.members[follower.id] ?? '', null);
+    const problems = members.find(({ id }) => id === leader?.id)?.problems ?? [];
+    t.regex(
+      problems.join('\n'),
+      /^[^\n]*the audit log is down\. See "A node fails" in docs.troubleshooting\.md$/u,
+    );
   },
 );

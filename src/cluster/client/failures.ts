@@ -18,6 +18,8 @@ export interface NodeFailure {
   readonly stack?: string | undefined;
   /** `'failed'`: no restart follows. `'looping'`: restarts do not help so far. `'stopped'`: a write has failed. */
   readonly state: 'failed' | 'looping' | 'stopped';
+  /** True if a node in a crash loop has started again, and has not exited by itself since. */
+  readonly isRunning?: boolean;
 }
 
 /** The error for calls that find no leader. If it `isFinal`, only an operator can bring a quorum back. */
@@ -41,6 +43,7 @@ export class Failures {
 
   /** Returns the failure that this event gives its node, null if it ends one, and undefined if it changes nothing. */
   changeBy(event: NodeEvent | SupervisorEvent): NodeFailure | null | undefined {
+    const failure = event.node === null ? undefined : this.of(event.node);
     switch (event.type) {
       case 'failed':
         return { code: event.code, reason: event.reason, stack: event.stack, state: 'failed' };
@@ -48,28 +51,39 @@ export class Failures {
         return { code: event.code, reason: event.reason, stack: event.stack, state: 'looping' };
       case 'storeFailed':
         return { code: 'storeFailed', reason: event.error, state: 'stopped' };
+      case 'exited': {
+        if (event.planned || failure?.state !== 'looping') return undefined;
+        // The reason of a failure that may pass also says what the node is waiting for.
+        if (failure.code !== 'nodeDown') return { ...failure, isRunning: false };
+        const reason = `Node ${event.node} exited unexpectedly: ${event.reason}`;
+        return { code: failure.code, reason, stack: event.stack, state: 'looping' };
+      }
       case 'nodeStarted':
       case 'restarted':
-      case 'stabilized': {
-        const failure = event.node === null ? undefined : this.of(event.node);
+      case 'stabilized':
+        if (failure === undefined) return undefined;
         // Each round of a crash loop begins with a successful start.
-        return failure === undefined || (failure.state === 'looping' && event.type !== 'stabilized')
-          ? undefined
+        return failure.state === 'looping' && event.type !== 'stabilized'
+          ? { ...failure, isRunning: true }
           : null;
-      }
       default:
         return undefined;
     }
   }
 
   set(id: NodeId, failure: NodeFailure | null): void {
-    if (failure === null) this.#failures.delete(id);
-    else this.#failures.set(id, failure);
+    // The map keeps the order of the changes, so that an error can give the latest cause.
+    this.#failures.delete(id);
+    if (failure !== null) this.#failures.set(id, failure);
   }
 
   /** Returns null as long as the nodes without a failure can elect a leader. */
   outageOf(members: Configuration): Outage | null {
-    const all = [...this.#failures];
+    const latestFirst = [...this.#failures].toReversed();
+    const down = latestFirst.filter(([, { isRunning }]) => isRunning !== true);
+    const running = latestFirst.filter(([, { isRunning }]) => isRunning === true);
+    // The nodes of one crash loop are seldom down together, so the running ones count while another is down.
+    const all = down.some(([, { state }]) => state === 'looping') ? [...down, ...running] : down;
     const final = all.filter(([, { state }]) => state === 'failed');
     const blocksQuorum = (failed: typeof all): boolean =>
       failed.length > 0 &&

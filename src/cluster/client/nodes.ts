@@ -142,9 +142,11 @@ export class Nodes {
 
   /** Records the failure of a node, or with null its end. A replica learns those of its peers without an event. */
   setFailure(id: NodeId, failure: NodeFailure | null): void {
+    const wasLooping = this.#failures.of(id)?.state === 'looping';
     this.#failures.set(id, failure);
-    if (failure === null) this.#weighFailures();
-    else void this.#weighNewFailure();
+    // A node in a crash loop may be running again before the others have told the membership.
+    if (failure === null || wasLooping) this.#weighFailures();
+    if (failure !== null) void this.#weighNewFailure();
   }
 
   /**

@@ -365,7 +365,8 @@ function resultOf(
     if (isRefusedResult(reaction)) return { value: undefined, lost: reaction.error };
     if (reaction.isStuck === true) throw new ElectorateError(code, reaction.error, { details: { node: id } });
     const context = { details: { node: id }, cause: readThrown(reaction) };
-    throw new ElectorateError(code, `The state machine threw: ${reaction.error}`, context);
+    const what = reaction.isFatal === true ? 'died while it ran this query' : 'threw';
+    throw new ElectorateError(code, `The state machine ${what}: ${reaction.error}`, context);
   }
   const why = 'The client session has expired. The proposal may or may not be committed';
   throw new ElectorateError('outcomeUnknown', why, { details: { node: id, sessionExpired: true } });

@@ -145,7 +145,9 @@ export class NodeSupervisor {
     if (this.#failure === null) return null;
     const { code, message: reason } = this.#failure;
     if (this.#lifecycle === 'failed' || code === 'storeLost') return { code, reason, state: 'failed' };
-    if (this.#isLooping) return { code, reason, state: 'looping' };
+    const isRunning = this.#lifecycle === 'up' || this.#lifecycle === 'hung';
+    if (this.#isLooping)
+      return { code, reason, state: 'looping', isRunning: isRunning && code !== 'storeFailed' };
     return code === 'storeFailed' ? { code, reason, state: 'stopped' } : null;
   }
 

@@ -25,8 +25,9 @@ export default class Mortal {
     return this.#count;
   }
 
-  query(): number {
-    return this.#count;
+  /** The query `'fatal'` ends the thread and never settles. */
+  query(query: 'fatal' | null): number | Promise<number> {
+    return query === 'fatal' ? new Promise(() => void writeAuditLog()) : this.#count;
   }
 
   snapshot(): [number, boolean] {
