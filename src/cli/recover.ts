@@ -63,7 +63,12 @@ export const recover: CommandSpec = {
           `Nothing was changed. These replicas are still running: ${listed(answering)}. ${remedy}`,
         );
       }
-      if (dryRun) return printLines('Nothing was changed. Run it without --dry-run to recover.');
+      if (dryRun)
+        return printLines(
+          'Nothing was changed. These folders are readable.',
+          'Run it without --dry-run only if the group has lost its majority for good,',
+          'and all its replicas are stopped. Otherwise there could be two leaders.',
+        );
       await writeRecovery(recovery);
       const { id, path } = recovery.survivor;
       printLines(

@@ -1,7 +1,7 @@
 /** Reads the data folder of a stopped replica for a recovery, without changing it. */
 import { hasStore, storePathOf } from '../cluster/data-dir/data-dir.js';
 import { requireIdentity, type ReplicaRecord } from '../cluster/data-dir/identity.js';
-import { ElectorateError } from '../base/errors.js';
+import { ElectorateError, type ErrorCode } from '../base/errors.js';
 import { refuseOption } from '../options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import { createLog, emptyBase, holds, type RaftLog } from '../raft/log.js';
@@ -67,10 +67,16 @@ export function outlineOf({ hardState, base, entries, snapshot }: StoredState): 
   return { hardState, base, entries: outline, snapshot };
 }
 
+const remedies: Partial<Record<ErrorCode, string>> = {
+  storeLocked: 'Stop its replica first',
+  storeLost:
+    'A recovery cannot use this folder. Use another folder or backup, or see "Damaged files" in docs/storage.md',
+};
+
 function withRemedy(error: unknown): never {
   if (!(error instanceof ElectorateError)) throw error;
   const { code, message, details } = error;
-  const remedy = code === 'storeLocked' ? 'Stop its replica first' : 'Fix that, or leave this folder out';
+  const remedy = remedies[code] ?? 'Fix that, or leave this folder out';
   // Remove the warning against older copies, because for a recovery an older copy is better than none.
   throw new ElectorateError(code, `${message.replace(`. ${noOlderCopy}`, '')}. ${remedy}`, {
     details,

@@ -61,6 +61,8 @@ export async function openDiskStore(
   let lock: ClassicLevel | null = null;
   const close = async (): Promise<void> => {
     await writer.close();
+    // A node that is stopping emits no more events.
+    if (writer.loss !== null) process.emitWarning(writer.loss, 'ElectorateWarning');
     if (options.isLockedUntilExit !== true) await lock?.close();
   };
   try {
@@ -174,6 +176,7 @@ function storeOf(
     },
     readSnapshot: async (snapshot, offset, length) =>
       closing === null ? await writer.request({ type: 'readSnapshot', snapshot, offset, length }) : null,
+    watch: (onLoss) => writer.watch(onLoss),
     close: () => (closing ??= saving.then(close)),
   };
 }

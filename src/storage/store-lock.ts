@@ -30,7 +30,11 @@ export async function lockStore(path: string, founded: boolean): Promise<Classic
     const names = listOrCreate(path);
     const foreign = names.find((name) => !levelFile.test(name) && !otherFiles.has(name));
     if (foreign !== undefined)
-      throw openFailure('storeForeign', path, `\`${foreign}\` is not a file of an electorate store`);
+      throw openFailure(
+        'storeForeign',
+        path,
+        `\`${foreign}\` is not a file of an electorate store. Move it out of that folder, or choose another \`dataDir\``,
+      );
     if (!names.includes(logFolderName)) checkLevelFiles(path, names, founded);
     const level = await unlessOpenHere(path, () => openLevel(path, founded));
     if (level === null) throw openFailure('storeLocked', path, 'it is already open in this process');

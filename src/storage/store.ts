@@ -60,8 +60,8 @@ export interface StartMarks {
  * backup.
  */
 export const noOlderCopy: string =
-  "Do not restore an older copy: it lacks votes and log entries that the other nodes rely on. Replace the node's " +
-  'disk instead: see "Damaged files" in docs/storage.md';
+  'Do not restore an older copy: it lacks votes and log entries that the other nodes rely on. Instead, replace the ' +
+  'disk of a replica, or the node of a `Cluster`: see "Damaged files" in docs/storage.md';
 
 /** Appended to errors about a folder that seems to be another node's, which damage to its identity file also causes. */
 export const checkIdentity =
@@ -90,6 +90,8 @@ export interface Store {
    * replaced.
    */
   readSnapshot(snapshot: Snapshot, offset: number, length: number): Promise<Uint8Array | null>;
+  /** Calls the listener, at most once, if the store's files are deleted or replaced. Every later write fails. */
+  watch?(onLoss: (reason: string) => void): void;
   /** Closes the store. It is safe to call this twice. */
   close(): Promise<void>;
 }

@@ -2,7 +2,7 @@
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 import { messageOf } from '../base/errors.js';
 import { ownThreadOptions } from '../base/launch.js';
-import type { WriterReply, WriterRequest } from './writer.js';
+import type { LossNotice, WriterReply, WriterRequest } from './writer.js';
 
 export class WriterThread {
   readonly #worker: Worker;
@@ -12,6 +12,8 @@ export class WriterThread {
   readonly #exited: Promise<void>;
   /** Why no more requests are accepted, or null. */
   #ended: string | null = null;
+  #loss: string | null = null;
+  #onLoss: (loss: string) => void = () => {};
 
   constructor() {
     const { port1, port2 } = new MessageChannel();
@@ -22,7 +24,7 @@ export class WriterThread {
       workerData: { port: port2 },
       transferList: [port2],
     });
-    port1.on('message', (reply: WriterReply) => this.#settle(reply));
+    port1.on('message', (message: WriterReply | LossNotice) => this.#receive(message));
     this.#worker.on('error', (error) => {
       this.#ended ??= `its writer thread failed: ${messageOf(error)}`;
     });
@@ -30,7 +32,7 @@ export class WriterThread {
       this.#worker.once('exit', () => {
         this.#ended ??= 'its writer thread exited';
         for (let next; (next = receiveMessageOnPort(port1)) !== undefined;)
-          this.#settle(next.message as WriterReply);
+          this.#receive(next.message as WriterReply | LossNotice);
         port1.close();
         while (this.#waiting.length > 0) this.#settle(this.#ended);
         resolve();
@@ -39,6 +41,17 @@ export class WriterThread {
     // Only a pending request keeps the event loop alive.
     port1.unref();
     this.#worker.unref();
+  }
+
+  /** Why the log's files are lost, or null. */
+  get loss(): string | null {
+    return this.#loss;
+  }
+
+  /** Sets the listener for a loss of the log's files, which may have happened already. */
+  watch(onLoss: (loss: string) => void): void {
+    this.#onLoss = onLoss;
+    if (this.#loss !== null) onLoss(this.#loss);
   }
 
   /** Resolves with the bytes that were read, if any. Rejects with the reason if the request failed. */
@@ -57,6 +70,12 @@ export class WriterThread {
     this.#ended ??= 'the store is closed';
     this.#worker.ref();
     await this.#exited;
+  }
+
+  #receive(message: WriterReply | LossNotice): void {
+    if (message === null || typeof message === 'string' || !('loss' in message)) return this.#settle(message);
+    this.#loss = message.loss;
+    this.#onLoss(message.loss);
   }
 
   #settle(reply: WriterReply): void {

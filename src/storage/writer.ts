@@ -38,10 +38,29 @@ export type WriterRequest =
 /** Each request gets one reply, in order: an error message, the bytes that were read, or null. */
 export type WriterReply = string | Uint8Array | null;
 
+/** Sent without a request, at most once, when the log's open segment was deleted or replaced. */
+export interface LossNotice {
+  readonly loss: string;
+}
+
+/** How often the writer checks that its segment is still there, in ms. A check in each append would slow it. */
+const lossCheckMs = 1_000;
+
 /** Serves requests until `close`. */
 export function runWriter(port: MessagePort): void {
   let files: Files | null = null;
+  let loss: string | null = null;
+  const checkForLoss = (): void => {
+    if (loss !== null) return;
+    loss = files?.log.findLoss() ?? null;
+    if (loss !== null) port.postMessage({ loss } satisfies LossNotice);
+  };
+  const checks = setInterval(checkForLoss, lossCheckMs).unref();
   port.on('message', (request: WriterRequest) => {
+    if (request.type === 'close') {
+      clearInterval(checks);
+      checkForLoss();
+    }
     let reply: WriterReply = null;
     try {
       if (request.type === 'open') files = openFiles(request);

@@ -37,11 +37,7 @@ export const storage: MutantsByFile = {
     ],
     ['the link to a new segment is not flushed on opening', 'tail.link !== null', 'false'],
     ['a torn end stays in the file', 'if (tail.isTorn)', 'if (false)'],
-    [
-      'a write follows a failed one',
-      "    this.#state = 'ended';\n    if (this.#open.end",
-      '    if (this.#open.end',
-    ],
+    ['a write follows a failed one', "    this.#state = 'ended';\n    if (isFull", '    if (isFull'],
     ['a clean close is not recorded', "if (this.#state === 'open') appendTo", 'if (false) appendTo'],
     [
       'a segment with a live entry is deleted',

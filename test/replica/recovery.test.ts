@@ -54,7 +54,7 @@ test('a dry run and a torn write leave the folder as it was, and a second recove
   const { stored } = await read(path);
   t.regex(
     (await electorate(['recover', '--dry-run', '--force', path])).stdout,
-    /May be lost.*Nothing was changed/su,
+    /May be lost.*Nothing was changed.*only if the group has lost its majority/su,
   );
   await recover(path);
   const segment = join(path, 'a', 'wal', (await readdir(join(path, 'a', 'wal')))[0] ?? '');
@@ -133,7 +133,10 @@ test('a directory that is missing, empty, damaged or belongs to a Cluster is rej
   await t.throwsAsync(read(await copyReleased(group, 'nodes', 'cluster')), { message: /not of a cluster/u });
   const path = await copyReleased(group, 'a');
   await truncate(join(path, 'a', 'snapshot'), 10);
-  await t.throwsAsync(read(path), { code: 'storeLost', message: /leave this folder out/u });
+  await t.throwsAsync(read(path), {
+    code: 'storeLost',
+    message: /another folder or backup.*"Damaged files"/u,
+  });
 });
 
 test('a survivor whose log still names its predecessor leaves that predecessor out', async (t) => {

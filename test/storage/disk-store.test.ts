@@ -120,7 +120,10 @@ test("another group's or node's store is refused with storeForeign and left as i
 test('a folder with other files, and a LevelDB of another program, are refused and left as they were', async (t) => {
   const folder = freshFolder(t);
   writeFileSync(join(folder, 'notes.txt'), 'mine');
-  await t.throwsAsync(openDiskStore(folder, owner), { code: 'storeForeign', message: /notes\.txt/u });
+  await t.throwsAsync(openDiskStore(folder, owner), {
+    code: 'storeForeign',
+    message: /notes\.txt.*Move it out/u,
+  });
   t.deepEqual(readdirSync(folder), ['notes.txt']);
 
   const path = join(freshFolder(t), 'other');

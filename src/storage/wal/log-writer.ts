@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { flushFolder, removePath, replaceFile, writeAllAt } from '../../base/files.js';
 import { endFileName, writeEnd } from './end-file.js';
 import { closedJson, continuedJson, summaryAfter, type LogRecord, type Summary } from './records.js';
+import { lossCheckOf } from './segment-loss.js';
 import { encodeRecord, saltBytes, segmentName } from './segment.js';
 
 /**
@@ -68,6 +69,8 @@ export class LogWriter {
    * leaves the end of the file unknown.
    */
   #state: 'sealed' | 'open' | 'ended';
+  #checkForLoss: () => string | null;
+  #loss: string | null = null;
 
   private constructor(
     folder: string,
@@ -83,6 +86,7 @@ export class LogWriter {
     this.#open = open;
     this.#written = wasClosed ? lastAt : open.end;
     this.#state = wasClosed ? 'sealed' : 'open';
+    this.#checkForLoss = lossCheckOf(open.file, join(folder, segmentName(segments.at(-1)?.number ?? 0)));
     this.#endFile = openSync(join(folder, endFileName), tail.hasEndFile ? 'r+' : 'w');
   }
 
@@ -133,9 +137,13 @@ export class LogWriter {
 
   /** Appends one record and flushes it. After a crash, the log has either all of the record or none of it. */
   append(record: LogRecord): void {
+    const isFull = this.#open.end >= this.#segmentBytes;
+    // No later check would look at the full segment.
+    const loss = isFull ? this.findLoss() : this.#loss;
+    if (loss !== null) throw new Error(loss);
     if (this.#state === 'ended') throw new Error('an earlier write has failed');
     this.#state = 'ended';
-    if (this.#open.end >= this.#segmentBytes) this.#startNextSegment();
+    if (isFull) this.#startNextSegment();
     appendTo(this.#open, record.json);
     this.#written = this.#open.end;
     // The end file needs no flush here. A killed process leaves it in the page cache, and after a power loss
@@ -143,6 +151,11 @@ export class LogWriter {
     this.#recordEnd(false);
     this.#summary = summaryAfter(this.#summary, record);
     this.#state = 'open';
+  }
+
+  /** Returns the reason if the open segment was deleted or replaced, and otherwise null. No append succeeds after that. */
+  findLoss(): string | null {
+    return (this.#loss ??= this.#checkForLoss());
   }
 
   /** Deletes the segments whose entries have all been compacted. A deletion does not need to be durable. */
@@ -183,6 +196,7 @@ export class LogWriter {
     const number = (this.#segments.at(-1)?.number ?? 0) + 1;
     const full = this.#open;
     this.#open = createSegment(this.#folder, number, this.#summary);
+    this.#checkForLoss = lossCheckOf(this.#open.file, join(this.#folder, segmentName(number)));
     try {
       appendTo(full, continuedJson);
     } finally {

@@ -21,7 +21,7 @@ export interface ParsedSegment extends Pick<Segment, 'salt' | 'lastAt' | 'end'> 
   /** The segment has removed the entries of earlier segments from this index on. It may be `Infinity`. */
   readonly truncatedFrom: number;
   readonly lastRecord: 'summary' | 'write' | 'continued' | 'closed';
-  /** The length of the unfinished write that follows `end`, or 0. */
+  /** The length of the unfinished write that follows `end`, without the zeros around it, or 0. */
   readonly tornBytes: number;
 }
 
@@ -59,13 +59,20 @@ export function readSegment(path: string, number: number): ParsedSegment {
     for (const entry of batch.entries) entries.push(entry);
     after = summaryAfter(after, { ...batch, highestIndex: batch.entries.at(-1)?.index ?? 0, mark: 0 });
   }
-  const tornBytes = rest === 'torn' ? bytes.findLastIndex((byte) => byte !== 0) + 1 - end : 0;
+  const tornBytes = rest === 'torn' ? lengthWithoutPadding(bytes.subarray(end)) : 0;
   return { number, salt, lastAt, end, before, after, entries, truncatedFrom, lastRecord, tornBytes };
 }
 
 /** Returns the error for a segment that is missing or damaged. */
 export function segmentLost(path: string, number: number, why: string): Error {
   return openFailure('storeLost', path, `\`${logFolderName}/${segmentName(number)}\` ${why}`);
+}
+
+/** Leaves out the zeros at the end, and every run of zeros that is longer than a record's header. */
+function lengthWithoutPadding(bytes: Buffer): number {
+  const text = bytes.toString('latin1', 0, bytes.findLastIndex((byte) => byte !== 0) + 1);
+  // oxlint-disable-next-line no-control-regex
+  return text.replaceAll(/\0{13,}/g, '').length;
 }
 
 function readBytes(path: string, number: number): Buffer {

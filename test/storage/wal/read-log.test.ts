@@ -208,6 +208,13 @@ test('a torn tail is reported with its file, offset and length, and a clean end 
   t.deepEqual(readLog(log.path).droppedTail, { file, offset: lastAt, bytes: end - 5 - lastAt });
 });
 
+test('regression: the length of a dropped tail leaves out the padding before it', (t) => {
+  const [log, files] = [emptyLog(t), filesAfter(t, history(2))];
+  const junk = Buffer.concat([segment(files, 1), Buffer.alloc(100_000), Buffer.alloc(120, 'junk')]);
+  stateOf(log, replacing(files, 1, junk));
+  t.is(readLog(log.path).droppedTail?.bytes, 120);
+});
+
 test('a segment from a different history is refused', (t) => {
   const [log, files] = [emptyLog(t), filesAfter(t, history(4), { segmentBytes })];
   const otherVotes = history(4).map((written, at) => ({ ...written, hardState: vote(at + 1, 'n3') }));
