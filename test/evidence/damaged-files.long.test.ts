@@ -160,9 +160,15 @@ for (const state of states)
 
           const title = `${how} in ${what} (${name}) of a ${owner}, seed ${seed}`;
           if (node !== null) {
-            await node.propose({ set: `k${count}`, to: count });
-            count += 1;
-            t.is(Object.keys((await node.read({ list: 'k' })) ?? {}).length, count, title);
+            try {
+              await node.propose({ set: `k${count}`, to: count });
+              count += 1;
+              t.is(Object.keys((await node.read({ list: 'k' })) ?? {}).length, count, title);
+            } catch (error) {
+              // The writer's periodic check may find a deleted segment before these calls are done.
+              if (damaged !== null || !String(error).includes('was deleted while its node was running'))
+                throw error;
+            }
             await node.stop();
           }
           const allowed = [count, ...(kind.isNeeded ? ['refused'] : [])];
