@@ -374,6 +374,7 @@ class Actor {
         this.#offer({ type: 'start', arrived: this.#clock.read() });
         if (this.#resources.store.initial.droppedTail !== undefined)
           this.#report({ type: 'tailDropped', ...this.#resources.store.initial.droppedTail });
+        this.#resources.store.watch?.((error) => this.#storeLost(error));
         if (this.#resources.halt !== null)
           this.#applier.halt(this.#resources.halt, 'snapshot', this.#applier.appliedIndex);
         break;
@@ -408,6 +409,14 @@ class Actor {
       default:
         unreachable(input);
     }
+  }
+
+  /** Treats files that were deleted under the node as a failed write, because an idle node may not write for long. */
+  #storeLost(error: string): void {
+    if (this.#stopping || !this.#state.participating) return;
+    this.#resources.transport.storeFailed('storeFailed', error);
+    this.#offer({ type: 'storeFailed', error, arrived: this.#clock.read() });
+    this.#run();
   }
 
   #setRoster(roster: readonly NodeId[]): void {

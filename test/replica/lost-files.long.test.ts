@@ -1,0 +1,25 @@
+/** Tests that a replica notices the deletion of its data folder, even without a write. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { eventually } from '../cluster/support.js';
+import { collectWarnings } from '../cluster/warnings.js';
+import { freePorts } from '../network/support.js';
+import { Group } from './group.js';
+
+test.serial(
+  'regression: an idle replica whose log is deleted warns, and fails its probe and calls',
+  async (t) => {
+    const warnings = collectWarnings(t);
+    await using group = await Group.create();
+    const [port] = await freePorts(1);
+    const members = { a: group.members['a'] ?? '' };
+    const replica = await group.start('a', { members, monitorAt: `127.0.0.1:${port}` });
+    await replica.propose({ set: 'x', to: 1 });
+    rmSync(join(group.path, 'a', 'a', 'wal'), { recursive: true });
+    const lost = /was deleted while its node was running.*"Damaged files"/u;
+    await eventually(async () => warnings.some((text) => lost.test(text)));
+    await eventually(async () => (await fetch(`http://127.0.0.1:${port}/health`)).status === 503);
+    await t.throwsAsync(replica.propose({ set: 'x', to: 2 }), { code: 'storeFailed', message: lost });
+  },
+);
