@@ -19,6 +19,7 @@ import type { SnapshotPart } from '../raft/messages.js';
 import { mayTakeSnapshot } from '../raft/snapshots.js';
 import { step, stepWhileWriting } from '../raft/step.js';
 import type { Time } from '../raft/time.js';
+import { happens } from './links.js';
 import { applyEntry, decodeMachine, encodeMachine } from './machine.js';
 import type { SimulatedNetwork } from './network.js';
 import {
@@ -212,6 +213,14 @@ export class Driver {
     if (from === 'leader') {
       // The node may have received and applied these entries from another leader in the meantime.
       if (snapshot.position.index <= node.machine.index) return;
+      if (happens(this.#world.options.snapshotLoss ?? 0, this.#world.random)) {
+        this.accept(node, {
+          type: 'snapshotDiscarded',
+          snapshot,
+          arrived: timeAt(node, this.#timeline.nowNs),
+        });
+        return;
+      }
       node.machine = decodeMachine(data);
     }
     node.disk.saved = { snapshot, data };

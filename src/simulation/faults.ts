@@ -6,8 +6,9 @@ import { asNodeId, type NodeId } from '../raft/brands.js';
 import { isVoter, type Configuration } from '../raft/configuration.js';
 import { invariant } from '../raft/invariant.js';
 import { configurationInForce } from '../raft/log.js';
-import { createRandom, drawBetween, drawUint32, type RandomState } from '../raft/random.js';
+import { drawBetween, drawUint32, type RandomState } from '../raft/random.js';
 import type { Delay } from '../options/delay.js';
+import { streamOf } from './streams.js';
 import type { World } from './world.js';
 
 /**
@@ -35,6 +36,8 @@ export type Fault =
   | { readonly type: 'heal' }
   | { readonly type: 'stall'; readonly node: Target; readonly forMs: number }
   | { readonly type: 'stallDisk'; readonly node: Target; readonly forMs: number }
+  /** The node's state machine reports that it is stuck in a call for `forMs`. */
+  | { readonly type: 'stickMachine'; readonly node: Target; readonly forMs: number }
   /**
    * Asks the leader to transfer leadership. Its TimeoutNow message arrives, is lost, arrives `forMs` late, or
    * arrives again after `forMs`.
@@ -121,6 +124,14 @@ export function drawChange(random: RandomState, nodes: number): Extract<Fault, {
   };
 }
 
+export function drawStuckMachine(random: RandomState, nodes: number): Fault {
+  return {
+    type: 'stickMachine',
+    node: drawTarget(random, nodes),
+    forMs: roundMs(drawBetween(random, 1, 1000)),
+  };
+}
+
 /** Injects a fault. If the fault needs a follow-up, such as a restart, returns that action and its delay. */
 export function injectFault(
   world: World,
@@ -137,6 +148,11 @@ export function injectFault(
       const id = idOf(world, fault.node);
       world.failDisk(id);
       return { afterMs: fault.forMs, end: () => revive(world, id) };
+    }
+    case 'stickMachine': {
+      const id = idOf(world, fault.node);
+      world.setStuck(id, true);
+      return { afterMs: fault.forMs, end: () => world.setStuck(id, false) };
     }
     case 'isolate': {
       const id = idOf(world, fault.node);
@@ -324,7 +340,7 @@ export function drawProcessFault(
 
 /** Draws the share of peers that have an exit socket: none, some, or all as on one machine. */
 export function drawExitSocketShare(seed: number): number {
-  return pick(createRandom(seed + 0.4375e9), [0, 0.5, 0.5, 1]);
+  return pick(streamOf(seed, 'exit sockets'), [0, 0.5, 0.5, 1]);
 }
 
 export function drawInt(random: RandomState, below: number): number {

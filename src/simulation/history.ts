@@ -26,6 +26,7 @@ import {
   drawFaults,
   drawInt,
   drawProcessFault,
+  drawStuckMachine,
   revive,
   roundMs,
   injectFault,
@@ -38,6 +39,7 @@ import type { SituationObserver } from './members/situations.js';
 import { Replicas } from './replicas.js';
 import { SafetyChecker, SafetyViolation } from './safety.js';
 import { isSettled, membersOf, livenessProbe } from './settled.js';
+import { seedOf, streamOf } from './streams.js';
 import { TraceHash } from './trace-hash.js';
 import { joinObservers, type WorldObserver } from './observer.js';
 import { World } from './world.js';
@@ -56,6 +58,8 @@ export interface HistorySettings {
 
 export interface HistoryPlan {
   readonly seed: number;
+  /** The seed of the clients' choices. */
+  readonly clientSeed: number;
   readonly world: WorldOptions;
   readonly faults: readonly ScheduledFault<Fault | MemberFault>[];
   /**
@@ -86,10 +90,11 @@ export interface HistoryResult {
 const enough = { steps: 5000, stepsOfReplicas: 1500, virtualMs: 60_000, faults: 5 };
 
 export function planHistory(seed: number, settings: HistorySettings): HistoryPlan {
-  const random = createRandom(seed);
+  const random = streamOf(seed, 'plan');
+  const seeds = { seed, clientSeed: seedOf(seed, 'clients') };
   const count = settings.nodes[drawInt(random, settings.nodes.length)];
   invariant(count !== undefined && count >= 1, 'a history has nodes');
-  if (settings.profile === 'members') return { seed, replicas: 'current', ...planMembers(random, count) };
+  if (settings.profile === 'members') return { ...seeds, replicas: 'current', ...planMembers(random, count) };
   const ids = Array.from({ length: count }, (_, index) => asNodeId(`n${index + 1}`));
   const electionTimeoutMs = 50 + drawInt(random, 151);
   const rules = drawRules(random, settings.profile);
@@ -123,24 +128,25 @@ export function planHistory(seed: number, settings: HistorySettings): HistoryPla
     ...drawSnapshots(seed),
     ...drawReplay(seed),
   };
-  if (settings.profile === 'replicas') return { seed, ...planReplicas(seed, world) };
+  if (settings.profile === 'replicas') return { ...seeds, ...planReplicas(seed, world) };
   const faults = drawFaults(random, enough.virtualMs, 150, () => drawFault(random, ids.length));
   // Change members only with pre-vote. Without it, a node that has not learned of its removal deposes every
   // leader (§4.2.3).
   const changes = rules.preVote ? drawMemberChanges(seed, ids.length) : [];
-  return { seed, world, faults: inOrder([...faults, ...changes]), replicas: null };
+  const stuck = drawStuckMachines(seed, ids.length);
+  return { ...seeds, world, faults: inOrder([...faults, ...changes, ...stuck]), replicas: null };
 }
 
 /**
  * Plans a history for replicas. Faults are rarer than in other histories, to leave healthy periods in which a
  * service must act as leader.
  */
-function planReplicas(seed: number, drawn: WorldOptions): Omit<HistoryPlan, 'seed'> {
-  const random = createRandom(seed + 0.375e9);
+function planReplicas(seed: number, drawn: WorldOptions): Omit<HistoryPlan, 'seed' | 'clientSeed'> {
+  const random = streamOf(seed, 'replicas');
   const { voters } = drawn.configuration;
-  const { adaptiveTimeout, electionTimeoutMs, priorities } = drawn.core;
+  const { adaptiveTimeout, electionTimeoutMs, maxAppendEntries, priorities } = drawn.core;
   const isUpgrade = drawInt(random, 4) === 0 && voters.length > 1;
-  const core = coreOptions({ adaptiveTimeout, electionTimeoutMs, priorities });
+  const core = coreOptions({ adaptiveTimeout, electionTimeoutMs, maxAppendEntries, priorities });
   // A process either announces its exit or is killed without notice.
   const exitNoticeDelayMs = drawInt(random, 3) === 0 ? drawn.exitNoticeDelayMs : Number.POSITIVE_INFINITY;
   const meanGapMs = electionTimeoutMs * 2 ** drawBetween(random, 0, 4);
@@ -176,7 +182,7 @@ function inOrder(faults: readonly ScheduledFault[]): ScheduledFault[] {
 export function runHistory(
   plan: HistoryPlan,
   observer: WorldObserver & SituationObserver = {},
-  clients: RegisterClients = new RegisterClients(createRandom(plan.seed + 0.5e9)),
+  clients: RegisterClients = new RegisterClients(createRandom(plan.clientSeed)),
 ): HistoryResult {
   const checker = new SafetyChecker();
   const hash = new TraceHash();
@@ -290,6 +296,7 @@ function recover(world: World, run: Run): void {
   for (const { id } of world.nodes) {
     world.restart(id);
     world.repairDisk(id);
+    world.setStuck(id, false);
   }
   const { electionTimeoutMs } = world.options.core;
   const boundsMs = world.nodes.map(
@@ -342,10 +349,10 @@ function drawRules(random: RandomState, profile: HistorySettings['profile']): Ru
 
 /**
  * Enables an adaptive election timeout in a quarter of the histories, with a decay fast enough to rise and
- * fall within one. A separate random generator keeps all other histories unchanged.
+ * fall within one.
  */
 function drawAdaptiveTimeout(seed: number, minMs: number): AdaptiveTimeout | null {
-  const random = createRandom(seed + 0.25e9);
+  const random = streamOf(seed, 'adaptive timeout');
   if (drawInt(random, 4) > 0) return null;
   return {
     minMs,
@@ -357,50 +364,58 @@ function drawAdaptiveTimeout(seed: number, minMs: number): AdaptiveTimeout | nul
 
 /**
  * Returns the default `quorumPatience`, except that a quarter of the histories with a fixed timeout use the
- * adaptive default. Uses a separate random generator.
+ * adaptive default.
  */
 function drawQuorumPatience(seed: number, adaptiveTimeout: AdaptiveTimeout | null): number {
   if (adaptiveTimeout !== null) return coreOptions({ adaptiveTimeout }).quorumPatience;
-  return drawInt(createRandom(seed + 0.125e9), 4) === 0 ? 3 : 1;
+  return drawInt(streamOf(seed, 'quorum patience'), 4) === 0 ? 3 : 1;
 }
 
-/**
- * Makes nodes snapshot and compact every few entries in half of the histories. Uses a separate random
- * generator.
- */
-function drawSnapshots(seed: number): { readonly snapshotAfter?: number } {
-  const random = createRandom(seed + 0.03125e9);
-  return drawInt(random, 2) === 0 ? {} : { snapshotAfter: 1 + drawInt(random, 20) };
+/** Makes nodes snapshot and compact every few entries in half of the histories. */
+function drawSnapshots(seed: number): Pick<WorldOptions, 'snapshotAfter' | 'snapshotLoss'> {
+  const random = streamOf(seed, 'snapshots');
+  if (drawInt(random, 2) === 0) return {};
+  return {
+    snapshotAfter: 1 + drawInt(random, 20),
+    ...(drawInt(random, 4) === 0 ? { snapshotLoss: 0.25 } : {}),
+  };
 }
 
-/** Makes restarted nodes replay their logs slowly in a quarter of the histories. Uses a separate random generator. */
+/** Adds stuck state machines to a quarter of the histories. */
+function drawStuckMachines(seed: number, nodes: number): ScheduledFault[] {
+  const random = streamOf(seed, 'stuck state machines');
+  if (drawInt(random, 4) > 0) return [];
+  return drawFaults(random, enough.virtualMs, 1000, () => drawStuckMachine(random, nodes));
+}
+
+/** Makes restarted nodes replay their logs slowly in a quarter of the histories. */
 function drawReplay(seed: number): { readonly replayMsPerEntry?: number } {
-  const random = createRandom(seed + 0.75e9);
+  const random = streamOf(seed, 'replay');
   return drawInt(random, 4) > 0 ? {} : { replayMsPerEntry: 1 + drawInt(random, 50) };
 }
 
-/** Adds membership changes to half of the histories. Uses a separate random generator. */
+/** Adds membership changes to half of the histories. */
 function drawMemberChanges(seed: number, nodes: number): ScheduledFault[] {
-  const random = createRandom(seed + 0.015625e9);
+  const random = streamOf(seed, 'membership changes');
   if (drawInt(random, 2) === 0) return [];
   return drawFaults(random, enough.virtualMs, drawBetween(random, 100, 1900), () =>
     drawChange(random, nodes),
   );
 }
 
-/** Picks a `stallGraceMs` of zero, half or all of the election timeout. Uses a separate random generator. */
+/** Picks a `stallGraceMs` of zero, half or all of the election timeout. */
 function drawStallGrace(
   seed: number,
   electionTimeoutMs: number,
   adaptiveTimeout: AdaptiveTimeout | null,
 ): number {
   if (adaptiveTimeout !== null) return coreOptions({ adaptiveTimeout }).stallGraceMs;
-  return (electionTimeoutMs * drawInt(createRandom(seed + 0.0625e9), 3)) / 2;
+  return (electionTimeoutMs * drawInt(streamOf(seed, 'stall grace'), 3)) / 2;
 }
 
-/** Assigns leadership priorities in a quarter of the histories. Uses a separate random generator. */
+/** Assigns leadership priorities in a quarter of the histories. */
 function drawPriorities(seed: number, ids: readonly NodeId[]): Readonly<Record<string, number>> {
-  const random = createRandom(seed + 0.03125e9);
+  const random = streamOf(seed, 'priorities');
   if (drawInt(random, 4) > 0) return {};
   return Object.fromEntries(ids.map((id) => [id, drawInt(random, 3)]));
 }

@@ -40,6 +40,8 @@ export interface WorldOptions {
   readonly clockRates?: ReadonlyMap<NodeId, number>;
   /** The number of applied entries after which a node takes a snapshot. By default, nodes take none. */
   readonly snapshotAfter?: number;
+  /** The probability that a snapshot from the leader is damaged or cannot be saved. Default: 0. */
+  readonly snapshotLoss?: number;
   /**
    * How long a starting node's state machine takes for each entry of its stored log, in ms. Default: 0. The core sees
    * that lag, while the checks see the entries applied at once.

@@ -149,6 +149,12 @@ export class World {
     this.#request(id, (arrived) => ({ type: 'service', service, arrived }));
   }
 
+  /** Tells a node that its state machine is stuck in a call, or has returned from it. */
+  setStuck(id: NodeId, isStuck: boolean): void {
+    if (!isStuck && this.node(id).state.haltedMs === null) return;
+    this.#request(id, (arrived) => ({ type: isStuck ? 'halted' : 'resumed', arrived }));
+  }
+
   /**
    * Crashes a node. A pending write is lost unless `keepWrite` is set, and durable data is kept. The peers
    * get an exit notice after `exitNoticeDelayMs`.

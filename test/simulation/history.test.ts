@@ -13,6 +13,7 @@ import {
   type HistoryPlan,
   type HistorySettings,
 } from '../../src/simulation/history.js';
+import { foundPlan } from './found.js';
 
 const settings: HistorySettings = { profile: 'mixed', nodes: [3, 4, 5, 6, 7] };
 const quiet: HistorySettings = { profile: 'standard', nodes: [3] };
@@ -46,7 +47,7 @@ test('twelve seeds under all faults break no rule, are non-trivial, replay ident
 });
 
 test('a leader that steps down because it is no longer a voter sends no transfer request, which could arrive late', (t) => {
-  t.is(runHistory(planHistory(61_024_396, settings)).violation, null);
+  t.is(runHistory(foundPlan('late-transfer')).violation, null);
 });
 
 test('histories run on several threads give the same summary as on one thread', async (t) => {
@@ -92,10 +93,10 @@ test('a failure that needs no fault is shrunk to no faults, and a passing histor
 
 test('a lease of a term that never reached the disk does not bind a restarted voter against a token', (t) => {
   // The write of term 15 fails on n1. After its restart, it grants a vote with a token for term 14.
-  t.is(runHistory(planHistory(3_297_223_305, settings)).violation, null);
+  t.is(runHistory(foundPlan('unwritten-term')).violation, null);
 });
 
 test('a sole voter whose election never reached the disk may vote for another leader of that term', (t) => {
   // a1 crashes before it has written term 9. After its restart it elects c1, which does not know of its own removal.
-  t.is(runHistory(planHistory(56_051_567, { profile: 'members', nodes: [1, 2, 3, 4, 5] })).violation, null);
+  t.is(runHistory(foundPlan('unwritten-election')).violation, null);
 });

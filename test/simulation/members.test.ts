@@ -6,6 +6,7 @@ import test from 'ava';
 import { planHistory, runHistory, type HistorySettings } from '../../src/simulation/history.js';
 import { situations, type Situation } from '../../src/simulation/members/situations.js';
 import { traceHistory } from '../../src/simulation/shrink.js';
+import { foundPlan } from './found.js';
 
 const settings: HistorySettings = { profile: 'members', nodes: [1, 2, 3, 4, 5] };
 
@@ -35,8 +36,8 @@ test('80 histories break no rule, and reach every situation, both networks and g
 
 test('a history in which a member that is behind must drop a connected store for a newer one', (t) => {
   const met = new Set<Situation>();
-  const { violation } = runHistory(planHistory(119, settings), { met: (situation) => met.add(situation) });
-  t.is(violation, null, replayOf(119));
+  const { violation } = runHistory(foundPlan('newer-store'), { met: (situation) => met.add(situation) });
+  t.is(violation, null);
   t.true(met.has('drops a connected store for a newer one'));
 });
 

@@ -16,6 +16,7 @@ import { Replicas } from '../../src/simulation/replicas.js';
 import { SafetyChecker } from '../../src/simulation/safety.js';
 import { joinObservers } from '../../src/simulation/observer.js';
 import { World } from '../../src/simulation/world.js';
+import { foundPlan } from './found.js';
 
 const T = 100;
 const [n1, n2, n3] = [asNodeId('n1'), asNodeId('n2'), asNodeId('n3')];
@@ -321,14 +322,14 @@ test('a leadership transfer waits for entries on a slow link', (t) => {
   t.is(group.acting, 'n2@2');
 });
 
-for (const [seed, rule] of [
+for (const [name, rule] of [
   [
-    1_032_474,
+    'lease-across-upgrade',
     'a leader does not count an adaptive lease from the first release after the granting node is upgraded',
   ],
-  [1_038_661, 'nodes that have only just become a quorum are given time to elect a leader'],
+  ['new-quorum', 'nodes that have only just become a quorum are given time to elect a leader'],
 ] as const) {
   test(rule, (t) => {
-    t.is(runHistory(planHistory(seed, { profile: 'replicas', nodes: [1, 2, 3, 4, 5] })).violation, null);
+    t.is(runHistory(foundPlan(name)).violation, null);
   });
 }

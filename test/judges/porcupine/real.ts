@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../../src/actor/clock.js';
 import { ElectorateError, messageOf } from '../../../src/base/errors.js';
 import { createRandom } from '../../../src/raft/random.js';
+import { streamOf } from '../../../src/simulation/streams.js';
 import { drawInt, roundMs } from '../../../src/simulation/faults.js';
 import type { Operation } from '../../../src/simulation/linearizability.js';
 import { Clients } from './clients.js';
@@ -54,7 +55,7 @@ export async function recordReal(
   };
   try {
     await using group = await start(pick(random, [3, 3, 3, 5]), settings, notes);
-    clients = new Clients(group, createRandom(seed + 0.5e9), notes.problems);
+    clients = new Clients(group, streamOf(seed, 'clients'), notes.problems);
     const injector = new Injector({ group, clients, random, timeoutMs }, (kind, node) =>
       struck.push({ kind, node, atMs: sharedNowMs() - beganMs }),
     );

@@ -9,13 +9,14 @@ import { Scheduler } from '../../../src/simulation/scheduler.js';
 import { planHistory, runHistory } from '../../../src/simulation/history.js';
 import type { SimulatedNode } from '../../../src/simulation/node.js';
 import { RegisterClients } from '../../../src/simulation/register-clients.js';
+import { streamOf } from '../../../src/simulation/streams.js';
 import { World } from '../../../src/simulation/world.js';
 import type { History } from './history.js';
 
 /** The faults and checks of `electorate simulate`, with clients that also compare-and-set. */
 export function recordSimulated(seed: number): History {
   const plan = planHistory(seed, { profile: seed % 5 === 0 ? 'replicas' : 'mixed', nodes: [3, 4, 5] });
-  const clients = new RegisterClients(createRandom(seed + 0.5e9), true);
+  const clients = new RegisterClients(createRandom(plan.clientSeed), true);
   const { faults, violation } = runHistory(plan, {}, clients);
   return {
     operations: clients.end(),
@@ -30,7 +31,7 @@ export function recordSimulated(seed: number): History {
  * responses count.
  */
 export function recordFigure8(seed: number): History {
-  const clients = new RegisterClients(createRandom(seed + 0.5e9), true);
+  const clients = new RegisterClients(streamOf(seed, 'clients'), true);
   const world = new World(
     {
       seed,

@@ -1,14 +1,15 @@
 import test from 'ava';
-import { planOf, record } from './record.js';
+import { foundPlan } from '../../simulation/found.js';
+import { record } from './record.js';
 import type { Fields } from './values.js';
 
 // In both histories a leader that has removed itself has two proposals pending that no client made.
 // They once shared the request ID 0, and the reply to the first was recorded as a reply to the second.
-for (const seed of [3_314_331_985, 3_314_332_002]) {
-  test(`seed ${seed}: each reply is recorded with its own command when two proposals are pending`, (t) => {
+for (const name of ['two-proposals-1', 'two-proposals-2']) {
+  test(`${name}: each reply is recorded with its own command when two proposals are pending`, (t) => {
     const replicated = new Map<string, unknown>();
     let checked = 0;
-    for (const line of record(planOf(seed, 'members')).lines) {
+    for (const line of record(foundPlan(name)).lines) {
       for (const { prev, entries = [] } of line.sent) {
         for (const [offset, { command }] of (entries as Fields[]).entries())
           replicated.set(`${line.store} ${(prev as { index: number }).index + offset + 1}`, command);
