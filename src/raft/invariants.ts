@@ -61,6 +61,16 @@ function brokenRoleInvariants(state: RaftState): string[] {
   );
   expect((state.round?.phase === 'preVote') === state.timers.preVote.armed, 'an open pre-vote has its timer');
   expect(state.commitIndex <= lastIndexOf(state.log), 'commitIndex is within the log');
+  const snapshotIndex = state.snapshot?.position.index ?? state.log.base.index;
+  expect(
+    state.log.base.index <= snapshotIndex && snapshotIndex <= state.commitIndex,
+    'the snapshot covers the compacted entries, and only committed ones',
+  );
+  for (const { matchIndex, nextIndex } of state.leadership?.peers ?? [])
+    expect(
+      matchIndex < nextIndex && nextIndex <= lastIndexOf(state.log) + 1,
+      'matchIndex < nextIndex <= last index + 1',
+    );
   expect(
     state.timeoutMs >= state.options.electionTimeoutMs && state.timeoutMs <= longestTimeout(state.options),
     'the election timeout is within its bounds',

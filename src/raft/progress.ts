@@ -22,6 +22,7 @@ export interface Batch {
   readonly bytes: number;
 }
 
+/** Invariant: `0 <= matchIndex < nextIndex <= last index of the leader's log + 1`. */
 export interface Progress {
   readonly id: NodeId;
   /** The ID of the peer's store. A different store with the same member name starts with a new `Progress`. */

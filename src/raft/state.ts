@@ -187,7 +187,31 @@ interface Unanswered {
   readonly answered: readonly NodeId[];
 }
 
+/**
+ * The state of one node. Between turns:
+ *
+ * ```text
+ * log.base.index <= snapshot index <= commitIndex <= last index of the log
+ * role === 'leader'  if and only if  leadership !== null
+ * role !== 'follower'  implies  votedFor === id
+ * ```
+ *
+ * `invariants.ts` checks these and more.
+ */
 export interface RaftState {
+  // Figure 2: persistent state on all servers.
+  currentTerm: Term;
+  votedFor: NodeId | null;
+  readonly log: RaftLog;
+
+  // Figure 2: volatile state on all servers. The driver keeps `lastApplied`.
+  commitIndex: LogIndex;
+  role: Role;
+
+  // Figure 2: volatile state on leaders.
+  /** Its `peers` have `nextIndex` and `matchIndex`. */
+  leadership: Leadership | null;
+
   readonly id: NodeId;
   /** The random ID of a replica's store. The nodes of a `Cluster` have none. */
   readonly storeName: string | undefined;
@@ -195,11 +219,8 @@ export interface RaftState {
   readonly incarnation: number;
   readonly options: CoreOptions;
 
-  currentTerm: Term;
-  votedFor: NodeId | null;
   /** The store that received the vote. It is not persisted, so a restarted replica refuses a repeated request. */
   votedForStore: string | undefined;
-  readonly log: RaftLog;
   /** The node's latest snapshot, which covers at least all compacted entries. Null if there is none yet. */
   snapshot: Snapshot | null;
   /** The progress of the snapshot that this node is receiving from the leader. */
@@ -207,8 +228,6 @@ export interface RaftState {
   /** Whether the term or vote has changed since the last `persist` effect. */
   hardStateDirty: boolean;
 
-  role: Role;
-  commitIndex: LogIndex;
   /**
    * The leader that this node follows, or its own ID if it leads. `leaderIncarnation` is that leader's
    * incarnation.
@@ -283,7 +302,6 @@ export interface RaftState {
    * retry backoff.
    */
   failedRounds: number;
-  leadership: Leadership | null;
   /** The leadership transfer in progress. Between turns, only a leader has one. */
   transfer: Transfer | null;
   /** Proposals that are held while this node is a candidate or is transferring leadership. */
@@ -305,21 +323,22 @@ export function createState(init: StateInit): RaftState {
   const base = init.base ?? emptyBase(init.configuration);
   const { currentTerm, promiseMs = currentTerm === 0 ? 0 : null } = init.hardState;
   return {
+    currentTerm,
+    votedFor: init.hardState.votedFor,
+    log: createLog(base, init.entries),
+    // Compacted entries are always committed.
+    commitIndex: base.position.index,
+    role: 'follower',
+    leadership: null,
     id: init.id,
     storeName: init.storeName,
     group: init.group,
     incarnation: init.incarnation,
     options: init.options,
-    currentTerm,
-    votedFor: init.hardState.votedFor,
     votedForStore: undefined,
-    log: createLog(base, init.entries),
     snapshot: init.snapshot ?? null,
     receipt: null,
     hardStateDirty: false,
-    role: 'follower',
-    // Compacted entries are always committed.
-    commitIndex: base.position.index,
     leaderId: null,
     leaderIncarnation: 0,
     termLeader: null,
@@ -344,7 +363,6 @@ export function createState(init: StateInit): RaftState {
     roundCounter: 0,
     responsive: [],
     failedRounds: 0,
-    leadership: null,
     transfer: null,
     waiting: [],
     timers: {

@@ -1,19 +1,31 @@
 /**
  * The entry points of the Raft core. `step` handles every input, and `stepWhileWriting` handles heartbeats
- * during a pending write. `dispatchMessage` and `dispatchTimer` below call these handlers:
+ * during a pending write. Figure 2 of the Raft paper maps to the code as follows:
  *
- * | Task | Sender | Receiver | Reply |
- * | --- | --- | --- | --- |
- * | Heartbeat | `handleHeartbeatTimeout` | `handleAppendEntries` | `handleAppendEntriesReply` |
- * | Entries | `replicate` | `handleAppendEntries` | `handleAppendEntriesReply` |
- * | Pre-vote | `openPreVote` | `handlePreVoteRequest` | `handlePreVoteReply` |
- * | Vote | `becomeCandidate` | `handleVoteRequest` | `handleVoteReply` |
- * | Snapshot | `replicate` | `handleSnapshotPart` | `handleSnapshotPartReply` |
- * | Transfer | `continueTransfer` | `handleTimeoutNow` | none |
+ * | Figure 2 | Code | File |
+ * | --- | --- | --- |
+ * | State | `RaftState`, `Progress` | `state.ts`, `progress.ts` |
+ * | RequestVote RPC, receiver | `handleVoteRequest` | `votes.ts` |
+ * | AppendEntries RPC, receiver | `handleAppendEntries` | `follower.ts` |
+ * | … 2. the log contains the previous entry | `checkLog` | `follower.ts` |
+ * | … 3 and 4. delete conflicts, append | `appendEntries` | `follower.ts` |
+ * | … 5. set the commit index | `followLeaderCommit` | `follower.ts` |
+ * | All servers: apply committed entries | the driver, `Applier` | `actor/applier.ts` |
+ * | All servers: adopt a higher term | `adoptTerm` | `roles.ts` |
+ * | Followers: the election timeout elapses | `handleElectionTimeout` | `election.ts` |
+ * | Candidates: start an election | `becomeCandidate` | `roles.ts` |
+ * | Candidates: a majority has voted | `handleVoteReply`, `becomeLeader` | `election.ts`, `roles.ts` |
+ * | Candidates: a new leader is heard | `handleAppendEntries` | `follower.ts` |
+ * | Candidates: the election times out | `handleVoteTimeout` | `election.ts` |
+ * | Leaders: send heartbeats | `handleHeartbeatTimeout` | `leader.ts` |
+ * | Leaders: append a client's command | `handlePropose` | `leader.ts` |
+ * | Leaders: send entries from `nextIndex` | `replicate` | `replicator.ts` |
+ * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
+ * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
- * Heartbeats are received in `follower.ts` and vote requests in `votes.ts`. When heartbeats stop,
- * `handleElectionTimeout` in `election.ts` starts an election. "Pitfall n" in this folder refers to the
- * numbered list in `docs/protocol.md`.
+ * The dissertation adds pre-vote (`votes.ts`), `snapshots.ts`, `membership.ts`, `reads.ts` and `transfer.ts`. What
+ * neither describes is in `extensions/`. "Pitfall n" in this folder refers to the numbered list in
+ * `docs/protocol.md`.
  */
 import { transferIfBehind } from './apply-lag.js';
 import { isSameStore } from './configuration.js';
