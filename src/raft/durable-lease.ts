@@ -20,22 +20,22 @@ const heartbeatsPerLease = 5;
  * stopped (pitfall 4).
  */
 export function restartLeaseMs(state: RaftState): number {
-  const { currentTerm, options, promise } = state;
+  const { currentTerm, isReplica, options, storedLease } = state;
   if (currentTerm === 0) return 0;
   // In a `Cluster`, a broken lease costs only an election. With an adaptive timeout, waiting for the maximum
   // would cost more than it saves.
-  if (promise === null) return isAlone(state) ? 0 : options.electionTimeoutMs;
+  if (!isReplica) return isAlone(state) ? 0 : options.electionTimeoutMs;
   // Wait at least one election timeout: an older version that does not persist leases may have run in between
   // and left this value unchanged.
-  return promise.writtenMs === 0 ? 0 : Math.max(promise.writtenMs ?? 0, options.electionTimeoutMs);
+  return storedLease.writtenMs === 0 ? 0 : Math.max(storedLease.writtenMs ?? 0, options.electionTimeoutMs);
 }
 
 /**
  * Marks the last written lease length as durable. Called at the start of a turn, when all earlier writes are
  * on disk.
  */
-export function markLeaseDurable({ promise }: RaftState): void {
-  if (promise !== null) promise.durableMs = promise.writtenMs ?? 0;
+export function markLeaseDurable({ isReplica, storedLease }: RaftState): void {
+  if (isReplica) storedLease.durableMs = storedLease.writtenMs ?? 0;
 }
 
 /**
@@ -43,17 +43,17 @@ export function markLeaseDurable({ promise }: RaftState): void {
  * turn, after the replies.
  */
 export function persistLeaseDuration({ effects, state, time }: Turn): void {
-  const { promise } = state;
-  if (promise === null || !state.participating) return;
+  const { storedLease } = state;
+  if (!state.isReplica || !state.participating) return;
   // A sole voter grants no leases, except while the leader that it replaces is transferring leadership.
   const followsNobody = state.leaderId === null || state.role === 'leader';
   const wantedMs = followsNobody && isAlone(state) ? 0 : roundedUpMs(state);
-  if (wantedMs === promise.writtenMs) return;
+  if (wantedMs === storedLease.writtenMs) return;
   // Keep a longer lease on disk until the lease that was already granted has expired.
-  const isShorter = promise.writtenMs === null || wantedMs < promise.writtenMs;
+  const isShorter = storedLease.writtenMs === null || wantedMs < storedLease.writtenMs;
   if (isShorter && leaseRemainingMs(state, time) > wantedMs + clockGrainMs) return;
-  promise.writtenMs = wantedMs;
-  promise.durableMs = Math.min(promise.durableMs, wantedMs);
+  storedLease.writtenMs = wantedMs;
+  storedLease.durableMs = Math.min(storedLease.durableMs, wantedMs);
   const hardState = hardStateOf(state);
   effects.push({ type: 'persist', hardState, isPromise: true, truncateFrom: null, entries: [], base: null });
 }

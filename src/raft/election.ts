@@ -208,7 +208,7 @@ export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'pee
   // A replica that has just stopped has not timed out yet, so keep it from being the first choice for a
   // leadership transfer.
   const peer = findPeer(state.leadership?.peers, notice.node, notice.fromStore);
-  if (peer !== undefined && state.promise !== null) {
+  if (peer !== undefined && state.isReplica) {
     peer.isWilling = false;
     peer.unapplied = Number.MAX_SAFE_INTEGER;
   }

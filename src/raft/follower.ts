@@ -251,7 +251,7 @@ function sendAppendEntriesReply(
   hint: ConflictHint | null,
 ): void {
   const { state, time } = turn;
-  const { promise, service, timeoutMs } = state;
+  const { isReplica, storedLease, service, timeoutMs } = state;
   const reply: AppendEntriesReply = {
     type: 'appendEntriesReply',
     group: state.group,
@@ -269,7 +269,7 @@ function sendAppendEntriesReply(
   };
   const withLag = state.unapplied === 0 ? reply : { unapplied: state.unapplied, ...reply };
   const withHalt = state.haltedMs === null ? withLag : { isHalted: true, isWilling: false, ...withLag };
-  if (promise === null) return send(turn, message.fromStore, withHalt);
-  const promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, promise.durableMs) : 0;
+  if (!isReplica) return send(turn, message.fromStore, withHalt);
+  const promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, storedLease.durableMs) : 0;
   send(turn, message.fromStore, { promiseMs, isWilling: service.will === 'willing', ...withHalt });
 }

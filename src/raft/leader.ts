@@ -247,8 +247,7 @@ export function handlePropose(turn: Turn, requests: readonly ProposalRequest[]):
   const { leadership } = state;
   // A replica accepts proposals while it is unconfirmed. On a starved machine a round trip takes longer than
   // a lease, so it would refuse all of them. Its clients have sessions, and retry if the outcome is unknown.
-  const isReplica = state.promise !== null;
-  if (leadership === null || !(isReplica || isLeaderConfirmed(state, time))) {
+  if (leadership === null || !(state.isReplica || isLeaderConfirmed(state, time))) {
     const outcome: ProposalOutcome =
       leadership === null ? { type: 'notLeader', leaderId: state.leaderId } : { type: 'leaderUnconfirmed' };
     for (const { requestId } of requests) reply(turn, requestId, outcome);

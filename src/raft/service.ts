@@ -50,7 +50,7 @@ export function stepDownIfMandateEnded(turn: Turn): void {
 export function transferIfUnwilling(turn: Turn): void {
   const { state, time } = turn;
   const { leadership, service, transfer } = state;
-  if (leadership === null || state.promise === null) return;
+  if (leadership === null || !state.isReplica) return;
   for (const peer of leadership.peers) {
     // A peer that is far behind will catch up, unless the load keeps this node behind too.
     const keepsUp = peer.unapplied === 0 || state.unapplied > 0;

@@ -14,7 +14,7 @@ export function cloneState(state: RaftState): RaftState {
     ...state,
     log: cloneLog(state.log),
     receipt: state.receipt === null ? null : { ...state.receipt },
-    promise: state.promise === null ? null : { ...state.promise },
+    storedLease: { ...state.storedLease },
     responsive: [...state.responsive],
     gaps: state.gaps === null ? null : { ...state.gaps },
     round: state.round === null ? null : cloneRound(state.round),

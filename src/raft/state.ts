@@ -218,6 +218,8 @@ export interface RaftState {
   readonly group: string;
   readonly incarnation: number;
   readonly options: CoreOptions;
+  /** Whether the node belongs to a `Replica`, whose service relies on leases, and not to a `Cluster`. */
+  readonly isReplica: boolean;
 
   /** The store that received the vote. It is not persisted, so a restarted replica refuses a repeated request. */
   votedForStore: string | undefined;
@@ -259,11 +261,8 @@ export interface RaftState {
   slowWrites: Readonly<Record<string, number>>;
   /** The expiry of this node's lease on the `now` clock, or negative infinity if it has none. */
   leaseUntilMs: number;
-  /**
-   * The persisted upper bound on the leases that this node grants (`durable-lease.ts`). Null unless the node
-   * belongs to a replica.
-   */
-  readonly promise: {
+  /** The persisted upper bound on the leases that a replica grants (`durable-lease.ts`). */
+  readonly storedLease: {
     /**
      * The bound in the most recently started write, or null if the store comes from a version that did not
      * persist it.
@@ -271,7 +270,7 @@ export interface RaftState {
     writtenMs: number | null;
     /** The bound that is known to be on disk. */
     durableMs: number;
-  } | null;
+  };
   service: Service;
   /** The time on the `now` clock at which the state machine halted, or null if it is running. */
   haltedMs: number | null;
@@ -335,6 +334,7 @@ export function createState(init: StateInit): RaftState {
     group: init.group,
     incarnation: init.incarnation,
     options: init.options,
+    isReplica: init.isReplica === true,
     votedForStore: undefined,
     snapshot: init.snapshot ?? null,
     receipt: null,
@@ -352,7 +352,7 @@ export function createState(init: StateInit): RaftState {
         : { heard: noPeak, answered: noPeak, answeredBy: null, unanswered: null, adoptedMs: 0 },
     slowWrites: {},
     leaseUntilMs: Number.NEGATIVE_INFINITY,
-    promise: init.isReplica === true ? { writtenMs: promiseMs, durableMs: 0 } : null,
+    storedLease: { writtenMs: promiseMs, durableMs: 0 },
     service: { will: 'willing', endedTerm: 0 },
     haltedMs: null,
     unapplied: 0,

@@ -44,7 +44,7 @@ export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { t
   else if (peer.isHalted) reply(turn, requestId, { type: 'transferFailed', reason: 'halted' });
   // A replica fails fast, because its service has already stopped and is waiting. In a `Cluster`, the target
   // may have just been started, so it gets one election timeout to reply.
-  else if (state.promise !== null && !mayTakeOver(state, time, peer))
+  else if (state.isReplica && !mayTakeOver(state, time, peer))
     reply(turn, requestId, { type: 'transferFailed', reason: 'notAnswering' });
   else beginTransfer(turn, peer, requestId, 'requested');
 }

@@ -82,8 +82,8 @@ export function persistLog(
   state.hardStateDirty = false;
 }
 
-export function hardStateOf({ currentTerm, votedFor, promise }: RaftState): HardState {
-  const promiseMs = promise?.writtenMs ?? null;
+export function hardStateOf({ currentTerm, votedFor, isReplica, storedLease }: RaftState): HardState {
+  const promiseMs = isReplica ? storedLease.writtenMs : null;
   return promiseMs === null ? { currentTerm, votedFor } : { currentTerm, votedFor, promiseMs };
 }
 

@@ -61,7 +61,7 @@ export class Driver {
     invariant(exit !== null && sender !== null, 'a delivery is either a message or an exit notice');
     // A cluster's router drops the messages of an exited node. Between replicas, an exit notice has a
     // connection of its own and can overtake them.
-    if (node.state.promise === null) sender.announcedDead = Math.max(sender.announcedDead, exit.incarnation);
+    if (!node.state.isReplica) sender.announcedDead = Math.max(sender.announcedDead, exit.incarnation);
     return { type: 'peerExited', ...exit, arrived };
   }
 

@@ -43,7 +43,7 @@ export class SimulatedProcess {
     this.#world = world;
     this.node = node;
     this.life = node.life;
-    this.isOld = node.state.promise === null;
+    this.isOld = !node.state.isReplica;
     const supervisor = (this.supervisor = new ThreadLoop(scheduler, world, node));
     const service = (this.service = new ThreadLoop(scheduler, world, node));
     const timeoutMs = node.state.options.electionTimeoutMs;

@@ -159,7 +159,7 @@ export class SafetyChecker {
       this.#checkLeader(node, record);
       this.#checkRivals(node, time);
     }
-    if (state.gaps !== null || state.promise !== null) this.#checkAuthority(node);
+    if (state.gaps !== null || state.isReplica) this.#checkAuthority(node);
     if (input.type === 'timer' && input.timer === 'quorumCheck')
       checkStillHeard(state, input.generation, time);
     if (!holdsTimers(state)) fail('timers', brokenInvariants(state).join('; '));
@@ -505,8 +505,7 @@ function beginIncarnation(record: NodeRecord, state: RaftState, { nowMs }: Time)
   record.promisedIn = Math.min(record.promisedIn, state.currentTerm);
   const { adaptiveTimeout, electionTimeoutMs, rules } = state.options;
   if (!rules.restartWait) record.promisedUntilMs = Number.NEGATIVE_INFINITY;
-  else if (state.promise !== null)
-    record.promisedUntilMs = Math.min(record.promisedUntilMs, record.keptUntilMs);
+  else if (state.isReplica) record.promisedUntilMs = Math.min(record.promisedUntilMs, record.keptUntilMs);
   else if (adaptiveTimeout !== null)
     record.promisedUntilMs = Math.min(record.promisedUntilMs, nowMs + electionTimeoutMs);
   record.promisedTo = null;

@@ -89,8 +89,7 @@ export abstract class Services implements Interceptor {
   exitNoticeDelayMs(crashed: SimulatedNode, peer: SimulatedNode): number {
     const { options, random } = this.#world;
     const { exitNoticeDelayMs: goodbyeMs, exitSocketShare = 0 } = options;
-    if (exitSocketShare === 0 || crashed.state.promise === null || peer.state.promise === null)
-      return goodbyeMs;
+    if (exitSocketShare === 0 || !crashed.state.isReplica || !peer.state.isReplica) return goodbyeMs;
     if (drawBetween(random, 0, 1) >= exitSocketShare) return goodbyeMs;
     // The kernel frees the memory of a process before it closes its sockets, and a stalled peer reads late.
     return Math.min(goodbyeMs, drawBetween(random, 0.1, pick(random, [1, 20, 500])));

@@ -7,17 +7,17 @@ export const raftLeases: MutantsByFile = {
     ['a sole voter waits for its own lease', 'return isAlone(state) ? 0', 'return false ? 0'],
     [
       'replicas: a restart keeps the timeout of this start only',
-      'Math.max(promise.writtenMs ?? 0,',
+      'Math.max(storedLease.writtenMs ?? 0,',
       'Math.max(0,',
     ],
     [
       'replicas: a sole voter stands at once, whatever it has promised',
-      'promise.writtenMs === 0 ? 0',
+      'storedLease.writtenMs === 0 ? 0',
       'isAlone(state) ? 0',
     ],
     [
       'replicas: a promise is given before it is written',
-      'Math.min(promise.durableMs, wantedMs)',
+      'Math.min(storedLease.durableMs, wantedMs)',
       'wantedMs',
     ],
     ['replicas: a promise that runs is overwritten', 'if (isShorter &&', 'if (false &&'],

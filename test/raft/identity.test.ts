@@ -50,7 +50,7 @@ test('rule 1: a new store that has read its predecessor as the sole voter does n
   const entries = [configurationEntry(1, 1, configurationOf(['a1']))];
   const successor = new Stores().start('a2', members([]), entries);
   t.like(successor, { role: 'follower', timers: { election: { armed: false } } });
-  t.is(successor.promise?.writtenMs, T, 'it persists its lease, which a sole voter would not');
+  t.is(successor.storedLease?.writtenMs, T, 'it persists its lease, which a sole voter would not');
 });
 
 test('rule 1: a new store does not campaign as a learner whose predecessor it still takes for a voter', (t) => {
