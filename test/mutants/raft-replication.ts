@@ -442,7 +442,7 @@ export const raftReplication: MutantsByFile = {
     ['after a mismatch nothing is sent', ' + 1);\n    replicate(turn, peer);', ' + 1);'],
     [
       'pitfall 18: answers as leader after a stall',
-      'leadership === null || !(isReplica || isLeaderConfirmed(state, time))',
+      'leadership === null || !(state.isReplica || isLeaderConfirmed(state, time))',
       'leadership === null',
     ],
     ['an answer from before a node was added counts', '  if (isOutdated(peer, message)) return;\n', ''],
