@@ -10,7 +10,7 @@ import { drawInt } from './faults.js';
 import { checkLinearizability, drawHistory, type Operation } from './linearizability.js';
 import type { Write } from './machine.js';
 import type { SimulatedNode } from './node.js';
-import { SafetyViolation } from './safety.js';
+import { SafetyViolation } from './violation.js';
 import type { World } from './world.js';
 
 const keys = 3;

@@ -9,7 +9,7 @@ import type { Configuration } from '../raft/configuration.js';
 import type { ProcessFault } from './faults.js';
 import type { SimulatedNode } from './node.js';
 import type { SimulatedProcess } from './process.js';
-import { SafetyViolation } from './safety.js';
+import { SafetyViolation } from './violation.js';
 import { Services } from './services.js';
 import type { World } from './world.js';
 

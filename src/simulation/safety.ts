@@ -10,29 +10,19 @@ import { asNodeId, type NodeId } from '../raft/brands.js';
 import { isSameSet, isVoter, type Configuration } from '../raft/configuration.js';
 import type { Effect, ObserveEffect, Outcome, PersistEffect } from '../raft/effects.js';
 import type { Input } from '../raft/inputs.js';
-import { unreachable } from '../raft/invariant.js';
 import { brokenInvariants } from '../raft/invariants.js';
-import { isLeaderConfirmed } from '../raft/lease.js';
 import { configurationInForce, entriesFrom, entryAt, lastIndexOf, termAt, type Entry } from '../raft/log.js';
-import type { AppendEntriesReply, Message, VoteRequest } from '../raft/messages.js';
+import type { Message } from '../raft/messages.js';
 import type { RaftState } from '../raft/state.js';
-import { clockGrainMs, type Time } from '../raft/time.js';
-import { isVotingMember } from '../raft/turn.js';
+import type { Time } from '../raft/time.js';
+import { checkFlushed } from './flush-check.js';
+import { LeaseChecker } from './lease-checker.js';
 import { applyEntry, newMachine, type Machine } from './machine.js';
-import type { Disk, SimulatedNode } from './node.js';
-import { byNode, nodeNamed } from './stores.js';
+import type { SimulatedNode } from './node.js';
 import type { WorldObserver } from './observer.js';
-
-/** A violation of a protocol rule. `rule` names the rule, and the message adds the details. */
-export class SafetyViolation extends Error {
-  override readonly name = 'SafetyViolation';
-  readonly rule: string;
-
-  constructor(rule: string, detail: string) {
-    super(`${rule}: ${detail}`);
-    this.rule = rule;
-  }
-}
+import { byNode } from './stores.js';
+import { checkTimers } from './timer-checks.js';
+import { fail, SafetyViolation } from './violation.js';
 
 /** The checker's record of one node across all its restarts. */
 interface NodeRecord {
@@ -47,20 +37,6 @@ interface NodeRecord {
   commit: number;
   logLength: number;
   wasLeaderOf: number;
-  /** The expiry of the lease that the node granted, on its own clock. */
-  promisedUntilMs: number;
-  /** The time until which the node must honor that lease even after a restart. */
-  keptUntilMs: number;
-  /**
-   * The last message from the leader that holds the lease, which identifies that leader and its incarnation.
-   */
-  promisedTo: Message | null;
-  /** The term of the leader that holds the lease. It is kept across restarts. */
-  promisedIn: number;
-  /** The latest term for whose leader the node has had an exit notice. */
-  noticedIn: number;
-  /** The start time of the node's current incarnation. */
-  startedMs: number;
   /**
    * The configuration, in node IDs, at the node's last event. A later one may already be in effect at the end
    * of the step.
@@ -79,15 +55,12 @@ export class SafetyChecker {
   readonly committed: Entry[];
   /** The term in which each entry of `committed` was committed. */
   readonly #committedIn: number[];
+  readonly #leases = new LeaseChecker();
   #steps = 0;
   /** The nodes, in the order of their first step. */
   readonly #nodes: SimulatedNode[] = [];
   readonly #records: NodeRecord[] = [];
   readonly #leaders: (NodeId | undefined)[] = [];
-  /**
-   * The latest term for which a transfer token was issued. Leases from that term and earlier ones are released.
-   */
-  #handedOver = 0;
   /** Every entry seen, by index and then term, for checking the Log Matching property one entry at a time. */
   readonly #seenEntries: Map<number, SeenEntry>[] = [];
   /** The expected state of the state machine at each applied index. */
@@ -136,33 +109,17 @@ export class SafetyChecker {
         for (const byTerm of this.#seenEntries) byTerm?.delete(record.wasLeaderOf);
         this.#leaders[record.wasLeaderOf] = undefined;
       }
-      beginIncarnation(record, state, time);
+      beginIncarnation(record, state);
     }
     // Refresh the configuration here, because no event reports a change that affects only store IDs.
     if (state.role !== 'follower' && record.wasLeaderOf !== state.currentTerm)
       record.inForce = inForceByNode(state);
     if (input.type === 'message') recordVote(input.message, record);
-    this.#recordLease(node, input, effects, record);
-    for (const effect of effects) {
-      if (effect.type === 'send') {
-        if (effect.message.type === 'timeoutNow') this.#checkHandover(state);
-        if (effect.message.type === 'voteRequest') this.#checkToken(effect.message, record);
-        if (record.promisedIn > this.#handedOver) checkLease(state, effect.message, time, record);
-      } else if (effect.type === 'persist') this.#checkAppend(node, effect);
-      else if (effect.type === 'observe' && effect.event.type === 'exitNoticed') {
-        record.promisedUntilMs = Number.NEGATIVE_INFINITY;
-        record.noticedIn = effect.event.term;
-      }
-    }
+    for (const effect of effects) if (effect.type === 'persist') this.#checkAppend(node, effect);
     this.#checkMonotonicity(node, record);
-    if (state.role === 'leader') {
-      this.#checkLeader(node, record);
-      this.#checkRivals(node, time);
-    }
-    if (state.gaps !== null || state.isReplica) this.#checkAuthority(node);
-    if (input.type === 'timer' && input.timer === 'quorumCheck')
-      checkStillHeard(state, input.generation, time);
-    if (!holdsTimers(state)) fail('timers', brokenInvariants(state).join('; '));
+    if (state.role === 'leader') this.#checkLeader(node, record);
+    this.#leases.afterStep(node, input, time, effects);
+    checkTimers(state, input, time);
     this.#steps += 1;
     if (this.#steps % 64 !== 0) return;
     // Skip the node that just stepped, because its effects have not run yet.
@@ -231,23 +188,6 @@ export class SafetyChecker {
   }
 
   /**
-   * Checks that a leader steps down when it sends TimeoutNow, because the target's election overrides all
-   * leases (§3.10).
-   */
-  #checkHandover({ id, role, currentTerm }: RaftState): void {
-    if (role === 'leader') fail('transfer', `${id} sent TimeoutNow but still leads term ${currentTerm}`);
-    this.#handedOver = Math.max(this.#handedOver, currentTerm);
-  }
-
-  /** Checks that a transfer token follows a leadership transfer, or an exit notice to its sender. */
-  #checkToken({ from, token }: VoteRequest, record: NodeRecord): void {
-    if (token === null || token.term <= this.#handedOver) return;
-    if (token.term !== record.noticedIn)
-      fail('transfer', `${from} sends a token for term ${token.term}, whose leader may still lead`);
-    this.#handedOver = token.term;
-  }
-
-  /**
    * Checks that there is at most one leader per term (§5.2), and that a leader never removes entries from its
    * log (§5.3).
    */
@@ -264,24 +204,6 @@ export class SafetyChecker {
     }
     record.wasLeaderOf = currentTerm;
     record.logLength = length;
-  }
-
-  /**
-   * Checks that two established leaders never accept proposals at the same time, because the earlier one's
-   * leases must expire before the next election. This holds only if all clocks run at the same rate and
-   * restarts honor the full lease.
-   */
-  #checkRivals({ id, state, clockRate }: SimulatedNode, time: Time): void {
-    const { lease, quorumCheck, restartWait } = state.options.rules;
-    if (!lease || !quorumCheck || !restartWait || state.gaps !== null) return;
-    const rival = this.#nodes.find((node) => node.up && node.id !== id && node.state.role === 'leader');
-    if (
-      rival === undefined ||
-      this.#nodes.some((node) => node.clockRate !== clockRate || node.sleeps || node.sleptNs > 0)
-    )
-      return;
-    if (hasAuthority(state, time) && hasAuthority(rival.state, time))
-      fail('one authority', `${id} and ${rival.id} both accept proposals`);
   }
 
   /**
@@ -382,58 +304,6 @@ export class SafetyChecker {
     }
   }
 
-  /**
-   * Tracks each node's lease (§4.2.3) independently of the core. With an adaptive timeout, the lease has the
-   * length stated in the reply.
-   */
-  #recordLease(
-    { id, state }: SimulatedNode,
-    input: Input,
-    effects: readonly Effect[],
-    record: NodeRecord,
-  ): void {
-    if (input.type !== 'message' || input.message.type !== 'appendEntries') return;
-    const { message, arrived } = input;
-    if (state.leaderId !== message.from || message.term !== state.currentTerm) return;
-    if ((message.toStore ?? id) !== id) return;
-    const { electionTimeoutMs } = state.options;
-    const { promiseMs = electionTimeoutMs, report } = replyIn(effects) ?? {};
-    const untilMs = arrived.nowMs + (report?.electionTimeoutMs ?? electionTimeoutMs);
-    record.keptUntilMs = Math.max(record.keptUntilMs, arrived.nowMs + promiseMs);
-    // A leadership transfer releases the leases granted to that leader and earlier ones. Leases that its own
-    // followers renew afterwards count again.
-    const isKept = record.promisedTo?.from === message.from && record.promisedIn === message.term;
-    const isReleased = !isKept && record.promisedIn <= this.#handedOver;
-    record.promisedUntilMs = isReleased ? untilMs : Math.max(record.promisedUntilMs, untilMs);
-    record.promisedTo = message;
-    record.promisedIn = message.term;
-  }
-
-  /**
-   * Checks that every lease that a leader relies on was really granted. It covers only peers with the same
-   * clock rate that are in the leader's term, so that no later leader has released them, and that have not
-   * restarted, because a restart keeps only the minimum of an adaptive timeout.
-   */
-  #checkAuthority({ id, state, clockRate, sleptNs }: SimulatedNode): void {
-    const { configuration } = configurationInForce(state.log);
-    for (const { id: peerId, contact, promisedMs } of state.leadership?.peers ?? []) {
-      const named = nodeNamed(configuration, peerId);
-      const peer = this.#nodes.find((node) => node.id === named);
-      if (peer === undefined || contact === null || !isVoter(configuration, peerId)) continue;
-      // The peer has voted but has not granted a lease yet.
-      if (promisedMs === 0) continue;
-      const { startedMs, promisedUntilMs } = this.#recordOf(peer);
-      if (peer.clockRate !== clockRate || peer.sleptNs !== sleptNs || startedMs > contact.nowMs) continue;
-      if (peer.state.currentTerm !== state.currentTerm) continue;
-      const untilMs = contact.nowMs + promisedMs;
-      if (untilMs <= promisedUntilMs + clockGrainMs) continue;
-      fail(
-        'authority',
-        `${id} relies on a lease from ${peerId} until ${untilMs}, but it was granted only until ${promisedUntilMs}`,
-      );
-    }
-  }
-
   #checkNode(node: SimulatedNode): void {
     const { id, state, disk, up, suspended } = node;
     if (!up || !state.started) return;
@@ -484,32 +354,17 @@ export class SafetyChecker {
       commit: 0,
       logLength: 0,
       wasLeaderOf: 0,
-      promisedUntilMs: Number.NEGATIVE_INFINITY,
-      keptUntilMs: Number.NEGATIVE_INFINITY,
-      promisedTo: null,
-      promisedIn: 0,
-      noticedIn: 0,
-      startedMs: Number.NEGATIVE_INFINITY,
       inForce: inForceByNode(state),
     });
   }
 }
 
-function beginIncarnation(record: NodeRecord, state: RaftState, { nowMs }: Time): void {
+function beginIncarnation(record: NodeRecord, state: RaftState): void {
   record.incarnation = state.incarnation;
   record.commit = 0;
   record.wasLeaderOf = 0;
   // A term that never reached the disk may be forgotten. A durable one is checked at the next write.
   record.term = 0;
-  // No reply left the node in such a term, so its leader relies on no lease.
-  record.promisedIn = Math.min(record.promisedIn, state.currentTerm);
-  const { adaptiveTimeout, electionTimeoutMs, rules } = state.options;
-  if (!rules.restartWait) record.promisedUntilMs = Number.NEGATIVE_INFINITY;
-  else if (state.isReplica) record.promisedUntilMs = Math.min(record.promisedUntilMs, record.keptUntilMs);
-  else if (adaptiveTimeout !== null)
-    record.promisedUntilMs = Math.min(record.promisedUntilMs, nowMs + electionTimeoutMs);
-  record.promisedTo = null;
-  record.startedMs = nowMs;
   record.inForce = inForceByNode(state);
 }
 
@@ -520,125 +375,4 @@ function inForceByNode({ log }: RaftState): Configuration {
 function recordVote(message: Message, { voters }: NodeRecord): void {
   if (message.type === 'voteReply' && message.granted && message.fromStore !== undefined)
     (voters[message.term] ??= []).push(asNodeId(message.fromStore));
-}
-
-function hasAuthority(state: RaftState, time: Time): boolean {
-  return state.leadership?.answered === null && isLeaderConfirmed(state, time);
-}
-
-function replyIn(effects: readonly Effect[]): AppendEntriesReply | null {
-  for (const effect of effects)
-    if (effect.type === 'send' && effect.message.type === 'appendEntriesReply') return effect.message;
-  return null;
-}
-
-/** Checks write-before-send: a message reveals no state that is not on the sender's disk (pitfall 5). */
-function checkFlushed({ id, disk }: SimulatedNode, message: Message): void {
-  const { currentTerm, votedFor } = disk.hardState;
-  switch (message.type) {
-    // Vote requests are exempt, because no other node relies on their content.
-    case 'preVoteRequest':
-    case 'voteRequest':
-      return;
-    case 'voteReply':
-      if (!message.granted) break;
-      if (currentTerm === message.term && votedFor === message.to) return;
-      return fail(
-        'flush before send',
-        `${id} votes for ${message.to} in term ${message.term}, ${held(disk)}`,
-      );
-    case 'appendEntriesReply':
-      if ((message.promiseMs ?? 0) > (disk.hardState.promiseMs ?? 0))
-        fail(
-          'flush before send',
-          `${id} grants a lease of ${message.promiseMs} ms without having persisted it`,
-        );
-      if (!message.success || lastIndexOf(disk) >= message.prevLogIndex + message.entryCount) break;
-      return fail(
-        'flush before send',
-        `${id} acknowledges ${message.prevLogIndex + message.entryCount}, ${held(disk)}`,
-      );
-    case 'snapshotPartReply':
-      if (!message.installed || lastIndexOf(disk) >= message.position.index) break;
-      return fail('flush before send', `${id} acknowledges ${message.position.index}, ${held(disk)}`);
-    case 'preVoteReply':
-    case 'appendEntries':
-    case 'snapshotPart':
-    case 'timeoutNow':
-      break;
-    default:
-      unreachable(message);
-  }
-  if (message.term > currentTerm)
-    fail('flush before send', `${id} shows term ${message.term}, ${held(disk)}`);
-}
-
-function held(disk: Disk): string {
-  const { currentTerm, votedFor } = disk.hardState;
-  return `its disk holds term ${currentTerm}, vote ${votedFor ?? '-'} and the log up to ${lastIndexOf(disk)}`;
-}
-
-/**
- * Checks that a node neither votes nor campaigns during its lease, except to vote for the same incarnation of
- * the leader that holds it.
- */
-function checkLease(state: RaftState, message: Message, time: Time, record: NodeRecord): void {
-  // The core treats a remaining lease below the clock resolution as expired.
-  if (record.promisedUntilMs - time.nowMs <= clockGrainMs || !state.options.rules.lease) return;
-  const grants = (message.type === 'voteReply' || message.type === 'preVoteReply') && message.granted;
-  if (!grants && message.type !== 'voteRequest') return;
-  const { promisedTo } = record;
-  const isLeader =
-    message.to === promisedTo?.from && (message.toStore ?? promisedTo.fromStore) === promisedTo.fromStore;
-  if (grants && isLeader && message.round.incarnation === promisedTo.incarnation) return;
-  const earlyMs = record.promisedUntilMs - time.nowMs;
-  fail('lease', `${state.id} sends ${message.type} ${earlyMs} ms before its lease expires`);
-}
-
-/**
- * Checks that a leader that survives its quorum check has had replies from a quorum in time (dissertation
- * §6.2).
- */
-function checkStillHeard(state: RaftState, generation: number, { runningMs }: Time): void {
-  const { id, leadership, log, timers } = state;
-  // A stale timer expiry performs no quorum check.
-  if (leadership === null || timers.quorumCheck.generation !== generation + 1) return;
-  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs;
-  const isFresh = (at: Time | null, promisedMs: number): boolean =>
-    at !== null && runningMs < at.runningMs + promisedMs + extraMs;
-  const heard = leadership.peers
-    .filter(({ contact, promisedMs }) => isFresh(contact, promisedMs))
-    .map((peer) => peer.id);
-  if (
-    isFresh(leadership.since, leadership.graceMs) ||
-    isQuorum(configurationInForce(log).configuration, [id, ...heard])
-  )
-    return;
-  fail(
-    'quorum check',
-    `${id} still leads, although only ${heard.join(' ') || 'itself'} replied within the election timeout`,
-  );
-}
-
-/**
- * Whether the node has the timers armed that its role requires (`docs/protocol.md`). This is cheap enough to
- * run after every step.
- */
-function holdsTimers(state: RaftState): boolean {
-  const { timers, role, options, participating } = state;
-  const { election, preVote, vote, heartbeat, quorumCheck } = timers;
-  if (role === 'leader') {
-    return (
-      heartbeat.armed &&
-      quorumCheck.armed === options.rules.quorumCheck &&
-      !(election.armed || preVote.armed || vote.armed)
-    );
-  }
-  if (heartbeat.armed || quorumCheck.armed || vote.armed !== (role === 'candidate')) return false;
-  if (role === 'candidate' || !participating) return !election.armed && !preVote.armed;
-  return isVotingMember(state) ? election.armed !== preVote.armed : !election.armed && !preVote.armed;
-}
-
-function fail(rule: string, detail: string): never {
-  throw new SafetyViolation(rule, detail);
 }

@@ -14,7 +14,7 @@ import { Scheduler, type Run } from './scheduler.js';
 import { pick, type ServiceFault } from './faults.js';
 import type { SimulatedNode } from './node.js';
 import { SimulatedProcess } from './process.js';
-import { SafetyViolation } from './safety.js';
+import { SafetyViolation } from './violation.js';
 import type { Interceptor } from './observer.js';
 import type { World } from './world.js';
 
