@@ -71,7 +71,7 @@ async function serve(options: ReplicaOptions): Promise<void> {
   };
   // The longest gap between heartbeats that this replica has received.
   let longestMs = 0;
-  let windsUp = false;
+  let shuttingDown = false;
   const take = async (request: Command): Promise<void> => {
     if (request === 'warmUp') {
       for (let left = size(1000, 10); left > 0; left -= 1) await replica.propose({ set: 'a', to: left });
@@ -99,7 +99,7 @@ async function serve(options: ReplicaOptions): Promise<void> {
         throw new Error(failure);
       });
     if (request === 'stop' || request === 'windUp') {
-      windsUp = request === 'windUp';
+      shuttingDown = request === 'windUp';
       await replica.stop();
       process.exit();
     }
@@ -110,7 +110,7 @@ async function serve(options: ReplicaOptions): Promise<void> {
   await replica.lead(async ({ signal }) => {
     sendToParent({ type: 'leads', atMs: sharedNowMs() });
     await once(signal, 'abort');
-    if (windsUp) await windUp();
+    if (shuttingDown) await windUp();
   });
 }
 

@@ -202,12 +202,11 @@ export class Applier {
       return;
     }
     const readIndex = this.#submittedIndex;
-    const reply = (reaction: QueryResult): void => {
-      if (reaction === deferred)
-        this.#deps.answer(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
+    const reply = (result: QueryResult): void => {
+      if (result === deferred) this.#deps.answer(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
       // The halt or the stuck call is already recorded, so the repeated call refuses the query.
-      else if (isHalt(reaction)) this.query(requestId, json, index);
-      else this.#deps.answer(requestId, { type: 'answered', index: readIndex, reaction });
+      else if (isHalt(result)) this.query(requestId, json, index);
+      else this.#deps.answer(requestId, { type: 'answered', index: readIndex, result });
     };
     this.#run(this.#deps.machine.query(json).then(reply));
   }
@@ -255,18 +254,18 @@ export class Applier {
     for (const entry of entries) bytes += bytesOf(entry);
     this.#snapshots.count(entries.length, bytes);
     this.#submittedBytes += bytes;
-    const reactions = await this.#deps.machine.apply(entries);
+    const results = await this.#deps.machine.apply(entries);
     this.#submittedBytes -= bytes;
     for (const [at, { index }] of entries.entries()) {
-      const reaction = reactions[at] ?? null;
-      if (isHalt(reaction)) return this.halt(reaction, 'command', index);
+      const result = results[at] ?? null;
+      if (isHalt(result)) return this.halt(result, 'command', index);
       this.#appliedIndex = index;
-      this.#deps.outcomes?.note(index, reaction);
+      this.#deps.outcomes?.note(index, result);
       const proposal = this.#proposals.get(index);
       if (proposal === undefined) continue;
       this.#proposals.delete(index);
       const { type, term } = proposal.outcome;
-      this.#deps.answer(proposal.requestId, { type, index, term, reaction });
+      this.#deps.answer(proposal.requestId, { type, index, term, result });
     }
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is
     // expensive to collect.

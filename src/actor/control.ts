@@ -85,9 +85,9 @@ export class Control {
       this.#calls.get(requestId)?.(reply);
       this.#calls.delete(requestId);
     } else if (reply.type === 'committed') {
-      this.#replies.rows.push(requestId, reply.index, reply.term, this.#resultOf(reply.reaction, isWhole));
+      this.#replies.rows.push(requestId, reply.index, reply.term, this.#resultOf(reply.result, isWhole));
     } else if (reply.type === 'answered') {
-      this.#replies.rows.push(requestId, reply.index, 0, this.#resultOf(reply.reaction, isWhole));
+      this.#replies.rows.push(requestId, reply.index, 0, this.#resultOf(reply.result, isWhole));
     } else if (reply.type === 'readable') {
       this.#replies.rows.push(requestId, reply.index, 0, null);
     } else {

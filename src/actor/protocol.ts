@@ -438,9 +438,9 @@ export interface LateHeartbeat {
  */
 export type Reply =
   | Exclude<Outcome, { type: 'committed' }>
-  | (Extract<Outcome, { type: 'committed' }> & { readonly reaction: MachineResult | LargeResult })
+  | (Extract<Outcome, { type: 'committed' }> & { readonly result: MachineResult | LargeResult })
   /** The result of a query, computed after the state machine had applied the log up to `index`. */
-  | { readonly type: 'answered'; readonly index: LogIndex; readonly reaction: MachineResult | LargeResult }
+  | { readonly type: 'answered'; readonly index: LogIndex; readonly result: MachineResult | LargeResult }
   | Deferred
   | Dropped
   | Stuck

@@ -1082,7 +1082,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
       case 'event':
         this.#conditions.observe(message.event, this.#nodeIds);
         return this.#nodes.publish([message.event]);
-      case 'life':
+      case 'incarnation':
         return this.#nodes.add(message, () => this.#nodes.endIncarnation(message.node, message.incarnation));
       default:
         return unreachable(message);

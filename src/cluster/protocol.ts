@@ -48,7 +48,7 @@ export type FromSupervisor =
   | { readonly type: 'event'; readonly event: SupervisorEvent }
   /** A new incarnation of a node is starting. The message transfers its ports. */
   | {
-      readonly type: 'life';
+      readonly type: 'incarnation';
       readonly node: NodeId;
       readonly incarnation: number;
       readonly controlPort: MessagePort;

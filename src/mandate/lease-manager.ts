@@ -281,7 +281,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       if (this.#acting !== null) this.#end(term, 'unconfirmed');
       return;
     }
-    if (this.#acting === null && this.#will === 'windsUp') return;
+    if (this.#acting === null && this.#will === 'shuttingDown') return;
     const counted = [...promises].filter(
       ([voter, promise]) => isVoter(configuration, voter) && promise.untilMs >= untilMs,
     );

@@ -28,7 +28,7 @@ export function transferIfBehind(turn: Turn): void {
   const { leadership, service, timeoutMs, transfer } = state;
   if (leadership === null || state.unapplied === 0 || !state.yieldsLeadership) return;
   // A short replay ends sooner than a transfer would pay.
-  if (transfer !== null || service.will === 'windsUp' || time.nowMs - leadership.since.nowMs < timeoutMs)
+  if (transfer !== null || service.will === 'shuttingDown' || time.nowMs - leadership.since.nowMs < timeoutMs)
     return;
   const successor = findReadySuccessor(state, time);
   if (successor?.unapplied === 0) beginTransfer(turn, successor, null, 'behind');

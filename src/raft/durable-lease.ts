@@ -64,8 +64,8 @@ export function persistLeaseDuration({ effects, state, time }: Turn): void {
  */
 export function heartbeatMsOf({ leadership, options }: RaftState): number {
   let { heartbeatMs } = options;
-  for (const { toldMs } of leadership?.peers ?? [])
-    if (toldMs > 0) heartbeatMs = Math.min(heartbeatMs, Math.max(1, toldMs / heartbeatsPerLease));
+  for (const { reportedMs } of leadership?.peers ?? [])
+    if (reportedMs > 0) heartbeatMs = Math.min(heartbeatMs, Math.max(1, reportedMs / heartbeatsPerLease));
   return heartbeatMs;
 }
 

@@ -12,7 +12,7 @@ import type { Turn } from './turn.js';
 export function transferIfHalted(turn: Turn): void {
   const { state, time } = turn;
   const { haltedMs, service, timeoutMs, transfer } = state;
-  if (haltedMs === null || transfer !== null || service.will === 'windsUp') return;
+  if (haltedMs === null || transfer !== null || service.will === 'shuttingDown') return;
   // The leader applies a command first. Give the followers one election timeout to report that they halted
   // too.
   if (time.nowMs - haltedMs < timeoutMs) return;

@@ -18,10 +18,10 @@ export interface ProposalRequest {
 /** The state of the application that a replica runs, as last reported to its Raft node. */
 export interface Service {
   /**
-   * Whether the service wants to lead. `windsUp` means that it is shutting down gracefully, and the node
+   * Whether the service wants to lead. `shuttingDown` means that it is shutting down gracefully, and the node
    * keeps leadership until it is asked to transfer it.
    */
-  readonly will: 'willing' | 'unwilling' | 'windsUp';
+  readonly will: 'willing' | 'unwilling' | 'shuttingDown';
   /** The service no longer acts as leader in this term or any earlier one. */
   readonly endedTerm: number;
 }

@@ -224,7 +224,7 @@ function recordPeerContact({ options }: RaftState, peer: Progress, answer: Appen
     const newestMs = Math.max(beforeMs, sent.nowMs);
     // Discard a lease from a peer that ran version 0.1.0, because that lease did not survive the peer's
     // upgrade.
-    const keptMs = peer.toldMs > 0 ? peer.promisedMs : 0;
+    const keptMs = peer.reportedMs > 0 ? peer.promisedMs : 0;
     peer.promisedMs = Math.max(keptMs - (newestMs - beforeMs), promiseMs - (newestMs - sent.nowMs));
   }
   // A newer reply has already arrived.
@@ -233,7 +233,7 @@ function recordPeerContact({ options }: RaftState, peer: Progress, answer: Appen
   peer.isWilling = isWilling;
   peer.isHalted = answer.isHalted ?? false;
   peer.unapplied = answer.unapplied ?? 0;
-  peer.toldMs = promiseMs ?? 0;
+  peer.reportedMs = promiseMs ?? 0;
   if (promiseMs !== undefined) return;
   peer.promisedMs =
     adaptiveTimeout === null || report === null

@@ -53,7 +53,7 @@ export interface Progress {
    */
   promisedMs: number;
   /** The lease length reported in the peer's newest reply, or 0 if it reported none. */
-  toldMs: number;
+  reportedMs: number;
   /** Whether the peer's service wants to lead. */
   isWilling: boolean;
   /** Whether the peer's state machine has halted. */
@@ -97,7 +97,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     linkPatienceMs: 0,
     contact: null,
     promisedMs: 0,
-    toldMs: 0,
+    reportedMs: 0,
     isWilling: true,
     isHalted: false,
     unapplied: 0,

@@ -25,7 +25,7 @@ export function stepDownIfMandateEnded(turn: Turn): void {
   if (leadership === null || currentTerm > service.endedTerm) return;
   // Keep leading during a graceful shutdown or transfer: the heartbeats stop other replicas from starting
   // work before this one has finished.
-  if (service.will === 'windsUp' || transfer !== null) return;
+  if (service.will === 'shuttingDown' || transfer !== null) return;
   const othersGoFirst =
     service.will === 'unwilling' &&
     leadership.peers.some((peer) => peer.isWilling && mayTakeOver(state, time, peer));
@@ -58,8 +58,12 @@ export function transferIfUnwilling(turn: Turn): void {
     peer.fitSinceMs = isFit ? (peer.fitSinceMs ?? time.nowMs) : null;
   }
   if (service.will !== 'unwilling' || transfer !== null) return;
-  if (time.nowMs - state.gaveWay.lastMs > 2 * longestWaitMs) state.gaveWay = { times: 0, lastMs: time.nowMs };
-  const waitMs = Math.min(steadyTimeouts * state.timeoutMs * 2 ** state.gaveWay.times, longestWaitMs);
+  if (time.nowMs - state.unwillingTransfers.lastMs > 2 * longestWaitMs)
+    state.unwillingTransfers = { times: 0, lastMs: time.nowMs };
+  const waitMs = Math.min(
+    steadyTimeouts * state.timeoutMs * 2 ** state.unwillingTransfers.times,
+    longestWaitMs,
+  );
   const successor = successorsOf(state, time).find(
     ({ fitSinceMs }) => time.nowMs - (fitSinceMs ?? time.nowMs) >= waitMs,
   );

@@ -285,7 +285,7 @@ export interface RaftState {
    * How often this node has transferred leadership because its service was unwilling, and when it last did,
    * on the `now` clock.
    */
-  gaveWay: { readonly times: number; readonly lastMs: number };
+  unwillingTransfers: { readonly times: number; readonly lastMs: number };
   /**
    * The leader of `currentTerm` if an exit notice reported it dead. Its last messages do not reset the
    * election timer.
@@ -357,7 +357,7 @@ export function createState(init: StateInit): RaftState {
     haltedMs: null,
     unapplied: 0,
     yieldsLeadership: true,
-    gaveWay: { times: 0, lastMs: 0 },
+    unwillingTransfers: { times: 0, lastMs: 0 },
     noticedLeader: null,
     round: null,
     roundCounter: 0,

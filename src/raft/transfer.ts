@@ -168,7 +168,7 @@ function sendTimeoutNow(turn: Turn, transfer: Transfer, { store }: Progress): vo
   const { to } = transfer;
   const term = state.currentTerm;
   if (transfer.reason === 'unwilling')
-    state.gaveWay = { times: state.gaveWay.times + 1, lastMs: turn.time.nowMs };
+    state.unwillingTransfers = { times: state.unwillingTransfers.times + 1, lastMs: turn.time.nowMs };
   state.roundCounter += 1;
   send(turn, store, {
     type: 'timeoutNow',

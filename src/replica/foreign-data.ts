@@ -115,13 +115,12 @@ function areAnswers(rows: readonly unknown[]): boolean {
   if (rows.length % answerWidth !== 0) return false;
   for (let at = 0; at < rows.length; at += answerWidth) {
     const place = rows[at + 1];
-    if (isCount(place) ? !isCount(rows[at + 2]) || !isReaction(rows[at + 3]) : !isRefusal(place))
-      return false;
+    if (isCount(place) ? !isCount(rows[at + 2]) || !isResult(rows[at + 3]) : !isRefusal(place)) return false;
   }
   return true;
 }
 
-function isReaction(value: unknown): boolean {
+function isResult(value: unknown): boolean {
   if (value === null || typeof value === 'string') return true;
   if (!isRecord(value)) return false;
   const { error, fields = '', stack = '', expired, handle, size } = value;

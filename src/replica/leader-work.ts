@@ -133,7 +133,7 @@ export class LeaderWork {
   #updateWill(): void {
     const isLate = [...this.#running].some(({ signal }) => signal.aborted);
     const wish = this.#requests > 0 && !isLate ? 'willing' : 'unwilling';
-    const will = this.#ends > 0 ? 'windsUp' : wish;
+    const will = this.#ends > 0 ? 'shuttingDown' : wish;
     if (will === this.#will || this.#closed) return;
     this.#will = will;
     this.#reportWill(will);

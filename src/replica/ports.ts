@@ -153,7 +153,9 @@ export class Ports {
     ports: readonly [control: MessagePort, requests: MessagePort, events: MessagePort],
   ): void {
     const [controlPort, requestPort, eventPort] = ports;
-    this.#deps.post({ type: 'life', node, incarnation, controlPort, requestPort, eventPort }, [...ports]);
+    this.#deps.post({ type: 'incarnation', node, incarnation, controlPort, requestPort, eventPort }, [
+      ...ports,
+    ]);
   }
 }
 

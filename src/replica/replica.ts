@@ -491,7 +491,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   #endByExit(isLast: boolean): void {
     this.#endWait();
     // Keep the node from campaigning again just before the process exits.
-    this.#notify((supervisor) => supervisor.setWill('windsUp'));
+    this.#notify((supervisor) => supervisor.setWill('shuttingDown'));
     this.#mandates.close();
     if (!isLast) return;
     const goodbyeSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
@@ -518,7 +518,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     switch (message.type) {
       case 'event':
         return this.#nodes.publish([message.event]);
-      case 'life':
+      case 'incarnation':
         return this.#addIncarnation(message);
       case 'peerFailure':
         return this.#nodes.setFailure(message.node, message.failure);
@@ -540,7 +540,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * Registers the ports of a node incarnation, local or remote. The incarnation counts as down when its ports
    * close.
    */
-  #addIncarnation(ports: Extract<FromReplica, { type: 'life' }>): void {
+  #addIncarnation(ports: Extract<FromReplica, { type: 'incarnation' }>): void {
     const { node } = ports;
     this.#nodes.add(ports, (life, isNewest) => {
       life.end(nodeDown(node));

@@ -68,8 +68,8 @@ export interface WorldEvent extends Scheduled {
   readonly sinceNs: number;
   readonly type: 'deliver' | 'timer' | 'written' | 'saved' | 'resume' | 'exitNotice';
   readonly node: SimulatedNode;
-  /** The node's `life` when the event was queued. After a crash, only messages are still delivered. */
-  readonly life: number;
+  /** The node's `epoch` when the event was queued. After a crash, only messages are still delivered. */
+  readonly epoch: number;
   message: Message | null;
   /** The sender of the message or exit notice. `cuts` is the link's cut count at the send time. */
   readonly sender: SimulatedNode | null;
@@ -98,7 +98,7 @@ export interface SimulatedNode {
   /** Whether the node was shut down permanently. */
   removed: boolean;
   /** A counter that increases with each crash and restart, which invalidates earlier timers and writes. */
-  life: number;
+  epoch: number;
   readonly disk: Disk;
   machine: Machine;
   /** The time at which the state machine will have replayed the stored log. */
@@ -164,7 +164,7 @@ export function createNode(
     state,
     up: true,
     removed: false,
-    life: 1,
+    epoch: 1,
     disk,
     machine: newMachine(),
     replayedNs: 0,
@@ -199,7 +199,7 @@ export function createNode(
 /** Stops a node. Its thread's state is discarded, and its disk is kept. */
 export function shutDown(node: SimulatedNode): void {
   node.up = false;
-  node.life += 1;
+  node.epoch += 1;
   for (const slot of Object.values(node.timers)) {
     slot.wanted = null;
     slot.queuedNs = -1;

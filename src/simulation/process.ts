@@ -19,7 +19,7 @@ const hostPatience = 20;
 
 export class SimulatedProcess {
   readonly node: SimulatedNode;
-  readonly life: number;
+  readonly epoch: number;
   readonly supervisor: ThreadLoop;
   readonly service: ThreadLoop;
   readonly leaseManager: LeaseManager<Message>;
@@ -42,7 +42,7 @@ export class SimulatedProcess {
   constructor(world: World, scheduler: Scheduler, node: SimulatedNode, onBegun: (mandate: Mandate) => void) {
     this.#world = world;
     this.node = node;
-    this.life = node.life;
+    this.epoch = node.epoch;
     this.isOld = !node.state.isReplica;
     const supervisor = (this.supervisor = new ThreadLoop(scheduler, world, node));
     const service = (this.service = new ThreadLoop(scheduler, world, node));
@@ -83,7 +83,7 @@ export class SimulatedProcess {
   }
 
   get isAlive(): boolean {
-    return this.node.up && this.node.life === this.life;
+    return this.node.up && this.node.epoch === this.epoch;
   }
 
   /** Whether the service is acting as leader: it has a mandate and its thread is running. */
@@ -118,7 +118,7 @@ export class SimulatedProcess {
 
   /** Simulates `transferLeadership()` with a graceful shutdown that takes `forMs`. */
   windUp(forMs: number): void {
-    this.#interrupt('windsUp', () => {
+    this.#interrupt('shuttingDown', () => {
       const { current } = this.mandates;
       if (current !== null) this.mandates.end(current.term, 'handedOver');
       this.service.after(forMs, () => {
@@ -147,14 +147,14 @@ class ThreadLoop implements EventLoop {
   readonly #scheduler: Scheduler;
   readonly #world: World;
   readonly #node: SimulatedNode;
-  readonly #life: number;
+  readonly #epoch: number;
   #stalledUntilNs = -1;
 
   constructor(scheduler: Scheduler, world: World, node: SimulatedNode) {
     this.#scheduler = scheduler;
     this.#world = world;
     this.#node = node;
-    this.#life = node.life;
+    this.#epoch = node.epoch;
   }
 
   get isStalled(): boolean {
@@ -183,7 +183,7 @@ class ThreadLoop implements EventLoop {
     let isCancelled = false;
     const dueMs = this.nowMs() + delayMs;
     const fire = (): void => {
-      if (isCancelled || this.#node.life !== this.#life) return;
+      if (isCancelled || this.#node.epoch !== this.#epoch) return;
       const leftMs = dueMs - this.nowMs();
       if (this.isStalled)
         this.#scheduler.at(

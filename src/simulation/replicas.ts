@@ -138,7 +138,7 @@ function isWaitedFor({ isAlive, node, service, supervisor, will }: SimulatedProc
     isAlive &&
     node.state.role === 'leader' &&
     !supervisor.isStalled &&
-    (service.isStalled || will === 'windsUp')
+    (service.isStalled || will === 'shuttingDown')
   );
 }
 

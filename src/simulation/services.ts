@@ -125,7 +125,7 @@ export abstract class Services implements Interceptor {
   /** Returns the process of a running node, creating it after each restart. */
   processOf(node: SimulatedNode): SimulatedProcess {
     const known = this.processes[node.index];
-    if (known?.life === node.life) return known;
+    if (known?.epoch === node.epoch) return known;
     const process = new SimulatedProcess(this.#world, this.scheduler, node, (mandate) =>
       this.#checkBegun(node, mandate),
     );

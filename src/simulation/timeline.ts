@@ -24,8 +24,8 @@ export class Timeline {
     timer: TimerName | null = null,
     exit: ExitNotice | null = null,
   ): void {
-    const { life } = node;
+    const { epoch } = node;
     const sinceNs = this.nowNs;
-    this.queue.push({ atNs, order: 0, sinceNs, type, node, life, message, sender, cuts, timer, exit });
+    this.queue.push({ atNs, order: 0, sinceNs, type, node, epoch, message, sender, cuts, timer, exit });
   }
 }

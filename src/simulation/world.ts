@@ -198,7 +198,7 @@ export class World {
     );
     node.mailbox = this.#createMailbox();
     node.up = true;
-    node.life += 1;
+    node.epoch += 1;
     node.lastInputId = 0;
     node.lostNs = 0;
     this.#start(node);
@@ -279,7 +279,7 @@ export class World {
 
   #dispatch(event: WorldEvent): void {
     const { node, type, sender } = event;
-    if (!node.up || (event.life !== node.life && type !== 'deliver')) return;
+    if (!node.up || (event.epoch !== node.epoch && type !== 'deliver')) return;
     if (type === 'deliver' && this.#network.isLostOnTheWay(event)) return;
     if (sender !== null && this.#interceptor?.reaches?.(sender, node, event.sinceNs) === false) return;
     if (this.#interceptor !== null && event.message !== null)

@@ -11,7 +11,10 @@ import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import { at, commands, followerOf, leader, members, type Outcome, type TestNode } from '../raft/harness.js';
 
 /** An applier for the node, with a state machine and a store that complete everything immediately. */
-function applierOf({ state, time }: TestNode, maxDeferredBytes = 0): {
+function applierOf(
+  { state, time }: TestNode,
+  maxDeferredBytes = 0,
+): {
   readonly applier: Applier;
   readonly taken: Snapshot[];
   readonly answers: (readonly [requestId: number, type: Reply['type']])[];
@@ -250,8 +253,7 @@ test('a slow state machine applies every entry once and in order, whatever snaps
     t.is(applier.appliedIndex, node.state.commitIndex);
     t.deepEqual(node.state.snapshot, slow.saved, `seed ${seed}`);
     t.is(answers.length, queries);
-    for (const answer of answers)
-      t.true(answer.type === 'answered' && Number(answer.reaction) >= answer.index);
+    for (const answer of answers) t.true(answer.type === 'answered' && Number(answer.result) >= answer.index);
   }
   t.is(kinds.size, 2);
 });

@@ -3,7 +3,7 @@
  *
  * It prints `ready`, `leads TERM MS`, `lost TERM MS REASON`, and `follows NODE MS` when a node finds a leader. Times
  * are on the clock that all processes share. With `"counts": true` it keeps writing and prints
- * `acknowledged CLIENT NUMBER MS`. With `"windsUpMs"` it runs a `lead` callback, which prints `done TERM MS` that long
+ * `acknowledged CLIENT NUMBER MS`. With `"shutdownMs"` it runs a `lead` callback, which prints `done TERM MS` that long
  * after its signal aborts.
  *
  * It reads commands from stdin: `block MS` blocks the main thread, `status` prints `status JSON`, `members JSON` changes
@@ -22,11 +22,11 @@ import type InOrder from './in-order.js';
 
 const {
   counts = false,
-  windsUpMs,
+  shutdownMs,
   ...options
 } = JSON.parse(process.argv[2] ?? '') as ReplicaOptions & {
   counts?: boolean;
-  windsUpMs?: number;
+  shutdownMs?: number;
 };
 
 function say(...words: readonly unknown[]): void {
@@ -65,12 +65,12 @@ async function work(mandate: Mandate): Promise<void> {
   report(mandate);
   // `once` rejects on an `error` event.
   await once(orders, 'lost');
-  await setTimeout(windsUpMs);
+  await setTimeout(shutdownMs);
   say('done', mandate.term, sharedNowMs());
 }
 
 async function lead(): Promise<void> {
-  if (windsUpMs === undefined) for await (const mandate of replica.leadership()) report(mandate);
+  if (shutdownMs === undefined) for await (const mandate of replica.leadership()) report(mandate);
   else await replica.lead(work).catch(({ message }: Error) => say('failed', message));
 }
 

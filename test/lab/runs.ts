@@ -32,7 +32,13 @@ export function election(
 }
 
 /** A follower, by default in term 1, times out after `silentMs` without a heartbeat. */
-export function gaveUp(atMs: number, node: NodeId, silentMs = 160, term = 1, leader: NodeId = n1): KeptEvent {
+export function suspects(
+  atMs: number,
+  node: NodeId,
+  silentMs = 160,
+  term = 1,
+  leader: NodeId = n1,
+): KeptEvent {
   return suspected(atMs, node, silentMs, term, leader);
 }
 

@@ -31,11 +31,11 @@ test('an unknown query does not halt the state machine', async (t) => {
 
 test('no mistyped command halts electorate/map', async (t) => {
   const slips = [{ sett: 'a', to: 1 }, { set: 'a' }, { code: 'unknownCommand' }, 'set', null, []];
-  const reactions = await new StateMachineHost(new ReplicatedMap()).apply(
+  const results = await new StateMachineHost(new ReplicatedMap()).apply(
     [...slips, { set: 'a', to: 1 }].map((value, place) => command(1, place + 1, value)),
   );
-  t.false(reactions.some(isHalt));
-  t.is(reactions.at(-1), 'true');
+  t.false(results.some(isHalt));
+  t.is(results.at(-1), 'true');
 });
 
 test('a snapshot requested after the halting command is not saved, and every waiting client gets a response', async (t) => {

@@ -18,9 +18,9 @@ function talk(leader: Outcomes, other: Outcomes): Difference[] {
     .filter((each) => each !== null);
 }
 
-function having(reactions: readonly MachineResult[]): Outcomes {
+function having(results: readonly MachineResult[]): Outcomes {
   const outcomes = new Outcomes();
-  for (const [at, reaction] of reactions.entries()) outcomes.note(at + 1, reaction);
+  for (const [at, result] of results.entries()) outcomes.note(at + 1, result);
   return outcomes;
 }
 

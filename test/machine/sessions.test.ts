@@ -119,8 +119,8 @@ test('an error thrown by the state machine is the result of every retry', async 
   };
   const payloads: Proposal[] = [{ type: 'session', limit }, failing, failing];
   const entries = payloads.map((payload, at) => ({ index: asLogIndex(at + 1), term: asTerm(1), payload }));
-  const reactions = await new StateMachineHost(new Counter()).apply(entries);
-  t.like(reactions.slice(1), [{ error: 'no' }, { error: 'no' }]);
+  const results = await new StateMachineHost(new Counter()).apply(entries);
+  t.like(results.slice(1), [{ error: 'no' }, { error: 'no' }]);
 });
 
 test('results that no client waits for are discarded', (t) => {

@@ -33,8 +33,8 @@ class List implements StateMachine<string, number | undefined, number, string | 
 
 test('a command’s result is the state machine’s return value or thrown error', async (t) => {
   const host = new StateMachineHost(new List());
-  const reactions = await host.apply(['a', '', 'quiet'].map((item, at) => command(at + 1, 1, item)));
-  t.like(reactions, ['1', { error: 'Nothing to add' }, null]);
+  const results = await host.apply(['a', '', 'quiet'].map((item, at) => command(at + 1, 1, item)));
+  t.like(results, ['1', { error: 'Nothing to add' }, null]);
   t.deepEqual(await host.query(['1']), ['"quiet"']);
 });
 

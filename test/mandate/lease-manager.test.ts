@@ -121,9 +121,9 @@ for (const [type, more, reason] of [
 test('a resigned service holds back no message, and its node leads until it has transferred leadership', (t) => {
   using scene = new Scene();
   scene.leads();
-  scene.manager.setWill('windsUp');
+  scene.manager.setWill('shuttingDown');
   scene.manager.confirm(asTerm(3));
-  t.deepEqual(scene.told, { will: 'windsUp', endedTerm: 3 });
+  t.deepEqual(scene.told, { will: 'shuttingDown', endedTerm: 3 });
   t.true(scene.lets('appendEntries', 3));
   scene.answers(b, 3, 1_000);
   t.deepEqual(scene.begun, [3]);
@@ -279,7 +279,7 @@ test('a late notification that one term has ended does not end the next', (t) =>
 
 test('a service is not given a new term during its graceful shutdown', (t) => {
   using scene = new Scene();
-  scene.manager.setWill('windsUp');
+  scene.manager.setWill('shuttingDown');
   scene.leads();
   t.deepEqual(scene.begun, []);
   scene.manager.setWill('willing');

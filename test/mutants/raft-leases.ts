@@ -21,15 +21,15 @@ export const raftLeases: MutantsByFile = {
       'wantedMs',
     ],
     ['replicas: a promise that runs is overwritten', 'if (isShorter &&', 'if (false &&'],
-    ['replicas: heartbeats go by the own timeout', 'toldMs > 0', 'false'],
+    ['replicas: heartbeats go by the own timeout', 'reportedMs > 0', 'false'],
     ['replicas: heartbeats wait for the write of a promise', 'isPromise: true,', ''],
   ],
   'raft/service.ts': [
     ['replicas: the end of a mandate is final', 'currentTerm > service.endedTerm', 'true'],
-    ['replicas: a term is given up while the work winds up', "service.will === 'windsUp' || ", ''],
+    ['replicas: a term is given up while the work winds up', "service.will === 'shuttingDown' || ", ''],
     ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
     ['replicas: an unwilling leader leads on', "service.will !== 'unwilling'", 'true'],
-    ['replicas: failing work is handed round at the same pace', ' * 2 ** state.gaveWay.times', ''],
+    ['replicas: failing work is handed round at the same pace', ' * 2 ** state.unwillingTransfers.times', ''],
     ['replicas: an unwilling leader hands over to another', 'isFit = peer.isWilling && ', 'isFit = '],
   ],
   'raft/lease.ts': [

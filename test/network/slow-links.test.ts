@@ -20,7 +20,7 @@ async function sendLongText(a: End, b: End): Promise<void> {
 }
 
 /** Sends a heartbeat response, and returns the backlog that it arrives with. */
-async function toldMs(from: End, to: End): Promise<number> {
+async function reportedMs(from: End, to: End): Promise<number> {
   const before = to.received.length;
   for (const station of from.stations.values())
     station.deliver([deliveryOf('', '', { type: 'appendEntriesReply', entryCount: 0 })]);
@@ -36,7 +36,7 @@ test('a long frame crosses a slow link, and heartbeat responses report its backl
   await using b = await open('b', links);
   await sendLongText(a, b);
   await b.until(() => b.received.length === 1);
-  for (const ms of await Promise.all([toldMs(a, b), toldMs(b, a)])) t.true(ms > 1500, `${ms} ms`);
+  for (const ms of await Promise.all([reportedMs(a, b), reportedMs(b, a)])) t.true(ms > 1500, `${ms} ms`);
 });
 
 test('a connection that stalls in the middle of a long frame is reopened, although the kernel accepts more bytes', async (t) => {
@@ -49,7 +49,7 @@ test('a connection that stalls in the middle of a long frame is reopened, althou
   // The next event is the new connection.
   await a.until(() => (times += 1) > 1 && a.isConnectedTo('b'));
   t.is(b.received.length, 0);
-  t.true((await toldMs(b, a)) < 1500);
+  t.true((await reportedMs(b, a)) < 1500);
 });
 
 test('sending on a slow link is paced to its bandwidth, and frames arrive whole and in order', async (t) => {

@@ -94,13 +94,13 @@ test('with a fixed T, the leader sends no T and ignores reported gaps, and a fol
 
 test('a follower adopts the leader’s T, clamped to its own bounds, and echoes it in its response', (t) => {
   const node = followerOf('n2', adaptive);
-  for (const [toldMs, takenMs] of [
+  for (const [reportedMs, takenMs] of [
     [300, 300],
     [T - 1, T],
     [9999, maxMs],
     [200, 200],
   ] as const) {
-    const reply = node.peer('n2').appends({ timeoutMs: toldMs }).message('appendEntriesReply');
+    const reply = node.peer('n2').appends({ timeoutMs: reportedMs }).message('appendEntriesReply');
     t.is(node.state.timeoutMs, takenMs);
     t.is(reply.report?.electionTimeoutMs, takenMs);
     node.advance(1);

@@ -38,11 +38,11 @@ for (const commit of [first, second, thirdRelease])
       });
       await Promise.all(processes.ids.map((id) => processes.start(id, { program })));
       for (let roll = 0; roll < 2 * upgrades; roll += 1) {
-        await processes.reigning();
+        await processes.leading();
         // Replace the leader first, so that it then follows a leader that runs its previous version.
         for (const [at, id] of [processes.leader, ...processes.followers].entries()) {
           await (at === 1 ? processes.kill(id) : processes.end(id));
-          await processes.reigning();
+          await processes.leading();
           const isRollback = roll % 2 === 1;
           if (isRollback && commit !== thirdRelease)
             t.regex((await electorate(['downgrade', join(processes.path, id)])).stdout, /: converted to/u);
@@ -64,7 +64,7 @@ withRelease(
     // The jitter keeps the older replica from winning the first election.
     const older = { program: programOf(second), electionJitterMs: 100_000_000 };
     await Promise.all(processes.ids.map((id) => processes.start(id, id === 'c' ? older : {})));
-    const { id: leader } = await processes.reigning();
+    const { id: leader } = await processes.leading();
     const other = leader === 'a' ? 'b' : 'a';
     await processes.untilWatched(other, { [leader]: 'local' });
     for (const id of [other, 'c'])

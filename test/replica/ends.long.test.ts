@@ -17,7 +17,7 @@ test.serial(
       ['reject', 1, /^Error: nobody handles this$/mu],
     ] as const) {
       await Promise.all(processes.ids.map((id) => processes.writes(id)));
-      const { id: leader } = await processes.reigning();
+      const { id: leader } = await processes.leading();
       const said: string[] = [];
       const errors: string[] = [];
       let isNoticed = false;
@@ -44,7 +44,7 @@ test.serial(
 test.serial(
   'a lead callback that shuts down after SIGTERM ends before that of the next leader begins',
   async (t) => {
-    await using processes = await Processes.start({ ...patient, windsUpMs: 1_500 });
+    await using processes = await Processes.start({ ...patient, shutdownMs: 1_500 });
     const { leader } = processes;
     const done = processes.until((id, [word]) => id === leader && word === 'done');
     const next = processes.until((id, [word]) => id !== leader && word === 'leads');
@@ -57,10 +57,10 @@ test.serial(
 test.serial(
   'when the lead callback fails, another replica takes over although the process keeps running',
   async (t) => {
-    await using processes = await Processes.start({ electionTimeoutMs: 500, windsUpMs: 0 });
+    await using processes = await Processes.start({ electionTimeoutMs: 500, shutdownMs: 0 });
     // Retry if a busy machine causes an election first, because that attempt proves nothing.
     for (let attempt = 1; ; attempt += 1) {
-      const { id: leader } = await processes.reigning();
+      const { id: leader } = await processes.leading();
       const lost = processes.until((id, [word]) => id === leader && word === 'lost');
       processes.tell(leader, 'fail');
       await eventually(async () => processes.leader !== leader);
@@ -84,6 +84,6 @@ testRequiring('linux').serial(
       processes.tell(leader, `calendar ${aheadMs}`);
       t.true((await processes.status(leader)).isLeading, `${aheadMs} ms`);
     }
-    t.is(processes.reigns.length, 1);
+    t.is(processes.leaderships.length, 1);
   },
 );

@@ -81,12 +81,12 @@ withHosts('a firewall that rejects the connections of the leader causes no exit 
     hosts.places,
   );
   await processes.untilAllWatch('tcp');
-  const reign = await processes.reigning();
-  const next = processes.until((id, [word]) => id !== reign.id && word === 'leads');
+  const leadership = await processes.leading();
+  const next = processes.until((id, [word]) => id !== leadership.id && word === 'leads');
   // This resets the peer connections at once. The silent exit sockets are not affected.
-  await hosts.reject(reign.id);
+  await hosts.reject(leadership.id);
   await next;
-  await eventually(async () => reign.untilMs < Infinity);
+  await eventually(async () => leadership.untilMs < Infinity);
   t.deepEqual(processes.noticed, []);
   t.deepEqual(processes.overlaps, []);
 });
@@ -120,11 +120,11 @@ withProxy(
     await Promise.all(processes.ids.map((id) => processes.start(id)));
     for (let starts = 0; starts < 2; starts += 1)
       await behindProxies(processes, Object.values(places), async () => {
-        await processes.reigning();
+        await processes.leading();
         await processes.untilAllWatch('local');
       });
     t.deepEqual(processes.noticed, []);
-    t.is(processes.reigns.length, 1);
+    t.is(processes.leaderships.length, 1);
   },
 );
 
@@ -148,6 +148,6 @@ withHostsAndProxy(
         for (const id of processes.ids) t.deepEqual((await processes.status(id)).exitSockets, {});
       });
     t.deepEqual(processes.noticed, []);
-    t.is(processes.reigns.length, 1);
+    t.is(processes.leaderships.length, 1);
   },
 );

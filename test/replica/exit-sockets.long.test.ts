@@ -14,7 +14,7 @@ withProcesses(
       await processes.untilAllWatch('local');
       await processes.failOver();
     }
-    t.is(processes.reigns.length, 3);
+    t.is(processes.leaderships.length, 3);
     t.deepEqual(processes.overlaps, []);
     t.deepEqual(await processes.wrongWrites('a'), []);
   },
@@ -80,7 +80,7 @@ withProcesses(
     processes.tell(leader, 'release');
     await processes.untilAllWatch('local');
     t.deepEqual(processes.noticed, []);
-    t.is(processes.reigns.length, 1);
+    t.is(processes.leaderships.length, 1);
   },
 );
 

@@ -29,7 +29,7 @@ test.serial(
         told.push(`${replica.id} begins`);
         news.emit('begins', replica);
         await once(signal, 'abort');
-        news.emit('windsUp');
+        news.emit('shuttingDown');
         if (!mayEnd.signal.aborted) await once(mayEnd.signal, 'abort');
         told.push(`${replica.id} ends`);
         // Reject as any API does that is given the signal.
@@ -37,9 +37,9 @@ test.serial(
       });
     });
     const [first] = (await once(news, 'begins')) as [Replica];
-    const windsUp = once(news, 'windsUp');
+    const shuttingDown = once(news, 'shuttingDown');
     const stopped = first.stop();
-    await windsUp;
+    await shuttingDown;
     const other = replicas.find((replica) => replica !== first);
     const { term } = (await other?.propose({ set: 'a', to: 1 })) ?? {};
     t.like(await other?.waitForLeader(), { id: first.id, term });

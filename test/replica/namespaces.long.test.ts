@@ -75,12 +75,12 @@ onHosts(
       // Until then the replicas honour the leases of their previous incarnations.
       for (const id of first)
         await eventually(async () => (await processes.status(id)).node?.restartWaitMs === 0);
-      const reign = await processes.reigning();
+      const leadership = await processes.leading();
       const { followers } = processes;
-      const next = processes.until((id, [word]) => id !== reign.id && word === 'leads');
-      await Promise.all([hosts.cut([reign.id], followers), hosts.cut(followers, [reign.id])]);
+      const next = processes.until((id, [word]) => id !== leadership.id && word === 'leads');
+      await Promise.all([hosts.cut([leadership.id], followers), hosts.cut(followers, [leadership.id])]);
       await next;
-      await eventually(async () => reign.untilMs < Infinity);
+      await eventually(async () => leadership.untilMs < Infinity);
       await hosts.heal();
       await restart(last);
     }
@@ -158,7 +158,7 @@ onHosts('a long value at 2 Mbit/s, behind a queue of half a second, causes no el
   // A busy machine may cause an occasional election. New processes have not measured any link yet.
   while (terms.length < 3 && !terms.includes(0)) {
     await using processes = await Processes.start({ electionTimeoutMs: 500 }, hosts.places);
-    const before = processes.reigns.at(-1)?.term ?? 0;
+    const before = processes.leaderships.at(-1)?.term ?? 0;
     const committed = processes.until((_, [word]) => word === 'committed');
     processes.tell(processes.leader, 'long 600000');
     const [, term] = await Promise.race([committed, setTimeout(20_000, [], { ref: false })]);

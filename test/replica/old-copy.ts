@@ -15,7 +15,7 @@ export async function growPastCopy(
 ): Promise<string> {
   const copy = join(processes.path, 'copy');
   await processes.start('a', { members: processes.addressesOf(['a']) });
-  await processes.reigning();
+  await processes.leading();
   await processes.end('a');
   await cp(join(processes.path, 'a'), copy, { recursive: true });
   // Replica a asks b and c, which know of no later configuration, and becomes leader.

@@ -20,7 +20,7 @@ import { Processes } from './processes.js';
 test.serial('blocking the main thread for 5 s causes no election, and the mandate stays valid', async (t) => {
   await using processes = await Processes.start({ electionTimeoutMs: 1_000, counts: true });
   const { leader } = processes;
-  const [reign] = processes.reigns;
+  const [leadership] = processes.leaderships;
   const unblocked = processes.until((id, [word]) => id === leader && word === 'unblocked');
   processes.tell(leader, 'block 5000');
   const written = processes.until((id, [word]) => id !== leader && word === 'acknowledged');
@@ -28,9 +28,9 @@ test.serial('blocking the main thread for 5 s causes no election, and the mandat
   await unblocked;
   // The status response comes after all earlier output of the process.
   const { node } = (await processes.ask(leader, 'status', 'status')) as ReplicaStatus;
-  t.is(Number(node?.term), Number(reign?.term));
-  t.deepEqual(processes.reigns, [reign]);
-  t.is(reign?.untilMs, Infinity);
+  t.is(Number(node?.term), Number(leadership?.term));
+  t.deepEqual(processes.leaderships, [leadership]);
+  t.is(leadership?.untilMs, Infinity);
 });
 
 test.serial(
@@ -114,7 +114,7 @@ test.serial(
     flood.terminate();
     await Promise.all(processes.ids.map((id) => processes.writes(id)));
     t.is((await ask()).node?.term, node.term);
-    t.is(processes.reigns.length, 1);
+    t.is(processes.leaderships.length, 1);
   },
 );
 
@@ -134,7 +134,7 @@ test.serial(
     for (let killed = 0; killed < kills; killed += 1) {
       const id = processes.ids[drawUint32(random) % 3] ?? 'a';
       // Every second kill hits the leader. The others may hit during an election.
-      await processes.kill(killed % 2 === 0 ? (await processes.reigning()).id : id);
+      await processes.kill(killed % 2 === 0 ? (await processes.leading()).id : id);
       const down = processes.ids.find((each) => !processes.isUp(each)) ?? id;
       await setTimeout(drawUint32(random) % 300);
       await processes.start(down);
@@ -148,7 +148,7 @@ test.serial(
     t.true(clients.acknowledged > kills);
     t.log(processes.summary);
     t.deepEqual(processes.overlaps, []);
-    t.true(processes.reigns.length >= kills / 2);
+    t.true(processes.leaderships.length >= kills / 2);
 
     const given = new Map<string, string>();
     for (const line of (await readFile(voteLog, 'utf8')).trim().split('\n')) {

@@ -18,7 +18,7 @@ import { freePorts } from '../network/support.js';
 const ownProgram = fileURLToPath(new URL('../children/replica.js', import.meta.url));
 
 /** The time in which one replica could act as leader. */
-export interface Reign {
+export interface Leadership {
   readonly id: string;
   readonly term: number;
   readonly fromMs: number;
@@ -27,7 +27,7 @@ export interface Reign {
 
 type Options = Partial<ReplicaOptions> & {
   readonly counts?: boolean;
-  readonly windsUpMs?: number;
+  readonly shutdownMs?: number;
   /** The program to run, for a replica of another version. */
   readonly program?: string;
   /** If set, stderr is not shown but delivered as lines that begin with `stderr`. */
@@ -56,7 +56,7 @@ export class Processes implements AsyncDisposable {
   static readonly ids: readonly string[] = ['a', 'b', 'c'];
   readonly ids: readonly string[] = Processes.ids;
   readonly path: string;
-  readonly reigns: Reign[] = [];
+  readonly leaderships: Leadership[] = [];
   /** The replica of each `exitNoticed` event. */
   readonly noticed: string[] = [];
   readonly #options: Options;
@@ -107,7 +107,7 @@ export class Processes implements AsyncDisposable {
 
   /** The replica that most recently began to act as leader. */
   get leader(): string {
-    return this.reigns.at(-1)?.id ?? '';
+    return this.leaderships.at(-1)?.id ?? '';
   }
 
   get followers(): string[] {
@@ -186,10 +186,10 @@ export class Processes implements AsyncDisposable {
   }
 
   /** Resolves with the current leadership period, or with the next one if there is no leader. */
-  async reigning(): Promise<Reign> {
+  async leading(): Promise<Leadership> {
     for (;;) {
-      const reign = this.reigns.at(-1);
-      if (reign?.untilMs === Infinity) return reign;
+      const leadership = this.leaderships.at(-1);
+      if (leadership?.untilMs === Infinity) return leadership;
       await this.until((_, [word]) => word === 'leads');
     }
   }
@@ -225,9 +225,9 @@ export class Processes implements AsyncDisposable {
 
   /** A summary for the test log. */
   get summary(): string {
-    const inOrder = this.reigns.toSorted((a, b) => a.term - b.term);
+    const inOrder = this.leaderships.toSorted((a, b) => a.term - b.term);
     const gapsMs = inOrder.slice(1).map(({ fromMs }, at) => fromMs - (inOrder[at]?.untilMs ?? fromMs));
-    return `${inOrder.length} reigns; the longest time without a leader: ${Math.round(Math.max(0, ...gapsMs))} ms`;
+    return `${inOrder.length} leaderships; the longest time without a leader: ${Math.round(Math.max(0, ...gapsMs))} ms`;
   }
 
   isUp(id: string): boolean {
@@ -272,16 +272,17 @@ export class Processes implements AsyncDisposable {
     child.kill('SIGKILL');
     // The last output lines may arrive after the exit.
     await once(child, 'close');
-    for (const reign of this.reigns) if (reign.id === id && reign.untilMs === Infinity) reign.untilMs = atMs;
+    for (const leadership of this.leaderships)
+      if (leadership.id === id && leadership.untilMs === Infinity) leadership.untilMs = atMs;
     return atMs;
   }
 
   /** The pairs of leadership periods that overlap. A correct run has none. */
-  get overlaps(): [Reign, Reign][] {
-    const inOrder = this.reigns.toSorted((a, b) => a.term - b.term);
-    return inOrder.flatMap((reign, at): [Reign, Reign][] => {
+  get overlaps(): [Leadership, Leadership][] {
+    const inOrder = this.leaderships.toSorted((a, b) => a.term - b.term);
+    return inOrder.flatMap((leadership, at): [Leadership, Leadership][] => {
       const next = inOrder[at + 1];
-      return next !== undefined && reign.untilMs > next.fromMs ? [[reign, next]] : [];
+      return next !== undefined && leadership.untilMs > next.fromMs ? [[leadership, next]] : [];
     });
   }
 
@@ -292,10 +293,13 @@ export class Processes implements AsyncDisposable {
 
   #hear(id: string, words: readonly string[]): void {
     const [word, term, ms] = words;
-    if (word === 'leads') this.reigns.push({ id, term: Number(term), fromMs: Number(ms), untilMs: Infinity });
+    if (word === 'leads')
+      this.leaderships.push({ id, term: Number(term), fromMs: Number(ms), untilMs: Infinity });
     if (word === 'noticed') this.noticed.push(id);
     if (word === 'acknowledged') this.#acknowledged.set(words[1] ?? '', words.join(' '));
-    const ended = this.reigns.find((reign) => reign.id === id && reign.term === Number(term));
+    const ended = this.leaderships.find(
+      (leadership) => leadership.id === id && leadership.term === Number(term),
+    );
     if (word === 'lost' && ended !== undefined) ended.untilMs = Number(ms);
     for (const listener of this.#listeners) listener(id, words);
   }

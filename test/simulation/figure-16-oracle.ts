@@ -77,7 +77,7 @@ function elect(
   const agenda: Due[] = [];
   let nowMs = 0;
   let electedMs: number | null = null;
-  let reign = 0;
+  let leadership = 0;
   const knowing = new Set<Server>();
 
   const after = (delayMs: number, happen: () => void): void =>
@@ -147,7 +147,7 @@ function elect(
     candidate.role = 'leader';
     candidate.generation += 1;
     electedMs ??= nowMs;
-    reign = term;
+    leadership = term;
     knowing.clear();
     knowing.add(candidate);
     const before = candidate.log;
@@ -174,7 +174,7 @@ function elect(
     adopt(server, term);
     server.role = 'follower';
     arm(server);
-    if (term === reign) knowing.add(server);
+    if (term === leadership) knowing.add(server);
     if (!assumptions.firstEntry || server.log === leader.log) return;
     if (before !== null && server.log !== before) {
       send(leader, () => {

@@ -174,11 +174,11 @@ export class RemoteNode {
     this.#check(signal);
     let answer = await this.#requests.propose(proposal, signal);
     // A retry gets a lost result from the client's session.
-    if (answer.type === 'done' && isHeld(answer.reaction))
-      answer = (await this.#fetch(answer, answer.reaction, true, signal)) ?? { type: 'outcomeUnknown' };
+    if (answer.type === 'done' && isHeld(answer.result))
+      answer = (await this.#fetch(answer, answer.result, true, signal)) ?? { type: 'outcomeUnknown' };
     if (answer.type === 'done') {
-      const { index, term, reaction } = answer;
-      const { value: result, lost } = resultOf(this.#id, 'commandFailed', reaction as MachineResult);
+      const { index, term } = answer;
+      const { value: result, lost } = resultOf(this.#id, 'commandFailed', answer.result as MachineResult);
       return lost === undefined ? { index, term, result } : { index, term, result, resultLost: lost };
     }
     const { ended } = this.#pending;
@@ -214,11 +214,11 @@ export class RemoteNode {
         !this.#slices.isFull || (await this.#pending.race(this.#slices.room(isForLeader), { signal }));
       this.#check(signal);
       answer = hasRoom ? await this.#requests.query(json, index, signal) : { type: 'outcomeUnknown' };
-      if (answer.type === 'done' && isHeld(answer.reaction))
-        answer = await this.#fetch(answer, answer.reaction, isForLeader, signal);
+      if (answer.type === 'done' && isHeld(answer.result))
+        answer = await this.#fetch(answer, answer.result, isForLeader, signal);
     } while (answer === null || 'isDeferred' in answer);
-    const reaction = answer.type === 'done' ? (answer.reaction as MachineResult) : null;
-    const { value, lost } = resultOf(this.#id, 'queryFailed', reaction);
+    const result = answer.type === 'done' ? (answer.result as MachineResult) : null;
+    const { value, lost } = resultOf(this.#id, 'queryFailed', result);
     if (lost === undefined) return { index: this.#indexOf(answer), answer: value };
     const why = `The result of \`query\` cannot be serialized: ${lost}`;
     throw new ElectorateError('queryFailed', why, { details: { node: this.#id } });
@@ -296,7 +296,7 @@ export class RemoteNode {
       signal,
     });
     if (fetched === 'lost') return null;
-    return fetched === 'abandoned' ? { type: 'outcomeUnknown' } : { ...answer, reaction: fetched.text };
+    return fetched === 'abandoned' ? { type: 'outcomeUnknown' } : { ...answer, result: fetched.text };
   }
 
   #indexOf(answer: Answer): LogIndex {
@@ -358,15 +358,15 @@ export function outcomeUnknown(id: NodeId, why: string, cause?: unknown): Electo
 function resultOf(
   id: NodeId,
   code: 'commandFailed' | 'queryFailed',
-  reaction: MachineResult,
+  result: MachineResult,
 ): ReturnType<typeof readResult> {
-  if (reaction === null || typeof reaction === 'string') return readResult(reaction);
-  if ('error' in reaction) {
-    if (isRefusedResult(reaction)) return { value: undefined, lost: reaction.error };
-    if (reaction.isStuck === true) throw new ElectorateError(code, reaction.error, { details: { node: id } });
-    const context = { details: { node: id }, cause: readThrown(reaction) };
-    const what = reaction.isFatal === true ? 'died while it ran this query' : 'threw';
-    throw new ElectorateError(code, `The state machine ${what}: ${reaction.error}`, context);
+  if (result === null || typeof result === 'string') return readResult(result);
+  if ('error' in result) {
+    if (isRefusedResult(result)) return { value: undefined, lost: result.error };
+    if (result.isStuck === true) throw new ElectorateError(code, result.error, { details: { node: id } });
+    const context = { details: { node: id }, cause: readThrown(result) };
+    const what = result.isFatal === true ? 'died while it ran this query' : 'threw';
+    throw new ElectorateError(code, `The state machine ${what}: ${result.error}`, context);
   }
   const why = 'The client session has expired. The proposal may or may not be committed';
   throw new ElectorateError('outcomeUnknown', why, { details: { node: id, sessionExpired: true } });

@@ -34,7 +34,7 @@ export type Answer =
       readonly type: 'done';
       readonly index: LogIndex;
       readonly term: Term;
-      readonly reaction: MachineResult | HeldResult;
+      readonly result: MachineResult | HeldResult;
     }
   | Exclude<ProposalOutcome | ReadOutcome, { type: 'committed' | 'readable' }>
   | { readonly type: 'mailboxFull' }
@@ -120,7 +120,7 @@ export class Requests {
     const waiting = this.#wait(0, isForLeader ? 'read' : 'query', undefined);
     this.#outboxes.slice.rows.push(this.#lastId, handle, number);
     const answer = await waiting;
-    return answer.type === 'done' && typeof answer.reaction === 'string' ? answer.reaction : null;
+    return answer.type === 'done' && typeof answer.result === 'string' ? answer.result : null;
   }
 
   /** Makes the node drop a large result, by asking for a slice past its end. Nobody waits for the reply. */
@@ -179,17 +179,17 @@ export class Requests {
 
   #settle(answers: Answers): void {
     for (let at = 0; at < answers.length; at += answerWidth) {
-      const [index, term, reaction] = [
+      const [index, term, result] = [
         answers[at + 1],
         answers[at + 2] as Term,
         answers[at + 3] as MachineResult | HeldResult,
       ];
       const settle = this.#take(answers[at] as number);
       // The call was cancelled.
-      if (settle === null && isHeld(reaction)) this.release(reaction);
+      if (settle === null && isHeld(result)) this.release(result);
       settle?.(
         typeof index === 'number'
-          ? { type: 'done', index: index as LogIndex, term, reaction }
+          ? { type: 'done', index: index as LogIndex, term, result }
           : (index as Answer),
       );
     }

@@ -90,7 +90,7 @@ class HostedNode {
   readonly #ports: Readonly<Record<PortName, MessagePort>>;
   readonly #network: Network;
   readonly #sendRouted: (deliveries: readonly Delivery[]) => void;
-  readonly #stations = new Map<NodeId, RemoteIncarnation>();
+  readonly #peers = new Map<NodeId, RemoteIncarnation>();
   /** The incarnation of each peer to which there is a socket channel. */
   readonly #channels = new Map<NodeId, number>();
   /** The counters that were last reported to the supervisor. */
@@ -109,7 +109,7 @@ class HostedNode {
     const members = { position: { term: asTerm(0), index: asLogIndex(0) }, configuration: noMembers };
     const { credentials } = reach;
     this.#network = new Network({ group, id, address: null, store: group, credentials }, members, {
-      onMet: (station) => this.#stations.set(station.id, station),
+      onMet: (peer) => this.#peers.set(peer.id, peer),
       onMessages: (sender, messages) => {
         if (this.#channels.get(sender.id) === sender.incarnation) this.#thread.deliver(messages);
       },
@@ -176,13 +176,13 @@ class HostedNode {
     const direct = new Map<RemoteIncarnation, Delivery[]>();
     const routed: Delivery[] = [];
     for (const message of messages) {
-      const station = this.#stations.get(message.to);
-      const hasChannel = station !== undefined && this.#channels.get(message.to) === station.incarnation;
+      const peer = this.#peers.get(message.to);
+      const hasChannel = peer !== undefined && this.#channels.get(message.to) === peer.incarnation;
       if (!hasChannel || !this.#network.isConnectedTo(message.to)) routed.push({ message, sentMs });
-      else if (direct.has(station)) direct.get(station)?.push({ message, sentMs });
-      else direct.set(station, [{ message, sentMs }]);
+      else if (direct.has(peer)) direct.get(peer)?.push({ message, sentMs });
+      else direct.set(peer, [{ message, sentMs }]);
     }
-    for (const [station, deliveries] of direct) station.deliver(deliveries);
+    for (const [peer, deliveries] of direct) peer.deliver(deliveries);
     if (direct.size > 0) this.#reportCounters(messages, direct);
     if (routed.length > 0) this.#sendRouted(routed);
   }

@@ -296,7 +296,7 @@ export class Supervisor {
       isStoreLost: () => store.kind === 'disk' && options.hosts === null && !hasStore(store.path),
       emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
       publishPorts: ({ incarnation, controlPort, requestPort, eventPort }) =>
-        this.#post({ type: 'life', node: id, incarnation, controlPort, requestPort, eventPort }, [
+        this.#post({ type: 'incarnation', node: id, incarnation, controlPort, requestPort, eventPort }, [
           controlPort,
           requestPort,
           eventPort,

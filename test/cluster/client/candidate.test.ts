@@ -19,7 +19,7 @@ interface Received {
   answer(reply: Reply): void;
 }
 
-const committed = { type: 'committed', index: asLogIndex(1), term: asTerm(1), reaction: null } as const;
+const committed = { type: 'committed', index: asLogIndex(1), term: asTerm(1), result: null } as const;
 
 /** Creates the client of replica b, or of a cluster, with one command pending at the leader a. */
 async function withPendingCommand(t: ExecutionContext, localId: string | null, options: ClusterOptions = {}) {

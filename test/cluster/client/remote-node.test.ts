@@ -47,7 +47,7 @@ function command(json: string): Proposal {
 
 type Proposals = Extract<Mail, { type: 'propose' }>;
 
-const committed = { type: 'committed', index: asLogIndex(1), term: asTerm(1), reaction: null } as const;
+const committed = { type: 'committed', index: asLogIndex(1), term: asTerm(1), result: null } as const;
 
 function fail(): never {
   throw new Error('nobody has asked for that');
@@ -136,9 +136,9 @@ test('regression: a query whose large answer the node has dropped is sent again,
       const step = steps.shift();
       if (step === 'deferred') return node.answer(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
       // The node holds nothing under this handle.
-      const reaction =
+      const result =
         step === 'dropped' ? ({ handle: 99, size: 7 } as never) : { bytes, length: 7, sample: '' };
-      return node.answer(requestId, { type: 'answered', index: asLogIndex(1), reaction });
+      return node.answer(requestId, { type: 'answered', index: asLogIndex(1), result });
     },
   });
   t.like(await remote.query('null', asLogIndex(1)), { answer: 'large' });

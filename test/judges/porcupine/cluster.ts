@@ -1,7 +1,7 @@
 /** A `Cluster` whose nodes are processes. */
 import { Cluster } from '../../../src/index.js';
 import type ReplicatedMap from '../../../src/machine/map.js';
-import { callMap, insist, problemsIn, type Group, type Notes, type Settings } from './group.js';
+import { callMap, retryUntilDone, problemsIn, type Group, type Notes, type Settings } from './group.js';
 
 export async function startCluster(nodes: number, settings: Settings, { problems }: Notes): Promise<Group> {
   const cluster = await Cluster.start<ReplicatedMap<string>>(
@@ -39,7 +39,7 @@ export async function startCluster(nodes: number, settings: Settings, { problems
     },
     replace: async (id) => {
       const others = cluster.nodeIds.filter((other) => other !== id);
-      await insist(() => cluster.changeMembers({ voters: [...others, `n${(named += 1)}`] }));
+      await retryUntilDone(() => cluster.changeMembers({ voters: [...others, `n${(named += 1)}`] }));
     },
     [Symbol.asyncDispose]: () => cluster.stop(),
   };

@@ -115,7 +115,7 @@ const passing = new Set([
 ]);
 
 /** Retries a membership change for as long as it fails with an error that a busy machine can cause. */
-export async function insist(change: () => Promise<void>): Promise<void> {
+export async function retryUntilDone(change: () => Promise<void>): Promise<void> {
   for (;;) {
     try {
       return await change();

@@ -31,13 +31,13 @@ export const lockKey = 'the right to lead';
  * term, so fencing tokens must increase as well.
  */
 export function lockOperations(looks: readonly Look[]): Operation[] {
-  const reigns = new Map<string, readonly [first: Look, last: Look]>();
+  const leaderships = new Map<string, readonly [first: Look, last: Look]>();
   for (const look of looks) {
     const holder = `${look.id} in ${look.term}`;
-    reigns.set(holder, [reigns.get(holder)?.[0] ?? look, look]);
+    leaderships.set(holder, [leaderships.get(holder)?.[0] ?? look, look]);
   }
-  const terms = [...reigns.values()].map(([{ term }]) => term).toSorted((a, b) => a - b);
-  return [...reigns].flatMap(([holder, [first, last]]) => {
+  const terms = [...leaderships.values()].map(([{ term }]) => term).toSorted((a, b) => a - b);
+  return [...leaderships].flatMap(([holder, [first, last]]) => {
     const before = terms.findLast((term) => term < first.term);
     return [
       swap(first, before === undefined ? null : `free after ${before}`, holder),

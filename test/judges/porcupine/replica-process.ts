@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../../src/actor/clock.js';
 import { Replica, type ReplicaOptions } from '../../../src/index.js';
 import type ReplicatedMap from '../../../src/machine/map.js';
-import { callMap, insist, problemsIn, type Answer, type Request } from './group.js';
+import { callMap, retryUntilDone, problemsIn, type Answer, type Request } from './group.js';
 import type { Look } from './history.js';
 
 export type Order =
@@ -27,7 +27,7 @@ function tell(report: Report): void {
 
 async function carryOut(order: Order): Promise<Answer> {
   if ('request' in order) return await callMap(replica, order.request, order.patienceMs);
-  await insist(() => replica.changeMembers(order.members));
+  await retryUntilDone(() => replica.changeMembers(order.members));
   return { type: 'applied', done: true };
 }
 

@@ -138,14 +138,13 @@ class Recorder implements WorldObserver {
   replied(node: SimulatedNode, requestId: number, outcome: Outcome): void {
     const proposal = this.#proposals.get(requestId);
     if (outcome.type !== 'committed' || proposal === undefined) return;
-    const { lastResult: reaction } = node.machine;
-    const isOnce =
-      proposal.type === 'command' && proposal.ticket !== undefined && typeof reaction === 'string';
+    const { lastResult: result } = node.machine;
+    const isOnce = proposal.type === 'command' && proposal.ticket !== undefined && typeof result === 'string';
     // The result of a simulated write is the index at which it was applied, with a sign.
     this.#add(node, 'AnswerCommand', {
       command: this.#abstraction.command(proposal),
       index: outcome.index,
-      appliedAt: isOnce ? Math.abs(Number(reaction)) : 0,
+      appliedAt: isOnce ? Math.abs(Number(result)) : 0,
     });
   }
 

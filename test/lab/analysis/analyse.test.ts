@@ -209,7 +209,7 @@ test('without a previous leader, the first campaign ends the detection phase', (
 });
 
 test('a leader that wins again without a fault is classified as returned', (t) => {
-  const gaveUp: LeaderLoss = { ...loss, fault: null, leader: n2 };
-  t.is(electionOf(straight, gaveUp).outcome, 'returned');
-  t.is(electionOf(straight, { ...gaveUp, leader: n3 }).outcome, 'elected');
+  const suspects: LeaderLoss = { ...loss, fault: null, leader: n2 };
+  t.is(electionOf(straight, suspects).outcome, 'returned');
+  t.is(electionOf(straight, { ...suspects, leader: n3 }).outcome, 'elected');
 });

@@ -9,10 +9,10 @@ import type { KeptEvent } from '../../../src/lab/analysis/recorder.js';
 import type { WatchedRun } from '../../../src/lab/analysis/watched-run.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
 import { at, n1, n2, n3 } from '../events.js';
-import { done, gaveUp, runOf, slices, stalled, steppedDown } from '../runs.js';
+import { done, suspects, runOf, slices, stalled, steppedDown } from '../runs.js';
 
 /** n3 heard nothing of n1 from 1340 to 1500. */
-const suspicion = gaveUp(1500, n3) as Suspicion;
+const suspicion = suspects(1500, n3) as Suspicion;
 
 interface Case {
   readonly events?: readonly KeptEvent[];
@@ -141,7 +141,7 @@ test('by the running clock, a node’s own stall does not count as missed heartb
 test('a timeout longer than the stall grace runs on during a stall, so the leader’s delay is blamed', (t) => {
   // The host starves n1 for 220 ms, and n3 for the first 130 of them.
   const events = [stalled(1430, n3, 130), stalled(1520, n1, 220)];
-  const late = gaveUp(1510, n3, 88) as Suspicion;
+  const late = suspects(1510, n3, 88) as Suspicion;
   const waited = (stallGraceMs: number): WatchedRun =>
     runOf(events, { options: { stallGraceMs }, slices: slices(1300, 1520, { waitedMs: { n1: 20 } }) });
   t.like(blameFor(waited(75), late), { cause: 'runQueue', thread: 'n1', forMs: 210, byHost: true });

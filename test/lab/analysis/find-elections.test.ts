@@ -7,7 +7,7 @@ import type { KeptEvent } from '../../../src/lab/analysis/recorder.js';
 import type { WatchedRun } from '../../../src/lab/analysis/watched-run.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { at, n1, n2, n3 } from '../events.js';
-import { done, election, gaveUp, runOf, stalled, steppedDown } from '../runs.js';
+import { done, election, suspects, runOf, stalled, steppedDown } from '../runs.js';
 
 function find(run: WatchedRun, struck: readonly InjectedLeaderFault[] = []): Election[] {
   return findElections(run, struck, { run: 1, acknowledged: null }).map((found) => found.election);
@@ -30,35 +30,35 @@ const stands = (atMs: number, node = n3, term = 2): KeptEvent =>
 
 test('no election is found if nothing happened during the measurement', (t) => {
   t.deepEqual(told([]), []);
-  t.deepEqual(told([gaveUp(700, n2), ...election(701, n2, 2)]), []);
+  t.deepEqual(told([suspects(700, n2), ...election(701, n2, 2)]), []);
 });
 
 test('a leader that is heard again before a new term begins counts as saved', (t) => {
-  t.deepEqual(told([gaveUp(1500, n3), heard(1510)]), [[500, n1, 'saved', null, 0]]);
-  const twice = [gaveUp(1500, n3), gaveUp(1505, n2), heard(1510), heard(1520, n2)];
+  t.deepEqual(told([suspects(1500, n3), heard(1510)]), [[500, n1, 'saved', null, 0]]);
+  const twice = [suspects(1500, n3), suspects(1505, n2), heard(1510), heard(1520, n2)];
   t.deepEqual(told(twice), [[500, n1, 'saved', null, 0]], 'however many had given it up');
 });
 
 test('the outcome tells whether another node, the same leader or no node leads afterwards', (t) => {
-  t.deepEqual(told([gaveUp(1500, n3), gaveUp(1505, n2), ...election(1506, n2, 2)]), [
+  t.deepEqual(told([suspects(1500, n3), suspects(1505, n2), ...election(1506, n2, 2)]), [
     [500, n1, 'elected', n2, 1],
   ]);
-  t.deepEqual(told([gaveUp(1500, n3), ...election(1506, n1, 2)]), [[500, n1, 'returned', n1, 1]]);
-  t.deepEqual(told([gaveUp(2900, n3), stands(2901)]), [[1900, n1, 'nobody', null, 1]]);
+  t.deepEqual(told([suspects(1500, n3), ...election(1506, n1, 2)]), [[500, n1, 'returned', n1, 1]]);
+  t.deepEqual(told([suspects(2900, n3), stands(2901)]), [[1900, n1, 'nobody', null, 1]]);
   // The leader is heard again only after a later term began, so it still counts as lost.
-  t.deepEqual(told([gaveUp(2900, n2), stands(2910), heard(2920, n2)]), [[1900, n1, 'nobody', null, 1]]);
-  const later = [gaveUp(1500, n2), stands(1510), heard(1520, n2), ...election(1600, n2, 3)];
+  t.deepEqual(told([suspects(2900, n2), stands(2910), heard(2920, n2)]), [[1900, n1, 'nobody', null, 1]]);
+  const later = [suspects(1500, n2), stands(1510), heard(1520, n2), ...election(1600, n2, 3)];
   t.deepEqual(told(later), [[500, n1, 'elected', n2, 2]]);
 });
 
 test('a round without a winner belongs to the following election', (t) => {
-  const elections = find(runOf([gaveUp(1500, n3), stands(1501), ...election(1600, n2, 3)]));
+  const elections = find(runOf([suspects(1500, n3), stands(1501), ...election(1600, n2, 3)]));
   t.is(elections.length, 1);
   t.like(elections[0], { winner: n2, termSteps: 2, electedMs: 102, phases: { lostRounds: 100 } });
 });
 
 test('a leader that is suspected, heard again and suspected again counts twice', (t) => {
-  t.deepEqual(told([gaveUp(1500, n3), heard(1510), gaveUp(2000, n2), ...election(2001, n2, 2)]), [
+  t.deepEqual(told([suspects(1500, n3), heard(1510), suspects(2000, n2), ...election(2001, n2, 2)]), [
     [500, n1, 'saved', null, 0],
     [1000, n1, 'elected', n2, 1],
   ]);
@@ -66,10 +66,10 @@ test('a leader that is suspected, heard again and suspected again counts twice',
 
 test('a leader suspected before it was ready is lost at that suspicion', (t) => {
   const events = [
-    gaveUp(1490, n3),
+    suspects(1490, n3),
     ...election(1500, n2, 2).slice(0, -1),
     stalled(1660, n2, 150),
-    gaveUp(1663, n3, 160, 2, n2),
+    suspects(1663, n3, 160, 2, n2),
     stands(1664, n3, 3),
     at(1670, n2, { type: 'ready', term: 2, index: 1 }),
     steppedDown(1671, n2, 2, 'higherTerm'),
@@ -81,7 +81,7 @@ test('a leader suspected before it was ready is lost at that suspicion', (t) => 
 test('a node may campaign without ever having heard the leader, and the gap counts from the election or its own start', (t) => {
   const stoodStill = [stalled(1670, n3, 160), stands(1672, n3, 3), ...election(1680, n3, 4)];
   const blame = { cause: 'eventLoop', thread: 'n3', sinceMs: 510 };
-  const elected = [gaveUp(1490, n3), ...election(1500, n2, 2, { known: [n1] })];
+  const elected = [suspects(1490, n3), ...election(1500, n2, 2, { known: [n1] })];
   t.like(find(runOf([...elected, ...stoodStill])).at(-1)?.blame, blame);
   const started = at(1505, n3, { type: 'started', incarnation: 2 });
   t.like(find(runOf([started, ...stoodStill])).at(-1)?.blame, blame);
@@ -93,12 +93,12 @@ const crashed = (atMs: number, node = n1): KeptEvent => done(atMs, node, { type:
 test('the suspicions, lost rounds and terms after one fault belong to one election', (t) => {
   const events = [
     crashed(1500),
-    gaveUp(1650, n2),
-    gaveUp(1651, n3),
+    suspects(1650, n2),
+    suspects(1651, n3),
     stands(1653),
     ...election(1700, n2, 3, { known: [n3] }),
     // This suspicion belongs to a separate election.
-    gaveUp(1900, n3, 160, 3, n2),
+    suspects(1900, n3, 160, 3, n2),
     ...election(1901, n3, 4, { known: [n2] }),
   ];
   const [necessary, needless, ...others] = find(runOf(events), [crash(1500)]);
@@ -137,9 +137,9 @@ test('an election ends when all voters know the winner, regardless of learners',
 
 test('a suspicion from before the fault belongs to the same election', (t) => {
   const events = [
-    gaveUp(1490, n2),
+    suspects(1490, n2),
     crashed(1500),
-    gaveUp(1600, n3),
+    suspects(1600, n3),
     ...election(1601, n2, 2, { known: [n3] }),
   ];
   const elections = find(runOf(events), [crash(1500)]);
@@ -153,11 +153,11 @@ test('a fault that comes too late, or has no successor before the run ends, is c
     find(runOf(late), [crash(1500)]).map(({ fault }) => fault),
     [null],
   );
-  t.deepEqual(told([crashed(2900), gaveUp(2990, n2)], [crash(2900)]), [[1900, n1, 'nobody', null, 0]]);
+  t.deepEqual(told([crashed(2900), suspects(2990, n2)], [crash(2900)]), [[1900, n1, 'nobody', null, 0]]);
 });
 
 test('a leader that survives one fault without a successor and gets a second one is lost twice', (t) => {
-  const events = [gaveUp(2100, n2), ...election(2101, n2, 2, { known: [n3] })];
+  const events = [suspects(2100, n2), ...election(2101, n2, 2, { known: [n3] })];
   t.deepEqual(told(events, [crash(1500), crash(2000)]), [
     [500, n1, 'nobody', null, 0],
     [1000, n1, 'elected', n2, 1],
@@ -178,12 +178,12 @@ test('a leader that steps down by itself and wins again is classified as returne
 
 test('there is a leader while a quorum follows one in its term', (t) => {
   t.is(withoutLeaderMs(runOf([])), 0);
-  t.is(withoutLeaderMs(runOf([gaveUp(1500, n3)])), 0, 'two of three still follow');
-  const both = [gaveUp(1500, n3), gaveUp(1510, n2)];
+  t.is(withoutLeaderMs(runOf([suspects(1500, n3)])), 0, 'two of three still follow');
+  const both = [suspects(1500, n3), suspects(1510, n2)];
   t.is(withoutLeaderMs(runOf([...both, ...election(1600, n2, 2)])), 93, 'until n3 has heard of the next one');
   t.is(withoutLeaderMs(runOf(both)), 1490);
   t.is(withoutLeaderMs(runOf([crashed(1500), ...election(1600, n2, 2, { known: [n3] })])), 103);
-  const unheard = [gaveUp(1500, n2), gaveUp(1500, n3), ...election(1550, n2, 2, { known: [] })];
+  const unheard = [suspects(1500, n2), suspects(1500, n3), ...election(1550, n2, 2, { known: [] })];
   t.is(withoutLeaderMs(runOf(unheard)), 1500, 'n1 and n2 both lead, and nobody follows');
 });
 
@@ -221,7 +221,7 @@ test('in a long run with one election per second, events are not rescanned for e
       for (let write = 0; write < 80; write += 1) {
         events.push(new CountedWrite(beganMs + 10 + 11 * write) as unknown as KeptEvent);
       }
-      if (second < seconds) events.push(gaveUp(beganMs + 990, next, 160, second + 1, leader));
+      if (second < seconds) events.push(suspects(beganMs + 990, next, 160, second + 1, leader));
     }
     const run = runOf(events, { measured: { fromMs: 1500, untilMs: 1000 * (seconds + 1) } });
     CountedWrite.looks = 0;

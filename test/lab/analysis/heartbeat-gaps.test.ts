@@ -3,7 +3,7 @@ import type { LateHeartbeat } from '../../../src/actor/protocol.js';
 import { heartbeatGapsOf, type Heartbeats } from '../../../src/lab/analysis/heartbeat-gaps.js';
 import { seriesOf } from '../../../src/lab/analysis/run-series.js';
 import { at, n1, n2, n3 } from '../events.js';
-import { election, gaveUp, runOf, slices } from '../runs.js';
+import { election, suspects, runOf, slices } from '../runs.js';
 
 const punctual: Heartbeats = { onTime: [{ atMs: 2000, forMs: 900 }], late: [], nearMisses: [] };
 
@@ -12,7 +12,7 @@ function late(atMs: number, gapMs: number, changes: Partial<LateHeartbeat> = {})
 }
 
 test('the gap that ended in a timeout is the longest heartbeat gap, and is marked', (t) => {
-  const gaps = heartbeatGapsOf(runOf([gaveUp(1500, n2, 165)]), { ...punctual, late: [late(1200, 90)] }, []);
+  const gaps = heartbeatGapsOf(runOf([suspects(1500, n2, 165)]), { ...punctual, late: [late(1200, 90)] }, []);
   t.like(gaps, { timedOutGaps: 1, heartbeatGaps: { count: 32, p50: 0.2, max: 1.1 } });
   t.deepEqual(gaps.long.map(({ timedOut }) => timedOut), [false, true]); // prettier-ignore
 });
@@ -24,7 +24,7 @@ test('a gap reaches the timeout even if the follower timed out because it stalle
 });
 
 test('gaps, timeouts and near misses that an injected fault caused do not count as contention', (t) => {
-  const run = runOf([gaveUp(1650, n2), ...election(1660, n2, 2), gaveUp(2500, n3, 180, 2, n2)]);
+  const run = runOf([suspects(1650, n2), ...election(1660, n2, 2), suspects(2500, n3, 180, 2, n2)]);
   const all = [late(1400, 125), late(1640, 140)];
   const gaps = heartbeatGapsOf(run, { ...punctual, late: all, nearMisses: all }, [
     { fault: 'isolate', leader: n1, atMs: 1500 },
@@ -34,14 +34,14 @@ test('gaps, timeouts and near misses that an injected fault caused do not count 
 });
 
 test('gaps outside the measured period do not count', (t) => {
-  const gaps = heartbeatGapsOf(runOf([gaveUp(3100, n2)]), { ...punctual, late: [late(900, 100)] }, []);
+  const gaps = heartbeatGapsOf(runOf([suspects(3100, n2)]), { ...punctual, late: [late(900, 100)] }, []);
   t.like(gaps, { timedOutGaps: 0, heartbeatGaps: { max: 0.2 } });
 });
 
 const nothing = { stalls: [], writes: [], gaps: [], acknowledged: [], waits: [] };
 
 test('the series of a run puts the load, the gaps, the client wait and the leader at the same steps', (t) => {
-  const run = runOf([gaveUp(1545, n2), gaveUp(1545, n3), ...election(1600, n2, 2)], {
+  const run = runOf([suspects(1545, n2), suspects(1545, n3), ...election(1600, n2, 2)], {
     slices: slices(1400, 1440, { waitedMs: { n1: 10, n2: 4 }, throttledMs: 40 }),
   });
   const { stepMs, load, ...series } = seriesOf(run, {
