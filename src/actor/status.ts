@@ -58,7 +58,7 @@ export function statusAt(
   { leadership, ...lastTurn }: LastTurn,
   actor: Pick<NodeStatus, OfActor>,
 ): NodeStatus {
-  const { contact, leaseUntilMs } = state;
+  const { contact, followerLeaseUntilMs } = state;
   const leads = leadership !== null && leadership === state.leadership;
   return {
     ...lastTurn,
@@ -72,6 +72,6 @@ export function statusAt(
     confirmed: leads && time.nowMs < confirmedUntilMs(state, time),
     lastContactMs: lastTurn.role === 'follower' && contact !== null ? time.nowMs - contact.nowMs : null,
     // Before this incarnation's first contact with a leader, the only possible lease is the restart wait.
-    restartWaitMs: contact === null ? Math.max(0, leaseUntilMs - time.nowMs) : 0,
+    restartWaitMs: contact === null ? Math.max(0, followerLeaseUntilMs - time.nowMs) : 0,
   };
 }

@@ -54,7 +54,7 @@ const memberTable = {
 const coreTable = {
   /**
    * How long a follower waits without a heartbeat before it suspects the leader, in ms. It is also the length
-   * of the leader's lease, and must exceed `heartbeatMs`. With `'adaptive'`, the timeout follows the observed
+   * of a follower lease, and must exceed `heartbeatMs`. With `'adaptive'`, the timeout follows the observed
    * heartbeat gaps within the bounds of `adaptiveTimeout`.
    *
    * @default 150

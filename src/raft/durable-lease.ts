@@ -5,7 +5,7 @@
  * timeout is. The nodes of a `Cluster` share their options, so they neither report nor persist lease lengths.
  */
 import { isSoleVoter } from './configuration.js';
-import { leaseRemainingMs } from './lease.js';
+import { followerLeaseLeftMs } from './lease.js';
 import { configurationInForce } from './log.js';
 import { longestTimeout } from './options.js';
 import type { RaftState } from './state.js';
@@ -51,7 +51,7 @@ export function persistLeaseDuration({ effects, state, time }: Turn): void {
   if (wantedMs === storedLease.writtenMs) return;
   // Keep a longer lease on disk until the lease that was already granted has expired.
   const isShorter = storedLease.writtenMs === null || wantedMs < storedLease.writtenMs;
-  if (isShorter && leaseRemainingMs(state, time) > wantedMs + clockGrainMs) return;
+  if (isShorter && followerLeaseLeftMs(state, time) > wantedMs + clockGrainMs) return;
   storedLease.writtenMs = wantedMs;
   storedLease.durableMs = Math.min(storedLease.durableMs, wantedMs);
   const hardState = hardStateOf(state);

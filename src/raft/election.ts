@@ -8,7 +8,7 @@ import { isSameStore, isSoleVoter, matchesStore, otherVoters } from './configura
 import type { RoundLossReason } from './events.js';
 import { recordHeartbeatGap } from './follower.js';
 import type { Input } from './inputs.js';
-import { dropLease, extendLease, leaseRemainingMs } from './lease.js';
+import { dropFollowerLease, extendFollowerLease, followerLeaseLeftMs } from './lease.js';
 import { configurationInForce, lastPositionOf } from './log.js';
 import type { PreVoteReply, VoteReply } from './messages.js';
 import { findPeer } from './progress.js';
@@ -40,13 +40,13 @@ export function handleStart(turn: Turn): void {
   const { configuration } = configurationInForce(state.log);
   const soleVoter = isSoleVoter(configuration, state.id, state.storeName);
   const leaseMs = rules.lease && rules.restartWait ? restartLeaseMs(state) : 0;
-  if (leaseMs > 0) state.leaseUntilMs = time.nowMs + leaseMs;
+  if (leaseMs > 0) state.followerLeaseUntilMs = time.nowMs + leaseMs;
   const lastLog = lastPositionOf(state.log);
   observe(turn, {
     type: 'started',
     term: state.currentTerm,
     lastLog,
-    restartWaitMs: leaseRemainingMs(state, time),
+    restartWaitMs: followerLeaseLeftMs(state, time),
   });
   if (soleVoter) {
     if (leaseMs > 0) armTimer(turn, 'election', leaseMs);
@@ -74,14 +74,14 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
   if (waitingContact !== null && state.leaderId !== null && isNewer(waitingContact, state.contact)) {
     recordHeartbeatGap(turn, state.leaderId, waitingContact);
     state.contact = state.contact === null ? waitingContact : laterOf(state.contact, waitingContact);
-    extendLease(state, state.contact);
+    extendFollowerLease(state, state.contact);
     resetElectionTimer(turn, state.contact);
     return;
   }
   if (deferAfterOwnStall(turn)) return;
   // A node must not campaign while its own lease is live. The timer can fire early because some timers use
   // the running clock, while the lease uses the shared clock.
-  const leaseMs = leaseRemainingMs(state, time);
+  const leaseMs = followerLeaseLeftMs(state, time);
   if (leaseMs > 0) {
     armTimer(turn, 'election', leaseMs);
     return;
@@ -216,7 +216,7 @@ export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'pee
   if (state.leaderId !== notice.node) return;
   if (!isSameStore(state.leaderStore, notice.fromStore)) return;
   if (state.leaderIncarnation !== notice.incarnation || state.currentTerm !== notice.term) return;
-  dropLease(state);
+  dropFollowerLease(state);
   state.noticedLeader = notice.node;
   state.leaderId = null;
   observe(turn, { type: 'exitNoticed', term: state.currentTerm, leaderId: notice.node });

@@ -198,7 +198,7 @@ export type CoreEvent =
       /** Why the request was refused. */
       readonly reason: RefusalReason;
       /** The remaining time of this node's lease, in ms, if `reason` is `leaseLive`. Otherwise null. */
-      readonly leaseRemainingMs: number | null;
+      readonly followerLeaseLeftMs: number | null;
       /** Time since the last heartbeat, in ms, excluding this node's stalls. Null if none has arrived yet. */
       readonly silentMs: number | null;
       /** Time since the last heartbeat, in ms, including this node's stalls. Null if none has arrived yet. */

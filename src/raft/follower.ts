@@ -8,7 +8,7 @@ import { asLogIndex, asTerm, type LogIndex, type NodeId } from './brands.js';
 import { isSameConfiguration, type Configuration } from './configuration.js';
 import { recordFollowerGap, reportGaps } from './gaps.js';
 import { invariant } from './invariant.js';
-import { extendLease, isFromTermLeader } from './lease.js';
+import { extendFollowerLease, isFromTermLeader } from './lease.js';
 import {
   appendToLog,
   configurationInForce,
@@ -123,7 +123,7 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   state.contact = contact === null ? arrived : laterOf(contact, arrived);
   // Adopt the timeout before extending the lease, because the reply reports a lease of that length.
   adoptTimeout(state, message, isNewLeader);
-  extendLease(state, state.contact);
+  extendFollowerLease(state, state.contact);
   state.failedRounds = 0;
   // Close any open round, which could depose this leader while this node's lease is live (pitfall 25). The
   // election timer must then be armed again (pitfall 26).

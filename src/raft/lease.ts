@@ -1,6 +1,7 @@
 /**
- * Leader leases. After each heartbeat, a follower refuses for one election timeout to vote for any other
- * node, including itself. The core uses leases only for elections, never for reads.
+ * Follower leases. After each heartbeat, a follower refuses for one election timeout to vote for any other
+ * node, including itself. The core uses them only for elections, never for reads. "Lease" in this folder means a
+ * follower lease. A replica's right to lead, the leader lease, rests on those of a quorum (`src/mandate`).
  */
 import type { NodeId } from './brands.js';
 import { quorumValue } from './ballot.js';
@@ -14,9 +15,9 @@ import { clockGrainMs, type Time } from './time.js';
  * Returns the remaining time of this node's lease, or 0 if it has none. The lease expires exactly one
  * election timeout after the last heartbeat.
  */
-export function leaseRemainingMs(state: RaftState, time: Time): number {
+export function followerLeaseLeftMs(state: RaftState, time: Time): number {
   if (!state.options.rules.lease) return 0;
-  const remainingMs = state.leaseUntilMs - time.nowMs;
+  const remainingMs = state.followerLeaseUntilMs - time.nowMs;
   return remainingMs > clockGrainMs ? remainingMs : 0;
 }
 
@@ -25,8 +26,8 @@ export function leaseRemainingMs(state: RaftState, time: Time): number {
  * leases too, because the leader counts them as soon as it promotes them, before they know. Clearing
  * `leaderId` does not end the lease.
  */
-export function extendLease(state: RaftState, contact: Time): void {
-  state.leaseUntilMs = Math.max(state.leaseUntilMs, contact.nowMs + state.timeoutMs);
+export function extendFollowerLease(state: RaftState, contact: Time): void {
+  state.followerLeaseUntilMs = Math.max(state.followerLeaseUntilMs, contact.nowMs + state.timeoutMs);
 }
 
 /**
@@ -34,9 +35,9 @@ export function extendLease(state: RaftState, contact: Time): void {
  * it, in the same incarnation. A leader deposed by a higher term can therefore be re-elected immediately,
  * without the group waiting for leases to expire.
  */
-export function isBlockedByLease(state: RaftState, request: Envelope, time: Time): boolean {
+export function isBlockedByFollowerLease(state: RaftState, request: Envelope, time: Time): boolean {
   const isItsLeader = isFromTermLeader(state, request) && request.incarnation === state.leaderIncarnation;
-  return !isItsLeader && leaseRemainingMs(state, time) > 0;
+  return !isItsLeader && followerLeaseLeftMs(state, time) > 0;
 }
 
 /** Whether the sender is the leader of the current term, by name and by store. */
@@ -48,8 +49,8 @@ export function isFromTermLeader(state: RaftState, { from, fromStore }: Envelope
  * Ends the lease, including one assumed after a restart. Call this only when the leader is known to have
  * stopped leading.
  */
-export function dropLease(state: RaftState): void {
-  state.leaseUntilMs = Number.NEGATIVE_INFINITY;
+export function dropFollowerLease(state: RaftState): void {
+  state.followerLeaseUntilMs = Number.NEGATIVE_INFINITY;
 }
 
 /**

@@ -6,7 +6,7 @@ import { isSoleVoter, otherMembers, otherVoters, storeOf } from './configuration
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
 import { recordGapOnDeposal, recordQuorumLoss } from './gaps.js';
 import { invariant } from './invariant.js';
-import { leaseRemainingMs } from './lease.js';
+import { followerLeaseLeftMs } from './lease.js';
 import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from './log.js';
 import type { TransferToken } from './messages.js';
 import { createProgress } from './progress.js';
@@ -64,7 +64,7 @@ export function winPreVote(turn: Turn, round: OpenRound): void {
  */
 export function becomeCandidate(turn: Turn, token: TransferToken | null = null): void {
   const { state } = turn;
-  invariant(leaseRemainingMs(state, turn.time) === 0, 'a candidate broke its own lease');
+  invariant(followerLeaseLeftMs(state, turn.time) === 0, 'a candidate broke its own lease');
   clearTimer(turn, 'election');
   clearTimer(turn, 'preVote');
   state.round = null;

@@ -1,5 +1,5 @@
 /**
- * Keeps Raft leadership on a replica whose service can act. A leader steps down when its service's lease for
+ * Keeps Raft leadership on a replica whose service can act. A leader steps down when its service's leader lease for
  * the term has ended, and transfers leadership if its own service is unwilling to lead and another one is
  * willing. In a `Cluster`, all nodes are willing.
  */
@@ -16,7 +16,7 @@ import { armTimer, drawElectionTimeout, isVotingMember, type Turn } from './turn
 const longestWaitMs = 3_600_000;
 
 /**
- * Steps down and campaigns again if the service's lease (`Mandate`) for this term has ended, because only a
+ * Steps down and campaigns again if the service's leader lease (`Mandate`) for this term has ended, because only a
  * new term brings a new one. Called after every turn.
  */
 export function stepDownIfMandateEnded(turn: Turn): void {
@@ -29,7 +29,7 @@ export function stepDownIfMandateEnded(turn: Turn): void {
   const othersGoFirst =
     service.will === 'unwilling' &&
     leadership.peers.some((peer) => peer.isWilling && mayTakeOver(state, time, peer));
-  // An adaptive election timeout must grow to cover the gap that ended the service's lease.
+  // An adaptive election timeout must grow to cover the gap that ended the leader lease.
   recordGapOnDeposal(state, time);
   recordQuorumLoss(state, time);
   becomeFollower(turn, 'mandateEnded', 'callerArms');

@@ -35,7 +35,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
   const age = (at: Time): Time => ageOf(at, time, limitMs);
   const copy = cloneState(state);
   copy.contact = state.contact === null ? null : age(state.contact);
-  copy.leaseUntilMs = Math.max(0, state.leaseUntilMs - time.nowMs);
+  copy.followerLeaseUntilMs = Math.max(0, state.followerLeaseUntilMs - time.nowMs);
   copy.failedRounds = 0;
   copy.responsive.sort(compare);
   copy.nextEventId = 1;

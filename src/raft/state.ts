@@ -259,8 +259,8 @@ export interface RaftState {
   readonly gaps: Gaps | null;
   /** The write latency of each node with a slow disk (`disks.ts`). The record is replaced, never mutated. */
   slowWrites: Readonly<Record<string, number>>;
-  /** The expiry of this node's lease on the `now` clock, or negative infinity if it has none. */
-  leaseUntilMs: number;
+  /** The expiry of this node's follower lease on the `now` clock, or negative infinity if it has none. */
+  followerLeaseUntilMs: number;
   /** The persisted upper bound on the leases that a replica grants (`durable-lease.ts`). */
   readonly storedLease: {
     /**
@@ -351,7 +351,7 @@ export function createState(init: StateInit): RaftState {
         ? null
         : { heard: noPeak, answered: noPeak, answeredBy: null, unanswered: null, adoptedMs: 0 },
     slowWrites: {},
-    leaseUntilMs: Number.NEGATIVE_INFINITY,
+    followerLeaseUntilMs: Number.NEGATIVE_INFINITY,
     storedLease: { writtenMs: promiseMs, durableMs: 0 },
     service: { will: 'willing', endedTerm: 0 },
     haltedMs: null,

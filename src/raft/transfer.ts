@@ -9,7 +9,7 @@ import type { TransferOutcome } from './effects.js';
 import type { TransferReason } from './events.js';
 import type { Input, ProposalRequest } from './inputs.js';
 import { handlePropose } from './leader.js';
-import { dropLease } from './lease.js';
+import { dropFollowerLease } from './lease.js';
 import { bytesOf, configurationInForce, lastIndexOf, maxBatchBytes } from './log.js';
 import type { TimeoutNow } from './messages.js';
 import type { Progress } from './progress.js';
@@ -204,7 +204,7 @@ export function handleTimeoutNow(turn: Turn, { from, incarnation, term, counter 
     return;
   }
   observe(turn, { type: 'takingOver', term, leaderId: from });
-  dropLease(state);
+  dropFollowerLease(state);
   if (state.unapplied > 0) state.yieldsLeadership = false;
   // There was no pre-vote to show which peers are responsive, so assume that all are.
   state.responsive = otherVoters(configurationInForce(state.log).configuration, state.id);

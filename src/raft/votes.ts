@@ -3,7 +3,7 @@
  * every guard, in order. The candidate's side is in `election.ts`.
  */
 import type { PreVoteRequest, RefusalReason, VoteRequest } from './messages.js';
-import { dropLease, isBlockedByLease, isLeaderActive, leaseRemainingMs } from './lease.js';
+import { dropFollowerLease, isBlockedByFollowerLease, isLeaderActive, followerLeaseLeftMs } from './lease.js';
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { waitAfterExitNoticeMs } from './election.js';
@@ -37,7 +37,7 @@ function refusePreVote(turn: Turn, request: PreVoteRequest): RefusalReason | nul
   }
   // This node's lease forbids it to support another candidate within one election timeout of a heartbeat
   // (dissertation §4.2.3).
-  if (isBlockedByLease(state, request, time)) return 'leaseLive';
+  if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';
   // A leader must hold every committed entry (§5.4.1).
   if (isOlder(request.lastLog, lastPositionOf(state.log))) return 'staleLog';
   return null;
@@ -70,12 +70,12 @@ function refuseVote(turn: Turn, request: VoteRequest): RefusalReason | null {
   // that term and earlier ones. A lease from a later term still holds, because the request may be delayed
   // (dissertation §3.10, pitfall 20).
   const isReleased = request.token !== null && state.currentTerm <= request.token.term;
-  if (isReleased) dropLease(state);
+  if (isReleased) dropFollowerLease(state);
   // An active leader does not even adopt the candidate's term, so that a disruptive node cannot depose it
   // (dissertation §4.2.3).
   if (!isReleased && state.options.rules.lease && state.role === 'leader' && isLeaderActive(state, time))
     return 'leaderActive';
-  if (isBlockedByLease(state, request, time)) return 'leaseLive';
+  if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';
   // Adopt the term before checking the vote and log, because the guards below must apply to the candidate's
   // term (pitfall 6).
   if (request.term > state.currentTerm) adoptTerm(turn, request.term, request.from);
@@ -132,8 +132,8 @@ function sendVoteReply(
   } as const;
   if (reason === null) observe(turn, { type: 'voteGranted', ...seen });
   else {
-    const leaseMs = reason === 'leaseLive' ? leaseRemainingMs(state, time) : null;
-    observe(turn, { type: 'voteRefused', ...seen, reason, leaseRemainingMs: leaseMs });
+    const leaseMs = reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null;
+    observe(turn, { type: 'voteRefused', ...seen, reason, followerLeaseLeftMs: leaseMs });
   }
 }
 

@@ -31,7 +31,11 @@ export const raftElections: MutantsByFile = {
   ],
   'raft/apply-lag.ts': [
     ['a leader that falls behind under load gives up', 'state.leadership === null;', 'true;'],
-    ['a replaying leader hands over to a replaying peer', 'successor?.unapplied === 0', 'successor !== undefined'],
+    [
+      'a replaying leader hands over to a replaying peer',
+      'successor?.unapplied === 0',
+      'successor !== undefined',
+    ],
     ['a chosen leader passes leadership on', ' || !state.yieldsLeadership', ''],
   ],
   'raft/succession.ts': [
@@ -47,11 +51,7 @@ export const raftElections: MutantsByFile = {
       'isUpToDate(state, peer) ? priorityOf(state, peer.id) : -Number.MAX_VALUE',
       'priorityOf(state, peer.id)',
     ],
-    [
-      'priorities are not read',
-      'if (preference !== 0) return preference > 0;',
-      '',
-    ],
+    ['priorities are not read', 'if (preference !== 0) return preference > 0;', ''],
     ['a node that replays ranks like the others', '(a.unapplied === 0) !== (b.unapplied === 0)', 'false'],
     ['the longer replay goes first', 'a.unapplied < b.unapplied', 'a.unapplied > b.unapplied'],
     ['rule rankedSuccessors is not read', '  if (!state.options.rules.rankedSuccessors) return;\n', ''],
@@ -112,7 +112,7 @@ export const raftElections: MutantsByFile = {
     ],
     ['waiting contact counts without a leader', 'state.leaderId !== null && isNewer', 'isNewer'],
     ['waiting contact counts though older', ' && isNewer(waitingContact, state.contact)', ''],
-    ['waiting contact extends no promise', '    extendLease(state, state.contact);\n', ''],
+    ['waiting contact extends no promise', '    extendFollowerLease(state, state.contact);\n', ''],
     [
       'waiting contact arms nothing',
       '    resetElectionTimer(turn, state.contact);\n    return;',
@@ -286,7 +286,7 @@ export const raftElections: MutantsByFile = {
     ['a notice of any node is taken', '  if (state.leaderId !== notice.node) return;\n', ''],
     ['a notice of another life is taken', 'state.leaderIncarnation !== notice.incarnation || ', ''],
     ['a notice of another term is taken', ' || state.currentTerm !== notice.term', ''],
-    ['a notice leaves the promise', '  dropLease(state);\n', ''],
+    ['a notice leaves the promise', '  dropFollowerLease(state);\n', ''],
     ['a dead leader’s last words refresh the timer', '  state.noticedLeader = notice.node;\n', ''],
     [
       'a dead leader is still followed',
@@ -327,7 +327,7 @@ export const raftElections: MutantsByFile = {
     ],
   ],
   'raft/votes.ts': [
-    ['a token passes no promise', '  if (isReleased) dropLease(state);\n', ''],
+    ['a token passes no promise', '  if (isReleased) dropFollowerLease(state);\n', ''],
     ['pitfall 20: a late token passes later promises', ' && state.currentTerm <= request.token.term', ''],
     ['an old leader stands in the way of a token', '!isReleased && ', ''],
     // Pre-vote.
@@ -369,7 +369,7 @@ export const raftElections: MutantsByFile = {
     ],
     [
       'a pre-vote inside the lease',
-      "  // (dissertation §4.2.3).\n  if (isBlockedByLease(state, request, time)) return 'leaseLive';\n",
+      "  // (dissertation §4.2.3).\n  if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';\n",
       '',
     ],
     [
@@ -410,7 +410,7 @@ export const raftElections: MutantsByFile = {
     ],
     [
       'a vote inside the lease',
-      "  if (isBlockedByLease(state, request, time)) return 'leaseLive';\n  // Adopt the term",
+      "  if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';\n  // Adopt the term",
       '  // Adopt the term',
     ],
     [
@@ -492,7 +492,7 @@ export const raftElections: MutantsByFile = {
     ],
     [
       'refusals do not say how long the lease runs',
-      "reason === 'leaseLive' ? leaseRemainingMs(state, time) : null",
+      "reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null",
       'null',
     ],
     [

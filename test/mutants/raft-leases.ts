@@ -35,8 +35,8 @@ export const raftLeases: MutantsByFile = {
   'raft/lease.ts': [
     [
       'a lease that binds against its own leader',
-      '!isItsLeader && leaseRemainingMs(state, time) > 0',
-      'leaseRemainingMs(state, time) > 0',
+      '!isItsLeader && followerLeaseLeftMs(state, time) > 0',
+      'followerLeaseLeftMs(state, time) > 0',
     ],
     [
       'a lease yields to another life of its leader',
@@ -44,7 +44,7 @@ export const raftLeases: MutantsByFile = {
       '',
     ],
     ['rule lease is not read', 'if (!state.options.rules.lease) return 0;', ''],
-    ['a node ignores the lease that it gave', 'state.leaseUntilMs - time.nowMs', '0'],
+    ['a node ignores the lease that it gave', 'state.followerLeaseUntilMs - time.nowMs', '0'],
     ['the quorum check has no patience', '(state.options.quorumPatience - 1) * state.timeoutMs', '0'],
     ['the quorum check has patience nobody asked for', '(state.options.quorumPatience - 1)', '2'],
     [
@@ -61,15 +61,15 @@ export const raftLeases: MutantsByFile = {
     ['a lease shorter than the clock’s grain', 'remainingMs > clockGrainMs ?', 'remainingMs > 0 ?'],
     [
       'the lease runs on the running clock',
-      'state.leaseUntilMs - time.nowMs',
-      'state.leaseUntilMs - time.runningMs',
+      'state.followerLeaseUntilMs - time.nowMs',
+      'state.followerLeaseUntilMs - time.runningMs',
     ],
     [
       'an earlier contact shortens the lease',
-      'Math.max(state.leaseUntilMs, contact.nowMs + state.timeoutMs)',
+      'Math.max(state.followerLeaseUntilMs, contact.nowMs + state.timeoutMs)',
       'contact.nowMs + state.timeoutMs',
     ],
-    ['an exit notice leaves the promise', 'state.leaseUntilMs = Number.NEGATIVE_INFINITY;', ''],
+    ['an exit notice leaves the promise', 'state.followerLeaseUntilMs = Number.NEGATIVE_INFINITY;', ''],
     [
       'a leader does not hear itself',
       'if (id === state.id) return time[clock] + (isPromise ? timeoutMs : 0);',

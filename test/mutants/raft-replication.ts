@@ -77,8 +77,8 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'lease: the contact that brings a T is promised the one before',
-      '  adoptTimeout(state, message, isNewLeader);\n  extendLease(state, state.contact);\n',
-      '  extendLease(state, state.contact);\n  adoptTimeout(state, message, isNewLeader);\n',
+      '  adoptTimeout(state, message, isNewLeader);\n  extendFollowerLease(state, state.contact);\n',
+      '  extendFollowerLease(state, state.contact);\n  adoptTimeout(state, message, isNewLeader);\n',
     ],
     ['nobody takes the leader’s T', '  adoptTimeout(state, message, isNewLeader);\n', ''],
     ['a failover counts as a gap', 'if (!isNewLeader) recordHeartbeatGap', 'if (true) recordHeartbeatGap'],
@@ -141,7 +141,7 @@ export const raftReplication: MutantsByFile = {
     ['contact is when it was handled', 'contact === null ? arrived : laterOf(contact, arrived)', 'turn.time'],
     [
       'contact is a promise to nobody',
-      '  extendLease(state, state.contact);\n  state.failedRounds',
+      '  extendFollowerLease(state, state.contact);\n  state.failedRounds',
       '  state.failedRounds',
     ],
     ['a leader that is heard leaves k', '  state.failedRounds = 0;\n', ''],

@@ -30,7 +30,7 @@ export const raftRoles: MutantsByFile = {
     ['pitfall 20: takes over from another life', ' && state.leaderIncarnation === incarnation', ''],
     ['pitfall 20: takes over in any term', ' || term !== state.currentTerm', ''],
     ['a learner takes over', ' || !isVotingMember(state)', ''],
-    ['whoever takes over is bound by its own promise', '  dropLease(state);\n', ''],
+    ['whoever takes over is bound by its own promise', '  dropFollowerLease(state);\n', ''],
     [
       'a refusal ends the round of whoever takes over',
       'state.responsive = otherVoters(configurationInForce(state.log).configuration, state.id);',
@@ -98,7 +98,7 @@ export const raftRoles: MutantsByFile = {
       '  if (false) {\n    winPreVote',
     ],
     ['a pre-vote has no timer', "  armTimer(turn, 'preVote', drawVoteTimeout(turn));", ''],
-    ['a candidate breaks its own lease', 'leaseRemainingMs(state, turn.time) === 0', 'true'],
+    ['a candidate breaks its own lease', 'followerLeaseLeftMs(state, turn.time) === 0', 'true'],
     [
       'a candidate keeps its pre-vote timer',
       "  clearTimer(turn, 'preVote');\n  state.round = null;",

@@ -6,7 +6,7 @@ import test from 'ava';
 import {
   isLeaderActive,
   isLeaderConfirmed,
-  leaseRemainingMs,
+  followerLeaseLeftMs,
   quorumLeaseEndMs,
 } from '../../src/raft/lease.js';
 import type { AppendEntries, GapReport, Message } from '../../src/raft/messages.js';
@@ -89,7 +89,7 @@ test('with a fixed T, the leader sends no T and ignores reported gaps, and a fol
   const other = followerOf('n2');
   const reply = other.peer('n2').appends({ timeoutMs: 900 }).message('appendEntriesReply');
   t.is(reply.report, null);
-  t.is(leaseRemainingMs(other.state, other.time), T);
+  t.is(followerLeaseLeftMs(other.state, other.time), T);
 });
 
 test('a follower adopts the leader’s T, clamped to its own bounds, and echoes it in its response', (t) => {
@@ -128,7 +128,7 @@ test('a heartbeat that raises T extends both the lease and the election timer to
   const node = followerOf('n2', adaptive);
   node.advance(h);
   node.peer('n2').appends({ timeoutMs: 300, rank: 0 });
-  t.is(leaseRemainingMs(node.state, node.time), 300);
+  t.is(followerLeaseLeftMs(node.state, node.time), 300);
   t.true(isNear(node.remainingMs('election'), 300 + leeway));
 });
 
@@ -137,9 +137,9 @@ test('lowering T does not shorten a granted lease: the follower campaigns only a
   node.peer('n2').appends({ timeoutMs: 500, rank: 0 });
   node.advance(h);
   node.peer('n2').appends({ timeoutMs: T, rank: 0 });
-  t.is(leaseRemainingMs(node.state, node.time), 500 - h);
+  t.is(followerLeaseLeftMs(node.state, node.time), 500 - h);
   t.false(node.fire('election').has('suspected'));
-  t.is(leaseRemainingMs(node.state, node.time), 500 - h - T - leeway);
+  t.is(followerLeaseLeftMs(node.state, node.time), 500 - h - T - leeway);
   t.true(node.fire('election').has('suspected'));
 });
 
@@ -152,7 +152,7 @@ test('after a leader’s exit notice, its messages no longer change T', (t) => {
 
 test('the restart wait uses the minimum T, because a raised T is not persisted', (t) => {
   const node = follower({ ...adaptive, term: 3 });
-  t.is(leaseRemainingMs(node.state, node.time), T);
+  t.is(followerLeaseLeftMs(node.state, node.time), T);
 });
 
 test('a follower reports its longest heartbeat gap on the running clock, excluding its own stalls', (t) => {

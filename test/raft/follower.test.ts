@@ -134,7 +134,7 @@ test('contact: an AppendEntries with an earlier arrival time moves neither the l
   t.deepEqual(node.state.contact, late);
   t.true(node.remainingMs('election') >= T);
   node.advance(T - 1);
-  t.is(node.peer('n3').asksPreVote().event('voteRefused').leaseRemainingMs, 1);
+  t.is(node.peer('n3').asksPreVote().event('voteRefused').followerLeaseLeftMs, 1);
 });
 
 test('contact: an AppendEntries of the current term counts even if it fails the log check', (t) => {

@@ -1,64 +1,64 @@
 /** Follower leases and quorum contact: which clock each uses, and exactly when each expires. */
 import test from 'ava';
 import {
-  dropLease,
-  extendLease,
+  dropFollowerLease,
+  extendFollowerLease,
   isLeaderActive,
   isLeaderConfirmed,
-  leaseRemainingMs,
+  followerLeaseLeftMs,
   quorumContactMs,
 } from '../../src/raft/lease.js';
 import { follower, followerOf, leader, stateOf, T } from './harness.js';
 
 test('a node starts without a lease; a granted lease has the rest of T left, and expires at exactly T', (t) => {
   const state = stateOf();
-  t.is(leaseRemainingMs(state, { nowMs: 5, runningMs: 5 }), 0);
-  extendLease(state, { nowMs: 1000, runningMs: 0 });
+  t.is(followerLeaseLeftMs(state, { nowMs: 5, runningMs: 5 }), 0);
+  extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
   for (const [nowMs, left] of [
     [1000, T],
     [1000 + T - 0.25, 0.25],
     [1000 + T, 0],
     [1000 + 2 * T, 0],
   ] as const) {
-    t.is(leaseRemainingMs(state, { nowMs, runningMs: 0 }), left);
+    t.is(followerLeaseLeftMs(state, { nowMs, runningMs: 0 }), left);
   }
 });
 
 test('a remainder below the clock resolution counts as expired, so that its timer cannot fire in an endless loop', (t) => {
   const state = stateOf();
-  extendLease(state, { nowMs: 1000, runningMs: 0 });
-  t.is(leaseRemainingMs(state, { nowMs: 1000 + T - 5e-7, runningMs: 0 }), 0);
-  t.true(leaseRemainingMs(state, { nowMs: 1000 + T - 2e-6, runningMs: 0 }) > 0);
+  extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
+  t.is(followerLeaseLeftMs(state, { nowMs: 1000 + T - 5e-7, runningMs: 0 }), 0);
+  t.true(followerLeaseLeftMs(state, { nowMs: 1000 + T - 2e-6, runningMs: 0 }) > 0);
 });
 
 test('a lease is extended by a later contact, never shortened by an earlier one, and dropped at once', (t) => {
   const state = stateOf();
   const time = { nowMs: 1000, runningMs: 0 };
-  extendLease(state, time);
-  extendLease(state, { nowMs: 900, runningMs: 0 });
-  t.is(leaseRemainingMs(state, time), T);
-  dropLease(state);
-  t.is(leaseRemainingMs(state, time), 0);
+  extendFollowerLease(state, time);
+  extendFollowerLease(state, { nowMs: 900, runningMs: 0 });
+  t.is(followerLeaseLeftMs(state, time), T);
+  dropFollowerLease(state);
+  t.is(followerLeaseLeftMs(state, time), 0);
 });
 
 test('§4.2.1 a learner gives a lease like a voter, and so does a node without a configuration: either may be a voter already', (t) => {
   for (const setup of [{ voters: ['n2'], learners: ['n1'] }, { voters: null }]) {
     const state = stateOf(setup);
-    extendLease(state, { nowMs: 1000, runningMs: 0 });
-    t.is(leaseRemainingMs(state, { nowMs: 1000, runningMs: 0 }), T);
+    extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
+    t.is(followerLeaseLeftMs(state, { nowMs: 1000, runningMs: 0 }), T);
   }
 });
 
 test('rule lease off: a node has no lease, even after leader contact', (t) => {
   const state = stateOf({ rules: { lease: false } });
-  extendLease(state, { nowMs: 1000, runningMs: 0 });
-  t.is(leaseRemainingMs(state, { nowMs: 1000, runningMs: 0 }), 0);
+  extendFollowerLease(state, { nowMs: 1000, runningMs: 0 });
+  t.is(followerLeaseLeftMs(state, { nowMs: 1000, runningMs: 0 }), 0);
 });
 
 test('a lease stays in effect after the follower has forgotten its leader', (t) => {
   const node = followerOf('n2');
   node.state.leaderId = null;
-  t.is(leaseRemainingMs(node.state, node.time), T);
+  t.is(followerLeaseLeftMs(node.state, node.time), T);
 });
 
 test('quorum contact: a leader counts itself as current, and no peer’s contact predates its election', (t) => {

@@ -201,7 +201,7 @@ test('during a log write, a follower responds to its leader’s heartbeats, and 
   const answered = new Outcome(take(peer.appendEntries({ prev: at(1, 1), commit: 1 })) ?? []);
   t.like(answered.message('appendEntriesReply'), { success: true, term: 1 });
   t.is(Number(node.state.commitIndex), 0, 'a commit is learnt behind the write');
-  t.is(node.state.leaseUntilMs, node.nowMs + T, 'what is answered is promised');
+  t.is(node.state.followerLeaseUntilMs, node.nowMs + T, 'what is answered is promised');
 });
 
 test('during a log write, a leader does not count a response from before a node was re-added as contact', (t) => {

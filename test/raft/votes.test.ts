@@ -149,7 +149,7 @@ for (const phase of ['preVote', 'vote'] as const) {
     t.like(outcome.event('voteRefused'), {
       candidateId: 'n3',
       reason: 'leaseLive',
-      leaseRemainingMs: 1,
+      followerLeaseLeftMs: 1,
       term: 7,
     });
   });
@@ -572,7 +572,7 @@ test('a vote event reports the request and the reason for its rejection', (t) =>
       phase: 'vote',
       candidateId: 'n9',
       reason: 'notInConfiguration',
-      leaseRemainingMs: null,
+      followerLeaseLeftMs: null,
       silentMs: null,
       sharedSilentMs: null,
       ...asked,

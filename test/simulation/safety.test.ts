@@ -203,7 +203,7 @@ test('the checker detects a granted vote or a campaign during a lease, and allow
     t.notThrows(() => tell(bed, voter, [{ type: 'send', message }], 200));
     breaks(t, 'lease', () => tell(bed, voter, [{ type: 'send', message }], 100));
     // The last nanosecond is a rounding tolerance.
-    const leftMs = voter.state.leaseUntilMs - bed.world.nowMs;
+    const leftMs = voter.state.followerLeaseUntilMs - bed.world.nowMs;
     t.notThrows(() => tell(bed, voter, [{ type: 'send', message }], leftMs - 0.5e-6));
     breaks(t, 'lease', () => tell(bed, voter, [{ type: 'send', message }], leftMs - 2e-6));
   }

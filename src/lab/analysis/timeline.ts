@@ -123,7 +123,7 @@ function roundOf(
             event.type === 'answered' && event.from === to && isOfRound(event),
         );
         const reason = decided?.type === 'voteRefused' ? decided.reason : (answered?.reason ?? null);
-        const leaseMs = decided?.type === 'voteRefused' ? decided.leaseRemainingMs : null;
+        const leaseMs = decided?.type === 'voteRefused' ? decided.followerLeaseLeftMs : null;
         return {
           to,
           sentMs: at(decided?.cause.sentMs),

@@ -8,7 +8,7 @@ import type { Effect } from '../../raft/effects.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { timerNames, type Input, type TimerName } from '../../raft/inputs.js';
 import type { Entry } from '../../raft/log.js';
-import { leaseRemainingMs } from '../../raft/lease.js';
+import { followerLeaseLeftMs } from '../../raft/lease.js';
 import type { Message, PreVoteReply, VoteReply } from '../../raft/messages.js';
 import { longestTimeout, type CoreOptions } from '../../raft/options.js';
 import { ageOf, canonicalKey, cloneState, normalizeState } from '../../raft/state-copies.js';
@@ -209,7 +209,7 @@ export class LocalStates {
     const state = cloneState(this.node(number));
     const before = { term: state.currentTerm, votedFor: state.votedFor, commitIndex: state.commitIndex };
     const counterBefore = state.roundCounter;
-    const leaseBeforeMs = leaseRemainingMs(state, origin);
+    const leaseBeforeMs = followerLeaseLeftMs(state, origin);
     const { termLeader, leaderIncarnation } = state;
     const taken = this.#inputFor(state, input);
     const effects = this.#core(state, taken, origin);

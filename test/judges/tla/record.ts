@@ -75,7 +75,7 @@ export function record(plan: HistoryPlan): { lines: Line[]; result: HistoryResul
 interface Life {
   disk: string;
   inForce: ConfigurationInForce | null;
-  leaseUntilMs: number;
+  followerLeaseUntilMs: number;
   /** Whether the node may have granted a lease since the last `EndLease`. */
   mayBeBound: boolean;
   leads: boolean;
@@ -102,7 +102,7 @@ class Recorder implements WorldObserver {
     if (input.type === 'start') this.#start(node, time);
     const life = this.#lives.get(node);
     if (life === undefined) return;
-    if (life.mayBeBound && life.leaseUntilMs - time.nowMs <= clockGrainMs) {
+    if (life.mayBeBound && life.followerLeaseUntilMs - time.nowMs <= clockGrainMs) {
       life.mayBeBound = false;
       this.#add(node, 'EndLease', { now: Math.ceil(time.nowMs * 1000) });
     }
@@ -117,7 +117,7 @@ class Recorder implements WorldObserver {
     const inForce = configurationInForce(state.log);
     if (inForce !== life.inForce) last['config'] ??= configOf(inForce.configuration);
     life.inForce = inForce;
-    life.leaseUntilMs = state.leaseUntilMs;
+    life.followerLeaseUntilMs = state.followerLeaseUntilMs;
   }
 
   written(node: SimulatedNode): void {
@@ -157,18 +157,18 @@ class Recorder implements WorldObserver {
   }
 
   #start(node: SimulatedNode, time: Time): void {
-    const { id, storeName = '', leaseUntilMs, log, options, snapshot } = node.state;
+    const { id, storeName = '', followerLeaseUntilMs, log, options, snapshot } = node.state;
     const boot = configOf((log.configurations[0] ?? configurationInForce(log)).configuration);
     if (!this.servers.has(node)) this.servers.set(node, { server: [id, storeName], boot });
-    const lease = leaseUntilMs > time.nowMs;
+    const lease = followerLeaseUntilMs > time.nowMs;
     const disk = encode(diskOf(node.disk));
-    this.#lives.set(node, { disk, inForce: null, leaseUntilMs, mayBeBound: lease, leads: false });
+    this.#lives.set(node, { disk, inForce: null, followerLeaseUntilMs, mayBeBound: lease, leads: false });
     const until = leaseEnd(time, options.electionTimeoutMs);
     this.#add(node, 'Start', { snapshot: snapshot?.position.index ?? 0, lease, until });
   }
 
   #takeInput(node: SimulatedNode, life: Life, input: Input, time: Time, effects: readonly Effect[]): void {
-    const { currentTerm, leaseUntilMs, storeName, timeoutMs } = node.state;
+    const { currentTerm, followerLeaseUntilMs, storeName, timeoutMs } = node.state;
     if (input.type === 'message' && input.message.type !== 'snapshotPart') {
       const { message, arrived } = input;
       const line = this.#add(node, node.suspended === null ? 'Receive' : 'ReceiveWhileWriting', {
@@ -183,7 +183,11 @@ class Recorder implements WorldObserver {
       if (!isSameStore(message.toStore, storeName)) return;
       life.mayBeBound = true;
       line['until'] = leaseEnd(arrived, timeoutMs);
-    } else if (input.type === 'timer' && input.waitingContact !== null && leaseUntilMs > life.leaseUntilMs) {
+    } else if (
+      input.type === 'timer' &&
+      input.waitingContact !== null &&
+      followerLeaseUntilMs > life.followerLeaseUntilMs
+    ) {
       life.mayBeBound = true;
       this.#add(node, 'RenewLease', { until: leaseEnd(input.waitingContact, timeoutMs) });
     } else if (input.type === 'read' && life.leads) {

@@ -95,7 +95,7 @@ test('a rejection carries its reason and the lease, and a request without a resp
   const unanswered = events.filter(({ type }) => type !== 'answered');
   const refused = unanswered.map((event) =>
     event.type === 'voteGranted'
-      ? ({ ...event, type: 'voteRefused', reason: 'leaseLive', leaseRemainingMs: 9.00004 } as KeptEvent)
+      ? ({ ...event, type: 'voteRefused', reason: 'leaseLive', followerLeaseLeftMs: 9.00004 } as KeptEvent)
       : event,
   );
   t.like(timelineOf(loss, refused).rounds[0]?.requests[0], {
