@@ -65,16 +65,16 @@ function responder(
     }
   };
   return async (message) => {
-    let response: FromMachine;
+    let reply: FromMachine;
     let transferred: ArrayBuffer[] = [];
     try {
       let answer: unknown;
       [answer, transferred] = await take(message);
-      response = { answer };
+      reply = { answer };
     } catch (error) {
-      response = { error: `${describe(error)}${userFramesOf(error)}` };
+      reply = { error: `${describe(error)}${userFramesOf(error)}` };
     }
     currentCall.set(null);
-    init.port.postMessage(response, transferred);
+    init.port.postMessage(reply, transferred);
   };
 }

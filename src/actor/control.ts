@@ -23,7 +23,7 @@ import {
   type Reply,
   type Requests,
 } from './protocol.js';
-import { answerCalls } from './remote-calls.js';
+import { serveCalls } from './remote-calls.js';
 
 /** A client request as it enters the mailbox, without its arrival time. */
 type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 'transfer'> =
@@ -71,7 +71,7 @@ export class Control {
       changeMembers: (target, known) =>
         this.#call((requestId) => ({ type: 'changeMembers', requestId, target, known })),
     };
-    answerCalls(controlPort, control);
+    serveCalls(controlPort, control);
   }
 
   answer(requestId: number, reply: Reply): void {

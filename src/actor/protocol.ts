@@ -72,7 +72,7 @@ export interface NodeInit {
   readonly raftPort: MessagePort;
   /** Carries calls to {@link NodeControl}. */
   readonly controlPort: MessagePort;
-  /** Carries {@link Requests} and their {@link Answers}. */
+  /** Carries {@link Requests} and their {@link Replies}. */
   readonly requestPort: MessagePort;
   /** Carries {@link NodeEvents} to the main thread, which may send back a shared count of its listeners. */
   readonly eventPort: MessagePort;
@@ -358,7 +358,7 @@ export interface NodeStatus {
     /** The number of heartbeats that the peer has acknowledged in this term. */
     readonly heartbeatsAnswered: number;
     /**
-     * Whether the peer can be the target of a leadership transfer: it is a voter and has responded recently.
+     * Whether the peer can be the target of a leadership transfer: it is a voter and has replied recently.
      */
     readonly mayTakeOver: boolean;
   }[];
@@ -512,12 +512,12 @@ export const queryWidth = 3;
 export const sliceWidth = 3;
 
 /**
- * Rows of {@link answerWidth} values: a request id, an index, a term and the state machine's result or a
+ * Rows of {@link replyWidth} values: a request id, an index, a term and the state machine's result or a
  * {@link HeldResult}. In a refusal, a {@link Reply} takes the place of the index.
  */
-export type Answers = Flat;
+export type Replies = Flat;
 
-export const answerWidth = 4;
+export const replyWidth = 4;
 
 /** A page of flushed log entries, with the node's commit index. */
 interface LogPage {

@@ -8,7 +8,7 @@ import { isRecord } from '../base/guards.js';
 import { ElectorateError, fromWire, toWire, type WireError } from '../base/errors.js';
 
 /** Serves calls to the methods of `target` until the port is closed. */
-export function answerCalls(port: MessagePort, target: object): void {
+export function serveCalls(port: MessagePort, target: object): void {
   const answering = new Proxy(target, {
     get(_, name) {
       const method: unknown = Reflect.get(target, name);

@@ -69,7 +69,7 @@ export class CallWatch {
     this.#timer ??= setInterval(() => this.#check(), this.#intervalMs).unref();
   }
 
-  /** Records a response. `isWaiting` says whether further requests wait. */
+  /** Records a reply. `isWaiting` says whether further requests wait. */
   answered(isWaiting: boolean): void {
     this.#isWaiting = isWaiting;
     this.#progress();
@@ -82,7 +82,7 @@ export class CallWatch {
 
   #check(): void {
     const { count, method } = this.#call;
-    // The timer outlives a response by one interval, because a timer for each request would slow every write.
+    // The timer outlives a reply by one interval, because a timer for each request would slow every write.
     if (!this.#isWaiting) return this.close();
     if (count !== this.#count) {
       this.#count = count;

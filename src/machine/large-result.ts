@@ -5,12 +5,12 @@
 import { sampleOf } from './outcomes.js';
 import type { LargeResult } from './state-machine.js';
 
-/** One response of the state machine's thread carries about this many characters as text, and the rest as bytes. */
+/** One reply of the state machine's thread carries about this many characters as text, and the rest as bytes. */
 const maxTextLength = 512 * 1024;
 /** A shorter result always stays text, because fetching it would cost more than copying it. */
 const minLargeLength = 1024;
 
-/** Turns the results that exceed the room of one response into bytes, in place. Returns the buffers to transfer. */
+/** Turns the results that exceed the room of one reply into bytes, in place. Returns the buffers to transfer. */
 export function packResults(results: unknown[]): ArrayBuffer[] {
   const buffers: ArrayBuffer[] = [];
   let room = maxTextLength;

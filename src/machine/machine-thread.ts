@@ -23,7 +23,7 @@ import {
 } from './state-machine.js';
 
 /**
- * A request from the node to the state machine thread. Each gets a response, in order. The memory of a
+ * A request from the node to the state machine thread. Each gets a reply, in order. The memory of a
  * `CurrentCall` precedes the first request.
  */
 export type ToMachine =
@@ -33,7 +33,7 @@ export type ToMachine =
   | { readonly type: 'snapshot' }
   | { readonly type: 'restore'; readonly parts: readonly Uint8Array[] };
 
-/** A response from the state machine thread. `error` is the message of a fatal error. */
+/** A reply from the state machine thread. `error` is the message of a fatal error. */
 export type FromMachine = { readonly answer: unknown } | { readonly error: string };
 
 interface Waiting<T> {
@@ -187,11 +187,11 @@ export class MachineThread implements Machine {
     this.#worker.stop().catch((error: Error) => this.#end(error));
   }
 
-  #receive(response: FromMachine): void {
+  #receive(reply: FromMachine): void {
     const request = this.#sent.shift();
-    if ('error' in response) request?.reject(new ElectorateError('stateMachineFailed', response.error));
+    if ('error' in reply) request?.reject(new ElectorateError('stateMachineFailed', reply.error));
     else {
-      const { answer } = response;
+      const { answer } = reply;
       // A halted instance is never replaced, because the new one would forget the halt.
       if (isHalt(Array.isArray(answer) ? answer.at(-1) : answer)) this.#instance = 'halted';
       request?.resolve(answer);

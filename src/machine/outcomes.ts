@@ -32,13 +32,13 @@ interface Peer {
    * first.
    */
   comparedIndex: number;
-  /** The range that the peer last requested, until this node has responded. */
+  /** The range that the peer last requested, until this node has replied. */
   asked: Comparison['asked'];
 }
 
 /**
  * Checksums are kept for this many entries. A request covers at most half as many, so that they are still
- * available when the response arrives.
+ * available when the reply arrives.
  */
 const keptEntries = 2 ** 17;
 /**
@@ -74,7 +74,7 @@ export class Outcomes {
   }
 
   /**
-   * Adds a checksum request and response to an outgoing heartbeat or heartbeat reply, if there is anything to
+   * Adds a checksum request and reply to an outgoing heartbeat or heartbeat reply, if there is anything to
    * send.
    */
   addTo(message: Message): Message {

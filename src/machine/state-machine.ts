@@ -39,7 +39,7 @@ export interface StateMachine<
    * newer class.
    */
   apply(command: Command): Result | PromiseLike<Result>;
-  /** Returns the response to a `read` call. This method must not change the state. */
+  /** Returns the reply to a `read` call. This method must not change the state. */
   query?(query: Query): Answer | PromiseLike<Answer>;
   /**
    * Returns the complete state, as JSON data or bytes, in the form that `restore` accepts. If it throws or
@@ -105,7 +105,7 @@ export type Thrown = {
   readonly isFatal?: boolean;
 };
 
-/** The response of a state machine that could not take a snapshot. */
+/** The reply of a state machine that could not take a snapshot. */
 export interface NoSnapshot {
   /** The message of the error. */
   readonly failed: string;

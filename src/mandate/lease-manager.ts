@@ -49,7 +49,7 @@ interface LeaseManagerDeps<M extends AnyMessage> {
   readonly lease: SharedLease;
   /** Tells the service that it may now act as leader of this term. */
   begin(term: Term, offsets: ClockOffsets): void;
-  /** Tells the service to stop acting as leader. The service responds with `confirm` unless it is blocked. */
+  /** Tells the service to stop acting as leader. The service replies with `confirm` unless it is blocked. */
   end(term: Term, reason: EndReason): void;
   /** Tells the Raft node that the state of the service has changed. */
   notify(service: Service): void;

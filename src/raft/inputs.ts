@@ -9,7 +9,7 @@ import type { Time } from './time.js';
 export type TimerName = (typeof timerNames)[number];
 export const timerNames = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck'] as const;
 
-/** A client's proposal. The core responds with a `reply` effect that has the same `requestId`. */
+/** A client's proposal. The core replies with a `reply` effect that has the same `requestId`. */
 export interface ProposalRequest {
   readonly requestId: number;
   readonly proposal: Proposal;

@@ -172,7 +172,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
     // Ignore the reply to a duplicate batch whose other copy was already acknowledged: its latency would be
     // misleading.
     if (matched <= peer.matchIndex) return;
-    peer.answeredInMs = time.nowMs - message.sent.nowMs;
+    peer.repliedInMs = time.nowMs - message.sent.nowMs;
     advance(peer, matched);
     advanceCommit(turn);
     replicate(turn, peer);
@@ -214,9 +214,9 @@ function lastPossibleMatch(log: RaftLog, mismatch: number, { term, index }: Conf
  * Records the send time of the newest message that a peer has replied to, and the lease that the peer
  * granted.
  */
-function recordPeerContact({ options }: RaftState, peer: Progress, answer: AppendEntriesReply): void {
+function recordPeerContact({ options }: RaftState, peer: Progress, message: AppendEntriesReply): void {
   const { adaptiveTimeout, electionTimeoutMs } = options;
-  const { isWilling = true, promiseMs, report, sent } = answer;
+  const { isWilling = true, promiseMs, report, sent } = message;
   const { nowMs: beforeMs } = peer.contact ?? sent;
   if (promiseMs !== undefined) {
     // Keep the latest expiry of any single reply. Combining the newest contact with the longest lease would
@@ -231,8 +231,8 @@ function recordPeerContact({ options }: RaftState, peer: Progress, answer: Appen
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;
   peer.contact = peer.contact === null ? sent : laterOf(peer.contact, sent);
   peer.isWilling = isWilling;
-  peer.isHalted = answer.isHalted ?? false;
-  peer.unapplied = answer.unapplied ?? 0;
+  peer.isHalted = message.isHalted ?? false;
+  peer.unapplied = message.unapplied ?? 0;
   peer.reportedMs = promiseMs ?? 0;
   if (promiseMs !== undefined) return;
   peer.promisedMs =

@@ -82,7 +82,7 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
     clock === 'nowMs' ? Math.min(leadership.graceMs, options.electionTimeoutMs) : leadership.graceMs;
   // Replicas may grant shorter leases than the grace period, so once a quorum has replied, only the reported
   // leases count.
-  const usesReportedLeases = clock === 'nowMs' && state.isReplica && leadership.answered === null;
+  const usesReportedLeases = clock === 'nowMs' && state.isReplica && leadership.replied === null;
   const since = leadership.since[clock] + (isPromise && !usesReportedLeases ? graceMs : 0);
   const timeOf = (id: NodeId): number => {
     if (id === state.id) return time[clock] + (isPromise ? timeoutMs : 0);

@@ -46,22 +46,22 @@ export interface Round {
 /** The reason why a voter refused a pre-vote or vote. */
 export type RefusalReason =
   /**
-   * The candidate is not a voter in the responder's configuration, and its log cannot contain a newer
+   * The candidate is not a voter in the voter's configuration, and its log cannot contain a newer
    * configuration.
    */
   | 'notInConfiguration'
-  /** The requested term is stale: below the responder's term or, for a pre-vote, equal to it. */
+  /** The requested term is stale: below the voter's term or, for a pre-vote, equal to it. */
   | 'staleTerm'
-  /** The responder is the leader, and a quorum has replied to it within the election timeout. */
+  /** The voter is the leader, and a quorum has replied to it within the election timeout. */
   | 'leaderActive'
   /**
-   * The responder heard from the leader within the election timeout, so its lease forbids it to vote for
+   * The voter heard from the leader within the election timeout, so its lease forbids it to vote for
    * another node.
    */
   | 'leaseLive'
-  /** The candidate's log is older than the responder's (§5.4.1). */
+  /** The candidate's log is older than the voter's (§5.4.1). */
   | 'staleLog'
-  /** The responder has already voted for another candidate in this term. */
+  /** The voter has already voted for another candidate in this term. */
   | 'votedForAnother';
 
 interface VoteRequestFields {
@@ -72,7 +72,7 @@ interface VoteRequestFields {
 }
 
 interface VoteReplyFields {
-  /** The responder's own `currentTerm`, never the future term that a pre-vote asks about. */
+  /** The voter's own `currentTerm`, never the future term that a pre-vote asks about. */
   readonly term: Term;
   /** The request's term and round, echoed. */
   readonly requestTerm: Term;

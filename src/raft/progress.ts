@@ -39,7 +39,7 @@ export interface Progress {
    */
   receipt: Receipt | null;
   /** The round-trip time of the last acknowledged batch, or 0 before the first. */
-  answeredInMs: number;
+  repliedInMs: number;
   /** Extra time allowed for a slow link: twice the backlog reported in the peer's last heartbeat reply. */
   linkPatienceMs: number;
   /**
@@ -93,7 +93,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     nextIndex: asLogIndex(lastIndex + 1),
     inFlight: [],
     receipt: null,
-    answeredInMs: 0,
+    repliedInMs: 0,
     linkPatienceMs: 0,
     contact: null,
     promisedMs: 0,

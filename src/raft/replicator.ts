@@ -164,14 +164,14 @@ export function sendHeartbeat(
  * its entries are resent promptly.
  */
 export function resendIfLost(turn: Turn, peer: Progress): void {
-  const { answeredInMs, contact, inFlight } = peer;
+  const { repliedInMs, contact, inFlight } = peer;
   const [oldest] = inFlight;
   if (oldest === undefined || contact === null || contact.nowMs <= oldest.sentMs) return;
   // Cap the estimate at the election timeout, because a peer whose write takes longer stops replying to
   // heartbeats anyway.
   const typicalMs = Math.min(
     turn.state.timeoutMs,
-    Math.max(answeredInMs, turn.state.leadership?.roundTripMs ?? 0),
+    Math.max(repliedInMs, turn.state.leadership?.roundTripMs ?? 0),
   );
   // When all disks are slow, a reply takes two writes: the peer's before it replies, and the leader's before
   // it reads the reply.
@@ -222,11 +222,11 @@ export function advanceCommit(turn: Turn): void {
  */
 export function recordAcknowledgement(turn: Turn, id: NodeId): void {
   const { state } = turn;
-  const answered = state.leadership?.answered ?? null;
-  if (state.leadership === null || answered === null) return;
-  if (!answered.includes(id)) answered.push(id);
-  if (!isQuorum(configurationInForce(state.log).configuration, answered)) return;
-  state.leadership.answered = null;
+  const replied = state.leadership?.replied ?? null;
+  if (state.leadership === null || replied === null) return;
+  if (!replied.includes(id)) replied.push(id);
+  if (!isQuorum(configurationInForce(state.log).configuration, replied)) return;
+  state.leadership.replied = null;
   observe(turn, { type: 'established', term: state.currentTerm });
 }
 

@@ -132,7 +132,7 @@ export function becomeLeader(turn: Turn): void {
     roundTripMs: Math.max(state.options.successorSlotMs / 3, time.runningMs - asked.runningMs),
     durableIndex: lastIndex,
     firstIndex,
-    answered: [state.id],
+    replied: [state.id],
     ready: false,
     stuck: null,
     pending: [],

@@ -58,13 +58,13 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
     copy.leadership = {
       ...rest,
       since: age(rest.since),
-      // With this and `answeredInMs` at zero, entries are resent at the earliest possible time.
+      // With this and `repliedInMs` at zero, entries are resent at the earliest possible time.
       roundTripMs: 0,
       // Keeping this would make every instant of 10 election timeouts a distinct state. Its only effect is a
       // step-down, which a lost quorum already covers.
       stuck: null,
       preferred: preferred === null ? null : { ...preferred, sinceMs: preferred.sinceMs - time.nowMs },
-      answered: rest.answered === null ? null : rest.answered.toSorted(),
+      replied: rest.replied === null ? null : rest.replied.toSorted(),
       change: change === null ? null : changeSince(change, time),
       peers: peers
         .map((peer) => ({
@@ -75,7 +75,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
             ...batch,
             sentMs: Math.max(-limitMs, batch.sentMs - time.nowMs),
           })),
-          answeredInMs: 0,
+          repliedInMs: 0,
           heartbeatsAnswered: 0,
           // This time only makes the leader drop replies, which message loss already covers.
           added: peer.added === null ? null : { ...peer.added, nowMs: Number.NEGATIVE_INFINITY },
@@ -172,7 +172,7 @@ function cloneLeadership(leadership: Leadership): Leadership {
       ...peer,
       receipt: peer.receipt === null ? null : { ...peer.receipt },
     })),
-    answered: leadership.answered === null ? null : [...leadership.answered],
+    replied: leadership.replied === null ? null : [...leadership.replied],
     pending: [...leadership.pending],
     reads: [...leadership.reads],
   };

@@ -119,7 +119,7 @@ export interface Leadership {
   /** The index of the first entry of this term. The leader is ready once that entry is committed. */
   readonly firstIndex: LogIndex;
   /** The nodes that have replied to an AppendEntries of this term, or null once a quorum has. */
-  answered: NodeId[] | null;
+  replied: NodeId[] | null;
   ready: boolean;
   /**
    * Detects stalled replication. `held` grows whenever a peer gets closer to the next commit, and has been

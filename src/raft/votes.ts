@@ -114,7 +114,7 @@ function sendVoteReply(
     from: state.id,
     to: request.from,
     incarnation: state.incarnation,
-    // Send the responder's own term, never the prospective one, so that refusals update nodes that lag behind
+    // Send the voter's own term, never the prospective one, so that refusals update nodes that lag behind
     // (pitfall 8).
     term: state.currentTerm,
     requestTerm: request.term,

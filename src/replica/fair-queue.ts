@@ -6,7 +6,7 @@ import type { Requests } from '../actor/protocol.js';
 import { maxLaneBytes, maxWaitingCalls } from '../base/limits.js';
 import { requestWidths } from './foreign-data.js';
 
-/** The requests of one client that have no response yet. */
+/** The requests of one client that have no reply yet. */
 interface Account {
   /** The number and size of the requests that the node has. */
   readonly sent: Load;
@@ -57,7 +57,7 @@ export class FairQueue<Client> {
     return true;
   }
 
-  /** Records the response to a request of this size. Call `sendWaiting` after a batch of responses. */
+  /** Records the reply to a request of this size. Call `sendWaiting` after a batch of replies. */
   finish(client: Client, bytes: number): void {
     const account = this.#accounts.get(client);
     if (account === undefined) return;
@@ -81,7 +81,7 @@ export class FairQueue<Client> {
 
   #sendShare(client: Client, account: Account): void {
     const { sent, waiting, batches } = account;
-    // One share stays free for a client that has nothing pending, and for the followers' responses.
+    // One share stays free for a client that has nothing pending, and for the followers' replies.
     const shares = this.#accounts.size + 1;
     const fits = ({ count, bytes }: Load, times: number): boolean =>
       count * times < this.#capacity && bytes * times < maxLaneBytes;

@@ -1,9 +1,9 @@
 /**
- * Validates port messages from other processes: requests for the local node, and responses and events from
+ * Validates port messages from other processes: requests for the local node, and replies and events from
  * remote nodes. The threads behind the ports trust their input.
  */
 import {
-  answerWidth,
+  replyWidth,
   proposalWidth,
   queryWidth,
   sliceWidth,
@@ -48,14 +48,14 @@ export function checkRequest(port: PortName, data: unknown): void {
   throw new Error('invalid request for the node');
 }
 
-/** @throws {Error} If the data is not a valid response or batch of events from the node `from`. */
-export function checkResponse(from: NodeId, port: PortName, data: unknown): void {
+/** @throws {Error} If the data is not a valid reply or batch of events from the node `from`. */
+export function checkReply(from: NodeId, port: PortName, data: unknown): void {
   const isRight =
     port === 'control'
       ? isRecord(data) && isReturned(data)
       : Array.isArray(data) &&
         (port === 'requests'
-          ? areAnswers(data)
+          ? areReplies(data)
           : data.every((event) => isNodeEvent(event) && event.node === from && leaderEvents.has(event.type)));
   if (!isRight) throw new Error(`invalid message on the node's ${port} port`);
 }
@@ -111,9 +111,9 @@ function isReturned({ id, type, name, value }: Fields): boolean {
   return type === 'HANDLER' && name === 'throw' && isRecord(thrown) && typeof thrown['message'] === 'string';
 }
 
-function areAnswers(rows: readonly unknown[]): boolean {
-  if (rows.length % answerWidth !== 0) return false;
-  for (let at = 0; at < rows.length; at += answerWidth) {
+function areReplies(rows: readonly unknown[]): boolean {
+  if (rows.length % replyWidth !== 0) return false;
+  for (let at = 0; at < rows.length; at += replyWidth) {
     const place = rows[at + 1];
     if (isCount(place) ? !isCount(rows[at + 2]) || !isResult(rows[at + 3]) : !isRefusal(place)) return false;
   }

@@ -10,7 +10,7 @@ import type { NodeIncarnation } from '../cluster/node-thread.js';
 import type { InboundConnection } from '../network/peer-server.js';
 import type { Frame, PortName } from '../network/frames.js';
 import type { NodeId } from '../raft/brands.js';
-import { checkResponse, checkRequest } from './foreign-data.js';
+import { checkReply, checkRequest } from './foreign-data.js';
 import type { FromReplica } from './protocol.js';
 import { RequestMultiplexer, type Client } from './request-multiplexer.js';
 
@@ -55,7 +55,7 @@ export class Ports {
     eventPort.on('message', publish);
     if (!this.#deps.isMonitored)
       events.port2.once('message', (listeners) => eventPort.postMessage(listeners));
-    // Deliver pending events before responses. A client may send its next request at once, and must know the
+    // Deliver pending events before replies. A client may send its next request at once, and must know the
     // current leader by then.
     requestPort.on('message', () => drain(eventPort, publish));
     const multiplexer = new RequestMultiplexer({ controlPort, requestPort }, this.#deps.laneSize);
@@ -79,10 +79,10 @@ export class Ports {
   }
 
   /**
-   * Forwards a response or events from a remote node to the local service. Throws if the data is malformed.
+   * Forwards a reply or events from a remote node to the local service. Throws if the data is malformed.
    */
   answer(from: NodeId, { port, data }: PortFrame): void {
-    checkResponse(from, port, data);
+    checkReply(from, port, data);
     this.#bridges.get(from)?.[port].postMessage(data);
   }
 

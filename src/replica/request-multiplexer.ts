@@ -1,10 +1,10 @@
 /**
  * Shares the control and request ports of one node among the local service and the peers. Each request gets a
- * unique id on its way to the node, and its original id back in the response. A port has no capacity, and a starved
+ * unique id on its way to the node, and its original id back in the reply. A port has no capacity, and a starved
  * node cannot refuse anything, so requests first pass through a bounded {@link FairQueue}.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { answerWidth, type Answers, type NodeStatus, type Reply, type Requests } from '../actor/protocol.js';
+import { replyWidth, type Replies, type NodeStatus, type Reply, type Requests } from '../actor/protocol.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
 import type { PortName } from '../network/frames.js';
 import { bytesAt, FairQueue } from './fair-queue.js';
@@ -12,7 +12,7 @@ import { requestWidths } from './foreign-data.js';
 
 type Port = Exclude<PortName, 'events'>;
 
-/** A sender of requests. `answer` receives its responses. */
+/** A sender of requests. `answer` receives its replies. */
 export interface Client {
   answer(port: Port, data: unknown): void;
 }
@@ -48,7 +48,7 @@ export class RequestMultiplexer {
     this.#queue = new FairQueue(capacity, (client, requests) => this.#send(client, requests));
     this.#control = node.controlPort;
     this.#requests = node.requestPort;
-    this.#requests.on('message', (answers: Answers) => this.#answer(answers));
+    this.#requests.on('message', (answers: Replies) => this.#answer(answers));
     this.#control.once('close', () => this.#onClose.forEach((giveUp) => giveUp()));
     this.#control.on('message', (answer: { readonly id: unknown }) => {
       const pending = this.#take(answer.id);
@@ -79,7 +79,7 @@ export class RequestMultiplexer {
     }
   }
 
-  /** Discards a client's waiting requests and all its responses. The node still executes what it has received. */
+  /** Discards a client's waiting requests and all its replies. The node still executes what it has received. */
   forget(client: Client): void {
     this.#forgotten.add(client);
     this.#queue.forget(client);
@@ -102,9 +102,9 @@ export class RequestMultiplexer {
     this.#requests.postMessage({ ...requests, rows: renumbered } satisfies Requests);
   }
 
-  #answer(answers: Answers): void {
+  #answer(answers: Replies): void {
     const byClient = new Map<Client, unknown[]>();
-    for (let at = 0; at < answers.length; at += answerWidth) {
+    for (let at = 0; at < answers.length; at += replyWidth) {
       const pending = this.#take(answers[at]);
       if (pending === undefined) continue;
       const { client, number, bytes } = pending;

@@ -6,7 +6,7 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
 import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
-import { answerCalls } from '../actor/remote-calls.js';
+import { serveCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, recordReplica, storePathOf } from '../cluster/data-dir/data-dir.js';
 import { measuresWarmNodes } from '../cluster/measured.js';
 import { alarmsOn } from '../cluster/supervisor/delay-queue.js';
@@ -65,7 +65,7 @@ export async function runReplicaSupervisor(init: ReplicaInit): Promise<void> {
     isCancelled: () => Atomics.load(init.cancelWait, 0) === 1,
     onSlow: (message) => init.eventPort.postMessage({ type: 'warning', message } satisfies FromReplica),
   });
-  answerCalls(init.controlPort, new ReplicaSupervisor(init, waited));
+  serveCalls(init.controlPort, new ReplicaSupervisor(init, waited));
 }
 
 /** The thread that owns the `Replica` calls the public methods of this class through the control port. */

@@ -177,7 +177,7 @@ function beginIncarnation(record: NodeRecord, state: RaftState, { nowMs }: Time)
 }
 
 function hasAuthority(state: RaftState, time: Time): boolean {
-  return state.leadership?.answered === null && isLeaderConfirmed(state, time);
+  return state.leadership?.replied === null && isLeaderConfirmed(state, time);
 }
 
 function replyIn(effects: readonly Effect[]): AppendEntriesReply | null {

@@ -18,7 +18,7 @@ export interface Operation {
   readonly done?: boolean;
   readonly calledAt: number;
   /**
-   * The response time, or null if there was no response. Such a write may take effect at any later time or
+   * The reply time, or null if there was no reply. Such a write may take effect at any later time or
    * never, and such a read is ignored.
    */
   readonly returnedAt: number | null;
@@ -100,7 +100,7 @@ function searchOrder(operations: readonly Operation[]): { found: boolean; longes
 }
 
 /**
- * Returns the register's value after an operation, or undefined if the operation's response is impossible for
+ * Returns the register's value after an operation, or undefined if the operation's reply is impossible for
  * the value `before`.
  */
 function valueAfter(operation: Operation, before: string | null): string | null | undefined {

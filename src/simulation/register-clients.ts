@@ -1,6 +1,6 @@
 /**
  * Simulated clients that read and write replicated registers and record their history. A client retries a
- * write through crashes and leader changes until it gets a response.
+ * write through crashes and leader changes until it gets a reply.
  */
 import { maxSessions } from '../base/limits.js';
 import type { Outcome } from '../raft/effects.js';
@@ -15,7 +15,7 @@ import type { World } from './world.js';
 
 const keys = 3;
 const clients = 4;
-/** A client without a response retries after this time. */
+/** A client without a reply retries after this time. */
 const retryMs = 100;
 /**
  * After this time, a client abandons its operation and continues under a new name, because the operation may
@@ -98,7 +98,7 @@ export class RegisterClients {
     return drawBetween(this.#random, 0, 60);
   }
 
-  /** Handles a node's response to a client request. */
+  /** Handles a node's reply to a client request. */
   replied({ machine }: SimulatedNode, requestId: number, outcome: Outcome, nowMs: number): void {
     const request = this.#requests.get(requestId);
     if (request === undefined) return;
@@ -229,7 +229,7 @@ export class RegisterClients {
     seen: number | null,
     returnedAt: number | null,
   ): void {
-    // A read without a response does not constrain the history.
+    // A read without a reply does not constrain the history.
     if (write === null && returnedAt === null) return;
     this.#history.push({
       client: `c${name}`,

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
-import { answerCalls } from '../../src/actor/remote-calls.js';
+import { serveCalls } from '../../src/actor/remote-calls.js';
 
 const raw = (value: unknown): unknown => ({ type: 'RAW', value });
 
 test('a remote call port accepts only method calls with plain values', async (t) => {
   const { port1, port2 } = new MessageChannel();
-  answerCalls(port1, { double: (value: number) => 2 * value });
+  serveCalls(port1, { double: (value: number) => 2 * value });
   for (const message of [
     null,
     'double',

@@ -380,7 +380,7 @@ export const raftReplication: MutantsByFile = {
       '0',
     ],
     ['what is lost is never sent again', '    resendIfLost(turn, peer);\n', ''],
-    ['how long a batch took is forgotten', '    peer.answeredInMs = time.nowMs - message.sent.nowMs;\n', ''],
+    ['how long a batch took is forgotten', '    peer.repliedInMs = time.nowMs - message.sent.nowMs;\n', ''],
     [
       'pitfall 10: a leader that nobody answers goes on',
       'if (time.runningMs >= deadlineMs) {',
@@ -519,8 +519,8 @@ export const raftReplication: MutantsByFile = {
     ['long values pile up on the way', ' && bytes < maxBytesInFlight', ''],
     [
       'the first entries on a slow link are sent again',
-      'Math.max(answeredInMs, turn.state.leadership?.roundTripMs ?? 0)',
-      'answeredInMs',
+      'Math.max(repliedInMs, turn.state.leadership?.roundTripMs ?? 0)',
+      'repliedInMs',
     ],
     [
       'pitfall 15: commits an earlier term’s entry by counting',
@@ -541,10 +541,10 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'any answer establishes a leader',
-      'if (!isQuorum(configurationInForce(state.log).configuration, answered)) return;',
+      'if (!isQuorum(configurationInForce(state.log).configuration, replied)) return;',
       '',
     ],
-    ['a leader is established again and again', '  state.leadership.answered = null;\n', ''],
+    ['a leader is established again and again', '  state.leadership.replied = null;\n', ''],
     ['heartbeats tell no commit', 'LogIndex = turn.state.commitIndex', 'LogIndex = asLogIndex(0)'],
     ['messages are not stamped', '    sent: time,', '    sent: { nowMs: 0, runningMs: 0 },'],
     [

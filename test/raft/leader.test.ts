@@ -242,7 +242,7 @@ test('a duplicate response does not update the response time estimate', (t) => {
   node.peer('n2').answersAppend(batch);
   node.advance(40);
   node.peer('n2').answersAppend(batch);
-  t.is(progressOf(node, 'n2').answeredInMs, 8);
+  t.is(progressOf(node, 'n2').repliedInMs, 8);
 });
 
 test('the first entries are resent only when they take longer than heartbeats, the only estimate so far', (t) => {

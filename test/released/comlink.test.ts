@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
-import { answerCalls, callsTo } from '../../src/actor/remote-calls.js';
+import { serveCalls, callsTo } from '../../src/actor/remote-calls.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
 const recorded = read('test/released/messages/messages.jsonl')
@@ -43,7 +43,7 @@ for (const { call, response } of exchanges) {
   test(`comlink reads the recorded call of ${method}, and sends its response`, async (t) => {
     const { port1, port2 } = new MessageChannel();
     t.teardown(() => port1.close());
-    answerCalls(port1, {
+    serveCalls(port1, {
       [method]: (...received: unknown[]) => {
         t.deepEqual(received, values);
         return response.value;

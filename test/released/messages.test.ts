@@ -14,7 +14,7 @@ import { versions } from '../../src/network/versions.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
-import { checkResponse, checkRequest } from '../../src/replica/foreign-data.js';
+import { checkReply, checkRequest } from '../../src/replica/foreign-data.js';
 import { readIntroduction } from '../../src/replica/founding.js';
 import { follower } from '../raft/harness.js';
 
@@ -59,7 +59,7 @@ test('the requests, calls, responses, events and all nine message types of cc8e6
   for (const { kind, from, frame } of frames) {
     seen.add(frame.type === 'port' ? frame.port : frame.type);
     if (frame.type !== 'port') continue;
-    if (kind === 'answer') checkResponse(from, frame.port, frame.data);
+    if (kind === 'answer') checkReply(from, frame.port, frame.data);
     else if (frame.port !== 'events') checkRequest(frame.port, frame.data);
   }
   t.deepEqual([...seen].toSorted(), ['control', 'deliver', 'events', 'goodbye', 'ping', 'pong', 'requests']);

@@ -9,7 +9,7 @@ import { readFrame, type PortName } from '../../src/network/frames.js';
 import { versions } from '../../src/network/versions.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
-import { checkResponse } from '../../src/replica/foreign-data.js';
+import { checkReply } from '../../src/replica/foreign-data.js';
 import { spoilt } from '../network/spoilt.js';
 import { seeded } from '../seeded.js';
 
@@ -47,7 +47,7 @@ interface Said {
 
 function fromReplica(text: string): Said {
   const frame = readFrame(text, versions[0]?.name ?? '', versions);
-  if (frame.type === 'port') checkResponse(id, frame.port, frame.data);
+  if (frame.type === 'port') checkReply(id, frame.port, frame.data);
   return frame;
 }
 

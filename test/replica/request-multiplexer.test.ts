@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { answerWidth, type Requests } from '../../src/actor/protocol.js';
+import { replyWidth, type Requests } from '../../src/actor/protocol.js';
 import { maxLaneBytes, maxWaitingCalls } from '../../src/base/limits.js';
 import { drain } from '../../src/cluster/drain.js';
-import { checkResponse, requestWidths } from '../../src/replica/foreign-data.js';
+import { checkReply, requestWidths } from '../../src/replica/foreign-data.js';
 import { RequestMultiplexer, type Client } from '../../src/replica/request-multiplexer.js';
 import { asNodeId } from '../../src/raft/brands.js';
 
@@ -32,7 +32,7 @@ function starvedNode(t: ExecutionContext) {
       const client: Client = { answer: (_, data) => answers.push(data as unknown[]) };
       return {
         answers,
-        answeredIds: () => answers.flat().filter((_, at) => at % answerWidth === 0),
+        answeredIds: () => answers.flat().filter((_, at) => at % replyWidth === 0),
         send: (batch: Requests) => multiplexer.ask(client, 'requests', batch),
         disconnect: () => multiplexer.forget(client),
       };
@@ -45,7 +45,7 @@ function starvedNode(t: ExecutionContext) {
       });
       requests.port2.postMessage(replies);
       await once(requests.port1, 'message');
-      return replies.length / answerWidth;
+      return replies.length / replyWidth;
     },
   };
 }
@@ -81,7 +81,7 @@ test('flooding clients get equal shares, whichever came first, and together fit 
   for (const client of clients) client.send(proposals(5000, '0'));
   t.is(await node.run(), laneSize);
   t.is(await node.run(), 1000);
-  for (const { answers } of clients) t.is(answers.at(-1)?.length, 200 * answerWidth);
+  for (const { answers } of clients) t.is(answers.at(-1)?.length, 200 * replyWidth);
 });
 
 for (const [type, rest] of [
@@ -96,7 +96,7 @@ for (const [type, rest] of [
       [13, ...refusal],
       [14, ...refusal],
     ]);
-    t.notThrows(() => checkResponse(asNodeId('a'), 'requests', client.answers[0]));
+    t.notThrows(() => checkReply(asNodeId('a'), 'requests', client.answers[0]));
     t.is(await node.run(), 4);
     client.send({ type, rows: [15, ...rest] });
     t.deepEqual([await node.run(), await node.run(), await node.run()], [4, 4, 1]);

@@ -83,7 +83,7 @@ export class Admission {
 
   /**
    * Rejects in the next event loop iteration. After an immediate rejection, a caller that retries at once would
-   * never let the responses in that make room. The calls of one iteration share one promise and one error, because
+   * never let the replies in that make room. The calls of one iteration share one promise and one error, because
    * capturing a stack trace costs as much as a write.
    */
   refuse(signal: AbortSignal | undefined): Promise<never> {

@@ -11,7 +11,7 @@ interface Situation {
   readonly nodeIds: readonly NodeId[];
   readonly voters: readonly NodeId[];
   readonly leader: Leader | null;
-  /** The status of the nodes that responded, or null if none was asked. */
+  /** The status of the nodes that replied, or null if none was asked. */
   readonly statuses: ReadonlyMap<NodeId, NodeStatus> | null;
 }
 
@@ -151,7 +151,7 @@ export class Conditions {
   }
 }
 
-/** Describes a running node's role, term and known leader. Without a status, the node has not responded. */
+/** Describes a running node's role, term and known leader. Without a status, the node has not replied. */
 export function describeStatus(status: NodeStatus | undefined): string {
   if (status === undefined) return 'running, but does not respond';
   const { role, learner, term, leaderId, participating, waitsFor } = status;

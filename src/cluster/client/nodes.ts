@@ -28,7 +28,7 @@ import { Warnings } from './warnings.js';
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
 
-/** How long `peek` waits for the nodes to respond, in ms. */
+/** How long `peek` waits for the nodes to reply, in ms. */
 export const peekMs = 100;
 
 export class Nodes {
@@ -112,7 +112,7 @@ export class Nodes {
     return this.#view.termLedBy(id, incarnation);
   }
 
-  /** Returns the status of those of the nodes that respond promptly. It resets no counters and never fails. */
+  /** Returns the status of those of the nodes that reply promptly. It resets no counters and never fails. */
   async peek(ids: readonly NodeId[]): Promise<Map<NodeId, NodeStatus>> {
     const statuses = new Map<NodeId, NodeStatus>();
     if (ids.length === 0) return statuses;

@@ -150,7 +150,7 @@ export class RemoteNode {
 
   /**
    * Like `status`, but the next `status` still reports the counters that this request resets. It does not keep
-   * the process alive, and a node that does not respond has only one such request pending.
+   * the process alive, and a node that does not reply has only one such request pending.
    */
   peek(): Promise<NodeStatus> {
     const ask = async (node: Remote<NodeControl>): Promise<NodeStatus> => {

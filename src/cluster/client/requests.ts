@@ -4,9 +4,9 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import {
-  answerWidth,
+  replyWidth,
   sliceBytes,
-  type Answers,
+  type Replies,
   type Deferred,
   type Halted,
   type HeldResult,
@@ -78,7 +78,7 @@ export class Requests {
       query: outbox('query'),
       slice: outbox('slice'),
     };
-    port.on('message', (answers: Answers) => this.#settle(answers));
+    port.on('message', (answers: Replies) => this.#settle(answers));
   }
 
   /**
@@ -87,7 +87,7 @@ export class Requests {
    */
   propose(proposal: Proposal, signal: AbortSignal | undefined): Promise<Answer> {
     const bytes = bytesOf({ payload: proposal });
-    // Refuse in the next event loop iteration, or a caller that retries at once would keep the responses out.
+    // Refuse in the next event loop iteration, or a caller that retries at once would keep the replies out.
     if (this.#bytes + bytes > maxLaneBytes) return realImmediate().then(() => ({ type: 'mailboxFull' }));
     const { rows } = this.#outboxes.propose;
     const answer = this.#wait(bytes, 'proposal', signal);
@@ -131,7 +131,7 @@ export class Requests {
   /** Settles pending requests with `outcomeUnknown`: all, those that only a leader can serve, or the proposals. */
   abandon(which: 'all' | 'forLeader' | 'proposals'): void {
     // The node's last replies may still be waiting in the port.
-    drain(this.#port, (answers: Answers) => this.#settle(answers));
+    drain(this.#port, (answers: Replies) => this.#settle(answers));
     for (const [id, { kind }] of this.#waiting)
       if (which === 'all' || kind === 'proposal' || (which === 'forLeader' && kind === 'read'))
         this.#take(id)?.({ type: 'outcomeUnknown' });
@@ -177,8 +177,8 @@ export class Requests {
     return settle;
   }
 
-  #settle(answers: Answers): void {
-    for (let at = 0; at < answers.length; at += answerWidth) {
+  #settle(answers: Replies): void {
+    for (let at = 0; at < answers.length; at += replyWidth) {
       const [index, term, result] = [
         answers[at + 1],
         answers[at + 2] as Term,

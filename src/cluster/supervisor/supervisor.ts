@@ -7,7 +7,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../../actor/clock.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import { osThreadId } from '../../actor/os-thread.js';
-import { answerCalls } from '../../actor/remote-calls.js';
+import { serveCalls } from '../../actor/remote-calls.js';
 import { Throttle } from '../../actor/throttle.js';
 import type { StoreInit } from '../../actor/protocol.js';
 import { ElectorateError } from '../../base/errors.js';
@@ -37,7 +37,7 @@ type Hosting = import('../hosts/node-process.js').Hosting;
 
 /** The entry point of the supervisor thread. The thread exits when the main thread closes its ports. */
 export async function runSupervisor(init: SupervisorInit): Promise<void> {
-  answerCalls(init.controlPort, new Supervisor(init, await hostingFor(init)));
+  serveCalls(init.controlPort, new Supervisor(init, await hostingFor(init)));
 }
 
 /**

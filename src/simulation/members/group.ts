@@ -80,7 +80,7 @@ export class Group extends Services {
 
   /**
    * Returns the configuration that a process reports when asked to introduce itself, or undefined if it does
-   * not respond.
+   * not reply.
    */
   introduce(node: SimulatedNode): Configuration | undefined {
     const { isStarting, members, process } = this.#supervisedOf(node);
