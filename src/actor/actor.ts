@@ -6,7 +6,7 @@
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { maxApplyLag, turnsPerSlice } from '../base/limits.js';
 import type { NodeId } from '../raft/brands.js';
-import { recordWriteLatency } from '../raft/disks.js';
+import { recordWriteLatency } from '../raft/extensions/disks.js';
 import type { Effect } from '../raft/effects.js';
 import { unreachable } from '../raft/invariant.js';
 import { configurationInForce, type ConfigurationInForce } from '../raft/log.js';
@@ -14,7 +14,7 @@ import type { Message } from '../raft/messages.js';
 import { storedConfiguration } from '../raft/snapshots.js';
 import { createState, type RaftState } from '../raft/state.js';
 import { step, stepWhileWriting } from '../raft/step.js';
-import { mayTakeOver } from '../raft/succession.js';
+import { mayTakeOver } from '../raft/extensions/succession.js';
 import { createLogOnly } from '../machine/local-machine.js';
 import { MachineThread } from '../machine/machine-thread.js';
 import { Outcomes, type Difference } from '../machine/outcomes.js';

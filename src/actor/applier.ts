@@ -5,7 +5,7 @@
 import { snapshotPartBytes } from '../base/limits.js';
 import type { Outcomes } from '../machine/outcomes.js';
 import { deferred, isHalt, type Halt, type Machine, type QueryResult } from '../machine/state-machine.js';
-import { recordApplyLag } from '../raft/apply-lag.js';
+import { recordApplyLag } from '../raft/extensions/apply-lag.js';
 import { asLogIndex, type LogIndex } from '../raft/brands.js';
 import type { KeepPartEffect, Outcome, SendPartEffect } from '../raft/effects.js';
 import { invariant } from '../raft/invariant.js';

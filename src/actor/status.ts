@@ -4,10 +4,10 @@
  */
 import { asLogIndex } from '../raft/brands.js';
 import { isSoleVoter, isVoter } from '../raft/configuration.js';
-import { quorumLeaseEndMs } from '../raft/lease.js';
+import { quorumLeaseEndMs } from '../raft/extensions/follower-lease.js';
 import { configurationInForce, lastPositionOf } from '../raft/log.js';
 import type { RaftState } from '../raft/state.js';
-import { mayTakeOver } from '../raft/succession.js';
+import { mayTakeOver } from '../raft/extensions/succession.js';
 import type { Time } from '../raft/time.js';
 import type { NodeStatus } from './protocol.js';
 

@@ -8,11 +8,11 @@ import { isSameStore, isSoleVoter, matchesStore, otherVoters } from './configura
 import type { RoundLossReason } from './events.js';
 import { recordHeartbeatGap } from './follower.js';
 import type { Input } from './inputs.js';
-import { dropFollowerLease, extendFollowerLease, followerLeaseLeftMs } from './lease.js';
+import { dropFollowerLease, extendFollowerLease, followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { configurationInForce, lastPositionOf } from './log.js';
 import type { PreVoteReply, VoteReply } from './messages.js';
 import { findPeer } from './progress.js';
-import { restartLeaseMs } from './durable-lease.js';
+import { restartLeaseMs } from './extensions/stored-lease.js';
 import { drawBetween } from './random.js';
 import {
   adoptTerm,
@@ -25,10 +25,10 @@ import {
   reportLoss,
   winPreVote,
 } from './roles.js';
-import { resetElectionTimer, deferAfterOwnStall } from './failure-detection.js';
+import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
-import { firstTimeout } from './succession.js';
+import { firstTimeout } from './extensions/succession.js';
 import { laterOf, type Time } from './time.js';
 import { armElectionTimer, armTimer, drawRetryWait, isVotingMember, observe, type Turn } from './turn.js';
 

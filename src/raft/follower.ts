@@ -3,12 +3,12 @@
  * because a heartbeat is an AppendEntries without entries. The sending side is in `leader.ts` and
  * `replicator.ts`.
  */
-import { adoptTimeout } from './adaptive-timeout.js';
+import { adoptTimeout } from './extensions/adaptive-timeout.js';
 import { asLogIndex, asTerm, type LogIndex, type NodeId } from './brands.js';
 import { isSameConfiguration, type Configuration } from './configuration.js';
-import { recordFollowerGap, reportGaps } from './gaps.js';
+import { recordFollowerGap, reportGaps } from './extensions/gaps.js';
 import { invariant } from './invariant.js';
-import { extendFollowerLease, isFromTermLeader } from './lease.js';
+import { extendFollowerLease, isFromTermLeader } from './extensions/follower-lease.js';
 import {
   appendToLog,
   configurationInForce,
@@ -21,7 +21,7 @@ import {
 } from './log.js';
 import type { AppendEntries, AppendEntriesReply, ConflictHint } from './messages.js';
 import { adoptTerm, becomeFollower, closeRound, leaveGroup, reportLoss } from './roles.js';
-import { resetElectionTimer } from './failure-detection.js';
+import { resetElectionTimer } from './extensions/failure-detection.js';
 import { laterOf, type Time } from './time.js';
 import {
   armElectionTimer,

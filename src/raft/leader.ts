@@ -2,17 +2,17 @@
  * The leader's handlers: sending heartbeats, processing AppendEntries replies, accepting proposals and
  * checking the quorum. Heartbeats are received in `follower.ts`.
  */
-import { adaptTimeout, recordGapReport } from './adaptive-timeout.js';
+import { adaptTimeout, recordGapReport } from './extensions/adaptive-timeout.js';
 import { asLogIndex } from './brands.js';
-import { quorumWriteTimeoutMs } from './disks.js';
-import { recordQuorumGap, recordLateReply } from './gaps.js';
+import { quorumWriteTimeoutMs } from './extensions/disks.js';
+import { recordQuorumGap, recordLateReply } from './extensions/gaps.js';
 import type { ProposalOutcome } from './effects.js';
 import type { ProposalRequest } from './inputs.js';
-import { isLeaderConfirmed, quorumCheckDueMs, quorumContactMs } from './lease.js';
+import { isLeaderConfirmed, quorumCheckDueMs, quorumContactMs } from './extensions/follower-lease.js';
 import { lastIndexOf, termAt, type RaftLog } from './log.js';
 import type { AppendEntriesReply, ConflictHint } from './messages.js';
 import { advance, findPeer, retreat, type Progress } from './progress.js';
-import { heartbeatMsOf } from './durable-lease.js';
+import { heartbeatMsOf } from './extensions/stored-lease.js';
 import {
   advanceCommit,
   appendProposals,
@@ -25,7 +25,7 @@ import {
 import { adoptTerm, becomeFollower } from './roles.js';
 import { isInstalling } from './snapshots.js';
 import type { RaftState } from './state.js';
-import { recordRoundTrip, rankSuccessors } from './succession.js';
+import { recordRoundTrip, rankSuccessors } from './extensions/succession.js';
 import { laterOf } from './time.js';
 import { armTimer, armTimerAt, drawElectionTimeout, isVotingMember, reply, type Turn } from './turn.js';
 

@@ -17,17 +17,17 @@ import {
   type Configuration,
   type Members,
 } from './configuration.js';
-import { quorumWriteTimeoutMs } from './disks.js';
+import { quorumWriteTimeoutMs } from './extensions/disks.js';
 import type { MembershipOutcome } from './effects.js';
 import type { Input } from './inputs.js';
 import { invariant } from './invariant.js';
-import { isLeaderConfirmed } from './lease.js';
+import { isLeaderConfirmed } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf } from './log.js';
 import { createProgress, findPeer, type Progress } from './progress.js';
 import { replicateAndPersist } from './replicator.js';
 import { isInstalling } from './snapshots.js';
 import type { CatchUp, Leadership, MembershipChange, RaftState } from './state.js';
-import { rankSuccessors } from './succession.js';
+import { rankSuccessors } from './extensions/succession.js';
 import { stopLeading } from './transfer.js';
 import { observe, reply, type Turn } from './turn.js';
 

@@ -4,7 +4,7 @@
  */
 import { asLogIndex, type LogIndex, type NodeId } from './brands.js';
 import { isSameStore } from './configuration.js';
-import { noPeak, type Peak } from './peak.js';
+import { noPeak, type Peak } from './extensions/peak.js';
 import type { Time } from './time.js';
 
 /** How much of a snapshot has reached a follower. */

@@ -7,7 +7,7 @@
  */
 import { asLogIndex } from './brands.js';
 import type { Input } from './inputs.js';
-import { quorumContactMs } from './lease.js';
+import { quorumContactMs } from './extensions/follower-lease.js';
 import { sendHeartbeat } from './replicator.js';
 import { reply, type Turn } from './turn.js';
 

@@ -5,7 +5,7 @@
 import { isQuorum, quorumValue } from './ballot.js';
 import { asLogIndex, asTerm, type LogIndex, type NodeId } from './brands.js';
 import type { ProposalRequest } from './inputs.js';
-import { quorumWriteTimeoutMs } from './disks.js';
+import { quorumWriteTimeoutMs } from './extensions/disks.js';
 import { invariant } from './invariant.js';
 import {
   appendToLog,
@@ -20,7 +20,7 @@ import {
 } from './log.js';
 import type { Progress } from './progress.js';
 import type { Leadership, RaftState } from './state.js';
-import { isUpToDate, slotMs } from './succession.js';
+import { isUpToDate, slotMs } from './extensions/succession.js';
 import { addressTo, observe, persistLog, reply, send, type Turn } from './turn.js';
 
 /**

@@ -1,18 +1,18 @@
 /** Role transitions between follower, candidate and leader. No other file changes a node's role. */
-import { adaptTimeout } from './adaptive-timeout.js';
+import { adaptTimeout } from './extensions/adaptive-timeout.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from './brands.js';
 import { createBallot, hasVoted, isWon, recordVote } from './ballot.js';
 import { isSoleVoter, otherMembers, otherVoters, storeOf } from './configuration.js';
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
-import { recordGapOnDeposal, recordQuorumLoss } from './gaps.js';
+import { recordGapOnDeposal, recordQuorumLoss } from './extensions/gaps.js';
 import { invariant } from './invariant.js';
-import { followerLeaseLeftMs } from './lease.js';
+import { followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from './log.js';
 import type { TransferToken } from './messages.js';
 import { createProgress } from './progress.js';
 import { appendProposals, recordAcknowledgement, replicateAndPersist } from './replicator.js';
 import type { OpenRound, RaftState } from './state.js';
-import { rankSuccessors } from './succession.js';
+import { rankSuccessors } from './extensions/succession.js';
 import {
   armElectionTimer,
   armTimer,

@@ -1,11 +1,11 @@
 /** Copies and canonical forms of a node's state, for the model checker in `src/simulation/exploration`. */
 import type { LogPosition, RaftLog } from './log.js';
 import type { NodeId } from './brands.js';
-import { decayedGapMs } from './gaps.js';
+import { decayedGapMs } from './extensions/gaps.js';
 import type { Gaps, Leadership, MembershipChange, OpenRound, RaftState, TimerState } from './state.js';
 import type { TimerName } from './inputs.js';
 import { longestTimeout } from './options.js';
-import { noPeak, type Peak } from './peak.js';
+import { noPeak, type Peak } from './extensions/peak.js';
 import type { Time } from './time.js';
 
 /** A deep copy that shares nothing mutable; entries, configurations and options are immutable and shared. */

@@ -8,7 +8,7 @@ import type { ProposalRequest, Service, TimerName } from './inputs.js';
 import { createLog, emptyBase, type Entry, type LogBase, type RaftLog, type Snapshot } from './log.js';
 import type { Round } from './messages.js';
 import type { CoreOptions } from './options.js';
-import { noPeak, type Peak } from './peak.js';
+import { noPeak, type Peak } from './extensions/peak.js';
 import type { Progress, Receipt } from './progress.js';
 import { createRandom, type RandomState } from './random.js';
 import type { Time } from './time.js';
@@ -33,7 +33,7 @@ interface StateInit {
   readonly snapshot?: Snapshot | null;
   /**
    * Whether the node belongs to a replica, whose leases are persisted because a service relies on them
-   * (`durable-lease.ts`).
+   * (`stored-lease.ts`).
    */
   readonly isReplica?: boolean;
 }
@@ -261,7 +261,7 @@ export interface RaftState {
   slowWrites: Readonly<Record<string, number>>;
   /** The expiry of this node's follower lease on the `now` clock, or negative infinity if it has none. */
   followerLeaseUntilMs: number;
-  /** The persisted upper bound on the leases that a replica grants (`durable-lease.ts`). */
+  /** The persisted upper bound on the leases that a replica grants (`stored-lease.ts`). */
   readonly storedLease: {
     /**
      * The bound in the most recently started write, or null if the store comes from a version that did not

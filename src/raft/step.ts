@@ -27,9 +27,9 @@
  * neither describes is in `extensions/`. "Pitfall n" in this folder refers to the numbered list in
  * `docs/protocol.md`.
  */
-import { transferIfBehind } from './apply-lag.js';
+import { transferIfBehind } from './extensions/apply-lag.js';
 import { isSameStore } from './configuration.js';
-import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './disks.js';
+import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './extensions/disks.js';
 import type { Effect } from './effects.js';
 import {
   handleElectionTimeout,
@@ -41,7 +41,7 @@ import {
   handleVoteTimeout,
 } from './election.js';
 import { handleHeartbeatWhileWriting, handleAppendEntries } from './follower.js';
-import { transferIfHalted } from './halt.js';
+import { transferIfHalted } from './extensions/halt.js';
 import type { Input } from './inputs.js';
 import { invariant, unreachable } from './invariant.js';
 import {
@@ -53,9 +53,9 @@ import {
   handleHeartbeatReplyWhileWriting,
 } from './leader.js';
 import { advanceChange, handleChangeMembers } from './membership.js';
-import { markLeaseDurable, persistLeaseDuration } from './durable-lease.js';
+import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-lease.js';
 import { leaveGroup } from './roles.js';
-import { stepDownIfMandateEnded, transferIfUnwilling } from './service.js';
+import { stepDownIfMandateEnded, transferIfUnwilling } from './extensions/service.js';
 import {
   handleSnapshotDiscarded,
   handleSnapshotInstalled,

@@ -4,18 +4,18 @@
  * releases the voters from their leases.
  */
 import { otherVoters } from './configuration.js';
-import { quorumWriteTimeoutMs } from './disks.js';
+import { quorumWriteTimeoutMs } from './extensions/disks.js';
 import type { TransferOutcome } from './effects.js';
 import type { TransferReason } from './events.js';
 import type { Input, ProposalRequest } from './inputs.js';
 import { handlePropose } from './leader.js';
-import { dropFollowerLease } from './lease.js';
+import { dropFollowerLease } from './extensions/follower-lease.js';
 import { bytesOf, configurationInForce, lastIndexOf, maxBatchBytes } from './log.js';
 import type { TimeoutNow } from './messages.js';
 import type { Progress } from './progress.js';
 import { becomeCandidate, becomeFollower } from './roles.js';
 import type { RaftState, Transfer } from './state.js';
-import { isUpToDate, mayTakeOver, priorityOf, successorsOf } from './succession.js';
+import { isUpToDate, mayTakeOver, priorityOf, successorsOf } from './extensions/succession.js';
 import { isVotingMember, observe, reply, send, type Turn } from './turn.js';
 
 /** Limits on the number and total size of held proposals, which are later written in a single batch. */

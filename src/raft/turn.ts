@@ -5,7 +5,7 @@
  */
 import type { LogIndex } from './brands.js';
 import { isVoter, matchesStore } from './configuration.js';
-import { quorumWriteTimeoutMs, withWriteLatency } from './disks.js';
+import { quorumWriteTimeoutMs, withWriteLatency } from './extensions/disks.js';
 import type { Effect, HardState, Outcome, SetTimerEffect } from './effects.js';
 import type { CoreEvent } from './events.js';
 import type { TimerName } from './inputs.js';

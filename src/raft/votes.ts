@@ -3,7 +3,12 @@
  * every guard, in order. The candidate's side is in `election.ts`.
  */
 import type { PreVoteRequest, RefusalReason, VoteRequest } from './messages.js';
-import { dropFollowerLease, isBlockedByFollowerLease, isLeaderActive, followerLeaseLeftMs } from './lease.js';
+import {
+  dropFollowerLease,
+  isBlockedByFollowerLease,
+  isLeaderActive,
+  followerLeaseLeftMs,
+} from './extensions/follower-lease.js';
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { waitAfterExitNoticeMs } from './election.js';

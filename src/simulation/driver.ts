@@ -4,8 +4,8 @@
  */
 import { expiryOf, type Mail } from '../actor/mail.js';
 import { drawDelayNs } from '../options/delay.js';
-import { recordApplyLag } from '../raft/apply-lag.js';
-import { recordWriteLatency } from '../raft/disks.js';
+import { recordApplyLag } from '../raft/extensions/apply-lag.js';
+import { recordWriteLatency } from '../raft/extensions/disks.js';
 import {
   writesTerm,
   type Effect,

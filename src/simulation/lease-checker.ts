@@ -5,7 +5,7 @@
 import { isVoter } from '../raft/configuration.js';
 import type { Effect } from '../raft/effects.js';
 import type { Input } from '../raft/inputs.js';
-import { isLeaderConfirmed } from '../raft/lease.js';
+import { isLeaderConfirmed } from '../raft/extensions/follower-lease.js';
 import { configurationInForce } from '../raft/log.js';
 import type { AppendEntriesReply, Message, VoteRequest } from '../raft/messages.js';
 import type { RaftState } from '../raft/state.js';

@@ -7,7 +7,7 @@ import { asLogIndex, asNodeId, asTerm, type NodeId, type Term } from '../raft/br
 import type { Configuration } from '../raft/configuration.js';
 import type { Entry } from '../raft/log.js';
 import { createRandom, drawBetween } from '../raft/random.js';
-import { recordRoundTrip, slotMs } from '../raft/succession.js';
+import { recordRoundTrip, slotMs } from '../raft/extensions/succession.js';
 import { internId } from './intern.js';
 import type { WorldObserver } from './observer.js';
 import { World } from './world.js';

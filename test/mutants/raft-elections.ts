@@ -29,7 +29,7 @@ export const raftElections: MutantsByFile = {
       'descending[Math.max(0, quorumSize(voters.length) - 2)]',
     ],
   ],
-  'raft/apply-lag.ts': [
+  'raft/extensions/apply-lag.ts': [
     ['a leader that falls behind under load gives up', 'state.leadership === null;', 'true;'],
     [
       'a replaying leader hands over to a replaying peer',
@@ -38,7 +38,7 @@ export const raftElections: MutantsByFile = {
     ],
     ['a chosen leader passes leadership on', ' || !state.yieldsLeadership', ''],
   ],
-  'raft/succession.ts': [
+  'raft/extensions/succession.ts': [
     [
       'replicas: hands over to a node that is no voter any more',
       'configuration.voters.includes(id)',

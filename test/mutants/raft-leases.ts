@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const raftLeases: MutantsByFile = {
-  'raft/durable-lease.ts': [
+  'raft/extensions/stored-lease.ts': [
     ['a brand-new node waits for a lease', 'currentTerm === 0', 'false'],
     ['a sole voter waits for its own lease', 'return isAlone(state) ? 0', 'return false ? 0'],
     [
@@ -24,7 +24,7 @@ export const raftLeases: MutantsByFile = {
     ['replicas: heartbeats go by the own timeout', 'reportedMs > 0', 'false'],
     ['replicas: heartbeats wait for the write of a promise', 'isPromise: true,', ''],
   ],
-  'raft/service.ts': [
+  'raft/extensions/service.ts': [
     ['replicas: the end of a mandate is final', 'currentTerm > service.endedTerm', 'true'],
     ['replicas: a term is given up while the work winds up', "service.will === 'shuttingDown' || ", ''],
     ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
@@ -32,7 +32,7 @@ export const raftLeases: MutantsByFile = {
     ['replicas: failing work is handed round at the same pace', ' * 2 ** state.unwillingTransfers.times', ''],
     ['replicas: an unwilling leader hands over to another', 'isFit = peer.isWilling && ', 'isFit = '],
   ],
-  'raft/lease.ts': [
+  'raft/extensions/follower-lease.ts': [
     [
       'a lease that binds against its own leader',
       '!isItsLeader && followerLeaseLeftMs(state, time) > 0',

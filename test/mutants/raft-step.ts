@@ -44,7 +44,7 @@ export const raftStep: MutantsByFile = {
       'false',
     ],
   ],
-  'raft/disks.ts': [
+  'raft/extensions/disks.ts': [
     [
       'one slow disk slows its group',
       '-quorumValue(configuration, (id) => -writeMsOf(state, id))',
@@ -125,7 +125,7 @@ export const raftStep: MutantsByFile = {
     ['pitfall 12: answers to heartbeats queue behind bulk', 'message.entryCount === 0', 'false'],
     ['bulk overtakes', 'message.entries.length === 0', 'true'],
   ],
-  'raft/halt.ts': [
+  'raft/extensions/halt.ts': [
     ['a halted leader leads on', 'successor !== undefined', 'false'],
     ['leadership is handed round where all halt', 'time.nowMs - haltedMs < timeoutMs', 'false'],
   ],

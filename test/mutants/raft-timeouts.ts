@@ -13,7 +13,7 @@ export const raftTimeouts: MutantsByFile = {
   'raft/time.ts': [
     ['the later of two is the last on one clock', 'Math.max(a.runningMs, b.runningMs)', 'b.runningMs'],
   ],
-  'raft/peak.ts': [
+  'raft/extensions/peak.ts': [
     ['a peak is not held', 'nowMs - atMs - holdMs', 'nowMs - atMs'],
     [
       'a peak never fades',
@@ -28,7 +28,7 @@ export const raftTimeouts: MutantsByFile = {
     ],
     ['of equal peaks the earlier counts', 'a.atMs >= b.atMs ? a : b', 'a.atMs >= b.atMs ? b : a'],
   ],
-  'raft/gaps.ts': [
+  'raft/extensions/gaps.ts': [
     [
       'gaps of less than the floor bridges count',
       'timeoutFor(gapMs, heartbeatMs) > electionTimeoutMs',
@@ -77,7 +77,7 @@ export const raftTimeouts: MutantsByFile = {
       'electionTimeoutMs: state.options.electionTimeoutMs,',
     ],
   ],
-  'raft/adaptive-timeout.ts': [
+  'raft/extensions/adaptive-timeout.ts': [
     [
       'a T of whatever length is taken',
       'Math.min(\n    options.adaptiveTimeout.maxMs,\n',
@@ -134,7 +134,7 @@ export const raftTimeouts: MutantsByFile = {
       'if (heardMs > 0 && heardMs <= answeredMs) {',
     ],
   ],
-  'raft/failure-detection.ts': [
+  'raft/extensions/failure-detection.ts': [
     [
       'ranks are not read by who waits for a leader',
       'const delayMs = detectionTimeout(turn.state);',

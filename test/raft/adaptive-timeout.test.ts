@@ -8,7 +8,7 @@ import {
   isLeaderConfirmed,
   followerLeaseLeftMs,
   quorumLeaseEndMs,
-} from '../../src/raft/lease.js';
+} from '../../src/raft/extensions/follower-lease.js';
 import type { AppendEntries, GapReport, Message } from '../../src/raft/messages.js';
 import { canonicalKey, cloneState } from '../../src/raft/state-copies.js';
 import {

@@ -1,7 +1,7 @@
 /** A node whose state machine has halted leads only if no other node can. */
 import test from 'ava';
-import { recordApplyLag } from '../../src/raft/apply-lag.js';
-import { successorsOf } from '../../src/raft/succession.js';
+import { recordApplyLag } from '../../src/raft/extensions/apply-lag.js';
+import { successorsOf } from '../../src/raft/extensions/succession.js';
 import { exchange, follower, h, Outcome, T, type Setup, type TestNode } from './harness.js';
 
 /** n1 leads n2 and n3. */

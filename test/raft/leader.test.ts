@@ -1,7 +1,7 @@
 /** The leader: taking office, heartbeats, replication, commit, the quorum check and proposals. */
 import test from 'ava';
 import { asTerm, type LogIndex } from '../../src/raft/brands.js';
-import { isLeaderActive, isLeaderConfirmed } from '../../src/raft/lease.js';
+import { isLeaderActive, isLeaderConfirmed } from '../../src/raft/extensions/follower-lease.js';
 import { bytesOf } from '../../src/raft/log.js';
 import type { AppendEntries } from '../../src/raft/messages.js';
 import type { Progress } from '../../src/raft/progress.js';

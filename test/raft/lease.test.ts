@@ -7,7 +7,7 @@ import {
   isLeaderConfirmed,
   followerLeaseLeftMs,
   quorumContactMs,
-} from '../../src/raft/lease.js';
+} from '../../src/raft/extensions/follower-lease.js';
 import { follower, followerOf, leader, stateOf, T } from './harness.js';
 
 test('a node starts without a lease; a granted lease has the rest of T left, and expires at exactly T', (t) => {

@@ -1,6 +1,6 @@
 /** A peak value is held and then decays by half-lives. The higher of two peaks is kept. */
 import test from 'ava';
-import { heightOf, higherOf, noPeak } from '../../src/raft/peak.js';
+import { heightOf, higherOf, noPeak } from '../../src/raft/extensions/peak.js';
 
 const fading = { holdMs: 100, halfLifeMs: 10 };
 const peak = { gapMs: 8, atMs: 1000 };

@@ -1,6 +1,6 @@
 /** A replica that leads on a machine where a round trip takes longer than a lease. */
 import test from 'ava';
-import { isLeaderConfirmed } from '../../src/raft/lease.js';
+import { isLeaderConfirmed } from '../../src/raft/extensions/follower-lease.js';
 import { Stores } from './stores.js';
 
 test('a replica whose leases have expired accepts a proposal, and commits it only when a quorum replies', (t) => {

@@ -4,7 +4,7 @@
  */
 import test from 'ava';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
-import { recordWriteLatency } from '../../src/raft/disks.js';
+import { recordWriteLatency } from '../../src/raft/extensions/disks.js';
 import { InvariantError } from '../../src/raft/invariant.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';

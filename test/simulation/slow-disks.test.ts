@@ -1,7 +1,7 @@
 /** Disks on which a write takes longer than the election timeout, which is 150 ms in these tests. */
 import test from 'ava';
 import { asNodeId } from '../../src/raft/brands.js';
-import { recordWriteLatency, quorumWriteTimeoutMs } from '../../src/raft/disks.js';
+import { recordWriteLatency, quorumWriteTimeoutMs } from '../../src/raft/extensions/disks.js';
 import { fixedDelay, type Delay } from '../../src/options/delay.js';
 import type { World } from '../../src/simulation/world.js';
 import { createWorld, followersOf, idsOf, leaderOf } from './worlds.js';

@@ -2,8 +2,8 @@
  * Computes the summary statistics of a cell, and the latency that the analytical model predicts for it. No
  * side effects.
  */
-import { timeoutFor } from '../../raft/gaps.js';
-import { leewayMs } from '../../raft/succession.js';
+import { timeoutFor } from '../../raft/extensions/gaps.js';
+import { leewayMs } from '../../raft/extensions/succession.js';
 import {
   countOrNull,
   isStalled,

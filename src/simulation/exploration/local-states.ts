@@ -8,7 +8,7 @@ import type { Effect } from '../../raft/effects.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { timerNames, type Input, type TimerName } from '../../raft/inputs.js';
 import type { Entry } from '../../raft/log.js';
-import { followerLeaseLeftMs } from '../../raft/lease.js';
+import { followerLeaseLeftMs } from '../../raft/extensions/follower-lease.js';
 import type { Message, PreVoteReply, VoteReply } from '../../raft/messages.js';
 import { longestTimeout, type CoreOptions } from '../../raft/options.js';
 import { ageOf, canonicalKey, cloneState, normalizeState } from '../../raft/state-copies.js';

@@ -6,14 +6,14 @@
  * suspended together see no gap. A gap is ignored if the minimum timeout already covers it with a margin, or
  * if even the maximum could not, which makes it a real failure.
  */
-import { isQuorum } from './ballot.js';
-import type { NodeId } from './brands.js';
-import { isLeaderActive, quorumContactMs } from './lease.js';
-import { configurationInForce } from './log.js';
-import type { AppendEntriesReply, GapReport, ReportedGap } from './messages.js';
+import { isQuorum } from '../ballot.js';
+import type { NodeId } from '../brands.js';
+import { isLeaderActive, quorumContactMs } from './follower-lease.js';
+import { configurationInForce } from '../log.js';
+import type { AppendEntriesReply, GapReport, ReportedGap } from '../messages.js';
 import { heightOf, higherOf, type Peak } from './peak.js';
-import type { RaftState } from './state.js';
-import type { Time } from './time.js';
+import type { RaftState } from '../state.js';
+import type { Time } from '../time.js';
 
 /**
  * The election timeout covers this multiple of the delay seen beyond the heartbeat interval, because the next

@@ -22,15 +22,15 @@
  * - A follower never raises T on its own: one follower waiting longer cannot save a leader on which the
  *   others time out.
  */
-import { quorumValue } from './ballot.js';
-import type { NodeId } from './brands.js';
+import { quorumValue } from '../ballot.js';
+import type { NodeId } from '../brands.js';
 import { decayedGapMs, mergeQuorumGap, timeoutFor } from './gaps.js';
-import { configurationInForce } from './log.js';
-import type { AppendEntries, AppendEntriesReply } from './messages.js';
+import { configurationInForce } from '../log.js';
+import type { AppendEntries, AppendEntriesReply } from '../messages.js';
 import { heightOf } from './peak.js';
-import type { Progress } from './progress.js';
-import type { RaftState } from './state.js';
-import { armTimer, observe, type Turn } from './turn.js';
+import type { Progress } from '../progress.js';
+import type { RaftState } from '../state.js';
+import { armTimer, observe, type Turn } from '../turn.js';
 
 /**
  * The minimum relative change of the election timeout. Without it, every small gap would trigger an

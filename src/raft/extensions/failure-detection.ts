@@ -3,8 +3,8 @@
  * not merely because the follower itself was stalled.
  */
 import { detectionTimeout } from './succession.js';
-import { clockGrainMs, type Time } from './time.js';
-import { armTimerAt, type Turn } from './turn.js';
+import { clockGrainMs, type Time } from '../time.js';
+import { armTimerAt, type Turn } from '../turn.js';
 
 /**
  * Resets the election timer after a heartbeat that arrived at `contact`. The deadline is on the shared clock.

@@ -4,11 +4,11 @@
  * leader would do no better, so the whole group extends its timeouts instead. Nothing here affects fast
  * disks.
  */
-import { quorumValue } from './ballot.js';
-import type { NodeId } from './brands.js';
-import { configurationInForce } from './log.js';
-import type { Message } from './messages.js';
-import type { RaftState } from './state.js';
+import { quorumValue } from '../ballot.js';
+import type { NodeId } from '../brands.js';
+import { configurationInForce } from '../log.js';
+import type { Message } from '../messages.js';
+import type { RaftState } from '../state.js';
 
 /**
  * The longest wait for slow disks, in election timeouts. The cap is needed because a reported latency may be

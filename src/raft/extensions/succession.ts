@@ -6,14 +6,14 @@
  * A rank only delays a candidacy (pitfall 19). It does not affect voting, so a wrong rank costs time but
  * never safety.
  */
-import type { NodeId } from './brands.js';
-import { isVoter } from './configuration.js';
-import { configurationInForce } from './log.js';
-import type { Progress } from './progress.js';
-import { drawBetween } from './random.js';
-import type { Leadership, RaftState } from './state.js';
-import type { Time } from './time.js';
-import { drawElectionTimeout } from './turn.js';
+import type { NodeId } from '../brands.js';
+import { isVoter } from '../configuration.js';
+import { configurationInForce } from '../log.js';
+import type { Progress } from '../progress.js';
+import { drawBetween } from '../random.js';
+import type { Leadership, RaftState } from '../state.js';
+import type { Time } from '../time.js';
+import { drawElectionTimeout } from '../turn.js';
 
 /** The leader's estimate of the round-trip time to its peers. */
 type Links = Pick<Leadership, 'roundTripMs'>;

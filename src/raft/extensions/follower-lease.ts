@@ -3,13 +3,13 @@
  * node, including itself. The core uses them only for elections, never for reads. "Lease" in this folder means a
  * follower lease. A replica's right to lead, the leader lease, rests on those of a quorum (`src/mandate`).
  */
-import type { NodeId } from './brands.js';
-import { quorumValue } from './ballot.js';
-import { isSameStore } from './configuration.js';
-import { configurationInForce } from './log.js';
-import type { Envelope } from './messages.js';
-import type { RaftState } from './state.js';
-import { clockGrainMs, type Time } from './time.js';
+import type { NodeId } from '../brands.js';
+import { quorumValue } from '../ballot.js';
+import { isSameStore } from '../configuration.js';
+import { configurationInForce } from '../log.js';
+import type { Envelope } from '../messages.js';
+import type { RaftState } from '../state.js';
+import { clockGrainMs, type Time } from '../time.js';
 
 /**
  * Returns the remaining time of this node's lease, or 0 if it has none. The lease expires exactly one

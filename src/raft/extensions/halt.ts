@@ -5,8 +5,8 @@
  * lead.
  */
 import { findReadySuccessor } from './succession.js';
-import { beginTransfer } from './transfer.js';
-import type { Turn } from './turn.js';
+import { beginTransfer } from '../transfer.js';
+import type { Turn } from '../turn.js';
 
 /** Starts a leadership transfer if this leader's state machine has halted. Called with every heartbeat. */
 export function transferIfHalted(turn: Turn): void {

@@ -4,13 +4,13 @@
  * which never exceeds the length on disk. After a restart, the replica honors that lease whatever its new
  * timeout is. The nodes of a `Cluster` share their options, so they neither report nor persist lease lengths.
  */
-import { isSoleVoter } from './configuration.js';
-import { followerLeaseLeftMs } from './lease.js';
-import { configurationInForce } from './log.js';
-import { longestTimeout } from './options.js';
-import type { RaftState } from './state.js';
-import { clockGrainMs } from './time.js';
-import { hardStateOf, type Turn } from './turn.js';
+import { isSoleVoter } from '../configuration.js';
+import { followerLeaseLeftMs } from './follower-lease.js';
+import { configurationInForce } from '../log.js';
+import { longestTimeout } from '../options.js';
+import type { RaftState } from '../state.js';
+import { clockGrainMs } from '../time.js';
+import { hardStateOf, type Turn } from '../turn.js';
 
 /** The leader sends at least this many heartbeats within the shortest lease. */
 const heartbeatsPerLease = 5;

@@ -3,10 +3,10 @@
  * votes and stores entries like any other, but as leader it would make every client wait. It therefore ranks last
  * as a successor (`succession.ts`), and passes leadership on if it wins an election anyway.
  */
-import type { RaftState } from './state.js';
+import type { RaftState } from '../state.js';
 import { findReadySuccessor } from './succession.js';
-import { beginTransfer } from './transfer.js';
-import type { Turn } from './turn.js';
+import { beginTransfer } from '../transfer.js';
+import type { Turn } from '../turn.js';
 
 /**
  * Records how far the state machine is behind. The driver calls this before each turn.

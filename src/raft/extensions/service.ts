@@ -4,10 +4,10 @@
  * willing. In a `Cluster`, all nodes are willing.
  */
 import { recordGapOnDeposal, recordQuorumLoss } from './gaps.js';
-import { armRetryWait, becomeFollower } from './roles.js';
+import { armRetryWait, becomeFollower } from '../roles.js';
 import { isUpToDate, mayTakeOver, successorsOf } from './succession.js';
-import { beginTransfer, steadyTimeouts } from './transfer.js';
-import { armTimer, drawElectionTimeout, isVotingMember, type Turn } from './turn.js';
+import { beginTransfer, steadyTimeouts } from '../transfer.js';
+import { armTimer, drawElectionTimeout, isVotingMember, type Turn } from '../turn.js';
 
 /**
  * The maximum backoff before an unwilling leader transfers leadership. The backoff resets after twice this
