@@ -9,7 +9,7 @@ import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { measureWarmNodes } from '../src/cluster/measured.js';
-import { sharedNowMs } from '../src/actor/clock.js';
+import { sharedNowMs } from '../src/base/clock.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import type { LinkPolicy } from '../src/cluster/link.js';
 import type { NeighbourLoad } from '../src/contention/neighbour.js';

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { measureWarmNodes } from '../src/cluster/measured.js';
-import { sharedNowMs } from '../src/actor/clock.js';
+import { sharedNowMs } from '../src/base/clock.js';
 import type { ReplicaOptions } from '../src/replica/options.js';
 import { checkTarget, figure, printHeader, size } from './harness.js';
 

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { measureWarmNodes } from '../src/cluster/measured.js';
-import { sharedNowMs } from '../src/actor/clock.js';
+import { sharedNowMs } from '../src/base/clock.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
 import { makeAuthority, makeCredentials } from '../src/network/certificates.js';

@@ -49,7 +49,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: ['actor'],
   },
   actor: {
-    contents: "one node on its thread: mailbox, clock, timers, and the interpreter of the core's effects",
+    contents: "one node on its thread: mailbox, timers, and the interpreter of the core's effects",
     imports: ['machine', 'storage'],
   },
   machine: {
@@ -62,7 +62,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   options: { contents: 'option tables and input validation', imports: ['base'] },
   text: { contents: 'formatting of durations, lists and reasons', imports: ['raft'] },
-  base: { contents: 'errors, limits, atomic file writes and type guards', imports: ['raft'] },
+  base: { contents: 'errors, limits, clocks, atomic file writes and type guards', imports: ['raft'] },
   raft: { contents: 'the protocol, as the pure function `step(state, input, time) → effects`', imports: [] },
   workers: { contents: 'entry points of threads and processes', imports: ['systems'] },
   bench: { contents: 'benchmarks', imports: ['cli', 'replica'] },

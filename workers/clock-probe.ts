@@ -1,6 +1,6 @@
 /** Entry point of a thread that answers each message with its reading of the shared clock. */
 import { workerData, type MessagePort } from 'node:worker_threads';
-import { sharedNowMs } from '../src/actor/clock.js';
+import { sharedNowMs } from '../src/base/clock.js';
 
 const { port } = workerData as { readonly port: MessagePort };
 port.on('message', () => port.postMessage(sharedNowMs()));

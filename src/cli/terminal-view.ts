@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { styleText } from 'node:util';
 import { createLogUpdate } from 'log-update';
-import { sharedNowMs } from '../actor/clock.js';
+import { sharedNowMs } from '../base/clock.js';
 import type { NodeStatus } from '../actor/protocol.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { SupervisedNode } from '../cluster/protocol.js';

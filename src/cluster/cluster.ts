@@ -5,7 +5,7 @@
 import { inspect } from 'node:util';
 import { closeSync, openSync, statSync } from 'node:fs';
 import { resolveBurden, type Burden } from '../actor/burden.js';
-import { sharedNowMs } from '../actor/clock.js';
+import { sharedNowMs } from '../base/clock.js';
 import type { NodeStatus } from '../actor/protocol.js';
 import { resolveDelay, type Delay } from '../options/delay.js';
 import { ElectorateError } from '../base/errors.js';

@@ -2,7 +2,7 @@
  * The `stop` and `freeze` contentions, which periodically pause the cluster's process with SIGSTOP or the
  * cgroup freezer.
  */
-import { sharedNowMs } from '../actor/clock.js';
+import { sharedNowMs } from '../base/clock.js';
 import { inMs } from '../text/format.js';
 import { minShare, minBusyMs } from './evidence.js';
 import type { LoadGenerator, HeldProcess } from './load-generator.js';

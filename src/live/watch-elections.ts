@@ -2,7 +2,7 @@
  * Detects the elections of a running cluster and explains their cause and latency, with the same analysis as
  * the benchmarks.
  */
-import { sharedNowMs } from '../actor/clock.js';
+import { sharedNowMs } from '../base/clock.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterEvent } from '../cluster/events.js';
 import type { Leader } from '../cluster/leader-view.js';

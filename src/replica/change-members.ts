@@ -2,7 +2,7 @@
  * Implements `Replica.changeMembers`: turns a list of addresses into a target configuration, and sends it to
  * the leader.
  */
-import { sharedNowMs } from '../actor/clock.js';
+import { sharedNowMs } from '../base/clock.js';
 import type { CallOptions } from '../cluster/cluster.js';
 import type { Nodes } from '../cluster/client/nodes.js';
 import type { RemoteNode } from '../cluster/client/remote-node.js';

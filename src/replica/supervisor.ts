@@ -4,7 +4,7 @@
  */
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
-import { nodeEventLoop, sharedNowMs } from '../actor/clock.js';
+import { nodeEventLoop, sharedNowMs } from '../base/clock.js';
 import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
 import { serveCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, recordReplica, storePathOf } from '../cluster/data-dir/data-dir.js';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { sharedNowMs } from '../../src/actor/clock.js';
+import { sharedNowMs } from '../../src/base/clock.js';
 import type { NodeInit } from '../../src/actor/protocol.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import { command } from '../storage/stores.js';

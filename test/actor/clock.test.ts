@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { once } from 'node:events';
 import test from 'ava';
 import * as fc from 'fast-check';
-import { NodeClock, idleTickMsFor, sharedNowMs, tickMsFor } from '../../src/actor/clock.js';
+import { NodeClock, idleTickMsFor, sharedNowMs, tickMsFor } from '../../src/base/clock.js';
 import { Timers } from '../../src/actor/timers.js';
 import { coreOptions } from '../../src/options/cluster-options.js';
 import { FakeLoop } from './fake-loop.js';
@@ -19,7 +19,7 @@ function clockOn(loop: FakeLoop): NodeClock {
 }
 
 test('the shared clock has one origin in every thread', async (t) => {
-  const clock = JSON.stringify(new URL('../../src/actor/clock.js', import.meta.url));
+  const clock = JSON.stringify(new URL('../../src/base/clock.js', import.meta.url));
   const program = `import(${clock}).then(({ sharedNowMs }) => require('node:worker_threads').parentPort.postMessage(sharedNowMs()))`;
   const beforeMs = sharedNowMs();
   const worker = new Worker(program, { eval: true });

@@ -1,5 +1,5 @@
 /** An event loop in virtual time: nothing runs until `advance`, and `stall` simulates a blocked loop. */
-import type { Cancel, EventLoop } from '../../src/actor/event-loop.js';
+import type { Cancel, EventLoop } from '../../src/base/event-loop.js';
 
 interface Scheduled {
   readonly atMs: number;

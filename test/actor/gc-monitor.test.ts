@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import { sharedNowMs } from '../../src/actor/clock.js';
+import { sharedNowMs } from '../../src/base/clock.js';
 import { allocate } from '../../src/actor/burdens/garbage.js';
 import { monitorGc } from '../../src/actor/gc-monitor.js';
 

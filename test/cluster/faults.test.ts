@@ -1,6 +1,6 @@
 /** Tests every fault injection method on real threads. */
 import test from 'ava';
-import { sharedNowMs } from '../../src/actor/clock.js';
+import { sharedNowMs } from '../../src/base/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { shareCluster } from './shared.js';

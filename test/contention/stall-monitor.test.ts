@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { sharedNowMs } from '../../src/actor/clock.js';
+import { sharedNowMs } from '../../src/base/clock.js';
 import { parseStealMs } from '../../src/contention/readings.js';
 import { testRequiring } from '../requirements.js';
 import { stateOf, processStates } from './process-state.js';

@@ -1,7 +1,7 @@
 /** A state machine that halts on an unknown command, and the calls that are pending when it does. */
 import test from 'ava';
 import { Applier } from '../../src/actor/applier.js';
-import { nodeEventLoop } from '../../src/actor/clock.js';
+import { nodeEventLoop } from '../../src/base/clock.js';
 import { StateMachineHost } from '../../src/machine/state-machine-host.js';
 import { MachineThread } from '../../src/machine/machine-thread.js';
 import ReplicatedMap from '../../src/machine/map.js';

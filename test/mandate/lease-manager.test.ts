@@ -3,7 +3,7 @@
  * control the clock.
  */
 import test from 'ava';
-import { nodeEventLoop } from '../../src/actor/clock.js';
+import { nodeEventLoop } from '../../src/base/clock.js';
 import { LeaseManager } from '../../src/mandate/lease-manager.js';
 import { machineClocks } from '../../src/mandate/suspension.js';
 import type { Service } from '../../src/raft/inputs.js';

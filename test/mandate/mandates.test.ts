@@ -1,6 +1,6 @@
 /** The leader lease (`Mandate`) as the service sees it. The tests control the clocks. */
 import test, { type ExecutionContext } from 'ava';
-import { callerEventLoop } from '../../src/actor/clock.js';
+import { callerEventLoop } from '../../src/base/clock.js';
 import { Mandates } from '../../src/mandate/mandates.js';
 import { readOffsets } from '../../src/mandate/suspension.js';
 import { SharedLease } from '../../src/mandate/shared-lease.js';

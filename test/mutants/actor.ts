@@ -8,7 +8,11 @@ export const actor: MutantsByFile = {
     ['small writes pay for the whole state', 'Math.min(stateBytes / 2, maxDeferredBytes)', '0'],
     ['a damaged snapshot from the leader is installed', '(snapshot.sum ?? sum) === sum', 'true'],
     ['a damaged snapshot is never replaced', 'this.#needsRepair = true;', ''],
-    ['a snapshot that was not saved compacts the log', 'if (await this.#store(snapshot, parts)) saved', 'await this.#store(snapshot, parts);\n    saved'],
+    [
+      'a snapshot that was not saved compacts the log',
+      'if (await this.#store(snapshot, parts)) saved',
+      'await this.#store(snapshot, parts);\n    saved',
+    ],
   ],
   'actor/applier.ts': [
     ['a replay does not count as lag', 'if (toReplay > 0)', 'if (false)'],
@@ -140,7 +144,7 @@ export const actor: MutantsByFile = {
       'effect.outcome',
     ],
   ],
-  'actor/clock.ts': [
+  'base/clock.ts': [
     ['a short way: a clock rests right after a stall', 'nowMs + alertMs', '0'],
     ['a rest uses up the grace', 'longestMs, (electionTimeoutMs - heartbeatMs) / 3', '60'],
     ['an idle replica ticks between heartbeats', '? 1.25 * heartbeatMs', '? 40'],

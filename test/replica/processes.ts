@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
-import { sharedNowMs } from '../../src/actor/clock.js';
+import { sharedNowMs } from '../../src/base/clock.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';

@@ -6,7 +6,7 @@ import { drawGapMs } from '../../options/delay.js';
 import { maxDurationMs, maxKeptMb } from '../../base/limits.js';
 import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
 import type { Burden } from '../burden.js';
-import type { Cancel, EventLoop } from '../event-loop.js';
+import type { Cancel, EventLoop } from '../../base/event-loop.js';
 import { DiskStall } from './disk-stall.js';
 import type { Flood } from './flood.js';
 import { allocate, megabytesOf } from './garbage.js';

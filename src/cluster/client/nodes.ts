@@ -3,7 +3,7 @@
  * leader. A call to the leader waits until there is one, and is retried at the next leader as long as it had
  * no effect.
  */
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import type { NodeEvent, NodeStatus } from '../../actor/protocol.js';
 import { ElectorateError } from '../../base/errors.js';
 import { maxDurationMs, maxProposalsAtOnce, maxWaitingCalls } from '../../base/limits.js';

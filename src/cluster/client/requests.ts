@@ -14,7 +14,7 @@ import {
   type Stuck,
 } from '../../actor/protocol.js';
 import { Outbox } from '../../actor/outbox.js';
-import { callerEventLoop } from '../../actor/clock.js';
+import { callerEventLoop } from '../../base/clock.js';
 import { pushPayload } from '../../base/flat-entries.js';
 import { maxLaneBytes } from '../../base/limits.js';
 import type { MachineResult } from '../../machine/state-machine.js';

@@ -2,7 +2,7 @@
  * The event listeners of a cluster. Each keeps the process alive until it is removed or no more events can
  * arrive.
  */
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import type { NodeEvent } from '../../actor/protocol.js';
 import type { ClusterEvent, SupervisorEvent } from '../events.js';
 import type { KeepAlive } from './keep-alive.js';

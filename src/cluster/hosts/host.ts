@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { WebSocketServer, type WebSocket } from 'ws';
 import type { Delivery } from '../../actor/protocol.js';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import { Throttle } from '../../actor/throttle.js';
 import { formatAddress, type Address } from '../../options/address.js';
 import {

@@ -2,7 +2,7 @@
  * Supervises one node across its incarnations: starts it, injects faults, and restarts it after an unplanned
  * exit.
  */
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import { ElectorateError, messageOf, toWire, type ErrorCode } from '../../base/errors.js';
 import { fullDiskRetryMs, maxDurationMs } from '../../base/limits.js';

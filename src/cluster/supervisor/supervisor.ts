@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import type { MessagePort } from 'node:worker_threads';
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import { osThreadId } from '../../actor/os-thread.js';
 import { serveCalls } from '../../actor/remote-calls.js';

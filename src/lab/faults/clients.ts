@@ -3,7 +3,7 @@
  * outage that an election causes.
  */
 import { EventEmitter } from 'node:events';
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import type { Cluster, NodeHandle } from '../../cluster/cluster.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { NodeId } from '../../raft/brands.js';

@@ -3,7 +3,7 @@
  * threads and for the simulation.
  */
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Direction } from '../../cluster/events.js';

@@ -1,7 +1,7 @@
 /** Cancellable waits and time limits, so that no step of a measurement can hang. */
 import { once, type EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { timerSlackMs } from '../../actor/timer-resolution.js';
+import { timerSlackMs } from '../../base/timer-resolution.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { passed } from '../../contention/running-load.js';

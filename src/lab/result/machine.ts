@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
-import { nodeEventLoop } from '../../actor/clock.js';
-import { learnTimerResolution } from '../../actor/timer-resolution.js';
+import { nodeEventLoop } from '../../base/clock.js';
+import { learnTimerResolution } from '../../base/timer-resolution.js';
 import { priorityRefusal } from '../../cluster/priority.js';
 import { ownQuota } from '../../contention/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';

@@ -3,7 +3,7 @@
  * happened.
  */
 import { availableParallelism } from 'node:os';
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import { Cluster } from '../../cluster/cluster.js';
 import { readContention } from '../../contention/contentions.js';
 import { startContention } from '../../contention/start-contention.js';

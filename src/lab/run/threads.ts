@@ -4,9 +4,9 @@
  */
 import { availableParallelism } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { sharedNowMs } from '../../actor/clock.js';
+import { sharedNowMs } from '../../base/clock.js';
 import type { NodeStatus } from '../../actor/protocol.js';
-import { timerSlackMs } from '../../actor/timer-resolution.js';
+import { timerSlackMs } from '../../base/timer-resolution.js';
 import { startWith, type Cluster, type StartOptions } from '../../cluster/cluster.js';
 import type { Leader } from '../../cluster/leader-view.js';
 import type { ClusterStatus } from '../../cluster/protocol.js';

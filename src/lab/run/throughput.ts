@@ -3,7 +3,7 @@
  * rate.
  */
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import { timerSlackMs } from '../../actor/timer-resolution.js';
+import { timerSlackMs } from '../../base/timer-resolution.js';
 import { Cluster } from '../../cluster/cluster.js';
 import type ReplicatedMap from '../../machine/map.js';
 import { invariant } from '../../raft/invariant.js';

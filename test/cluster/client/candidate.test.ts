@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { nodeEventLoop } from '../../../src/actor/clock.js';
+import { nodeEventLoop } from '../../../src/base/clock.js';
 import { Control } from '../../../src/actor/control.js';
 import type { Mail } from '../../../src/actor/mail.js';
 import type { NodeEvent, Reply } from '../../../src/actor/protocol.js';

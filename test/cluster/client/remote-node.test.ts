@@ -1,7 +1,7 @@
 /** Tests calls to one incarnation of a node. The node's end of the channel runs on this thread. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import test from 'ava';
-import { nodeEventLoop } from '../../../src/actor/clock.js';
+import { nodeEventLoop } from '../../../src/base/clock.js';
 import { Control } from '../../../src/actor/control.js';
 import type { Mail } from '../../../src/actor/mail.js';
 import { KeepAlive } from '../../../src/cluster/client/keep-alive.js';

@@ -3,7 +3,7 @@
  * parent requests, and reports when it holds the leader lease.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sharedNowMs } from '../../../src/actor/clock.js';
+import { sharedNowMs } from '../../../src/base/clock.js';
 import { Replica, type ReplicaOptions } from '../../../src/index.js';
 import type ReplicatedMap from '../../../src/machine/map.js';
 import { callMap, retryUntilDone, problemsIn, type Answer, type Request } from './group.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { sharedNowMs } from '../../../src/actor/clock.js';
+import { sharedNowMs } from '../../../src/base/clock.js';
 import { Clients, type ClientLoad } from '../../../src/lab/faults/clients.js';
 import { spin } from '../../../src/contention/burn.js';
 import { asNodeId } from '../../../src/raft/brands.js';

@@ -1,6 +1,6 @@
 /** The clocks and the event loop of a node's thread. */
-import { maxDurationMs } from '../base/limits.js';
-import { realHrtime, realImmediate, realTimeout } from '../base/real-timers.js';
+import { maxDurationMs } from './limits.js';
+import { realHrtime, realImmediate, realTimeout } from './real-timers.js';
 import type { CoreOptions } from '../raft/options.js';
 import type { Time } from '../raft/time.js';
 import type { Cancel, EventLoop } from './event-loop.js';
