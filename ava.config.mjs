@@ -20,7 +20,7 @@ const folders = [
   'text',
 ];
 const needsProcess =
-  /node:(worker_threads|child_process|timers)|setTimeout\(|src\/cluster\/|^const .* = await /m;
+  /node:(worker_threads|child_process|timers)|setTimeout\(|src\/(cluster|supervision)\/|^const .* = await /m;
 const root = new URL('./', import.meta.url);
 
 /** Returns the files to run, with one generated file in place of all those of a folder that can share a process. */

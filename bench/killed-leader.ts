@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { measureWarmNodes } from '../src/cluster/measured.js';
+import { measureWarmNodes } from '../src/supervision/measured.js';
 import { sharedNowMs } from '../src/base/clock.js';
 import type { ReplicaOptions } from '../src/replica/options.js';
 import { checkTarget, figure, printHeader, size } from './harness.js';

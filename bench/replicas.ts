@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { measureWarmNodes } from '../src/cluster/measured.js';
+import { measureWarmNodes } from '../src/supervision/measured.js';
 import { sharedNowMs } from '../src/base/clock.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { median, summarize } from '../src/lab/result/statistics.js';

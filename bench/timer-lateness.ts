@@ -4,7 +4,7 @@
  * the timer fired.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { measureWarmNodes } from '../src/cluster/measured.js';
+import { measureWarmNodes } from '../src/supervision/measured.js';
 import type { NodeEvent } from '../src/actor/protocol.js';
 import { Recorder } from '../src/lab/analysis/recorder.js';
 import { summarize } from '../src/lab/result/statistics.js';

@@ -30,19 +30,20 @@ export type { Burden, WriteDelay } from './actor/burden.js';
 export type { NodeEvent, NodeStatus } from './actor/protocol.js';
 export {
   Cluster,
-  type CallOptions,
   type LogOptions,
   type NodeHandle,
   type ProposeOptions,
   type ReadOptions,
   type StartOptions,
 } from './cluster/cluster.js';
-export type { ClusterEvent, Direction, SupervisorEvent } from './cluster/events.js';
-export type { Leader } from './cluster/leader-view.js';
-export type { LinkPolicy } from './cluster/link.js';
-export type { RouterMetrics } from './cluster/router-metrics.js';
-export type { ClusterNode, ClusterStatus, SupervisedNode } from './cluster/protocol.js';
-export type { Answered, Applied, Committed, LogEntry } from './cluster/client/remote-node.js';
+export type { CallOptions } from './supervision/client/call-options.js';
+export type { ClusterEvent, Direction, SupervisorEvent } from './supervision/events.js';
+export type { Leader } from './supervision/leader-view.js';
+export type { LinkPolicy } from './supervision/link.js';
+export type { RouterMetrics } from './supervision/router-metrics.js';
+export type { ClusterNode, ClusterStatus } from './cluster/protocol.js';
+export type { SupervisedNode } from './supervision/supervised.js';
+export type { Answered, Applied, Committed, LogEntry } from './supervision/client/remote-node.js';
 export type { Delay } from './options/delay.js';
 export { ElectorateError, type ErrorCode, type ErrorDetails } from './base/errors.js';
 export type {

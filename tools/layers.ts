@@ -31,13 +31,17 @@ export const layers: Readonly<Record<string, Layer>> = {
     contents: 'deterministic simulation of the same core and mailbox in virtual time, with random faults',
     imports: ['mandate', 'network'],
   },
-  'index.ts': { contents: 'the main entry point', imports: ['replica'] },
+  'index.ts': { contents: 'the main entry point', imports: ['cluster', 'replica'] },
   replica: {
     contents: '`Replica`, for leader election among the processes of a service',
-    imports: ['cluster', 'mandate'],
+    imports: ['supervision', 'mandate'],
   },
   cluster: {
-    contents: '`Cluster`, its client, the supervisor and its router, remote hosts, the data folder',
+    contents: '`Cluster`, its supervisor, node processes and remote hosts',
+    imports: ['supervision'],
+  },
+  supervision: {
+    contents: "what both share: the client, a node's thread and its restarts, the router, the data folder",
     imports: ['network'],
   },
   network: {

@@ -2,7 +2,7 @@
  * The tables of docs/troubleshooting.md. They are keyed by the program's own types, so a new refusal, wait,
  * event or error does not compile until it has a remedy here.
  */
-import type { ClusterEvent } from '../src/cluster/events.js';
+import type { ClusterEvent } from '../src/supervision/events.js';
 import type { ErrorCode } from '../src/base/errors.js';
 import { endReasons, type EndReason } from '../src/mandate/shared-lease.js';
 import type { Refusal } from '../src/network/refusal.js';

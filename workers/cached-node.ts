@@ -1,7 +1,7 @@
 /** Entry point of a node's thread in a `Cluster`: runs `raft-node.js` with the code that other threads have compiled. */
 import { fileURLToPath } from 'node:url';
 import { workerData } from 'node:worker_threads';
-import { compileWithCache } from '../src/cluster/code-cache.js';
+import { compileWithCache } from '../src/supervision/code-cache.js';
 
 if (typeof require === 'function') {
   const path = fileURLToPath(new URL('./bundled/raft-node.js', import.meta.url));

@@ -10,7 +10,7 @@ import { createLogUpdate } from 'log-update';
 import { sharedNowMs } from '../base/clock.js';
 import type { NodeStatus } from '../actor/protocol.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { SupervisedNode } from '../cluster/protocol.js';
+import type { SupervisedNode } from '../supervision/supervised.js';
 import { messageOf } from '../base/errors.js';
 import type { Block } from '../report/blocks.js';
 import { unusedName, actions } from '../live/browser/actions.js';

@@ -23,36 +23,36 @@ import { asLogIndex, asNodeId, type NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
-import { explainingAbort, warnOfTimeout } from './client/aborted-call.js';
-import { Conditions } from './client/conditions.js';
-import { overloadWarning } from './client/overload-warning.js';
-import { makeTemporaryDataDir, openDataDir, removeTemporary, type DataDir } from './data-dir/data-dir.js';
-import { newGroup } from './data-dir/identity.js';
-import type { ClusterEvent, Direction } from './events.js';
-import type { Leader } from './leader-view.js';
+import { explainingAbort, warnOfTimeout } from '../supervision/client/aborted-call.js';
+import { Conditions } from '../supervision/client/conditions.js';
+import { overloadWarning } from './overload-warning.js';
+import {
+  makeTemporaryDataDir,
+  openDataDir,
+  removeTemporary,
+  type DataDir,
+} from '../supervision/data-dir/data-dir.js';
+import { newGroup } from '../supervision/data-dir/identity.js';
+import type { ClusterEvent, Direction } from '../supervision/events.js';
+import type { Leader } from '../supervision/leader-view.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
-import { resolveLinkPolicy, type LinkPolicy } from './link.js';
-import { checkListener, mayRetryElsewhere, Nodes } from './client/nodes.js';
-import { checkNiceness } from './priority.js';
-import { transferFailed, type Answered, type Applied, type LogEntry } from './client/remote-node.js';
-import type { ClusterNode, ClusterStatus, FromSupervisor } from './protocol.js';
-import { checkRuntime } from './client/check-runtime.js';
-import { createCodeCache, type CodeCache } from './code-cache.js';
-import { measuresWarmNodes } from './measured.js';
-import { SupervisorThread, type SupervisorCall } from './client/supervisor-thread.js';
-
-/** Options of a call that can be cancelled. */
-export interface CallOptions {
-  /**
-   * Cancels the call, which then rejects with the signal's reason. Work that has already started is not
-   * undone. If the reason is the default one of `AbortSignal.timeout` or `abort()`, its message then says what
-   * the call was waiting for.
-   *
-   * A proposal that was already sent to a node rejects with `outcomeUnknown` instead, except in {@link
-   * NodeHandle.propose}.
-   */
-  readonly signal?: AbortSignal | undefined;
-}
+import { resolveLinkPolicy, type LinkPolicy } from '../supervision/link.js';
+import { checkListener, mayRetryElsewhere, Nodes } from '../supervision/client/nodes.js';
+import { checkNiceness } from '../supervision/priority.js';
+import {
+  transferFailed,
+  type Answered,
+  type Applied,
+  type LogEntry,
+} from '../supervision/client/remote-node.js';
+import type { ClusterNode, ClusterStatus, SupervisorInit } from './protocol.js';
+import type { FromSupervisor } from '../supervision/supervised.js';
+import type { Supervisor } from './supervisor/supervisor.js';
+import type { CallOptions } from '../supervision/client/call-options.js';
+import { checkRuntime } from '../supervision/client/check-runtime.js';
+import { createCodeCache, type CodeCache } from '../supervision/code-cache.js';
+import { measuresWarmNodes } from '../supervision/measured.js';
+import { SupervisorThread, type SupervisorCall } from '../supervision/client/supervisor-thread.js';
 
 /** Options of {@link NodeHandle.log}. */
 export interface LogOptions extends CallOptions {
@@ -233,7 +233,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
   #nodeIds: readonly NodeId[];
   #isChanging = false;
   readonly #dataDir: DataDir | null;
-  readonly #thread: SupervisorThread;
+  readonly #thread: SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>;
   readonly #nodes: Nodes;
   readonly #conditions = new Conditions(sharedNowMs);
   #stopped: Promise<void> | null = null;
@@ -248,7 +248,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
       removed: [],
     };
     this.#nodeIds = Object.freeze(nodes.map(asNodeId));
-    this.#thread = new SupervisorThread(
+    this.#thread = new SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>(
       {
         options,
         group,
@@ -986,7 +986,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
     if (this.#dataDir !== null) await removeTemporary(this.#dataDir);
   }
 
-  async #call<T>(invoke: SupervisorCall<T>): Promise<T> {
+  async #call<T>(invoke: SupervisorCall<T, Supervisor>): Promise<T> {
     return await this.#nodes.race(() => this.#thread.call(invoke));
   }
 

@@ -1,6 +1,6 @@
 /** Busy loops that consume CPU time. */
 import type { MessagePort } from 'node:worker_threads';
-import { setThreadPriority } from '../cluster/priority.js';
+import { setThreadPriority } from '../supervision/priority.js';
 
 /** Busy-waits for `ms`, blocking the event loop. */
 export function spin(ms: number): void {

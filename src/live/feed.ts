@@ -3,7 +3,7 @@
  * recordings.
  */
 import type { NodeStatus, Strain } from '../actor/protocol.js';
-import type { ClusterEvent } from '../cluster/events.js';
+import type { ClusterEvent } from '../supervision/events.js';
 import { breaksLink, isLinkEvent } from '../lab/analysis/broken-links.js';
 import { isOfNode } from '../lab/analysis/recorder.js';
 import type { NodeId } from '../raft/brands.js';

@@ -1,6 +1,6 @@
 /** Formats the notable events of a cluster as human-readable log lines. */
-import type { ClusterEvent } from '../cluster/events.js';
-import type { Leader } from '../cluster/leader-view.js';
+import type { ClusterEvent } from '../supervision/events.js';
+import type { Leader } from '../supervision/leader-view.js';
 import { faults } from '../lab/faults/faults.js';
 import { inMs } from '../text/format.js';
 import { counted } from '../report/words.js';

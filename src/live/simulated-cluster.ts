@@ -2,8 +2,8 @@
  * A simulated cluster with the fault-injection methods of `Cluster`. Its virtual time runs at a chosen
  * fraction of real time.
  */
-import { resolveLinkPolicy, type LinkPolicy } from '../cluster/link.js';
-import type { ClusterEvent, SupervisorObservation } from '../cluster/events.js';
+import { resolveLinkPolicy, type LinkPolicy } from '../supervision/link.js';
+import type { ClusterEvent, SupervisorObservation } from '../supervision/events.js';
 import { ElectorateError } from '../base/errors.js';
 import type { JsonValue } from '../base/json-value.js';
 import { breaksLink, isLinkEvent } from '../lab/analysis/broken-links.js';

@@ -4,8 +4,8 @@
  */
 import { sharedNowMs } from '../base/clock.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { ClusterEvent } from '../cluster/events.js';
-import type { Leader } from '../cluster/leader-view.js';
+import type { ClusterEvent } from '../supervision/events.js';
+import type { Leader } from '../supervision/leader-view.js';
 import { isWon, type WonElection } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
 import type { FaultName } from '../lab/faults/faults.js';

@@ -3,9 +3,9 @@
  * the leader.
  */
 import { sharedNowMs } from '../base/clock.js';
-import type { CallOptions } from '../cluster/cluster.js';
-import type { Nodes } from '../cluster/client/nodes.js';
-import type { RemoteNode } from '../cluster/client/remote-node.js';
+import type { CallOptions } from '../supervision/client/call-options.js';
+import type { Nodes } from '../supervision/client/nodes.js';
+import type { RemoteNode } from '../supervision/client/remote-node.js';
 import { ElectorateError } from '../base/errors.js';
 import { realSleep } from '../base/real-timers.js';
 import { belongsToGroup, type Applicant } from '../network/admission.js';

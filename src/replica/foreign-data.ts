@@ -10,7 +10,7 @@ import {
   type Reply,
   type Requests,
 } from '../actor/protocol.js';
-import { isNodeEvent, leaderEvents } from '../cluster/leader-view.js';
+import { isNodeEvent, leaderEvents } from '../supervision/leader-view.js';
 import { payloadAt } from '../base/flat-entries.js';
 import type { PortName } from '../network/frames.js';
 import { isNodeId, resolveMembers } from '../options/cluster-options.js';

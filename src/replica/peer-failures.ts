@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../base/guards.js';
-import type { NodeFailure } from '../cluster/client/failures.js';
+import type { NodeFailure } from '../supervision/client/failures.js';
 import type { NodeId } from '../raft/brands.js';
 import { plainText } from '../text/plain-text.js';
 

@@ -4,9 +4,9 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { NodeEvents, NodeStatus } from '../actor/protocol.js';
-import { drain } from '../cluster/drain.js';
-import { leaderEvents } from '../cluster/leader-view.js';
-import type { NodeIncarnation } from '../cluster/node-thread.js';
+import { drain } from '../supervision/drain.js';
+import { leaderEvents } from '../supervision/leader-view.js';
+import type { NodeIncarnation } from '../supervision/node-thread.js';
 import type { InboundConnection } from '../network/peer-server.js';
 import type { Frame, PortName } from '../network/frames.js';
 import type { NodeId } from '../raft/brands.js';

@@ -1,8 +1,8 @@
 /** The messages between a replica's main thread and its supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { NodeFailure } from '../cluster/client/failures.js';
-import type { FromSupervisor } from '../cluster/protocol.js';
-import type { SupervisedNode } from '../cluster/protocol.js';
+import type { NodeFailure } from '../supervision/client/failures.js';
+import type { FromSupervisor } from '../supervision/supervised.js';
+import type { SupervisedNode } from '../supervision/supervised.js';
 import type { ExitSocketOrder } from '../network/exit-socket/holder.js';
 import type { ExitSocketKind } from '../network/exit-socket/protocol.js';
 import type { LinkStatus } from '../network/peer.js';

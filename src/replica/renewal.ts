@@ -3,7 +3,7 @@
  * the `tls` function.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { CertificateObservation } from '../cluster/events.js';
+import type { CertificateObservation } from '../supervision/events.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { realDateNow, realTimeout } from '../base/real-timers.js';
 import type { Credentials } from '../network/credentials.js';

@@ -7,16 +7,20 @@ import type { MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../base/clock.js';
 import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
 import { serveCalls } from '../actor/remote-calls.js';
-import { hasStore, markFounded, recordReplica, storePathOf } from '../cluster/data-dir/data-dir.js';
-import { measuresWarmNodes } from '../cluster/measured.js';
-import { alarmsOn } from '../cluster/supervisor/delay-queue.js';
-import type { CertificateObservation, SupervisorEvent, SupervisorObservation } from '../cluster/events.js';
-import { resolveLinkPolicy, type LinkPolicy } from '../cluster/link.js';
-import { NodeThread, type NodeIncarnation, type NodeSettings } from '../cluster/node-thread.js';
-import { NodeSupervisor } from '../cluster/supervisor/node-supervisor.js';
-import { isDiskFull, isPassing } from '../cluster/supervisor/passing-failure.js';
-import { Router } from '../cluster/supervisor/router.js';
-import { deriveSeed } from '../cluster/supervisor/seeds.js';
+import { hasStore, markFounded, recordReplica, storePathOf } from '../supervision/data-dir/data-dir.js';
+import { measuresWarmNodes } from '../supervision/measured.js';
+import { alarmsOn } from '../supervision/delay-queue.js';
+import type {
+  CertificateObservation,
+  SupervisorEvent,
+  SupervisorObservation,
+} from '../supervision/events.js';
+import { resolveLinkPolicy, type LinkPolicy } from '../supervision/link.js';
+import { NodeThread, type NodeIncarnation, type NodeSettings } from '../supervision/node-thread.js';
+import { NodeSupervisor } from '../supervision/node-supervisor.js';
+import { isDiskFull, isPassing } from '../supervision/passing-failure.js';
+import { Router } from '../supervision/router.js';
+import { deriveSeed } from '../supervision/seeds.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import { fullDiskRetryMs } from '../base/limits.js';

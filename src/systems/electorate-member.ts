@@ -5,8 +5,8 @@
 import { createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '../base/errors.js';
-import type { Leader } from '../cluster/leader-view.js';
-import { measureWarmNodes } from '../cluster/measured.js';
+import type { Leader } from '../supervision/leader-view.js';
+import { measureWarmNodes } from '../supervision/measured.js';
 import type { ReplicaOptions } from '../replica/options.js';
 import { Replica } from '../replica/replica.js';
 

@@ -5,8 +5,8 @@ import { wrap, type Endpoint, type Remote } from 'comlink';
 import { coreOptions } from '../../src/options/cluster-options.js';
 import { runActor, type Runtime } from '../../src/actor/actor.js';
 import { sharedNowMs } from '../../src/base/clock.js';
-import { KeepAlive } from '../../src/cluster/client/keep-alive.js';
-import { Requests, type Answer } from '../../src/cluster/client/requests.js';
+import { KeepAlive } from '../../src/supervision/client/keep-alive.js';
+import { Requests, type Answer } from '../../src/supervision/client/requests.js';
 import { flattenMessage, type FlatMessage } from '../../src/base/flat-entries.js';
 import type {
   FromNode,

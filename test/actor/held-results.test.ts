@@ -2,7 +2,7 @@
 import test from 'ava';
 import { HeldResults } from '../../src/actor/held-results.js';
 import { sliceBytes } from '../../src/actor/protocol.js';
-import { SliceFetcher } from '../../src/cluster/client/slice-fetcher.js';
+import { SliceFetcher } from '../../src/supervision/client/slice-fetcher.js';
 import { packResults } from '../../src/machine/large-result.js';
 import { Outcomes } from '../../src/machine/outcomes.js';
 import type { LargeResult } from '../../src/machine/state-machine.js';

@@ -4,7 +4,7 @@ import test from 'ava';
 import { Interrupted } from '../../src/cli/exit.js';
 import { showLive, type Terminal } from '../../src/cli/terminal-view.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
-import type { ClusterEvent } from '../../src/cluster/events.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 
 /** Sets up a fake terminal that the test types into and reads, and a stub cluster that records its calls. */

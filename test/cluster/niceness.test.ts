@@ -2,7 +2,7 @@
 import { getPriority } from 'node:os';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { priorityRefusal } from '../../src/cluster/priority.js';
+import { priorityRefusal } from '../../src/supervision/priority.js';
 import { quick, settle } from './support.js';
 import { testRequiring } from '../requirements.js';
 

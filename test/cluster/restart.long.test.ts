@@ -3,7 +3,7 @@ import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
-import type { ClusterEvent } from '../../src/cluster/events.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
 import { supervisorStopMs } from '../../src/base/limits.js';
 import { explode } from './entries/bomb.js';
 import { damageRecord, segmentsOf } from './log-files.js';

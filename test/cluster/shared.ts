@@ -1,7 +1,7 @@
 /** A cluster shared by the tests of one file, because starting three nodes takes nearly a second of CPU time. */
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type { Leader } from '../../src/cluster/leader-view.js';
+import type { Leader } from '../../src/supervision/leader-view.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import { settle, Watch } from './support.js';
 

@@ -3,9 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Cluster } from '../../src/cluster/cluster.js';
-import type { ClusterEvent } from '../../src/cluster/events.js';
-import type { Leader } from '../../src/cluster/leader-view.js';
-import type { LogEntry } from '../../src/cluster/client/remote-node.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
+import type { Leader } from '../../src/supervision/leader-view.js';
+import type { LogEntry } from '../../src/supervision/client/remote-node.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import type { NodeId } from '../../src/raft/brands.js';
 

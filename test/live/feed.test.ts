@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import type { NodeStatus } from '../../src/actor/protocol.js';
-import type { ClusterEvent } from '../../src/cluster/events.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
 import { startFeed } from '../../src/live/feed.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { isReplicationEvent, type TimelineEvent } from '../../src/live/browser/timeline.js';

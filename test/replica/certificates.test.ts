@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { mock } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import test from 'ava';
-import type { ClusterEvent } from '../../src/cluster/events.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import type { Replica } from '../../src/replica/replica.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { recordReplica } from '../../src/cluster/data-dir/data-dir.js';
+import { recordReplica } from '../../src/supervision/data-dir/data-dir.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { eventually } from '../cluster/support.js';

@@ -4,7 +4,7 @@ import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { replyWidth, type Requests } from '../../src/actor/protocol.js';
 import { maxLaneBytes, maxWaitingCalls } from '../../src/base/limits.js';
-import { drain } from '../../src/cluster/drain.js';
+import { drain } from '../../src/supervision/drain.js';
 import { checkReply, requestWidths } from '../../src/replica/foreign-data.js';
 import { RequestMultiplexer, type Client } from '../../src/replica/request-multiplexer.js';
 import { asNodeId } from '../../src/raft/brands.js';

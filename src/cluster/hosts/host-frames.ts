@@ -13,7 +13,7 @@ import { isCount, isRecord } from '../../base/guards.js';
 import { isConfiguration } from '../../storage/parse-stored.js';
 import { manifest } from '../../base/version.js';
 import type { FromHosted, ToHosted, RemoteMethod } from './hosted-node.js';
-import { isNodeEvent } from '../leader-view.js';
+import { isNodeEvent } from '../../supervision/leader-view.js';
 import { signals, type Signal } from './node-process.js';
 
 /** The WebSocket subprotocol. It includes the package version, because both sides must run the same one. */

@@ -13,7 +13,7 @@ import type { Credentials } from '../../network/credentials.js';
 import type { PortName } from '../../network/frames.js';
 import { Network, type RemoteIncarnation } from '../../network/network.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../../raft/brands.js';
-import { NodeThread, type NodeIncarnation, type NodeSettings } from '../node-thread.js';
+import { NodeThread, type NodeIncarnation, type NodeSettings } from '../../supervision/node-thread.js';
 
 /** The methods of `NodeThread` that the supervisor can call remotely. */
 export type RemoteMethod =

@@ -30,7 +30,7 @@ import {
 import { findSecret, secretHeader } from './host-secret.js';
 import type { FromHosted, ToHosted } from './hosted-node.js';
 import { NodeProcess, SocketChannels, type Hosting, type Signal } from './node-process.js';
-import type { NodeSettings, NodeThreadListener } from '../node-thread.js';
+import type { NodeSettings, NodeThreadListener } from '../../supervision/node-thread.js';
 
 /**
  * The number of pings that measure a host's clock offset before the cluster starts. Later pings keep refining

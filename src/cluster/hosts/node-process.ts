@@ -12,7 +12,12 @@ import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
 import { unreachable } from '../../raft/invariant.js';
 import { slowStart } from '../../text/exit-reasons.js';
 import type { FromHosted, ListenSettings, ToHosted, RemoteMethod } from './hosted-node.js';
-import type { Channels, NodeIncarnation, NodeSettings, NodeThreadListener } from '../node-thread.js';
+import type {
+  Channels,
+  NodeIncarnation,
+  NodeSettings,
+  NodeThreadListener,
+} from '../../supervision/node-thread.js';
 
 /** The signals that kill, freeze and resume a node process. */
 export const signals = ['SIGKILL', 'SIGSTOP', 'SIGCONT'] as const;

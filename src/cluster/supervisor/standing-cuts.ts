@@ -1,6 +1,6 @@
 /** Remembers the isolations and the partition in force, because they also apply to nodes that are added later. */
 import type { NodeId } from '../../raft/brands.js';
-import type { Direction } from '../events.js';
+import type { Direction } from '../../supervision/events.js';
 
 export class StandingCuts {
   #groups: readonly (readonly NodeId[])[] = [];

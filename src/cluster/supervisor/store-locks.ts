@@ -3,7 +3,7 @@
  * Otherwise each node's thread would load LevelDB and open it at every start. A lasting folder is locked by its nodes,
  * because its stores may need a migration, and may be replaced or repaired while a node is down.
  */
-import { storePathOf } from '../data-dir/data-dir.js';
+import { storePathOf } from '../../supervision/data-dir/data-dir.js';
 
 export class StoreLocks {
   readonly #dataDir: string;

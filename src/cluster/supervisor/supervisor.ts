@@ -14,21 +14,27 @@ import { ElectorateError } from '../../base/errors.js';
 import { nodeOptions } from '../../options/cluster-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { createJournal } from '../../storage/memory-store.js';
-import { hasStore, storePathOf } from '../data-dir/data-dir.js';
-import type { Direction, RejectionReason, SupervisorEvent, SupervisorObservation } from '../events.js';
+import { hasStore, storePathOf } from '../../supervision/data-dir/data-dir.js';
+import type {
+  Direction,
+  RejectionReason,
+  SupervisorEvent,
+  SupervisorObservation,
+} from '../../supervision/events.js';
 import {
   NodeThread,
   type NodeIncarnation,
   type NodeSettings,
   type NodeThreadListener,
-} from '../node-thread.js';
-import { alarmsOn } from './delay-queue.js';
-import type { ResolvedLinkPolicy } from '../link.js';
-import { NodeSupervisor } from './node-supervisor.js';
-import { checkNiceness, setThreadPriority } from '../priority.js';
-import type { FromSupervisor, SupervisorInit, SupervisorStatus } from '../protocol.js';
-import { Router } from './router.js';
-import { deriveSeed } from './seeds.js';
+} from '../../supervision/node-thread.js';
+import { alarmsOn } from '../../supervision/delay-queue.js';
+import type { ResolvedLinkPolicy } from '../../supervision/link.js';
+import { NodeSupervisor } from '../../supervision/node-supervisor.js';
+import { checkNiceness, setThreadPriority } from '../../supervision/priority.js';
+import type { SupervisorInit, SupervisorStatus } from '../protocol.js';
+import type { FromSupervisor } from '../../supervision/supervised.js';
+import { Router } from '../../supervision/router.js';
+import { deriveSeed } from '../../supervision/seeds.js';
 import { StandingCuts } from './standing-cuts.js';
 import { StartRecords } from './start-records.js';
 import { StoreLocks } from './store-locks.js';

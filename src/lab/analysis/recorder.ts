@@ -5,7 +5,7 @@
 import { EventEmitter } from 'node:events';
 import type { NodeEvent } from '../../actor/protocol.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { ClusterEvent } from '../../cluster/events.js';
+import type { ClusterEvent } from '../../supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
 import { firstFound } from '../faults/waiting.js';
 

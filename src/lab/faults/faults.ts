@@ -6,7 +6,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import { sharedNowMs } from '../../base/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { Direction } from '../../cluster/events.js';
+import type { Direction } from '../../supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { NodeId } from '../../raft/brands.js';

@@ -5,8 +5,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { ClusterEvent } from '../../cluster/events.js';
-import type { LinkPolicy } from '../../cluster/link.js';
+import type { ClusterEvent } from '../../supervision/events.js';
+import type { LinkPolicy } from '../../supervision/link.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Cell } from '../result/cell.js';
 import { delayBetween, pairsOf } from './network.js';

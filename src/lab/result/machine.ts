@@ -4,7 +4,7 @@ import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } fr
 import { setTimeout } from 'node:timers/promises';
 import { nodeEventLoop } from '../../base/clock.js';
 import { learnTimerResolution } from '../../base/timer-resolution.js';
-import { priorityRefusal } from '../../cluster/priority.js';
+import { priorityRefusal } from '../../supervision/priority.js';
 import { ownQuota } from '../../contention/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';
 import type { Cell } from './cell.js';

@@ -1,7 +1,7 @@
 /** The options of a cell (one benchmark case), and the checks for options that conflict. */
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../../base/guards.js';
-import { checkNiceness } from '../../cluster/priority.js';
+import { checkNiceness } from '../../supervision/priority.js';
 import { checkNodes, readContention } from '../../contention/contentions.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../options/delay.js';
 import {

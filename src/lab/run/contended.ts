@@ -8,7 +8,7 @@ import { rm } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { ownProcessEnvironment } from '../../base/launch.js';
 import { timeLimit } from '../../base/pending-calls.js';
-import { makeProcessFolder } from '../../cluster/data-dir/process-folder.js';
+import { makeProcessFolder } from '../../supervision/data-dir/process-folder.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
 import type { ExternalLoad } from '../../contention/load-generator.js';
 import { Watchdog } from '../../cluster/watchdog.js';

@@ -4,7 +4,7 @@
  */
 import { randomInt } from 'node:crypto';
 import type { Cluster } from '../../cluster/cluster.js';
-import { deriveSeed } from '../../cluster/supervisor/seeds.js';
+import { deriveSeed } from '../../supervision/seeds.js';
 import { ElectorateError } from '../../base/errors.js';
 import { refuseOption } from '../../options/option-table.js';
 import { checkNotBundled } from '../../base/installation.js';

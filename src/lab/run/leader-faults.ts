@@ -1,6 +1,6 @@
 /** Injects the same fault into the current leader once a second, and undoes it each time. */
 import type { Cluster } from '../../cluster/cluster.js';
-import type { Leader } from '../../cluster/leader-view.js';
+import type { Leader } from '../../supervision/leader-view.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { faults, type FaultName } from '../faults/faults.js';

@@ -2,7 +2,7 @@
 import { sharedNowMs } from '../../base/clock.js';
 import type { LateHeartbeat, NodeStatus } from '../../actor/protocol.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { ClusterEvent } from '../../cluster/events.js';
+import type { ClusterEvent } from '../../supervision/events.js';
 import type { Pressure } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Heartbeats } from '../analysis/heartbeat-gaps.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import type { Cluster } from '../../../src/cluster/cluster.js';
-import type { ClusterEvent } from '../../../src/cluster/events.js';
+import type { ClusterEvent } from '../../../src/supervision/events.js';
 import { faultNames } from '../../../src/lab/faults/faults.js';
 import { isFaultInduced, isWon } from '../../../src/lab/result/election.js';
 import { resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';

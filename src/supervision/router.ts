@@ -1,0 +1,342 @@
+/**
+ * Routes messages between nodes and injects link faults. All it knows about Raft is which messages carry log
+ * entries, and which have a stale term.
+ */
+import { TermWatch } from '../actor/send-window.js';
+import type { SharedCounters } from '../actor/shared-counters.js';
+import type { Delivery } from '../actor/protocol.js';
+import { describeValue, notAnObject, wrongField } from '../actor/wrong-field.js';
+import type { FlatMessage } from '../base/flat-entries.js';
+import { maxDelayedMessages, maxDelayedStale } from '../base/limits.js';
+import type { NodeId } from '../raft/brands.js';
+import type { Message } from '../raft/messages.js';
+import { createRandom, type RandomState } from '../raft/random.js';
+import { DelayQueue, type SetAlarm } from './delay-queue.js';
+import { drawCopies, isPerfect, perfectLink, type ResolvedLinkPolicy } from './link.js';
+import { RouterMeter, type RouterMetrics } from './router-metrics.js';
+import type { RejectionReason } from './events.js';
+import type { Channels, NodeThread } from './node-thread.js';
+import { deriveSeed } from './seeds.js';
+import { PortChannels } from './port-channels.js';
+
+interface RouterDeps<C> {
+  readonly nowMs: () => number;
+  readonly setAlarm: SetAlarm;
+  /** Called for each message that is malformed or wrongly addressed. */
+  readonly onRejected: (node: NodeId, reason: RejectionReason, detail: string) => void;
+  /** The implementation of direct channels. The default uses MessagePorts between threads. */
+  readonly channels?: Channels<C>;
+}
+
+/** One direction of the link between two nodes. */
+interface Link {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  policy: ResolvedLinkPolicy;
+  readonly random: RandomState;
+  readonly terms: TermWatch;
+  /** The due time of the last in-order message. Later in-order messages are not delivered before it. */
+  lastDueMs: number;
+}
+
+/** An incarnation that is connected to the router. */
+type Connected = Pick<NodeThread, 'id' | 'incarnation' | 'deliver'> & {
+  /** The node's message counter, or null if it has no direct channels. */
+  readonly counters: Pick<SharedCounters, 'sentDirect'> | null;
+};
+
+/** A message whose sender and receiver have been validated. */
+interface Routed {
+  readonly link: Link;
+  readonly delivery: Delivery;
+}
+
+/**
+ * The router runs on the supervisor thread, and all its methods are synchronous.
+ *
+ * @typeParam C The type of the incarnations that it connects.
+ */
+export class Router<
+  C extends Connected = Pick<NodeThread, 'id' | 'incarnation' | 'counters' | 'deliver' | 'join'>,
+> {
+  readonly #links = new Map<NodeId, Map<NodeId, Link>>();
+  readonly #connected = new Map<NodeId, C>();
+  readonly #deps: RouterDeps<C>;
+  readonly #delayed: DelayQueue<Routed>;
+  readonly #seed: number;
+  readonly #meter = new RouterMeter();
+  readonly #channels: Channels<C>;
+
+  constructor(ids: readonly NodeId[], seed: number, deps: RouterDeps<C>) {
+    this.#deps = deps;
+    this.#delayed = new DelayQueue(deps.nowMs, deps.setAlarm, (due) => this.#deliver(due));
+    this.#seed = seed;
+    this.#channels = deps.channels ?? (new PortChannels() as Channels<unknown>);
+    for (const id of ids) this.add(id);
+  }
+
+  /**
+   * Adds fault-free links between this node and all others. A removed node keeps its links, and messages to
+   * it are dropped.
+   */
+  add(id: NodeId): void {
+    if (this.#links.has(id)) return;
+    const row = this.#links.size;
+    const own = new Map<NodeId, Link>();
+    let column = 0;
+    const linkOf = (from: NodeId, to: NodeId, place: readonly [number, number]): Link => {
+      const random = createRandom(deriveSeed(this.#seed, ...place));
+      return { from, to, policy: perfectLink, random, terms: new TermWatch(), lastDueMs: 0 };
+    };
+    for (const [other, links] of this.#links) {
+      own.set(other, linkOf(id, other, [row, column]));
+      links.set(id, linkOf(other, id, [column, row]));
+      column += 1;
+    }
+    this.#links.set(id, own);
+  }
+
+  /** The ids of all nodes that were ever added, including removed ones. */
+  get ids(): readonly NodeId[] {
+    return [...this.#links.keys()];
+  }
+
+  /**
+   * Makes this incarnation the receiver for its id. Its messages do not queue behind those of earlier
+   * incarnations.
+   */
+  connect(node: C): void {
+    const { id } = node;
+    for (const link of this.#everyLink()) if (link.from === id || link.to === id) link.lastDueMs = 0;
+    this.#connected.delete(id);
+    this.#rewire(id);
+    this.#connected.set(id, node);
+    this.#rewire(id);
+  }
+
+  /**
+   * Drops all messages from and to this incarnation, including those in flight. Later incarnations are not
+   * affected.
+   *
+   * @returns False if this incarnation was not connected.
+   */
+  disconnect(id: NodeId, incarnation: number): boolean {
+    const node = this.#connected.get(id);
+    if (node?.incarnation !== incarnation) return false;
+    this.#connected.delete(id);
+    this.#rewire(id);
+    this.#meter.direct += node.counters?.sentDirect ?? 0;
+    return true;
+  }
+
+  /**
+   * Validates a batch of messages from one node, applies the link faults, and delivers the rest.
+   *
+   * @param messages The unvalidated values that the node posted.
+   */
+  route(sender: NodeId, incarnation: number, messages: readonly unknown[], sentMs: number): void {
+    const nowMs = this.#deps.nowMs();
+    const lagMs = Math.max(0, nowMs - sentMs);
+    this.#meter.recordBatch(messages.length, lagMs, this.#delayed.size);
+    if (this.#connected.get(sender)?.incarnation !== incarnation) {
+      this.#meter.dropped.dead += messages.length;
+      return;
+    }
+    const atOnce: Routed[] = [];
+    for (const message of messages) {
+      const link = this.#linkOf(sender, incarnation, message);
+      if (link === null) continue;
+      const delivery = { message: message as FlatMessage, sentMs };
+      this.#send({ link, delivery }, nowMs, atOnce);
+    }
+    this.#deliver(atOnce);
+  }
+
+  /** Returns the policy of a link. The ids must be known and different. */
+  linkBetween(from: NodeId, to: NodeId): ResolvedLinkPolicy {
+    return this.#link(from, to)?.policy ?? perfectLink;
+  }
+
+  /**
+   * Sets the policy of a link. Delayed messages still arrive in order at their due time, unless the new
+   * policy cuts the link. Messages on a direct channel may overtake them.
+   */
+  setLink(from: NodeId, to: NodeId, policy: ResolvedLinkPolicy): void {
+    const link = this.#link(from, to);
+    if (link === undefined) return;
+    link.policy = policy;
+    this.#rewirePair(from, to);
+    if (!policy.cut) return;
+    this.#meter.dropped.cut += this.#delayed.remove((routed) => routed.link === link);
+    link.lastDueMs = 0;
+  }
+
+  /** Cuts or restores one direction of a link, and keeps the rest of its policy. */
+  setCut(from: NodeId, to: NodeId, cut: boolean): void {
+    const policy = this.linkBetween(from, to);
+    if (policy.cut !== cut) this.setLink(from, to, Object.freeze({ ...policy, cut }));
+  }
+
+  /**
+   * Removes the faults of every link. Delayed messages still arrive at their due time, and newer ones may
+   * overtake them.
+   */
+  heal(): void {
+    for (const link of this.#everyLink()) {
+      link.policy = perfectLink;
+      link.lastDueMs = 0;
+    }
+    for (const id of this.#links.keys()) this.#rewire(id);
+  }
+
+  /** Returns the metrics. The lag figures cover the time since the previous call. */
+  metrics(): RouterMetrics {
+    const live = [...this.#connected.values()].map(({ counters }) => counters?.sentDirect ?? 0);
+    return this.#meter.read(
+      this.#delayed.size,
+      live.reduce((sum, sent) => sum + sent, 0),
+    );
+  }
+
+  /** Drops all delayed messages and disconnects all nodes. */
+  close(): void {
+    this.#delayed.clear();
+    for (const { id, incarnation } of this.#connected.values()) this.disconnect(id, incarnation);
+  }
+
+  #linkOf(sender: NodeId, incarnation: number, message: unknown): Link | null {
+    if (!isAddressed(message)) return this.#reject(sender, 'malformed', whyNotAddressed(message));
+    if (message.from !== sender || message.incarnation !== incarnation) {
+      const claimed = `${describeValue(message.from)} and ${message.incarnation}`;
+      const detail = `Expected \`from\` and \`incarnation\` of a message to be "${sender}" and ${incarnation}, got ${claimed}`;
+      return this.#reject(sender, 'spoofedSender', detail);
+    }
+    const link = this.#links.get(sender)?.get(message.to);
+    if (link !== undefined) return link;
+    const detail = `Expected \`to\` of a message to be the id of a peer, got ${describeValue(message.to)}`;
+    return this.#reject(sender, 'unknownAddressee', detail);
+  }
+
+  #reject(sender: NodeId, reason: RejectionReason, detail: string): null {
+    this.#meter.dropped.rejected += 1;
+    this.#deps.onRejected(sender, reason, detail);
+    return null;
+  }
+
+  #send(routed: Routed, nowMs: number, atOnce: Routed[]): void {
+    const { link } = routed;
+    if (link.policy.cut) {
+      this.#meter.dropped.cut += 1;
+      return;
+    }
+    if (link.policy.entriesLost && carriesEntries(routed.delivery.message)) {
+      this.#meter.dropped.lost += 1;
+      return;
+    }
+    const limit = link.terms.isStale(routed.delivery.message) ? maxDelayedStale : maxDelayedMessages;
+    const copies = drawCopies(link.policy, link.random);
+    if (copies.length === 0) this.#meter.dropped.lost += 1;
+    for (const { delayMs, reordered } of copies) {
+      const dueMs = reordered ? nowMs + delayMs : Math.max(nowMs + delayMs, link.lastDueMs);
+      if (!reordered) link.lastDueMs = dueMs;
+      if (dueMs <= nowMs) atOnce.push(routed);
+      else if (this.#delayed.size < limit) this.#delayed.add(routed, dueMs);
+      else this.#meter.dropped.overflow += 1;
+    }
+  }
+
+  /**
+   * Delivers messages in one batch per receiver. A message is dropped if its sender or receiver has been
+   * disconnected in the meantime, unless the link's messages outlive their sender.
+   */
+  #deliver(routed: readonly Routed[]): void {
+    const batches = new Map<C, Delivery[]>();
+    for (const { link, delivery } of routed) {
+      const to = this.#connected.get(link.to);
+      const from = this.#connected.get(link.from);
+      const isSenderGone =
+        from === undefined
+          ? link.policy.outlivesSender !== true
+          : from.incarnation !== delivery.message.incarnation;
+      if (to === undefined || isSenderGone) {
+        this.#meter.dropped.dead += 1;
+      } else {
+        this.#meter.routed += 1;
+        const batch = batches.get(to);
+        if (batch === undefined) batches.set(to, [delivery]);
+        else batch.push(delivery);
+      }
+    }
+    for (const [node, deliveries] of batches) node.deliver(deliveries);
+  }
+
+  #rewire(id: NodeId): void {
+    for (const other of this.#links.keys()) if (other !== id) this.#rewirePair(id, other);
+  }
+
+  /**
+   * Opens a direct channel if both nodes are connected and neither direction has a fault. Otherwise closes
+   * it.
+   */
+  #rewirePair(a: NodeId, b: NodeId): void {
+    const [first, second] = [this.#connected.get(a), this.#connected.get(b)];
+    const isClear = isPerfect(this.linkBetween(a, b)) && isPerfect(this.linkBetween(b, a));
+    if (first !== undefined && second !== undefined && isClear) this.#channels.open(first, second);
+    else
+      for (const [from, to] of [
+        [a, b],
+        [b, a],
+      ] as const)
+        this.#closeChannel(from, to);
+  }
+
+  /**
+   * Closes one direction of a channel. Messages in flight are counted as dropped, under the reason for
+   * closing it.
+   */
+  #closeChannel(from: NodeId, to: NodeId): void {
+    const lost = this.#channels.close(from, to);
+    const isDead = !this.#connected.has(from) || !this.#connected.has(to);
+    const { cut } = this.linkBetween(from, to);
+    this.#meter.dropped[isDead ? 'dead' : cut ? 'cut' : 'line'] += lost;
+    this.#meter.direct -= lost;
+  }
+
+  #everyLink(): Link[] {
+    return [...this.#links.values()].flatMap((links) => [...links.values()]);
+  }
+
+  #link(from: NodeId, to: NodeId): Link | undefined {
+    return this.#links.get(from)?.get(to);
+  }
+}
+
+/** Whether the message carries log entries. It is not validated yet, so `entries` may have any type. */
+function carriesEntries(message: FlatMessage): boolean {
+  return message.type === 'appendEntries' && Array.isArray(message.entries) && message.entries.length > 0;
+}
+
+/**
+ * Whether the message has address fields. Their types are checked too, because a rejection event prints them.
+ */
+function isAddressed(message: unknown): message is Pick<Message, 'from' | 'to' | 'incarnation'> {
+  return (
+    typeof message === 'object' &&
+    message !== null &&
+    'from' in message &&
+    typeof message.from === 'string' &&
+    'incarnation' in message &&
+    typeof message.incarnation === 'number' &&
+    'to' in message &&
+    typeof message.to === 'string'
+  );
+}
+
+/** Describes the field that made {@link isAddressed} fail. */
+function whyNotAddressed(message: unknown): string {
+  if (typeof message !== 'object' || message === null) return notAnObject(message);
+  const { from, incarnation, to }: Partial<Record<keyof Message, unknown>> = message;
+  if (typeof from !== 'string') return wrongField('from', 'a message', from);
+  if (typeof incarnation !== 'number') return wrongField('incarnation', 'a message', incarnation);
+  return wrongField('to', 'a message', to);
+}
