@@ -50,6 +50,17 @@ test('code shared by the simulation and real threads uses no Node.js module, tim
   }
 });
 
+test("the simulation's engine imports none of its checks, and neither does a benchmark's", (t) => {
+  const engine = sources.filter(({ path }) => /^src\/(?:simulation\/[^/]+|lab\/.+)$/u.test(path));
+  t.true(engine.some(({ path }) => path === 'src/simulation/world.ts'));
+  t.deepEqual(
+    engine
+      .filter(({ text }) => importsOf(text).some((specifier) => specifier.includes('checks/')))
+      .map(({ path }) => path),
+    [],
+  );
+});
+
 test('embedding a cluster loads comlink and no other package', (t) => {
   const loaded = loadedWith('src/index.ts', importsOf);
   t.true(loaded.has('src/cluster/cluster.ts'));

@@ -28,7 +28,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: ['cluster'],
   },
   simulation: {
-    contents: 'deterministic simulation of the same core and mailbox in virtual time, with random faults',
+    contents:
+      'the same core and mailbox in virtual time; `checks/` adds random faults, safety checks and the model checker',
     imports: ['mandate', 'network'],
   },
   'index.ts': { contents: 'the main entry point', imports: ['cluster', 'replica'] },

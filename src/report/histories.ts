@@ -4,9 +4,9 @@
  */
 import { median } from '../lab/result/statistics.js';
 import { listed } from '../text/format.js';
-import type { ExplorationResult } from '../simulation/exploration/explore.js';
+import type { ExplorationResult } from '../simulation/checks/exploration/explore.js';
 import { situations } from '../simulation/situations.js';
-import type { BrokenHistory, HistoriesResult } from '../simulation/histories.js';
+import type { BrokenHistory, HistoriesResult } from '../simulation/checks/histories.js';
 import { comparedProfiles, type JudgedPartition } from '../simulation/verdicts.js';
 import { say, type Block, type Report } from './blocks.js';
 import { counted, digits } from './words.js';

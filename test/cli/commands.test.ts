@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { isFaultInduced } from '../../src/lab/result/election.js';
 import { readResult } from '../../src/lab/result/read.js';
-import { planHistory, runHistory } from '../../src/simulation/history.js';
-import type { HistoriesResult } from '../../src/simulation/histories.js';
+import { planHistory, runHistory } from '../../src/simulation/checks/history.js';
+import type { HistoriesResult } from '../../src/simulation/checks/histories.js';
 import { electorate, shell } from './electorate.js';
 
 async function folderOf(t: ExecutionContext): Promise<string> {

@@ -8,7 +8,7 @@ import { fixedDelay } from '../../src/options/delay.js';
 import { standardRules } from '../../src/raft/options.js';
 import { createRandom, drawBetween } from '../../src/raft/random.js';
 import type { SimulatedNode } from '../../src/simulation/node.js';
-import { SafetyChecker } from '../../src/simulation/safety.js';
+import { SafetyChecker } from '../../src/simulation/checks/safety.js';
 import type { World } from '../../src/simulation/world.js';
 import { createWorld, idsOf } from './worlds.js';
 

@@ -5,7 +5,7 @@ import { coreOptions } from '../../src/options/cluster-options.js';
 import { wideAreaPercentiles } from '../../src/lab/result/published.js';
 import { standardRules, vanillaRules } from '../../src/raft/options.js';
 import { LostLeader } from '../../src/simulation/lost-leader.js';
-import { SafetyChecker } from '../../src/simulation/safety.js';
+import { SafetyChecker } from '../../src/simulation/checks/safety.js';
 import type { WorldObserver } from '../../src/simulation/observer.js';
 import { createWorld, idsOf, leaderOf } from './worlds.js';
 

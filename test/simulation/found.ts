@@ -3,7 +3,7 @@
  * whenever the generator does.
  */
 import { readFileSync } from 'node:fs';
-import type { HistoryPlan } from '../../src/simulation/history.js';
+import type { HistoryPlan } from '../../src/simulation/checks/history.js';
 
 export function foundPlan(name: string): HistoryPlan {
   const text = readFileSync(new URL(`../../../test/simulation/found/${name}.json`, import.meta.url), 'utf8');

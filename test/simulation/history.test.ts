@@ -3,16 +3,16 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { parseMessage } from '../../src/actor/parse-message.js';
 import { flattenMessage } from '../../src/base/flat-entries.js';
-import type { ScheduledFault } from '../../src/simulation/faults.js';
+import type { ScheduledFault } from '../../src/simulation/checks/faults.js';
 import { fixedDelay } from '../../src/options/delay.js';
-import { describeFaults, shrinkHistory, traceHistory } from '../../src/simulation/shrink.js';
-import { runChunk, runHistories } from '../../src/simulation/histories.js';
+import { describeFaults, shrinkHistory, traceHistory } from '../../src/simulation/checks/shrink.js';
+import { runChunk, runHistories } from '../../src/simulation/checks/histories.js';
 import {
   planHistory,
   runHistory,
   type HistoryPlan,
   type HistorySettings,
-} from '../../src/simulation/history.js';
+} from '../../src/simulation/checks/history.js';
 import { foundPlan } from './found.js';
 
 const settings: HistorySettings = { profile: 'mixed', nodes: [3, 4, 5, 6, 7] };

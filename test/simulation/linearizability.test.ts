@@ -9,7 +9,11 @@ import {
   property,
   record,
 } from 'fast-check';
-import { checkLinearizability, drawHistory, type Operation } from '../../src/simulation/linearizability.js';
+import {
+  checkLinearizability,
+  drawHistory,
+  type Operation,
+} from '../../src/simulation/checks/linearizability.js';
 
 function write(client: string, value: string, calledAt: number, returnedAt: number | null): Operation {
   return { client, key: 'x', kind: 'write', value, calledAt, returnedAt };

@@ -7,8 +7,8 @@ import type { Message } from '../../src/raft/messages.js';
 import type { CoreOptions } from '../../src/raft/options.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import { timeAt, type SimulatedNode } from '../../src/simulation/node.js';
-import { SafetyChecker } from '../../src/simulation/safety.js';
-import { SafetyViolation } from '../../src/simulation/violation.js';
+import { SafetyChecker } from '../../src/simulation/checks/safety.js';
+import { SafetyViolation } from '../../src/simulation/checks/violation.js';
 import type { World } from '../../src/simulation/world.js';
 import { createWorld, followersOf, leaderOf } from './worlds.js';
 

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../../src/base/clock.js';
 import type { RandomState } from '../../../src/raft/random.js';
-import { drawInt } from '../../../src/simulation/faults.js';
-import type { Operation } from '../../../src/simulation/linearizability.js';
+import { drawInt } from '../../../src/simulation/checks/faults.js';
+import type { Operation } from '../../../src/simulation/checks/linearizability.js';
 import type { Answer, Group } from './group.js';
 import { pick } from './history.js';
 

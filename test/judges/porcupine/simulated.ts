@@ -5,11 +5,11 @@ import { coreOptions } from '../../../src/options/cluster-options.js';
 import { lastIndexOf } from '../../../src/raft/log.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { createRandom } from '../../../src/raft/random.js';
-import { Scheduler } from '../../../src/simulation/scheduler.js';
-import { planHistory, runHistory } from '../../../src/simulation/history.js';
+import { Scheduler } from '../../../src/simulation/checks/scheduler.js';
+import { planHistory, runHistory } from '../../../src/simulation/checks/history.js';
 import type { SimulatedNode } from '../../../src/simulation/node.js';
-import { RegisterClients } from '../../../src/simulation/register-clients.js';
-import { streamOf } from '../../../src/simulation/streams.js';
+import { RegisterClients } from '../../../src/simulation/checks/register-clients.js';
+import { streamOf } from '../../../src/simulation/checks/streams.js';
 import { World } from '../../../src/simulation/world.js';
 import type { History } from './history.js';
 

@@ -19,7 +19,7 @@ import {
   runHistory,
   type HistoryPlan,
   type HistoryResult,
-} from '../../../src/simulation/history.js';
+} from '../../../src/simulation/checks/history.js';
 import type { SimulatedNode } from '../../../src/simulation/node.js';
 import type { WorldObserver } from '../../../src/simulation/observer.js';
 import { Abstraction, configOf, diskOf, stateOf } from './abstraction.js';

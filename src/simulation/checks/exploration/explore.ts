@@ -4,13 +4,13 @@
  * duplicated in any order. The search is breadth first, so counterexamples are shortest, and states that
  * differ only in node names count as one. The invariants are in `global-checks.ts`.
  */
-import { coreOptions } from '../../options/cluster-options.js';
-import { asNodeId, type NodeId } from '../../raft/brands.js';
-import type { TimerName } from '../../raft/inputs.js';
-import { standardRules, type CoreOptions, type Rules } from '../../raft/options.js';
-import type { RaftState } from '../../raft/state.js';
-import { step } from '../../raft/step.js';
-import { describeMessage } from '../describe.js';
+import { coreOptions } from '../../../options/cluster-options.js';
+import { asNodeId, type NodeId } from '../../../raft/brands.js';
+import type { TimerName } from '../../../raft/inputs.js';
+import { standardRules, type CoreOptions, type Rules } from '../../../raft/options.js';
+import type { RaftState } from '../../../raft/state.js';
+import { step } from '../../../raft/step.js';
+import { describeMessage } from '../../describe.js';
 import { LocalStates, type LocalInput, type LocalState } from './local-states.js';
 import { TupleSet } from './tuple-set.js';
 import { GlobalChecks } from './global-checks.js';

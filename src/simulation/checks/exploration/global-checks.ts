@@ -2,8 +2,8 @@
  * The invariants of the whole group, which a single node's step cannot show. Each state carries the history
  * that they need as a few numbers: the leader elected in each term, and an ID for the committed log.
  */
-import type { Entry } from '../../raft/log.js';
-import type { RaftState } from '../../raft/state.js';
+import type { Entry } from '../../../raft/log.js';
+import type { RaftState } from '../../../raft/state.js';
 import type { GlobalState } from './global-state.js';
 
 /** The updated history after a step, and the first rule that the step violated. */

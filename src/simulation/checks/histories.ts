@@ -5,7 +5,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
-import { ownThreadOptions } from '../base/launch.js';
+import { ownThreadOptions } from '../../base/launch.js';
 import { planHistory, runHistory, type HistoryResult, type HistorySettings } from './history.js';
 import { describeFaults, shrinkHistory, traceHistory } from './shrink.js';
 
@@ -68,7 +68,7 @@ export async function runHistories(
   const elapsed = (): number => performance.now() - beganMs;
   const { execArgv, env } = ownThreadOptions();
   const pool = new Piscina({
-    filename: fileURLToPath(new URL('../../workers/simulate.js', import.meta.url)),
+    filename: fileURLToPath(new URL('../../../workers/simulate.js', import.meta.url)),
     minThreads: threads,
     maxThreads: threads,
     execArgv,

@@ -2,18 +2,18 @@
  * The processes of a group whose nodes are stores: how each starts, what its supervisor knows, and where its
  * messages go.
  */
-import { asNodeId, type NodeId } from '../../raft/brands.js';
-import type { Configuration } from '../../raft/configuration.js';
-import { invariant } from '../../raft/invariant.js';
-import { configurationInForce, type ConfigurationInForce } from '../../raft/log.js';
-import type { Message } from '../../raft/messages.js';
-import { drawBetween } from '../../raft/random.js';
-import { storedConfiguration } from '../../raft/snapshots.js';
+import { asNodeId, type NodeId } from '../../../raft/brands.js';
+import type { Configuration } from '../../../raft/configuration.js';
+import { invariant } from '../../../raft/invariant.js';
+import { configurationInForce, type ConfigurationInForce } from '../../../raft/log.js';
+import type { Message } from '../../../raft/messages.js';
+import { drawBetween } from '../../../raft/random.js';
+import { storedConfiguration } from '../../../raft/snapshots.js';
 import { drawInt } from '../faults.js';
-import type { SimulatedNode } from '../node.js';
+import type { SimulatedNode } from '../../node.js';
 import { Services } from '../services.js';
-import { allMembers, byNode } from '../stores.js';
-import type { World } from '../world.js';
+import { allMembers, byNode } from '../../stores.js';
+import type { World } from '../../world.js';
 import { Connections, type Endpoint } from './connections.js';
 import { drawForeignDisk } from './foreign.js';
 import type { MemberSettings, Source } from './plan.js';

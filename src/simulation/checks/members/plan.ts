@@ -2,11 +2,11 @@
  * Generates a history of the `members` profile, in which member names are reassigned to other stores amid
  * other faults.
  */
-import { fixedDelay } from '../../options/delay.js';
-import { coreOptions } from '../../options/cluster-options.js';
-import { asNodeId, asTerm, type NodeId } from '../../raft/brands.js';
-import type { Configuration } from '../../raft/configuration.js';
-import { drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
+import { fixedDelay } from '../../../options/delay.js';
+import { coreOptions } from '../../../options/cluster-options.js';
+import { asNodeId, asTerm, type NodeId } from '../../../raft/brands.js';
+import type { Configuration } from '../../../raft/configuration.js';
+import { drawBetween, drawUint32, type RandomState } from '../../../raft/random.js';
 import {
   drawExitSocketShare,
   drawFaults,
@@ -17,7 +17,7 @@ import {
   type ScheduledFault,
   type Target,
 } from '../faults.js';
-import type { WorldOptions } from '../world-options.js';
+import type { WorldOptions } from '../../world-options.js';
 
 export interface MemberSettings {
   /**

@@ -2,14 +2,14 @@
  * The faults of a simulated history. They are plain data, so that they can be generated from a seed, printed,
  * and removed one by one to shrink a failure.
  */
-import { asNodeId, type NodeId } from '../raft/brands.js';
-import { isVoter, type Configuration } from '../raft/configuration.js';
-import { invariant } from '../raft/invariant.js';
-import { configurationInForce } from '../raft/log.js';
-import { drawBetween, drawUint32, type RandomState } from '../raft/random.js';
-import type { Delay } from '../options/delay.js';
+import { asNodeId, type NodeId } from '../../raft/brands.js';
+import { isVoter, type Configuration } from '../../raft/configuration.js';
+import { invariant } from '../../raft/invariant.js';
+import { configurationInForce } from '../../raft/log.js';
+import { drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
+import type { Delay } from '../../options/delay.js';
 import { streamOf } from './streams.js';
-import type { World } from './world.js';
+import type { World } from '../world.js';
 
 /**
  * The target of a fault: a node's index, or the leader at the time of injection. Without a leader, the first

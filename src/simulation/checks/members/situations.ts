@@ -1,10 +1,10 @@
 /** The situations that the `members` profile is meant to cover. A trace prints each one when it occurs. */
-import { isVoter } from '../../raft/configuration.js';
-import type { CoreEvent } from '../../raft/events.js';
-import { configurationInForce } from '../../raft/log.js';
-import type { SimulatedNode } from '../node.js';
-import { byNode, nodeNamed } from '../stores.js';
-import type { World } from '../world.js';
+import { isVoter } from '../../../raft/configuration.js';
+import type { CoreEvent } from '../../../raft/events.js';
+import { configurationInForce } from '../../../raft/log.js';
+import type { SimulatedNode } from '../../node.js';
+import { byNode, nodeNamed } from '../../stores.js';
+import type { World } from '../../world.js';
 
 /** Each phrase follows the name of the node that it applies to. */
 export const situations = [

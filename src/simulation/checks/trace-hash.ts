@@ -1,8 +1,8 @@
 /** A hash of a history that covers each step's node, time, input type and resulting state. */
-import type { Role } from '../raft/events.js';
-import type { Input } from '../raft/inputs.js';
-import { lastIndexOf } from '../raft/log.js';
-import type { WorldObserver } from './observer.js';
+import type { Role } from '../../raft/events.js';
+import type { Input } from '../../raft/inputs.js';
+import { lastIndexOf } from '../../raft/log.js';
+import type { WorldObserver } from '../observer.js';
 
 const kinds: Readonly<Record<Input['type'], number>> = {
   start: 0,

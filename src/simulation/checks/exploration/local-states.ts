@@ -2,18 +2,18 @@
  * Interns single-node states and messages under integer IDs, so that a global state is a few small numbers. A
  * step depends only on a state and an input, so each is computed once and cached.
  */
-import { brokenInvariants } from '../../raft/invariants.js';
-import type { NodeId, Term } from '../../raft/brands.js';
-import type { Effect } from '../../raft/effects.js';
-import type { Configuration } from '../../raft/configuration.js';
-import { timerNames, type Input, type TimerName } from '../../raft/inputs.js';
-import type { Entry } from '../../raft/log.js';
-import { followerLeaseLeftMs } from '../../raft/extensions/follower-lease.js';
-import type { Message, PreVoteReply, VoteReply } from '../../raft/messages.js';
-import { longestTimeout, type CoreOptions } from '../../raft/options.js';
-import { ageOf, canonicalKey, cloneState, normalizeState } from '../../raft/state-copies.js';
-import { createState, type RaftState } from '../../raft/state.js';
-import type { step } from '../../raft/step.js';
+import { brokenInvariants } from '../../../raft/invariants.js';
+import type { NodeId, Term } from '../../../raft/brands.js';
+import type { Effect } from '../../../raft/effects.js';
+import type { Configuration } from '../../../raft/configuration.js';
+import { timerNames, type Input, type TimerName } from '../../../raft/inputs.js';
+import type { Entry } from '../../../raft/log.js';
+import { followerLeaseLeftMs } from '../../../raft/extensions/follower-lease.js';
+import type { Message, PreVoteReply, VoteReply } from '../../../raft/messages.js';
+import { longestTimeout, type CoreOptions } from '../../../raft/options.js';
+import { ageOf, canonicalKey, cloneState, normalizeState } from '../../../raft/state-copies.js';
+import { createState, type RaftState } from '../../../raft/state.js';
+import type { step } from '../../../raft/step.js';
 
 /** A running node with its state, or a crashed node with its durable state. */
 export type LocalState =

@@ -3,16 +3,16 @@
  * request from the leader's configuration and from what the new processes report about themselves. Procedures
  * may overlap.
  */
-import { belongsToGroup } from '../../network/admission.js';
-import type { NodeId } from '../../raft/brands.js';
-import { isVoter, placesOfMembers, type Configuration, type Members } from '../../raft/configuration.js';
-import type { Outcome } from '../../raft/effects.js';
-import { configurationInForce } from '../../raft/log.js';
-import { drawBetween } from '../../raft/random.js';
+import { belongsToGroup } from '../../../network/admission.js';
+import type { NodeId } from '../../../raft/brands.js';
+import { isVoter, placesOfMembers, type Configuration, type Members } from '../../../raft/configuration.js';
+import type { Outcome } from '../../../raft/effects.js';
+import { configurationInForce } from '../../../raft/log.js';
+import { drawBetween } from '../../../raft/random.js';
 import type { Fault } from '../faults.js';
-import type { SimulatedNode } from '../node.js';
-import { nodeNamed } from '../stores.js';
-import type { World } from '../world.js';
+import type { SimulatedNode } from '../../node.js';
+import { nodeNamed } from '../../stores.js';
+import type { World } from '../../world.js';
 import type { Group } from './group.js';
 import { firstNames, maxVoters, placeOf, type MemberFault, type Procedure } from './plan.js';
 import type { Report } from './situations.js';

@@ -2,16 +2,16 @@
  * Replicas in virtual time. Adds a liveness check to the checks of `Services`: whenever a quorum is healthy,
  * some service must soon act as leader.
  */
-import { coreOptions } from '../options/cluster-options.js';
-import { isQuorum } from '../raft/ballot.js';
-import type { NodeId } from '../raft/brands.js';
-import type { Configuration } from '../raft/configuration.js';
+import { coreOptions } from '../../options/cluster-options.js';
+import { isQuorum } from '../../raft/ballot.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Configuration } from '../../raft/configuration.js';
 import type { ProcessFault } from './faults.js';
-import type { SimulatedNode } from './node.js';
+import type { SimulatedNode } from '../node.js';
 import type { SimulatedProcess } from './process.js';
 import { SafetyViolation } from './violation.js';
 import { Services } from './services.js';
-import type { World } from './world.js';
+import type { World } from '../world.js';
 
 /** The interval of the liveness check. */
 const checkIntervalMs = 20;

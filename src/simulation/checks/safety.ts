@@ -5,22 +5,29 @@
  * rather than member names: where nodes are stores (`stores.ts`), only the store that a configuration lists
  * counts.
  */
-import { isQuorum } from '../raft/ballot.js';
-import { asNodeId, type NodeId } from '../raft/brands.js';
-import { isSameSet, isVoter, type Configuration } from '../raft/configuration.js';
-import type { Effect, ObserveEffect, Outcome, PersistEffect } from '../raft/effects.js';
-import type { Input } from '../raft/inputs.js';
-import { brokenInvariants } from '../raft/invariants.js';
-import { configurationInForce, entriesFrom, entryAt, lastIndexOf, termAt, type Entry } from '../raft/log.js';
-import type { Message } from '../raft/messages.js';
-import type { RaftState } from '../raft/state.js';
-import type { Time } from '../raft/time.js';
+import { isQuorum } from '../../raft/ballot.js';
+import { asNodeId, type NodeId } from '../../raft/brands.js';
+import { isSameSet, isVoter, type Configuration } from '../../raft/configuration.js';
+import type { Effect, ObserveEffect, Outcome, PersistEffect } from '../../raft/effects.js';
+import type { Input } from '../../raft/inputs.js';
+import { brokenInvariants } from '../../raft/invariants.js';
+import {
+  configurationInForce,
+  entriesFrom,
+  entryAt,
+  lastIndexOf,
+  termAt,
+  type Entry,
+} from '../../raft/log.js';
+import type { Message } from '../../raft/messages.js';
+import type { RaftState } from '../../raft/state.js';
+import type { Time } from '../../raft/time.js';
 import { checkFlushed } from './flush-check.js';
 import { LeaseChecker } from './lease-checker.js';
-import { applyEntry, newMachine, type Machine } from './machine.js';
-import type { SimulatedNode } from './node.js';
-import type { WorldObserver } from './observer.js';
-import { byNode } from './stores.js';
+import { applyEntry, newMachine, type Machine } from '../machine.js';
+import type { SimulatedNode } from '../node.js';
+import type { WorldObserver } from '../observer.js';
+import { byNode } from '../stores.js';
 import { checkTimers } from './timer-checks.js';
 import { fail, SafetyViolation } from './violation.js';
 

@@ -1,10 +1,10 @@
 /** Shrinks a history that violates a rule, and prints it as a readable trace. */
-import { asNodeId } from '../raft/brands.js';
-import type { SimulatedNode } from './node.js';
-import { describeEvent, describeMessage, describeNode, describeOutcome } from './describe.js';
+import { asNodeId } from '../../raft/brands.js';
+import type { SimulatedNode } from '../node.js';
+import { describeEvent, describeMessage, describeNode, describeOutcome } from '../describe.js';
 import { runHistory, type HistoryPlan, type HistoryResult } from './history.js';
 import type { SituationObserver } from './members/situations.js';
-import type { WorldObserver } from './observer.js';
+import type { WorldObserver } from '../observer.js';
 
 /**
  * Removes as many faults as possible, in halves and then smaller groups, while the same rule is still

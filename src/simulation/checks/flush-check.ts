@@ -1,8 +1,8 @@
 /** Checks that a node writes before it sends. */
-import { unreachable } from '../raft/invariant.js';
-import { lastIndexOf } from '../raft/log.js';
-import type { Message } from '../raft/messages.js';
-import type { Disk, SimulatedNode } from './node.js';
+import { unreachable } from '../../raft/invariant.js';
+import { lastIndexOf } from '../../raft/log.js';
+import type { Message } from '../../raft/messages.js';
+import type { Disk, SimulatedNode } from '../node.js';
 import { fail } from './violation.js';
 
 /** Checks write-before-send: a message reveals no state that is not on the sender's disk (pitfall 5). */

@@ -2,16 +2,16 @@
  * Simulated clients that read and write replicated registers and record their history. A client retries a
  * write through crashes and leader changes until it gets a reply.
  */
-import { maxSessions } from '../base/limits.js';
-import type { Outcome } from '../raft/effects.js';
-import type { Ticket } from '../raft/log.js';
-import { drawBetween, type RandomState } from '../raft/random.js';
+import { maxSessions } from '../../base/limits.js';
+import type { Outcome } from '../../raft/effects.js';
+import type { Ticket } from '../../raft/log.js';
+import { drawBetween, type RandomState } from '../../raft/random.js';
 import { drawInt } from './faults.js';
 import { checkLinearizability, drawHistory, type Operation } from './linearizability.js';
-import type { Write } from './machine.js';
-import type { SimulatedNode } from './node.js';
+import type { Write } from '../machine.js';
+import type { SimulatedNode } from '../node.js';
 import { SafetyViolation } from './violation.js';
-import type { World } from './world.js';
+import type { World } from '../world.js';
 
 const keys = 3;
 const clients = 4;

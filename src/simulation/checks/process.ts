@@ -2,17 +2,17 @@
  * One incarnation of a replica's process in virtual time. Its supervisor and service threads run the
  * production lease code.
  */
-import type { Cancel, EventLoop } from '../base/event-loop.js';
-import { LeaseManager } from '../mandate/lease-manager.js';
-import { Mandates, type Mandate } from '../mandate/mandates.js';
-import { SharedLease } from '../mandate/shared-lease.js';
-import type { Service } from '../raft/inputs.js';
-import { configurationInForce, type ConfigurationInForce } from '../raft/log.js';
-import type { Message } from '../raft/messages.js';
-import { clockGrainMs } from '../raft/time.js';
+import type { Cancel, EventLoop } from '../../base/event-loop.js';
+import { LeaseManager } from '../../mandate/lease-manager.js';
+import { Mandates, type Mandate } from '../../mandate/mandates.js';
+import { SharedLease } from '../../mandate/shared-lease.js';
+import type { Service } from '../../raft/inputs.js';
+import { configurationInForce, type ConfigurationInForce } from '../../raft/log.js';
+import type { Message } from '../../raft/messages.js';
+import { clockGrainMs } from '../../raft/time.js';
 import type { Scheduler } from './scheduler.js';
-import { timeAt, type SimulatedNode } from './node.js';
-import type { World } from './world.js';
+import { timeAt, type SimulatedNode } from '../node.js';
+import type { World } from '../world.js';
 
 /** The `hostPatienceMs` of a simulated replica, in election timeouts. */
 const hostPatience = 20;

@@ -2,16 +2,16 @@
  * Checks that followers keep the leases that they have granted, that leaders rely only on those, and that only a
  * transfer or an exit notice releases them.
  */
-import { isVoter } from '../raft/configuration.js';
-import type { Effect } from '../raft/effects.js';
-import type { Input } from '../raft/inputs.js';
-import { isLeaderConfirmed } from '../raft/extensions/follower-lease.js';
-import { configurationInForce } from '../raft/log.js';
-import type { AppendEntriesReply, Message, VoteRequest } from '../raft/messages.js';
-import type { RaftState } from '../raft/state.js';
-import { clockGrainMs, type Time } from '../raft/time.js';
-import type { SimulatedNode } from './node.js';
-import { nodeNamed } from './stores.js';
+import { isVoter } from '../../raft/configuration.js';
+import type { Effect } from '../../raft/effects.js';
+import type { Input } from '../../raft/inputs.js';
+import { isLeaderConfirmed } from '../../raft/extensions/follower-lease.js';
+import { configurationInForce } from '../../raft/log.js';
+import type { AppendEntriesReply, Message, VoteRequest } from '../../raft/messages.js';
+import type { RaftState } from '../../raft/state.js';
+import { clockGrainMs, type Time } from '../../raft/time.js';
+import type { SimulatedNode } from '../node.js';
+import { nodeNamed } from '../stores.js';
 import { fail } from './violation.js';
 
 /** The checker's record of one node across all its restarts. */

@@ -2,21 +2,21 @@
  * Gives each node of a world its own simulated process, which runs the production lease code. Checks that two
  * services never act as leader at the same time, and that their terms only increase.
  */
-import type { Mandate } from '../mandate/mandates.js';
-import type { NodeId } from '../raft/brands.js';
-import type { ObserveEffect } from '../raft/effects.js';
-import type { Input } from '../raft/inputs.js';
-import { unreachable } from '../raft/invariant.js';
-import { configurationInForce } from '../raft/log.js';
-import type { Message } from '../raft/messages.js';
-import { drawBetween } from '../raft/random.js';
+import type { Mandate } from '../../mandate/mandates.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { ObserveEffect } from '../../raft/effects.js';
+import type { Input } from '../../raft/inputs.js';
+import { unreachable } from '../../raft/invariant.js';
+import { configurationInForce } from '../../raft/log.js';
+import type { Message } from '../../raft/messages.js';
+import { drawBetween } from '../../raft/random.js';
 import { Scheduler, type Run } from './scheduler.js';
 import { pick, type ServiceFault } from './faults.js';
-import type { SimulatedNode } from './node.js';
+import type { SimulatedNode } from '../node.js';
 import { SimulatedProcess } from './process.js';
 import { SafetyViolation } from './violation.js';
-import type { Interceptor } from './observer.js';
-import type { World } from './world.js';
+import type { Interceptor } from '../observer.js';
+import type { World } from '../world.js';
 
 export abstract class Services implements Interceptor {
   readonly scheduler: Scheduler;

@@ -3,21 +3,21 @@
  * The faults then stop, and the cluster must elect a leader and commit within a time limit. The seed
  * determines the plan, and the plan determines the whole history.
  */
-import { coreOptions } from '../options/cluster-options.js';
-import { asNodeId, type NodeId } from '../raft/brands.js';
-import type { Configuration } from '../raft/configuration.js';
-import { invariant, InvariantError } from '../raft/invariant.js';
+import { coreOptions } from '../../options/cluster-options.js';
+import { asNodeId, type NodeId } from '../../raft/brands.js';
+import type { Configuration } from '../../raft/configuration.js';
+import { invariant, InvariantError } from '../../raft/invariant.js';
 import {
   longestTimeout,
   standardRules,
   vanillaRules,
   type AdaptiveTimeout,
   type Rules,
-} from '../raft/options.js';
-import { createRandom, drawBetween, drawUint32, type RandomState } from '../raft/random.js';
+} from '../../raft/options.js';
+import { createRandom, drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
 import { Scheduler, type Run } from './scheduler.js';
 import { RegisterClients } from './register-clients.js';
-import { fixedDelay, type Delay } from '../options/delay.js';
+import { fixedDelay, type Delay } from '../../options/delay.js';
 import {
   drawChange,
   drawDelay,
@@ -39,12 +39,12 @@ import type { SituationObserver } from './members/situations.js';
 import { Replicas } from './replicas.js';
 import { SafetyChecker } from './safety.js';
 import { SafetyViolation } from './violation.js';
-import { isSettled, membersOf, livenessProbe } from './settled.js';
+import { isSettled, membersOf, livenessProbe } from '../settled.js';
 import { seedOf, streamOf } from './streams.js';
 import { TraceHash } from './trace-hash.js';
-import { joinObservers, type WorldObserver } from './observer.js';
-import { World } from './world.js';
-import type { WorldOptions } from './world-options.js';
+import { joinObservers, type WorldObserver } from '../observer.js';
+import { World } from '../world.js';
+import type { WorldOptions } from '../world-options.js';
 
 export interface HistorySettings {
   /**

@@ -2,7 +2,7 @@
  * The random streams of one seed. Each has a name, so that two features never share their draws, and a new feature
  * leaves the draws of the others unchanged.
  */
-import { createRandom, drawUint32, type RandomState } from '../raft/random.js';
+import { createRandom, drawUint32, type RandomState } from '../../raft/random.js';
 
 /** Returns the seed of the stream with this name. */
 export function seedOf(seed: number, name: string): number {

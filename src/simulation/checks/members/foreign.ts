@@ -2,13 +2,13 @@
  * Generates foreign stores: data directories of a different group that used the same group name and member
  * names.
  */
-import { asLogIndex, asTerm, type NodeId } from '../../raft/brands.js';
-import type { Configuration } from '../../raft/configuration.js';
-import type { Entry } from '../../raft/log.js';
-import type { RandomState } from '../../raft/random.js';
+import { asLogIndex, asTerm, type NodeId } from '../../../raft/brands.js';
+import type { Configuration } from '../../../raft/configuration.js';
+import type { Entry } from '../../../raft/log.js';
+import type { RandomState } from '../../../raft/random.js';
 import { drawInt } from '../faults.js';
-import { applyEntry, encodeMachine, newMachine } from '../machine.js';
-import { createDisk, type Disk } from '../node.js';
+import { applyEntry, encodeMachine, newMachine } from '../../machine.js';
+import { createDisk, type Disk } from '../../node.js';
 import { firstNames, firstTerm, maxVoters, placeOf } from './plan.js';
 
 /**

@@ -4,17 +4,17 @@
  * `admission.ts` decide which connections open and close. There are no addresses: a connection attempt
  * reaches any running process with the member's name.
  */
-import { isSuperseded, refuseDuplicate } from '../../network/admission.js';
-import type { Hello } from '../../network/hello.js';
-import { refuse } from '../../network/refusal.js';
-import type { NodeId } from '../../raft/brands.js';
-import type { ConfigurationInForce } from '../../raft/log.js';
-import { drawBetween } from '../../raft/random.js';
+import { isSuperseded, refuseDuplicate } from '../../../network/admission.js';
+import type { Hello } from '../../../network/hello.js';
+import { refuse } from '../../../network/refusal.js';
+import type { NodeId } from '../../../raft/brands.js';
+import type { ConfigurationInForce } from '../../../raft/log.js';
+import { drawBetween } from '../../../raft/random.js';
 import { drawInt } from '../faults.js';
-import type { SimulatedNode } from '../node.js';
+import type { SimulatedNode } from '../../node.js';
 import type { SimulatedProcess } from '../process.js';
-import { allMembers, nodeNamed } from '../stores.js';
-import type { World } from '../world.js';
+import { allMembers, nodeNamed } from '../../stores.js';
+import type { World } from '../../world.js';
 import { firstNames, maxVoters, placeOf } from './plan.js';
 import type { Report } from './situations.js';
 

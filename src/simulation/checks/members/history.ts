@@ -2,20 +2,20 @@
  * A history of the `members` profile: the fault phase, and the recovery phase in which every configured store
  * must follow the leader.
  */
-import type { Configuration } from '../../raft/configuration.js';
-import { configurationInForce, lastIndexOf } from '../../raft/log.js';
-import { longestTimeout } from '../../raft/options.js';
-import { drawBetween } from '../../raft/random.js';
+import type { Configuration } from '../../../raft/configuration.js';
+import { configurationInForce, lastIndexOf } from '../../../raft/log.js';
+import { longestTimeout } from '../../../raft/options.js';
+import { drawBetween } from '../../../raft/random.js';
 import type { Run } from '../scheduler.js';
 import { injectFault, type Fault, type Target } from '../faults.js';
-import type { SimulatedNode } from '../node.js';
+import type { SimulatedNode } from '../../node.js';
 import { type SafetyChecker } from '../safety.js';
 import { SafetyViolation } from '../violation.js';
-import { livenessProbe } from '../settled.js';
-import { allMembers, byNode } from '../stores.js';
-import { joinObservers, type WorldObserver } from '../observer.js';
-import { World } from '../world.js';
-import type { WorldOptions } from '../world-options.js';
+import { livenessProbe } from '../../settled.js';
+import { allMembers, byNode } from '../../stores.js';
+import { joinObservers, type WorldObserver } from '../../observer.js';
+import { World } from '../../world.js';
+import type { WorldOptions } from '../../world-options.js';
 import { Group } from './group.js';
 import { Operator } from './operator.js';
 import { firstTerm, type MemberFault, type MemberSettings } from './plan.js';
