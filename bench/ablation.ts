@@ -3,7 +3,7 @@
  * run on real threads.
  */
 import { ablate } from '../src/lab/experiments/ablate.js';
-import { printHeader, size, printReport } from './harness.js';
+import { printHeader, size, printReport } from './support/harness.js';
 
 printHeader(
   `Election latency after a crash, with one feature disabled at a time: ${size(5, 3)} nodes, memory store, R = 20`,

@@ -1,6 +1,6 @@
 /** Checks that the timeouts recommended for this machine give the predicted election latency. */
 import { adviseTimeouts } from '../src/lab/experiments/advise.js';
-import { checkTarget, printHeader, size, printReport } from './harness.js';
+import { checkTarget, printHeader, size, printReport } from './support/harness.js';
 
 printHeader('Measured vs. predicted latency with the recommended timeouts: five nodes, disk store');
 const result = await adviseTimeouts({ elections: size(100, 2), watchMs: size(10_000, 500), seed: 1 });

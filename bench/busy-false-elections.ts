@@ -14,7 +14,7 @@ import { Worker } from 'node:worker_threads';
 import { Cluster } from '../src/cluster/cluster.js';
 import { burnInProcesses } from '../src/contention/burners.js';
 import { summarize } from '../src/lab/result/statistics.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 const options = { nodes: 5, electionTimeoutMs: 12, heartbeatMs: 6 };
 const { values, positionals } = parseArgs({

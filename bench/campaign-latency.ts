@@ -6,8 +6,8 @@
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { isWon } from '../src/lab/result/election.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
-import { BareCampaign } from './bare-campaign.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { BareCampaign } from './support/bare-campaign.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 printHeader('Campaign latency (pre-vote and vote): five nodes of which one is dead, T = 60, h = 15');
 const cells = (['memory', 'disk'] as const).map((store) => ({

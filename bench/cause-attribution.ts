@@ -12,8 +12,13 @@ import type { BlameCause, Election } from '../src/lab/result/election.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
 import { causeWords } from '../src/report/words.js';
-import { checkTarget, printHeader, size } from './harness.js';
-import { electionsUnder, setLinks, starveThread, type CustomContention } from './custom-contention.js';
+import { checkTarget, printHeader, size } from './support/harness.js';
+import {
+  electionsUnder,
+  setLinks,
+  starveThread,
+  type CustomContention,
+} from './support/custom-contention.js';
 
 /** The `vanilla` profile is plain Raft as in the paper, which loses its leader more easily. */
 const clusters = {

@@ -3,7 +3,7 @@
  * threads.
  */
 import { runExperiment } from '../src/lab/run/experiment.js';
-import { printHeader, size, printReport } from './harness.js';
+import { printHeader, size, printReport } from './support/harness.js';
 
 printHeader('Election latency at cold start, from the first active node: T = R = 150');
 for (const engine of ['simulation', 'threads'] as const) {

@@ -5,7 +5,7 @@
  */
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
-import { checkTarget, printHeader, size, printReport } from './harness.js';
+import { checkTarget, printHeader, size, printReport } from './support/harness.js';
 
 printHeader('Elections under CPU starvation: five nodes, disk store, by T');
 const short: ClusterOptions = { electionTimeoutMs: 12, electionJitterMs: 12, heartbeatMs: 3 };

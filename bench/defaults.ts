@@ -9,7 +9,7 @@ import { coreOptions, resolveClusterOptions } from '../src/options/cluster-optio
 import { standardRules, type CoreOptions } from '../src/raft/options.js';
 import { renderText } from '../src/report/text.js';
 import { LostLeader } from '../src/simulation/lost-leader.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 printHeader(
   'Simulated election latency after a crash: T = 150, h = 30, message lognormal:0.35:0.5, write lognormal:0.6:0.6',

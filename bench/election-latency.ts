@@ -4,7 +4,7 @@
  */
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
-import { checkTarget, printHeader, size, printReport } from './harness.js';
+import { checkTarget, printHeader, size, printReport } from './support/harness.js';
 
 printHeader('Election latency after a crash: five nodes, disk store, T = 150 unless noted');
 

@@ -1,7 +1,7 @@
 /** Measures election latency for each kind of fault, in simulation and then on threads. */
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { faultNames } from '../src/lab/faults/faults.js';
-import { printHeader, size, printReport } from './harness.js';
+import { printHeader, size, printReport } from './support/harness.js';
 
 printHeader('Election latency by fault: five nodes, T = 150, h = 30, no exit notice');
 // The `kill` fault needs nodes that are processes, which the simulation does not have.

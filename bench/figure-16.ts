@@ -7,7 +7,7 @@ import { measureFigure16 } from '../src/lab/experiments/figure-16.js';
 import { raftFigure16 } from '../src/lab/result/published.js';
 import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics.js';
 import { figure16 } from '../src/simulation/figure-16.js';
-import { checkTarget, printHeader, isSmoke, size, printReport } from './harness.js';
+import { checkTarget, printHeader, isSmoke, size, printReport } from './support/harness.js';
 
 const engine = process.argv.includes('--threads') ? 'threads' : 'simulation';
 printHeader(`Figure 16 of the Raft paper, ${engine}: ms from the crash to the next leader`);

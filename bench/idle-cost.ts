@@ -10,8 +10,8 @@ import { coreOptions } from '../src/options/cluster-options.js';
 import { settle } from '../src/lab/faults/settle.js';
 import { summarize, type Summary } from '../src/lab/result/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
-import type { NodeData } from './bare-idle-thread.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import type { NodeData } from './support/bare-idle-thread.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 measureWarmNodes();
 
@@ -43,7 +43,10 @@ async function costOfBareThreads(): Promise<Summary> {
   const lines = Array.from({ length: 4 }, () => new MessageChannel());
   const threads = [lines.map(({ port1 }) => port1), ...lines.map(({ port2 }) => [port2])].map((ports, at) => {
     const workerData: NodeData = { ports, leads: at === 0, periodMs: at === 0 ? heartbeatMs : tickMs };
-    return new Worker(new URL('./bare-idle-thread.js', import.meta.url), { workerData, transferList: ports });
+    return new Worker(new URL('./support/bare-idle-thread.js', import.meta.url), {
+      workerData,
+      transferList: ports,
+    });
   });
   await delay(1000 * warmUpSeconds);
   const cost = await measureSeconds(size(7, 1));

@@ -3,7 +3,7 @@
  * cause. Elections caused by a machine stall do not count against the target.
  */
 import { stress } from '../src/lab/experiments/stress.js';
-import { checkTarget, printHeader, size, printReport } from './harness.js';
+import { checkTarget, printHeader, size, printReport } from './support/harness.js';
 
 printHeader('False elections in ten idle minutes: five nodes, T = 12, h = 6, disk store');
 const result = await stress({

@@ -16,7 +16,7 @@ import { fileURLToPath } from 'node:url';
 import { measureWarmNodes } from '../src/supervision/measured.js';
 import { sharedNowMs } from '../src/base/clock.js';
 import type { ReplicaOptions } from '../src/replica/options.js';
-import { checkTarget, figure, printHeader, size } from './harness.js';
+import { checkTarget, figure, printHeader, size } from './support/harness.js';
 
 measureWarmNodes();
 

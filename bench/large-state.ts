@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Cluster } from '../src/cluster/cluster.js';
-import { checkTarget, figure, isSmoke, ownBuild, printHeader, size } from './harness.js';
+import { checkTarget, figure, isSmoke, ownBuild, printHeader, size } from './support/harness.js';
 
 interface Case {
   readonly folder: string;
@@ -46,15 +46,26 @@ function compare(other: string | undefined): void {
   printHeader(`Large states: three nodes on disk, small writes from ${clients} clients`);
   const small = size(10, 0.1);
   for (const machine of ['map', 'bytes'] as const) {
-    const sizes = [small, 10 * small, ...(machine === 'bytes' && values.gigabyte === true ? [100 * small] : [])];
+    const sizes = [
+      small,
+      10 * small,
+      ...(machine === 'bytes' && values.gigabyte === true ? [100 * small] : []),
+    ];
     let before: Figures | null = null;
     for (const megabytes of isSmoke && machine === 'map' ? [small] : sizes) {
       const name = `${machine}, ${megabytes} MB`;
       const figures = measure(name, { folder: ownBuild, machine, megabytes });
-      if (other !== undefined) measure(`${name}, other build`, { folder: resolve(other), machine, megabytes });
+      if (other !== undefined)
+        measure(`${name}, other build`, { folder: resolve(other), machine, megabytes });
       checkTarget(`${name}, elections`, figures['elections'] ?? NaN, '≤', 0, '');
       for (const [what, factor] of before === null ? [] : Object.entries(allowedGrowth))
-        checkTarget(`${name}, ${what}`, (figures[what] ?? NaN) / (before?.[what] ?? NaN), '≤', factor, 'times');
+        checkTarget(
+          `${name}, ${what}`,
+          (figures[what] ?? NaN) / (before?.[what] ?? NaN),
+          '≤',
+          factor,
+          'times',
+        );
       before = figures;
     }
   }
@@ -85,7 +96,9 @@ async function runStep(step: keyof typeof steps, task: Case): Promise<Figures> {
   const built = (file: string): URL => pathToFileURL(join(task.folder, 'dist/src', file));
   const library = (await import(built('index.js').href)) as { readonly Cluster: typeof Cluster };
   const stateMachine =
-    task.machine === 'map' ? built('machine/map.js') : new URL('large-state-machine.js', import.meta.url);
+    task.machine === 'map'
+      ? built('machine/map.js')
+      : new URL('./support/large-state-machine.js', import.meta.url);
   const startMs = performance.now();
   await using cluster: Nodes = await library.Cluster.start({ nodes: 3, dataDir: 'data', stateMachine });
   const { term } = await cluster.waitForLeader();
@@ -96,8 +109,9 @@ async function runStep(step: keyof typeof steps, task: Case): Promise<Figures> {
 /** Fills the state, then measures whole snapshot intervals, and leaves the log half way through the next. */
 async function write(cluster: Nodes, { machine, megabytes }: Case): Promise<Figures> {
   if (machine === 'bytes') await cluster.propose({ grow: megabytes * 1e6 });
-  else for (let key = 0; key < megabytes * 10; key += 1)
-    await cluster.propose({ set: `large ${key}`, to: 'x'.repeat(100_000) });
+  else
+    for (let key = 0; key < megabytes * 10; key += 1)
+      await cluster.propose({ set: `large ${key}`, to: 'x'.repeat(100_000) });
   let [writes, longestMs, isOver] = [0, 0, false];
   const client = async (): Promise<void> => {
     for (let lastMs = performance.now(); ; lastMs = performance.now()) {
@@ -142,7 +156,10 @@ async function catchUp(cluster: Nodes): Promise<Figures> {
   const startMs = performance.now();
   await cluster.addNode('n4');
   await cluster.node('n4').read({ get: 'small 0' });
-  return { 'ms to catch up a new node': performance.now() - startMs, 'MB at the peak of catching up': peakMb() };
+  return {
+    'ms to catch up a new node': performance.now() - startMs,
+    'MB at the peak of catching up': peakMb(),
+  };
 }
 
 function peakMb(): number {

@@ -2,8 +2,8 @@
  * Checks that the `bench` command, a plain user script, the simulation and the formula give the same latency
  * at several link delays.
  */
-import { measureByEachMethod, sharesOf } from './latency-methods.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { measureByEachMethod, sharesOf } from './support/latency-methods.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 printHeader(
   'Median time from a crash to the first commit, by method: five nodes, T = 500, h = 30, memory store',

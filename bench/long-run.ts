@@ -10,7 +10,7 @@ import { Cluster } from '../src/cluster/cluster.js';
 import { settle } from '../src/lab/faults/settle.js';
 import { summarize } from '../src/lab/result/statistics.js';
 import type ReplicatedMap from '../src/machine/map.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 const clients = 64;
 const early = size(20_000, 500);

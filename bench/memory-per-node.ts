@@ -9,7 +9,7 @@ import { linearRegression } from 'simple-statistics';
 import { measureWarmNodes } from '../src/supervision/measured.js';
 import { settle } from '../src/lab/faults/settle.js';
 import { Cluster } from '../src/cluster/cluster.js';
-import { checkTarget, printHeader, figure, isSmoke } from './harness.js';
+import { checkTarget, printHeader, figure, isSmoke } from './support/harness.js';
 
 measureWarmNodes();
 

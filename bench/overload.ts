@@ -13,7 +13,7 @@ import type { Calls } from '../src/lab/result/result.js';
 import { after, callAgain, callSteadily } from '../src/lab/run/throughput.js';
 import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/systems/loopback.js';
-import { checkTarget, figure, printHeader, size } from './harness.js';
+import { checkTarget, figure, printHeader, size } from './support/harness.js';
 
 type Library = typeof import('../src/cluster/cluster.js') & typeof import('../src/replica/replica.js');
 

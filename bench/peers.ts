@@ -17,7 +17,7 @@ import { median, summarize } from '../src/lab/result/statistics.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
 import { counted } from '../src/report/words.js';
-import { figure, printHeader, size } from './harness.js';
+import { figure, printHeader, size } from './support/harness.js';
 
 interface Timeouts {
   readonly electionTimeoutMs: number;

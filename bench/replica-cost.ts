@@ -15,8 +15,8 @@ import { parseArgs } from 'node:util';
 import { median } from '../src/lab/result/statistics.js';
 import { renderText } from '../src/report/text.js';
 import { Loopback } from '../src/systems/loopback.js';
-import { checkTarget, figure, printHeader, size } from './harness.js';
-import type { Usage } from './replica-cost-service.js';
+import { checkTarget, figure, printHeader, size } from './support/harness.js';
+import type { Usage } from './support/replica-cost-service.js';
 
 const labels = {
   first: 'First start, ms of CPU',
@@ -130,7 +130,7 @@ async function measureFloor(): Promise<Samples> {
 async function start(...words: string[]): Promise<Service> {
   // With this variable, any Node.js process spends tens of milliseconds on parsing certificates.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  const child = fork(new URL('./replica-cost-service.js', import.meta.url), words, { env });
+  const child = fork(new URL('./support/replica-cost-service.js', import.meta.url), words, { env });
   return { child, started: await nextUsage(child) };
 }
 

@@ -18,7 +18,7 @@ import { median, summarize } from '../src/lab/result/statistics.js';
 import { makeAuthority, makeCredentials } from '../src/network/certificates.js';
 import type { ReplicaOptions } from '../src/replica/options.js';
 import { Replica } from '../src/replica/replica.js';
-import { checkTarget, printHeader, figure, size, printReport } from './harness.js';
+import { checkTarget, printHeader, figure, size, printReport } from './support/harness.js';
 
 measureWarmNodes();
 

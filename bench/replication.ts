@@ -10,8 +10,8 @@ import { settle } from '../src/lab/faults/settle.js';
 import { median } from '../src/lab/result/statistics.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
 import type ReplicatedMap from '../src/machine/map.js';
-import { BareReplication } from './bare-replication.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { BareReplication } from './support/bare-replication.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 type Client = (client: number) => Promise<unknown>;
 

@@ -2,7 +2,7 @@
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { renderPage } from '../src/report/page.js';
 import { reportOf } from '../src/report/report.js';
-import { checkTarget, printHeader, size } from './harness.js';
+import { checkTarget, printHeader, size } from './support/harness.js';
 
 printHeader('HTML report of simulated elections: T = R = 150, h = 30, median message delay 0.5 ms');
 const elections = size(10_000, 200);

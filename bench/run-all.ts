@@ -6,28 +6,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { isSmoke } from './harness.js';
+import { isSmoke } from './support/harness.js';
 
-const helpers = new Set([
-  'run-all.js',
-  'harness.js',
-  'soak-checks.js',
-  'baseline.js',
-  'large-state-machine.js',
-  'latency-methods.js',
-  'user-script.js',
-  'custom-contention.js',
-  'bare-campaign.js',
-  'bare-campaign-thread.js',
-  'bare-idle-thread.js',
-  'bare-log.js',
-  'bare-relay.js',
-  'bare-replication.js',
-  'bare-replication-thread.js',
-  'replica-cost-service.js',
-  'simulated-elections-thread.js',
-  'startup-turn.js',
-]);
+const notBenchmarks = new Set(['run-all.js', 'baseline.js']);
 /** Benchmarks whose full run takes longer than ten minutes. */
 const slow = new Set([
   'election-latency.js',
@@ -63,7 +44,7 @@ const alone = new Set([
   'twenty-five-nodes.js',
 ]);
 const folder = fileURLToPath(new URL('.', import.meta.url));
-const benches = readdirSync(folder).filter((file) => file.endsWith('.js') && !helpers.has(file));
+const benches = readdirSync(folder).filter((file) => file.endsWith('.js') && !notBenchmarks.has(file));
 const sideBySide = isSmoke ? benches.filter((file) => !alone.has(file)) : [];
 const queue = sideBySide.values();
 await Promise.all([runEach(queue), runEach(queue)]);

@@ -15,8 +15,8 @@ import { resolveCell } from '../src/lab/run/cell.js';
 import { median } from '../src/lab/result/statistics.js';
 import { invariant } from '../src/raft/invariant.js';
 import { LostLeader } from '../src/simulation/lost-leader.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
-import { timeElections } from './simulated-elections-thread.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
+import { timeElections } from './support/simulated-elections-thread.js';
 
 const own = fileURLToPath(new URL('../..', import.meta.url));
 const other = process.argv.slice(2).find((word) => word !== '--smoke');

@@ -7,13 +7,13 @@ import { Piscina } from 'piscina';
 import { fixedDelay } from '../src/options/delay.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { median } from '../src/lab/result/statistics.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
-import type { Answer, Task } from './simulated-elections-thread.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
+import type { Answer, Task } from './support/simulated-elections-thread.js';
 
 printHeader('Simulated elections per second, on two cores');
 const threads = 2;
 const pool = new Piscina({
-  filename: fileURLToPath(new URL('simulated-elections-thread.js', import.meta.url)),
+  filename: fileURLToPath(new URL('./support/simulated-elections-thread.js', import.meta.url)),
   minThreads: threads,
   maxThreads: threads,
 });

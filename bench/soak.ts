@@ -17,8 +17,14 @@ import { settle } from '../src/lab/faults/settle.js';
 import type { NodeId } from '../src/raft/brands.js';
 import type { LogEntry } from '../src/supervision/client/remote-node.js';
 import { createRandom, drawBetween, drawUint32 } from '../src/raft/random.js';
-import { checkTarget, printHeader, isSmoke } from './harness.js';
-import { differencesOf, growthPerMinute, changedCounts, missingOf, type SoakSample } from './soak-checks.js';
+import { checkTarget, printHeader, isSmoke } from './support/harness.js';
+import {
+  differencesOf,
+  growthPerMinute,
+  changedCounts,
+  missingOf,
+  type SoakSample,
+} from './support/soak-checks.js';
 
 /** The flood is kept small, because proposals accumulate in the logs. */
 const contentions = [

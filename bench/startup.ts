@@ -9,11 +9,11 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { median } from '../src/lab/result/statistics.js';
-import { checkTarget, figure, inTurns, otherBuild, ownBuild, printHeader, size } from './harness.js';
+import { checkTarget, figure, inTurns, otherBuild, ownBuild, printHeader, size } from './support/harness.js';
 
 const builds = [ownBuild, ...otherBuild()];
 const rounds = size(7, 1);
-const turn = [fileURLToPath(new URL('./startup-turn.js', import.meta.url)), String(size(6, 2))];
+const turn = [fileURLToPath(new URL('./support/startup-turn.js', import.meta.url)), String(size(6, 2))];
 const libraryOf = (build: string): string => pathToFileURL(join(build, 'dist/src/index.js')).href;
 
 printHeader(`Start times in ms: medians of ${rounds} rounds`);

@@ -20,7 +20,7 @@ import { GroupObserver, scoped } from '../src/systems/group-observer.js';
 import { Loopback } from '../src/systems/loopback.js';
 import { Processes } from '../src/systems/processes.js';
 import type { System, SystemGroup } from '../src/systems/system.js';
-import { figure, isSmoke, printHeader, size } from './harness.js';
+import { figure, isSmoke, printHeader, size } from './support/harness.js';
 
 const ids = Array.from({ length: size(5, 3) }, (_, at) => `n${at + 1}`);
 const settings = { ids, electionTimeoutMs: size(150, 500), heartbeatMs: size(30, 100) };

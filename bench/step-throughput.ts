@@ -12,7 +12,7 @@ import { step } from '../src/raft/step.js';
 import type { Time } from '../src/raft/time.js';
 import { fixedDelay } from '../src/options/delay.js';
 import { World } from '../src/simulation/world.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 printHeader('Throughput of the Raft core in steps per second, elections only');
 const voters = ['n1', 'n2', 'n3', 'n4', 'n5'].map(asNodeId);

@@ -4,7 +4,7 @@
  */
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
-import { printHeader, isSmoke, size, printReport } from './harness.js';
+import { printHeader, isSmoke, size, printReport } from './support/harness.js';
 
 printHeader('False elections with one feature disabled at a time: five nodes, T = 15, R = 15, h = 3');
 const everything: ClusterOptions = {

@@ -8,7 +8,7 @@ import { runExperiment } from '../src/lab/run/experiment.js';
 import type { CellResult } from '../src/lab/result/result.js';
 import { median } from '../src/lab/result/statistics.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
-import { checkTarget, printHeader, isSmoke, size, printReport } from './harness.js';
+import { checkTarget, printHeader, isSmoke, size, printReport } from './support/harness.js';
 
 /**
  * The number of terms that false elections may start, summed over all runs. Those caused by machine stalls

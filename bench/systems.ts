@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { measureSystems } from '../src/systems/measure.js';
-import { printHeader, isSmoke, size, printReport } from './harness.js';
+import { printHeader, isSmoke, size, printReport } from './support/harness.js';
 
 // A smoke run shares the machine with other benchmarks, so it uses a longer election timeout.
 const cluster = { nodes: size(5, 3), electionTimeoutMs: size(150, 500) };

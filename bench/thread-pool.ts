@@ -10,7 +10,7 @@ import type { RunningLoad } from '../src/contention/running-load.js';
 import { fillThreadPool } from '../src/contention/thread-pool.js';
 import { settle } from '../src/lab/faults/settle.js';
 import { median } from '../src/lab/result/statistics.js';
-import { checkTarget, figure, printHeader, size } from './harness.js';
+import { checkTarget, figure, printHeader, size } from './support/harness.js';
 
 measureWarmNodes();
 

@@ -7,7 +7,7 @@ import { runExperiment } from '../src/lab/run/experiment.js';
 import type { CellResult } from '../src/lab/result/result.js';
 import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 printHeader('Election latency on threads vs. in simulation: five nodes, T = 150, h = 30');
 const timeouts = { electionTimeoutMs: 150, electionJitterMs: 150, heartbeatMs: 30, seed: 1 };

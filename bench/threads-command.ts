@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { isFaultInduced } from '../src/lab/result/election.js';
 import type { Result } from '../src/lab/result/result.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
-import { checkTarget, figure, inTurns, otherBuild, ownBuild, printHeader, size } from './harness.js';
+import { checkTarget, figure, inTurns, otherBuild, ownBuild, printHeader, size } from './support/harness.js';
 
 interface Turn {
   readonly seconds: number;

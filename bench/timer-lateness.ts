@@ -9,7 +9,7 @@ import type { NodeEvent } from '../src/actor/protocol.js';
 import { Recorder } from '../src/lab/analysis/recorder.js';
 import { summarize } from '../src/lab/result/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
-import { checkTarget, printHeader, figure, size } from './harness.js';
+import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 measureWarmNodes();
 

@@ -17,7 +17,7 @@ import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/systems/loopback.js';
 import { median } from '../src/lab/result/statistics.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
-import { printHeader, figure, size } from './harness.js';
+import { printHeader, figure, size } from './support/harness.js';
 
 measureWarmNodes();
 

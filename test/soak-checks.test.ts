@@ -6,7 +6,7 @@ import {
   changedCounts,
   missingOf,
   type SoakSample,
-} from '../bench/soak-checks.js';
+} from '../bench/support/soak-checks.js';
 import { asLogIndex, asNodeId, asTerm } from '../src/raft/brands.js';
 import type { LogEntry } from '../src/supervision/client/remote-node.js';
 

@@ -2,7 +2,7 @@
  * Compares the closed form with real threads, measured both by the lab and by a user's script, over links of any delay.
  */
 import test from 'ava';
-import { measureByEachMethod, sharesOf } from '../../../bench/latency-methods.js';
+import { measureByEachMethod, sharesOf } from '../../../bench/support/latency-methods.js';
 
 for (const delayMs of [0.1, 2, 20, 50]) {
   test.serial(

@@ -2,8 +2,8 @@
  * The process that `replica-cost.ts` measures: one replica of the build whose entry point is the first argument,
  * or an empty process without arguments. It imports nothing else, because that would count as the replica's cost.
  */
-import type { ReplicaOptions } from '../src/replica/options.js';
-import type * as Electorate from '../src/replica/replica.js';
+import type { ReplicaOptions } from '../../src/replica/options.js';
+import type * as Electorate from '../../src/replica/replica.js';
 
 /** What the process sends when it has started, and in response to every message. */
 export interface Usage {

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describeMachine, type Machine } from '../src/lab/result/machine.js';
-import type { Result } from '../src/lab/result/result.js';
-import { reportOf } from '../src/report/report.js';
-import { renderText } from '../src/report/text.js';
+import { describeMachine, type Machine } from '../../src/lab/result/machine.js';
+import type { Result } from '../../src/lab/result/result.js';
+import { reportOf } from '../../src/report/report.js';
+import { renderText } from '../../src/report/text.js';
 
 /** Whether `--smoke` was passed. A smoke run takes seconds and only checks that the benchmark works. */
 export const isSmoke: boolean = process.argv.includes('--smoke');
@@ -16,7 +16,7 @@ export function size(full: number, smoke: number): number {
 }
 
 /** The root folder of this build. */
-export const ownBuild: string = fileURLToPath(new URL('../..', import.meta.url));
+export const ownBuild: string = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Returns the built checkout that the command line names, if any. Exits if the folder is not one. */
 export function otherBuild(): string[] {

@@ -3,8 +3,8 @@
  * `src/lab`.
  */
 import { setTimeout } from 'node:timers/promises';
-import { Cluster } from '../src/cluster/cluster.js';
-import type { ClusterOptions } from '../src/options/cluster-options.js';
+import { Cluster } from '../../src/cluster/cluster.js';
+import type { ClusterOptions } from '../../src/options/cluster-options.js';
 
 /**
  * Crashes the leader of one cluster `count` times.

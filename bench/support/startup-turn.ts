@@ -5,7 +5,7 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type * as Electorate from '../src/cluster/cluster.js';
+import type * as Electorate from '../../src/cluster/cluster.js';
 
 /** Starts something, and resolves with the function that stops it. */
 type Start = () => Promise<() => Promise<unknown>>;

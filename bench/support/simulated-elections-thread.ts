@@ -1,9 +1,9 @@
 /** The worker thread of the `simulated-elections` benchmark. */
-import { coreOptions } from '../src/options/cluster-options.js';
-import { standardRules } from '../src/raft/options.js';
-import { fixedDelay } from '../src/options/delay.js';
-import { LostLeader } from '../src/simulation/lost-leader.js';
-import { SafetyChecker } from '../src/simulation/checks/safety.js';
+import { coreOptions } from '../../src/options/cluster-options.js';
+import { standardRules } from '../../src/raft/options.js';
+import { fixedDelay } from '../../src/options/delay.js';
+import { LostLeader } from '../../src/simulation/lost-leader.js';
+import { SafetyChecker } from '../../src/simulation/checks/safety.js';
 
 export interface Task {
   readonly elections: number;

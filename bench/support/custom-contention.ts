@@ -8,20 +8,20 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { measureWarmNodes } from '../src/supervision/measured.js';
-import { sharedNowMs } from '../src/base/clock.js';
-import { Cluster } from '../src/cluster/cluster.js';
-import type { LinkPolicy } from '../src/supervision/link.js';
-import type { NeighbourLoad } from '../src/contention/neighbour.js';
-import type { RunningLoad } from '../src/contention/running-load.js';
-import { watchThreads } from '../src/lab/run/contended-run.js';
-import type { Election } from '../src/lab/result/election.js';
-import { findElections } from '../src/lab/analysis/find-elections.js';
-import { Recorder } from '../src/lab/analysis/recorder.js';
-import { settle } from '../src/lab/faults/settle.js';
-import { slicesOf, suspensionsOf } from '../src/lab/analysis/slices.js';
-import type { WatchedRun } from '../src/lab/analysis/watched-run.js';
-import type { ClusterOptions } from '../src/options/cluster-options.js';
+import { measureWarmNodes } from '../../src/supervision/measured.js';
+import { sharedNowMs } from '../../src/base/clock.js';
+import { Cluster } from '../../src/cluster/cluster.js';
+import type { LinkPolicy } from '../../src/supervision/link.js';
+import type { NeighbourLoad } from '../../src/contention/neighbour.js';
+import type { RunningLoad } from '../../src/contention/running-load.js';
+import { watchThreads } from '../../src/lab/run/contended-run.js';
+import type { Election } from '../../src/lab/result/election.js';
+import { findElections } from '../../src/lab/analysis/find-elections.js';
+import { Recorder } from '../../src/lab/analysis/recorder.js';
+import { settle } from '../../src/lab/faults/settle.js';
+import { slicesOf, suspensionsOf } from '../../src/lab/analysis/slices.js';
+import type { WatchedRun } from '../../src/lab/analysis/watched-run.js';
+import type { ClusterOptions } from '../../src/options/cluster-options.js';
 
 measureWarmNodes();
 
@@ -80,7 +80,7 @@ export function starveThread(thread: 'leader' | 'router'): CustomContention {
     // This probe throws if real-time priority is not permitted.
     execFileSync('taskset', [...pinned, 'true']);
     execFileSync('taskset', ['--pid', '--cpu-list', core, String(threadId)]);
-    const entry = fileURLToPath(new URL('../workers/neighbour.js', import.meta.url));
+    const entry = fileURLToPath(new URL('../../workers/neighbour.js', import.meta.url));
     const load: NeighbourLoad = { type: 'burn', forMs: 400, restMs: 600 };
     const neighbour = spawn('taskset', [...pinned, process.execPath, entry, JSON.stringify(load)]);
     const ended = once(neighbour, 'exit');
