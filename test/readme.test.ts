@@ -101,3 +101,20 @@ function print(command: string): string {
 function sessionOf(output: string): string {
   return `\`\`\`console\n$ quiet\n$ loud\n${output}\`\`\`\n`;
 }
+
+test('every source path that a page names exists', (t) => {
+  let named = 0;
+  for (const [page, text] of texts) {
+    for (const [, path = ''] of text.matchAll(/`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|tla))`/gu)) {
+      named += 1;
+      // A page names files from the project's root or from `src`.
+      t.true(
+        [path, `src/${path}`].some((each) => existsSync(new URL(each, root))),
+        `${page} names ${path}`,
+      );
+    }
+    for (const [, path = ''] of text.matchAll(/\bdist\/((?:bench|test|tools)\/[\w./-]+)\.js\b/gu))
+      t.true(existsSync(new URL(`${path}.ts`, root)), `${page} runs dist/${path}.js`);
+  }
+  t.true(named > 50);
+});

@@ -245,7 +245,10 @@ const errors: Record<Exclude<ErrorCode, OtherCode>, Row> = {
     'The abort reason of the leadership signal',
     'Stop the work, and see [above](#the-signal-is-aborted)',
   ],
-  mailboxFull: ["The leader's mailbox is full; the call had no effect", 'Retry later'],
+  mailboxFull: [
+    "Too many calls are pending, the leader's mailbox is full, or its state machine is far behind or stuck. The call had no effect",
+    'Retry later',
+  ],
   memberAnswers: ['`recover` found a member that is still running', 'Stop that member'],
   newQuorumMissing: ['No majority of the requested members is reachable', 'Start those members first'],
   nodeDown: [

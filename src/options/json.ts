@@ -96,6 +96,6 @@ function checkCondition(value: unknown, name: string): void {
 }
 
 function tooLarge(maxValueBytes: number): ElectorateError {
-  const rule = `to be at most ${maxValueBytes} bytes long as JSON (\`maxValueBytes\`)`;
+  const rule = `to be at most ${maxValueBytes} characters long as JSON (\`maxValueBytes\`)`;
   return new ElectorateError('valueTooLarge', `Expected \`value\` ${rule}`, { details: { maxValueBytes } });
 }
