@@ -81,7 +81,8 @@ export class Snapshotter {
     if (this.#saving !== null || index > state.commitIndex) return;
     const { entries, bytes } = this.#since;
     const { snapshotAfter, maxDeferredBytes } = this.#deps;
-    const stateBytes = state.snapshot?.bytes ?? 0;
+    // The core learns of a saved snapshot only when its mailbox gets there.
+    const stateBytes = Math.max(state.snapshot?.bytes ?? 0, this.#stored.snapshot?.bytes ?? 0);
     const logBytes = bytes + entries * entryBytes;
     // Snapshot a large state less often, so that snapshots do not dominate the work.
     const dueBytes = Math.min(4 * snapshotBytes, Math.max(snapshotBytes, stateBytes));

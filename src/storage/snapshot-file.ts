@@ -3,7 +3,17 @@
  * trailer, and the length of the trailer. Every read is verified against checksums in memory, because the file can
  * be damaged long after it was opened. Every call is synchronous.
  */
-import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, rmSync, statfsSync } from 'node:fs';
+import {
+  close,
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  fstatSync,
+  openSync,
+  readSync,
+  rmSync,
+  statfsSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../base/errors.js';
@@ -22,6 +32,8 @@ const format = 1;
 const blockBytes = snapshotPartBytes;
 /** A large draft leaves this much of the disk to the log, whose failed write would stop the node. */
 const reservedBytes = 4 * snapshotPieceBytes;
+/** The largest old snapshot that the writer's thread frees itself. */
+const maxFreedBytes = 64 * 2 ** 20;
 
 /** A snapshot whose data is known. */
 interface Verified {
@@ -78,7 +90,7 @@ export class SnapshotFile {
       length.writeUInt32LE(trailer.length);
       writeAllAt(file, Buffer.concat([trailer, length]), bytes);
       fdatasyncSync(file);
-      replaceFile(`${this.#path}.new`, this.#path);
+      this.#replace();
       this.#stored = { snapshot, sums };
       flushFolder(dirname(this.#path));
     });
@@ -115,6 +127,21 @@ export class SnapshotFile {
     this.#draft = null;
     if (draft !== null) closeSync(draft.file);
     rmSync(`${this.#path}.new`, { force: true });
+  }
+
+  /**
+   * Renames the draft. The system frees the old file when its last descriptor is closed, which takes almost a second
+   * for a gigabyte. The thread pool does that for a large one, so that no write to the log waits for it.
+   */
+  #replace(): void {
+    // Windows cannot replace a file that is open.
+    const isLarge = process.platform !== 'win32' && (this.#stored?.snapshot.bytes ?? 0) > maxFreedBytes;
+    const old = isLarge && existsSync(this.#path) ? openSync(this.#path, 'r') : null;
+    try {
+      replaceFile(`${this.#path}.new`, this.#path);
+    } finally {
+      if (old !== null) close(old, () => {});
+    }
   }
 
   #withDraft(write: (draft: Draft) => void): void {

@@ -69,7 +69,7 @@ function snapshotterOf({ maxDeferredBytes = 0, stateBytes = data.length } = {}) 
     snapshotter.keepPart({ type: 'keepPart', snapshot, offset: 0, data: bytes.subarray(0, 5) });
     snapshotter.keepPart({ type: 'keepPart', snapshot, offset: 5, data: bytes.subarray(5) });
   };
-  return { snapshotter, faults, settle, sendPart, receive };
+  return { state, snapshotter, faults, settle, sendPart, receive };
 }
 
 test('by default, a snapshot waits until the log is half as large as the state', async (t) => {
@@ -155,4 +155,11 @@ test('regression: a shutdown during a snapshot is not reported as a failure', as
   receive(data);
   snapshotter.close();
   t.deepEqual(await settle(1000), []);
+});
+
+test('regression: the size of a saved snapshot counts before the core has learned of it', async (t) => {
+  const { state, snapshotter, settle } = snapshotterOf({ maxDeferredBytes: Infinity, stateBytes: 1e9 });
+  state.snapshot = null;
+  snapshotter.count(10, 0);
+  t.deepEqual(await settle(), []);
 });
