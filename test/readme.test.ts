@@ -105,7 +105,7 @@ function sessionOf(output: string): string {
 test('every source path that a page names exists', (t) => {
   let named = 0;
   for (const [page, text] of texts) {
-    for (const [, path = ''] of text.matchAll(/`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|tla))`/gu)) {
+    for (const [, path = ''] of text.matchAll(/`((?:[\w-]+\/)+[\w.-]+\.(?:ts|tla))`/gu)) {
       named += 1;
       // A page names files from the project's root or from `src`.
       t.true(
