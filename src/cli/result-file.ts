@@ -52,8 +52,7 @@ export class ResultFile {
     const path = result.complete ? this.#path : (this.#partialPath ?? partialPathOf(this.#path));
     await writeDocument(path, () => textOf(result), this.#signal);
     if (!result.complete) this.#partialPath = path;
-    else if (this.#partialPath !== null && this.#partialPath !== path)
-      removePath(this.#partialPath);
+    else if (this.#partialPath !== null && this.#partialPath !== path) removePath(this.#partialPath);
     return path;
   }
 }

@@ -80,7 +80,9 @@ function machineOf({ machine }: Result): Facts {
  * These options do not affect timing, are derived from other options, or are already shown with the figures.
  */
 const ignoredOptions =
-  'name,varied,seed,elections,runs,dataDir,keep,voteLog,certificate,unsafeCombination,profile,isSnapshotAfterGiven'.split(',');
+  'name,varied,seed,elections,runs,dataDir,keep,voteLog,certificate,unsafeCombination,profile,isSnapshotAfterGiven'.split(
+    ',',
+  );
 
 function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
   const { voters, learners, rules, ...options } = { ...cluster };
