@@ -1,5 +1,5 @@
 /**
- * What a large state costs three nodes on disk with default options: `node dist/bench/large-state.js [--gigabyte]
+ * What a large state costs three nodes on disk with the default election timeout: `node dist/bench/large-state.js [--gigabyte]
  * [FOLDER]`. FOLDER is another built checkout. Each step runs in a new process, so that its peak memory is its own.
  * `--gigabyte` needs about 10 GB of memory. Disk bytes are counted on Linux only.
  */
@@ -100,7 +100,9 @@ async function runStep(step: keyof typeof steps, task: Case): Promise<Figures> {
       ? built('machine/map.js')
       : new URL('./support/large-state-machine.js', import.meta.url);
   const startMs = performance.now();
-  await using cluster: Nodes = await library.Cluster.start({ nodes: 3, dataDir: 'data', stateMachine });
+  // Three nodes that restore a gigabyte each on two cores can exceed the default limit of a start.
+  const options = { nodes: 3, dataDir: 'data', stateMachine, stateMachineTimeoutMs: 60_000 };
+  await using cluster: Nodes = await library.Cluster.start(options);
   const { term } = await cluster.waitForLeader();
   const figures = await steps[step](cluster, task, startMs);
   return { ...figures, elections: (await cluster.waitForLeader()).term - term };
