@@ -1,5 +1,5 @@
 /** Tests that a replica notices the deletion of its data folder, even without a write. */
-import { rmSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { eventually } from '../cluster/support.js';
@@ -23,3 +23,24 @@ test.serial(
     await t.throwsAsync(replica.propose({ set: 'x', to: 2 }), { code: 'storeFailed', message: lost });
   },
 );
+
+test.serial('regression: `lead` keeps waiting if an old copy costs a group of two its quorum', async (t) => {
+  collectWarnings(t);
+  await using group = await Group.create();
+  const members = { a: group.members['a'] ?? '', b: group.members['b'] ?? '' };
+  const [dataDir, copy] = [join(group.path, 'a'), join(group.path, 'copy')];
+  const run = async (): Promise<void> => {
+    const replica = await group.start('a', { members });
+    await replica.propose({ set: 'x', to: 1 });
+    await replica.stop();
+  };
+  await group.start('b', { members });
+  await run();
+  cpSync(dataDir, copy, { recursive: true });
+  await run();
+  const old = await group.start('a', { members, dataDir: copy });
+  const leading = old.lead(() => t.fail());
+  await t.throwsAsync(old.waitForLeader(), { code: 'storeLost' });
+  await old.stop();
+  await t.notThrowsAsync(leading);
+});

@@ -158,9 +158,10 @@ export class Nodes {
     const recheck = (): void => {
       const id = this.#localId;
       const own = id === null ? undefined : this.#failures.of(id);
+      // An old copy and its peers keep running: their status shows the remedy, which is to bring the newest copy back.
+      if (own?.code === 'storeLost' || this.#outage?.error.code === 'storeLost') return;
       if (this.#outage?.isFinal === true) over.abort(this.#outage.error);
-      // An old copy keeps running, so that its status can show the remedy.
-      else if (id !== null && own?.state === 'failed' && own.code !== 'storeLost')
+      else if (id !== null && own?.state === 'failed')
         over.abort(failureError('This replica has failed, and cannot lead', [[id, own]]));
     };
     const key = Symbol('waiting');
