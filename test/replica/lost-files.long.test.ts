@@ -1,6 +1,7 @@
 /** Tests that a replica notices the deletion of its data folder, even without a write. */
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { eventually } from '../cluster/support.js';
 import { collectWarnings } from '../cluster/warnings.js';
@@ -24,23 +25,40 @@ test.serial(
   },
 );
 
-test.serial('regression: `lead` keeps waiting if an old copy costs a group of two its quorum', async (t) => {
-  collectWarnings(t);
-  await using group = await Group.create();
-  const members = { a: group.members['a'] ?? '', b: group.members['b'] ?? '' };
-  const [dataDir, copy] = [join(group.path, 'a'), join(group.path, 'copy')];
-  const run = async (): Promise<void> => {
-    const replica = await group.start('a', { members });
-    await replica.propose({ set: 'x', to: 1 });
-    await replica.stop();
-  };
-  await group.start('b', { members });
-  await run();
-  cpSync(dataDir, copy, { recursive: true });
-  await run();
-  const old = await group.start('a', { members, dataDir: copy });
-  const leading = old.lead(() => t.fail());
-  await t.throwsAsync(old.waitForLeader(), { code: 'storeLost' });
-  await old.stop();
-  await t.notThrowsAsync(leading);
-});
+for (const size of [2, 3]) {
+  test.serial(
+    `regression: an old copy in a group of ${size} keeps waiting to lead, and stops cleanly`,
+    async (t) => {
+      const warnings = collectWarnings(t);
+      await using group = await Group.create();
+      const members = Object.fromEntries(Object.entries(group.members).slice(0, size));
+      const [dataDir, copy] = [join(group.path, 'a'), join(group.path, 'copy')];
+      const run = async (): Promise<void> => {
+        const replica = await group.start('a', { members });
+        await replica.propose({ set: 'x', to: 1 });
+        await replica.stop();
+      };
+      for (const id of Object.keys(members).slice(1)) await group.start(id, { members });
+      await run();
+      cpSync(dataDir, copy, { recursive: true });
+      await run();
+      const old = await group.start('a', { members, dataDir: copy });
+      const failed = eventually(async () => warnings.some((text) => text.includes('old copy')));
+      const leading = old.lead(() => t.fail());
+      await failed;
+      for (const id of Object.keys(members).slice(1)) await group.running.get(id)?.stop();
+      await eventually(() =>
+        old.waitForLeader().then(
+          () => false,
+          () => true,
+        ),
+      );
+      await old.stop();
+      await t.notThrowsAsync(leading);
+      // This once left a second rejection unhandled, which ended the process.
+      await t.throwsAsync(old.propose({ set: 'x', to: 2 }));
+      await t.throwsAsync(old.read({ get: 'x' } as never));
+      await setImmediate();
+    },
+  );
+}

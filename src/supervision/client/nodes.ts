@@ -389,6 +389,8 @@ export class Nodes {
       this.#waiting.set(key, recheck);
       recheck();
     });
+    // After the stop, `race` rejects without waiting for this promise.
+    found.catch(() => {});
     try {
       return await this.race(() => found, { signal });
     } finally {
