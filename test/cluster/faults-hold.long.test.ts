@@ -173,7 +173,7 @@ test.serial(
     await cluster.burden('n3', { type: 'flood', fill: 0.5 });
     await retried(() => cluster.addNode('n4'));
     await t.notThrowsAsync(
-      eventually(async () => (await cluster.node('n4').status()).strain.maxWaiting.data > 50),
+      eventually(async () => (await cluster.node('n4').status()).strain.maxWaiting.control > 50),
     );
   },
 );
