@@ -195,7 +195,7 @@ export type ActorEvent =
     }
   /**
    * One call of the state machine has run for longer than `stateMachineTimeoutMs`. Until the call returns, the
-   * node serves no client and gives up leadership, and a replica fails `/health`.
+   * node serves no client and transfers leadership, and a replica fails `/health`.
    */
   | {
       readonly type: 'machineStuck';

@@ -22,7 +22,7 @@ export interface Held {
 }
 
 /** A cgroup that is to be emptied, then removed. */
-export interface HeldCgroup {
+interface HeldCgroup {
   readonly folder: string;
   /** The cgroup that receives any processes that cannot be killed. */
   readonly home: string;

@@ -377,7 +377,7 @@ export const clusterTable = {
   },
   /**
    * How long one call of the state machine may run before the node counts it as stuck, in ms. The node then
-   * emits `machineStuck`, gives up leadership and fails `/health` until the call returns. Set it well above
+   * emits `machineStuck`, transfers leadership and fails `/health` until the call returns. Set it well above
    * your slowest `snapshot` and `restore`. A node's start, which reads its log and restores its snapshot, may take
    * 1.5 times as long, and at least 30 s.
    *

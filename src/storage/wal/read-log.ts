@@ -14,7 +14,7 @@ import type { LogTail, SegmentInfo } from './log-writer.js';
 import { readSegment, segmentLost, type ParsedSegment } from './read-segment.js';
 import { logFolderName, segmentName, segmentNumber } from './segment.js';
 
-export interface LogContent extends Pick<StoredState, 'droppedTail'> {
+interface LogContent extends Pick<StoredState, 'droppedTail'> {
   /** The consecutive entries after the summary's base. */
   readonly entries: readonly Entry[];
   readonly tail: LogTail;

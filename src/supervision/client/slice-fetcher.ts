@@ -57,7 +57,7 @@ export class SliceFetcher {
     });
   }
 
-  /** Gives up all calls, or those that were meant for the leader, because the node may never reply. */
+  /** Abandons all calls, or those that were meant for the leader, because the node may never reply. */
   abandon(which: 'all' | 'forLeader'): void {
     const isMeant = ({ isForLeader }: Pick<Call, 'isForLeader'>): boolean => isForLeader || which === 'all';
     for (const waiting of this.#waitingForRoom)

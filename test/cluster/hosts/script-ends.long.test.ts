@@ -53,7 +53,7 @@ for (const [name, code] of Object.entries({
   'calls process.exit()': 'process.exit()',
   'exits while stop() runs': 'cluster.stop(); setImmediate(process.exit)',
   'exits while a node starts':
-    'await cluster.crash("n2"); cluster.restart("n2"); setTimeout(process.exit, 30)',
+    'await cluster.crash("n2"); cluster.restart("n2"); while ((await cluster.status()).nodes[1].incarnation < 2); process.exit()',
 })) {
   withProcesses(`a script that ${name} leaves nothing`, (t) =>
     leavesNothing(t, `${hangs} ${waits} ${code}`, (child) => child.stdin?.end()),
