@@ -9,7 +9,7 @@ import { toolsFolder, type Tool } from './tools.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const pages = await Promise.all(
-  ['testing', 'jobs', 'deploying'].map((page) => readFile(`${root}docs/${page}.md`, 'utf8')),
+  ['integration', 'jobs', 'deploying'].map((page) => readFile(`${root}docs/${page}.md`, 'utf8')),
 );
 
 /** Returns the first code block of the documentation that begins with this file name in a comment. */
