@@ -6,7 +6,6 @@
  */
 import { readdirSync } from 'node:fs';
 import { contentions } from '../src/contention/contentions.js';
-import { faults } from '../src/lab/faults/faults.js';
 import { remedyTables } from './remedies.js';
 import { layers } from './layers.js';
 
@@ -23,10 +22,6 @@ export const pages: readonly URL[] = [
 
 /** The Markdown tables that are generated from the source code, by marker name. */
 export const tables: Readonly<Record<string, string>> = {
-  faults: markdownTable(
-    ['`--fault`', 'Effect on the leader'],
-    Object.entries(faults).map(([name, { about }]) => [code(name), about]),
-  ),
   contentions: markdownTable(
     ['`--contention`', 'Load'],
     Object.values(contentions).map(({ forms, about }) => [forms.map(code).join(', '), about]),

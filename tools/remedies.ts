@@ -1,6 +1,6 @@
 /**
- * The tables of docs/troubleshooting.md. They are keyed by the program's own types, so a new refusal, wait,
- * event or error does not compile until it has a remedy here.
+ * The tables of docs/troubleshooting.md. They are keyed by the program's own types, so a new refusal, wait
+ * or event does not compile until it has a remedy here. The doc comments of `ErrorCode` hold the remedies for errors.
  */
 import type { ClusterEvent } from '../src/supervision/events.js';
 import type { ErrorCode } from '../src/base/errors.js';
@@ -17,7 +17,6 @@ const newerClass = 'Start the replica with the [newer class](upgrades.md)';
 const fixStuck =
   'Restart the process and [fix the method](state-machines.md#a-stuck-state-machine). If it is only slow, raise `stateMachineTimeoutMs`';
 const relieve = 'If frequent, check CPU, disk and network load, or raise `electionTimeoutMs`';
-const retry = 'Retry';
 const report = 'Report a bug, and include the message';
 
 const waited: Record<keyof typeof waits, Row> = {
@@ -35,13 +34,14 @@ const waited: Record<keyof typeof waits, Row> = {
   node: [waits.node('Node a …'), 'See [A node fails](#a-node-fails)'],
   others: [waits.others(), 'None: the check takes at most one election timeout'],
   laterMembers: [
-    waits.laterMembers('b', 'a'),
-    `${newestFolder}. If there is no leader and \`a\` was killed while adding members that run 0.1.0, its folder is intact: [recover](members.md#recover-a-group) from it`,
+    firstSentence(waits.laterMembers('b', 'a')),
+    `${newestFolder}. Beside an earlier release, it [may be intact](upgrades.md#version-010)`,
   ],
+
   newestFolder: [waits.newestFolder('b', 'The `dataDir` of a is an old copy …'), newestFolder],
   emptyFolder: [waits.emptyFolder('a was left out when the group was recovered …'), moveAside],
   membership: [
-    waits.membership('c', ['Not connected to …']),
+    firstSentence(waits.membership('c', [])),
     `The replica was removed, was not added yet, or came back with an emptied disk. [Add it](members.md#add-a-member), mount the right volume, or ${replaceDisk}`,
   ],
   quorum: [
@@ -221,64 +221,26 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
   ],
 };
 
-/** Error codes that only clusters and experiments use. */
-type OtherCode =
-  'leftBehind' | 'resultUnreadable' | 'resultUnwritable' | 'trialTimedOut' | 'systemFailed' | 'unknownNode';
-
-const errors: Record<Exclude<ErrorCode, OtherCode>, Row> = {
-  catchUpFailed: [
-    'A new member did not catch up with the log in time',
-    'Check that member, or retry under lower load',
-  ],
-  changeInProgress: ['Another membership change is in progress', 'Retry when it has finished'],
-  clusterFailed: events.clusterFailed,
-  clusterStopped: ['The replica was stopped', 'Start a new replica'],
-  commandFailed: ['`apply` threw; the command counts as applied', 'Correct the command, or the class'],
-  configurationChanged: [
-    'The membership changed during the call',
-    'Check the current members, and retry if still needed',
-  ],
-  dataDirUnusable: ["The folder can't be created, read or written", 'Check its path, owner and free space'],
-  invalidOption: ['An option has an invalid value', 'Correct the option named in the message'],
-  leaderUnconfirmed: ['The leader could not be confirmed; the call had no effect', retry],
-  leadershipLost: [
-    'The abort reason of the leadership signal',
-    'Stop the work, and see [above](#the-signal-is-aborted)',
-  ],
+/** The errors for which an operator of replicas needs more than the API reference says. */
+const errors: Partial<Record<ErrorCode, Row>> = {
   mailboxFull: [
     "Too many calls are pending, the leader's mailbox is full, or its state machine is far behind or stuck. The call had no effect",
     'Retry later',
   ],
-  memberAnswers: ['`recover` found a member that is still running', 'Stop that member'],
-  newQuorumMissing: ['No majority of the requested members is reachable', 'Start those members first'],
   nodeDown: [
     'The replica is unreachable, or too many nodes exceeded the restart limit',
     'Start it, and fix the cause in the message',
   ],
-  notLeader: ['Another replica is the leader', 'Retry on the replica in `details.leaderId`'],
-  outcomeUnknown: ['The value may or may not be committed', 'Read before you propose it again'],
-  queryFailed: ['`query` threw, got stuck or ended its thread', 'Correct the query, or the class'],
   startFailed: [
     'A port is in use, a thread could not be created, or the start took too long',
     'Fix the cause in the message',
   ],
-  stateMachineFailed: [
-    "The class can't be loaded, refuses its snapshot, or has ended its thread on too many nodes",
-    'Fix the module. See [A node fails](#a-node-fails)',
-  ],
-  storeFailed: events.storeFailed,
   storeForeign: ['The folder belongs to another replica or program', 'Correct `dataDir`, `id` or `group`'],
   storeLocked: [
     'Another process has the folder open',
     'Stop that process first, or raise `predecessorTimeoutMs`',
   ],
   storeLost: ['The folder is damaged, an old copy, or was excluded by a recovery', newestFolder],
-  transferFailed: [
-    'Leadership did not move to the requested replica',
-    'Check that the replica is a connected voter',
-  ],
-  unknownCommand: ['No state machine knows a command in the log', newerClass],
-  valueTooLarge: ['The value is longer than `maxValueBytes`', 'Propose it in parts, or raise the option'],
 };
 
 /** The tables by name. The first row of each is its header. */
@@ -292,6 +254,11 @@ export const remedyTables: Readonly<Record<string, readonly (readonly string[])[
   events: rowsOf('type', Object.entries(events)),
   errors: rowsOf('code', Object.entries(errors)),
 };
+
+/** Shortens a message whose further sentences only repeat the remedy. */
+function firstSentence(message: string): string {
+  return message.replace(/\. .*/u, ' …');
+}
 
 function rowsOf(key: string, entries: readonly (readonly [string, Row])[]): string[][] {
   return [[`\`${key}\``, 'meaning', 'remedy'], ...entries.map(([name, row]) => [`\`${name}\``, ...row])];

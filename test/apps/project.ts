@@ -9,7 +9,9 @@ import { toolsFolder, type Tool } from './tools.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const pages = await Promise.all(
-  ['integration', 'jobs', 'deploying'].map((page) => readFile(`${root}docs/${page}.md`, 'utf8')),
+  ['state-machines', 'integration', 'jobs', 'deploying'].map((page) =>
+    readFile(`${root}docs/${page}.md`, 'utf8'),
+  ),
 );
 
 /** Returns the first code block of the documentation that begins with this file name in a comment. */
