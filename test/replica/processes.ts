@@ -1,10 +1,8 @@
 /** Runs replicas in child processes that a test can kill, suspend and block. */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
+import { ReplicaProcess, type Ending } from '../../bench/support/replica-process.js';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
@@ -65,7 +63,7 @@ export class Processes implements AsyncDisposable {
   readonly #folder: AsyncDisposable;
   /** The newest `acknowledged` of each client. */
   readonly #acknowledged = new Map<string, string>();
-  readonly #running = new Map<string, ChildProcess>();
+  readonly #running = new Map<string, ReplicaProcess>();
   readonly #listeners = new Set<(id: string, words: readonly string[]) => void>();
 
   private constructor(
@@ -149,22 +147,13 @@ export class Processes implements AsyncDisposable {
       ...this.#options,
       ...own,
     };
-    const [first = '', ...more] = [...command, process.execPath, program, JSON.stringify(options)];
-    const child = spawn(first, more);
-    createInterface({ input: child.stderr }).on('line', (line) => {
-      if (mayFail) this.#hear(id, ['stderr', line]);
-      else process.stderr.write(`${line}\n`);
-    });
-    // The child may be killed during a write to its stdin.
-    child.stdin.on('error', () => {});
+    const child = new ReplicaProcess(
+      [...command, process.execPath, program, JSON.stringify(options)],
+      mayFail ? { onErrorLine: (line) => this.#hear(id, ['stderr', line]) } : {},
+    );
     this.#running.set(id, child);
-    const ready = this.until((who, [word]) => who === id && word === 'ready');
-    createInterface({ input: child.stdout }).on('line', (line) => this.#hear(id, line.split(' ')));
-    const failed = once(child, 'exit').then(() => {
-      throw new Error(`${id} has ended`);
-    });
-    failed.catch(() => {});
-    await Promise.race([ready, failed]);
+    child.onLine((line) => this.#hear(id, line.split(' ')));
+    await child.prints('ready');
   }
 
   addressesOf(ids: readonly string[]): Record<string, string> {
@@ -177,12 +166,9 @@ export class Processes implements AsyncDisposable {
   }
 
   /** Ends a replica, and resolves with its exit code once all its output has been read. */
-  async end(id: string, line = 'stop'): Promise<number | null> {
-    const child = this.#running.get(id);
-    if (child === undefined) throw new Error(`${id} is not running`);
+  async end(id: string, line = 'stop'): Promise<Ending> {
     this.tell(id, line);
-    await once(child, 'close');
-    return child.exitCode;
+    return await this.#processOf(id).ends();
   }
 
   /** Resolves with the current leadership period, or with the next one if there is no leader. */
@@ -231,22 +217,21 @@ export class Processes implements AsyncDisposable {
   }
 
   isUp(id: string): boolean {
-    const child = this.#running.get(id);
-    return child?.exitCode === null && child.signalCode === null;
+    return this.#running.get(id)?.isUp === true;
   }
 
   tell(id: string, line: string): void {
-    this.#running.get(id)?.stdin?.write(`${line}\n`);
+    this.#running.get(id)?.writeLine(line);
   }
 
-  async ask(id: string, word: 'status' | 'count', answer: 'status' | 'counted'): Promise<unknown> {
-    const answered = this.until((who, [first]) => who === id && first === answer);
+  async ask(id: string, word: 'status' | 'count', reply: 'status' | 'counted'): Promise<unknown> {
+    const replied = this.until((who, [first]) => who === id && first === reply);
     this.tell(id, word);
-    return JSON.parse((await answered).slice(1).join(' '));
+    return JSON.parse((await replied).slice(1).join(' '));
   }
 
   signal(id: string, signal: NodeJS.Signals): void {
-    this.#running.get(id)?.kill(signal);
+    this.#running.get(id)?.signal(signal);
   }
 
   /** Waits for two more writes by this replica, so that the second one began after this call. */
@@ -266,12 +251,8 @@ export class Processes implements AsyncDisposable {
 
   /** Kills a replica. Resolves after its exit, with the time of the kill. */
   async kill(id: string): Promise<number> {
-    const child = this.#running.get(id);
-    if (child === undefined) throw new Error(`${id} is not running`);
     const atMs = sharedNowMs();
-    child.kill('SIGKILL');
-    // The last output lines may arrive after the exit.
-    await once(child, 'close');
+    await this.#processOf(id).kill();
     for (const leadership of this.leaderships)
       if (leadership.id === id && leadership.untilMs === Infinity) leadership.untilMs = atMs;
     return atMs;
@@ -289,6 +270,12 @@ export class Processes implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.ids.filter((id) => this.isUp(id)).map((id) => this.kill(id)));
     await this.#folder[Symbol.asyncDispose]();
+  }
+
+  #processOf(id: string): ReplicaProcess {
+    const child = this.#running.get(id);
+    if (child === undefined) throw new Error(`${id} is not running`);
+    return child;
   }
 
   #hear(id: string, words: readonly string[]): void {
