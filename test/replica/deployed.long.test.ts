@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 import { Hosts, networkNamespaces } from './hosts.js';
 import type { Place } from './processes.js';
-import { asProcessOne, startProgram, type Program } from './program.js';
+import { asProcessOne, ProcessOne } from './process-one.js';
 import { testRequiring } from '../requirements.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -42,7 +42,7 @@ function publish(cwd: string, pods: ReadonlyMap<string, Place>): void {
   writeFileSync(join(cwd, 'hosts'), lines.join(''));
 }
 
-function startPod(cwd: string, id: string, { command = [] }: Place): Program {
+function startPod(cwd: string, id: string, { command = [] }: Place): ProcessOne {
   const env = {
     PATH: process.env['PATH'],
     REPLICA: id,
@@ -52,7 +52,7 @@ function startPod(cwd: string, id: string, { command = [] }: Place): Program {
   };
   const withNames = 'for file in hosts nsswitch.conf; do mount -n --bind $file /etc/$file; done; exec "$@"';
   const main = JSON.parse(shown('\nCMD (.*)').join('')) as string[];
-  return startProgram([...command, ...asProcessOne, '--mount', 'sh', '-ec', withNames, 'sh', ...main], {
+  return new ProcessOne([...command, ...asProcessOne, '--mount', 'sh', '-ec', withNames, 'sh', ...main], {
     cwd,
     env,
   });
@@ -65,7 +65,7 @@ async function passes(probe: string, { command = [] }: Place): Promise<boolean> 
   return (await promisify(execFile)(first, more)).stdout.startsWith('HTTP/1.1 200');
 }
 
-function lastToken({ lines }: Program): number {
+function lastToken({ lines }: ProcessOne): number {
   return Number(
     lines
       .findLast((line) => line.startsWith('sending'))
@@ -87,7 +87,7 @@ testRequiring(
   await install(folder.path);
   const placeAt = (at: number): Place => Object.values(hosts.places)[at % 3] as Place;
   const names = new Map<string, Place>();
-  const pods = new Map<string, Program>();
+  const pods = new Map<string, ProcessOne>();
   let token = 0;
   publish(folder.path, names);
 
@@ -96,10 +96,10 @@ testRequiring(
     const pod = startPod(folder.path, id, place);
     t.teardown(async () => await pod[Symbol.asyncDispose]());
     pods.set(id, pod);
-    await pod.says(`${id} has started`);
+    await pod.prints(`${id} has started`);
     publish(folder.path, names.set(id, place));
   };
-  const stop = async ([id, pod]: [string, Program]): Promise<void> => {
+  const stop = async ([id, pod]: [string, ProcessOne]): Promise<void> => {
     pod.signal('SIGTERM');
     t.is(await pod.ends(), 143);
     t.notRegex(pod.lines.at(-1) ?? '', /^sending/u, 'a run that has begun is finished');
@@ -108,10 +108,10 @@ testRequiring(
     names.delete(id);
     publish(folder.path, names);
   };
-  const find = (): [string, Program] | undefined => [...pods].find(([, pod]) => lastToken(pod) > token);
-  const nextWorker = async (): Promise<[string, Program]> => {
+  const find = (): [string, ProcessOne] | undefined => [...pods].find(([, pod]) => lastToken(pod) > token);
+  const nextWorker = async (): Promise<[string, ProcessOne]> => {
     await eventually(async () => find() !== undefined);
-    return find() as [string, Program];
+    return find() as [string, ProcessOne];
   };
 
   for (const [at, id] of ids.entries()) {

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
 import { freePorts } from '../network/support.js';
 import { testRequiring } from '../requirements.js';
 import { Group } from './group.js';
-import { startProgram, type Program } from './program.js';
 
 const patient = { predecessorTimeoutMs: 120_000, windUpMs: 0 };
 
@@ -28,7 +28,7 @@ function alone(group: Group): Partial<ReplicaOptions> {
 }
 
 /** Runs `a` in another process, which prints `waits`, `started` or the code of its error. */
-function startElsewhere(group: Group, more: Partial<ReplicaOptions>, prelude = ''): Program {
+function startElsewhere(group: Group, more: Partial<ReplicaOptions>, prelude = ''): ReplicaProcess {
   const options = { id: 'a', group: 'g', dataDir: join(group.path, 'a'), ...alone(group), ...more };
   const script = `
     import { Replica } from ${JSON.stringify(import.meta.resolve('../../src/index.js'))};
@@ -36,7 +36,7 @@ function startElsewhere(group: Group, more: Partial<ReplicaOptions>, prelude = '
     ${prelude}
     const replica = await Replica.start(${JSON.stringify(options)}).catch(({ code }) => console.log(code));
     await replica?.lead(() => console.log('started'));`;
-  return startProgram([process.execPath, '--no-warnings', '--input-type=module', '--eval', script]);
+  return new ReplicaProcess([process.execPath, '--no-warnings', '--input-type=module', '--eval', script]);
 }
 
 /** Lists every file with its inode, which a replacement or a rotation changes. */
@@ -51,7 +51,7 @@ for (const held of ['peer port', 'monitor port', 'store'] as const) {
     const monitor = held === 'monitor port' ? { monitorAt: await freeAddress() } : {};
     const listen = held === 'peer port' ? {} : { listen: await freeAddress() };
     await using old = startElsewhere(group, monitor);
-    await old.says('started');
+    await old.prints('started');
     const before = filesIn(group.path);
 
     const warning = nextWarning();
@@ -75,7 +75,7 @@ test.serial('waiting for a store in the same process does not release its lock',
   const starting = group.start('a', { ...alone(group), ...patient, listen: await freeAddress() });
   await warning;
   await using third = startElsewhere(group, { listen: group.members['b'] ?? '', predecessorTimeoutMs: 0 });
-  await third.says('storeLocked');
+  await third.prints('storeLocked');
   await old.stop();
   t.deepEqual(await (await starting).read({ get: 'x' } as never), { x: 1 } as never);
 });
@@ -83,7 +83,7 @@ test.serial('waiting for a store in the same process does not release its lock',
 test.serial('the wait is bounded, and ends with the error of the port or the store', async (t) => {
   await using group = await Group.create();
   await using old = startElsewhere(group, {});
-  await old.says('started');
+  await old.prints('started');
   const before = filesIn(group.path);
   const brief = { ...alone(group), predecessorTimeoutMs: 200 };
   const message = /still in use after `predecessorTimeoutMs` \(200 ms\)/u;
@@ -117,7 +117,7 @@ for (const [service, prelude, end] of [
     await using group = await Group.create();
     await (await group.start('a', alone(group))).waitForLeader();
     await using next = startElsewhere(group, patient, prelude);
-    await next.says('waits');
+    await next.prints('waits');
     next.signal('SIGTERM');
     t.is(await next.ends(), end);
     t.deepEqual(next.lines, ['waits']);
