@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { sendReport, serveCalls } from '../../bench/support/replica-child.js';
 import type * as Electorate from '../../src/index.js';
 import type { Acknowledgement } from './history.js';
 import type Journal from './journal.js';
@@ -34,7 +35,6 @@ export interface CallError {
 export type Outcome<T> = { readonly value: T; readonly error?: undefined } | { readonly error: CallError };
 
 export type Report =
-  | { readonly type: 'outcome'; readonly call: number; readonly outcome: Outcome<unknown> }
   | { readonly type: 'token'; readonly term: number }
   | { readonly type: 'acknowledged'; readonly write: Acknowledgement }
   | { readonly type: 'warning'; readonly message: string }
@@ -56,6 +56,7 @@ const reportedEvents: ReadonlySet<string> = new Set<Electorate.ClusterEvent['typ
 ]);
 
 const [build = '', options = ''] = process.argv.slice(2);
+const report = sendReport<Report>;
 const client = randomUUID().slice(0, 8);
 let writes = 0;
 let changes = new AbortController();
@@ -79,23 +80,8 @@ const calls: Calls = {
   },
 };
 
-function report(message: Report): void {
-  // The callback swallows the error of a channel that has just closed.
-  process.send?.(message, () => {});
-}
-
 function timeLimit(): Electorate.CallOptions {
   return { signal: AbortSignal.timeout(callTimeoutMs) };
-}
-
-async function answer(request: { call: number; name: keyof Calls; argument: never }): Promise<void> {
-  const outcome = await calls[request.name](request.argument).then(
-    (value) => ({ value }),
-    ({ name, code, message, details }: Electorate.ElectorateError) => ({
-      error: { code: typeof code === 'string' ? code : name, message, node: details?.['node'] },
-    }),
-  );
-  report({ type: 'outcome', call: request.call, outcome });
 }
 
 async function writeForever(): Promise<never> {
@@ -104,7 +90,6 @@ async function writeForever(): Promise<never> {
 }
 
 process.on('warning', ({ message }) => report({ type: 'warning', message }));
-process.on('disconnect', () => process.exit());
 new BroadcastChannel('digests').addEventListener('message', (event) =>
   report({ type: 'digest', ...(event as MessageEvent).data }),
 );
@@ -117,8 +102,7 @@ const replica = await Replica.start<Journal>({
 replica.subscribe((event) => {
   if (reportedEvents.has(event.type)) report({ type: 'event', event });
 });
-// Node.js keeps the calls that have arrived before there is a listener.
-process.on('message', (request: Parameters<typeof answer>[0]) => void answer(request));
+serveCalls(calls);
 void writeForever();
 await replica.lead(async ({ term, signal }) => {
   report({ type: 'token', term });
