@@ -1,14 +1,14 @@
 /** Replicas in processes of their own, each behind a proxy. */
-import { fork, type ChildProcess } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ForkedReplica } from '../../../bench/support/replica-process.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { freePorts } from '../../network/support.js';
 import type { Answer, Group, Notes, Replacement, Request, Settings } from './group.js';
 import type { Look } from './history.js';
 import { Proxies } from './proxies.js';
-import type { Order, Report } from './replica-process.js';
+import type { Calls, Report } from './replica-process.js';
 
 /**
  * The ports of each proxy and its replica. A port stays reserved until this process exits, so successive
@@ -26,9 +26,8 @@ interface Store {
 }
 
 interface Running {
-  readonly child: ChildProcess;
-  readonly waiting: Map<number, (answer: Answer) => void>;
-  state: 'starting' | 'ready' | 'ending';
+  readonly child: ForkedReplica<Calls, Report>;
+  isEnding: boolean;
 }
 
 export class Replicas implements Group {
@@ -42,7 +41,6 @@ export class Replicas implements Group {
   readonly #events = new EventEmitter();
   #placed = 0;
   #replaced = 0;
-  #orders = 0;
   #calls = 0;
   #isOver = false;
 
@@ -80,7 +78,7 @@ export class Replicas implements Group {
   async call(at: string, request: Request, patienceMs: number): Promise<Answer> {
     const namesakes = [...this.#running.keys()].filter(({ id }) => id === at);
     const store = namesakes[(this.#calls += 1) % namesakes.length] ?? this.#storeOf(at);
-    return await this.#order(store, { request, patienceMs });
+    return await this.#call(store, 'callMap', request, patienceMs);
   }
 
   async kill(id: string): Promise<void> {
@@ -98,30 +96,24 @@ export class Replicas implements Group {
       listen: `127.0.0.1:${store.ports[1]}`,
       dataDir: join(this.#folder.path, store.folder),
     };
-    const child = fork(new URL('replica-process.js', import.meta.url), [JSON.stringify(options)], {
-      execArgv: [],
-    });
-    const running: Running = { child, waiting: new Map(), state: 'starting' };
+    const script = new URL('replica-process.js', import.meta.url);
+    const child = new ForkedReplica<Calls, Report>(script, [JSON.stringify(options)]);
+    const running: Running = { child, isEnding: false };
     this.#running.set(store, running);
-    child.on('message', (report: Report) => this.#hear(store, running, report));
-    await new Promise((resolve, reject) => {
-      child.once('message', resolve).once('error', reject);
-      child.once('close', (code, signal) => {
-        this.#running.delete(store);
-        for (const answer of running.waiting.values()) answer({ type: 'unknown' });
-        if (running.state !== 'ending')
-          this.#notes.problems.push(`${store.folder} ended by itself with ${signal ?? code}`);
-        reject(new Error(`${store.folder} did not start`));
-      });
+    child.onReport((report) => this.#record(store, report));
+    child.onEnd((ending) => {
+      this.#running.delete(store);
+      if (!running.isEnding) this.#notes.problems.push(`${store.folder} ended by itself with ${ending}`);
     });
+    await child.ready();
   }
 
   async stop(id: string): Promise<void> {
-    this.#running.get(this.#storeOf(id))?.child.kill('SIGSTOP');
+    this.#running.get(this.#storeOf(id))?.child.signal('SIGSTOP');
   }
 
   async resume(id: string): Promise<void> {
-    this.#running.get(this.#storeOf(id))?.child.kill('SIGCONT');
+    this.#running.get(this.#storeOf(id))?.child.signal('SIGCONT');
   }
 
   async cut(from: string, to: string): Promise<void> {
@@ -176,9 +168,8 @@ export class Replicas implements Group {
   async #end(store: Store, signal: NodeJS.Signals): Promise<void> {
     const running = this.#running.get(store);
     if (running === undefined) return;
-    running.state = 'ending';
-    running.child.kill(signal);
-    await once(running.child, 'close');
+    running.isEnding = true;
+    await running.child.kill(signal);
   }
 
   async #openPorts(id: string): Promise<Store['ports']> {
@@ -195,32 +186,36 @@ export class Replicas implements Group {
 
   /** Each caller retries refusals itself. When it is down, or is killed during the call, the next one is asked. */
   async #changeMembers(ids: readonly string[], callers: readonly string[]): Promise<void> {
-    const order = { members: this.#addressesOf(ids) };
+    const members = this.#addressesOf(ids);
     while (!this.#isOver) {
       for (const caller of callers)
-        if ((await this.#order(this.#storeOf(caller), order)).type === 'applied') return;
+        if ((await this.#call(this.#storeOf(caller), 'changeMembers', members)).type === 'applied') return;
       await sleep(100);
     }
     throw new Error('The group has ended');
   }
 
-  async #order(store: Store, order: Order): Promise<Answer> {
+  async #call<Name extends keyof Calls>(
+    store: Store,
+    name: Name,
+    ...args: Parameters<Calls[Name]>
+  ): Promise<Answer> {
     const running = this.#running.get(store);
-    if (running?.state !== 'ready') return { type: 'refused' };
-    const number = (this.#orders += 1);
-    running.child.send({ number, order }, () => {});
-    return await new Promise((resolve) => running.waiting.set(number, resolve));
+    if (running === undefined || running.isEnding || !running.child.isReady) return { type: 'refused' };
+    try {
+      return await running.child.call(name, ...args);
+    } catch (error) {
+      if ((error as { code?: unknown }).code !== 'processEnded')
+        this.#notes.problems.push(`In ${store.folder}: ${error}`);
+      return { type: 'unknown' };
+    }
   }
 
-  #hear({ folder }: Store, running: Running, report: Report): void {
-    if (report.type === 'answer') {
-      running.waiting.get(report.number)?.(report.answer);
-      running.waiting.delete(report.number);
-    } else if (report.type === 'look') {
+  #record({ folder }: Store, report: Report): void {
+    if (report.type === 'look') {
       // Two stores of one name are two holders of the lock, even with the same token.
       this.#notes.looks.push({ ...report.look, id: folder });
       this.#events.emit('look', report.look);
-    } else if (report.type === 'problem') this.#notes.problems.push(`In ${folder}: ${report.problem}`);
-    else if (running.state === 'starting') running.state = 'ready';
+    } else this.#notes.problems.push(`In ${folder}: ${report.problem}`);
   }
 }
