@@ -2,11 +2,10 @@
  * `blocked-pool.js SCENARIO FOLDER` uses a cluster or replicas while no thread of libuv's pool can take a job, and
  * prints each step that has completed. It needs `UV_THREADPOOL_SIZE=1`, and `fifo` and `sum.mjs` in the folder.
  */
-import { fork } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
+import { ForkedReplica } from '../../bench/support/replica-process.js';
 import { Cluster, Replica } from '../../src/index.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
@@ -109,7 +108,7 @@ async function useReplicas(): Promise<void> {
     snapshotAfter,
     stopOnSigterm: false,
   });
-  const victim = fork(fileURLToPath(import.meta.url), [
+  const victim = new ForkedReplica(import.meta.url, [
     'victim',
     folder,
     JSON.stringify(await optionsOf('c', { a, b, c })),
@@ -148,8 +147,7 @@ async function useReplicas(): Promise<void> {
     });
   await transferTo('c');
   done('leadership transfer');
-  victim.kill('SIGKILL');
-  await once(victim, 'exit');
+  await victim.kill();
   await added.propose(1);
   done('failover');
   await first.changeMembers({ a, b, d });

@@ -1,11 +1,11 @@
 /** Tests the `lead` callback: when it starts, what waits for it to end, and what keeps its process alive. */
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { EventEmitter, on, once } from 'node:events';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
@@ -172,15 +172,11 @@ async function optionsIn(path: string): Promise<string> {
 for (const work of ['lead', 'leadership']) {
   test.serial(`a process stays alive while its lead callback only waits: ${work}`, async (t) => {
     await using folder = await temporaryFolder();
-    const child = spawn(process.execPath, [program, work, await optionsIn(folder.path)]);
-    const exited = once(child, 'exit');
-    const lines = [];
-    for await (const line of createInterface({ input: child.stdout })) {
-      lines.push(line);
-      if (line === 'works') child.kill('SIGTERM');
-    }
-    t.deepEqual(lines, ['leads', 'works']);
-    t.deepEqual(await exited, [null, 'SIGTERM']);
+    await using child = new ReplicaProcess([process.execPath, program, work, await optionsIn(folder.path)]);
+    await child.prints('works');
+    child.signal('SIGTERM');
+    t.is(await child.ends(), 'SIGTERM');
+    t.deepEqual(child.lines, ['leads', 'works']);
   });
 }
 
