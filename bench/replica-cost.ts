@@ -3,20 +3,17 @@
  * idle, and the resident memory. `node dist/bench/replica-cost.js [FOLDER]` also measures FOLDER, a built checkout,
  * in turns with this build. An empty Node.js process is the floor. `--rounds` and `--seconds` set the sample.
  */
-import { fork, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { median } from '../src/lab/result/statistics.js';
 import { renderText } from '../src/report/text.js';
-import { Loopback } from '../src/systems/loopback.js';
-import { checkTarget, figure, printHeader, size } from './support/harness.js';
-import type { Usage } from './support/replica-cost-service.js';
+import { checkTarget, figure, ownBuild, printHeader, size } from './support/harness.js';
+import type { Calls } from './support/replica-cost-service.js';
+import { ReplicaGroup, type JobReport } from './support/replica-group.js';
+import { ForkedReplica } from './support/replica-process.js';
 
 const labels = {
   first: 'First start, ms of CPU',
@@ -28,10 +25,7 @@ const labels = {
 };
 type Samples = Partial<Record<keyof typeof labels, readonly number[]>>;
 
-interface Service {
-  readonly child: ChildProcess;
-  readonly started: Usage;
-}
+type Service = ForkedReplica<Calls, JobReport>;
 
 const { values, positionals } = parseArgs({
   options: { smoke: { type: 'boolean' }, rounds: { type: 'string' }, seconds: { type: 'string' } },
@@ -48,7 +42,7 @@ if (other !== undefined && !existsSync(join(other, 'dist/src/index.js'))) {
 
 printHeader(`Cost of one of three replicas with default options: medians of ${rounds} rounds`);
 const sideOf = (name: string, measure: () => Promise<Samples>) => ({ name, measure, turns: [] as Samples[] });
-const own = sideOf('this build', () => measureBuild(fileURLToPath(new URL('../..', import.meta.url))));
+const own = sideOf('this build', () => measureBuild(ownBuild));
 const sides = [
   own,
   ...(other === undefined ? [] : [sideOf(other, () => measureBuild(other))]),
@@ -70,36 +64,24 @@ checkTarget('idle leader', median(samplesOf(own, 'leader')), '≤', 2, '% of a c
 checkTarget('idle follower', median(samplesOf(own, 'follower')), '≤', 2, '% of a core');
 
 async function measureBuild(build: string): Promise<Samples> {
-  using loopback = new Loopback();
-  const members: Record<string, string> = {};
-  for (const id of ids) members[id] = `127.0.0.1:${await loopback.freePort()}`;
-  const folder = await mkdtemp(join(tmpdir(), 'electorate-bench-'));
   const library = pathToFileURL(join(build, 'dist/src/index.js')).href;
-  const services = new Map<string, Service>();
-  const startReplica = async (id: string): Promise<number> => {
-    const options = { id, group: 'bench', members, dataDir: join(folder, id) };
-    const service = await start(library, JSON.stringify(options));
-    services.set(id, service);
-    return service.started.cpuMs;
-  };
-  try {
-    const first = await Promise.all(ids.map(startReplica));
-    // The node warms up after its start.
-    await delay(size(3000, 0));
-    const settled = (await Promise.all([...services.values()].map(usageOf))).map(({ cpuMs }) => cpuMs);
-    const idle = await measureIdle([...services.values()]);
-    const restart: number[] = [];
-    for (const [id, service] of services) {
-      // A leader's restart would include an election.
-      if ((await usageOf(service)).isLeading) continue;
-      await stop(service);
-      restart.push(await startReplica(id));
-    }
-    return { first, settled, restart, ...idle };
-  } finally {
-    await Promise.all([...services.values()].map(stop));
-    await rm(folder, { recursive: true, force: true });
+  await using group = await ReplicaGroup.start(ids, (options) => fork(library, JSON.stringify(options)));
+  const cpuMsOf = async (id: string, when: keyof Calls): Promise<number> =>
+    (await group.process(id).call(when)).cpuMs;
+  const first = await Promise.all(ids.map((id) => cpuMsOf(id, 'started')));
+  // The node warms up after its start.
+  await delay(size(3000, 0));
+  const settled = await Promise.all(ids.map((id) => cpuMsOf(id, 'usage')));
+  const idle = await measureIdle(ids.map((id) => group.process(id)));
+  const restart: number[] = [];
+  for (const id of ids) {
+    // A leader's restart would include an election.
+    if ((await group.process(id).call('usage')).isLeading) continue;
+    await group.process(id).kill();
+    await group.start(id);
+    restart.push(await cpuMsOf(id, 'started'));
   }
+  return { first, settled, restart, ...idle };
 }
 
 async function measureIdle(services: readonly Service[]): Promise<Samples> {
@@ -107,9 +89,9 @@ async function measureIdle(services: readonly Service[]): Promise<Samples> {
   await delay(idleMs);
   const spans = await Promise.all(
     services.map(async (service) => {
-      const from = await usageOf(service);
+      const from = await service.call('usage');
       await delay(idleMs);
-      const until = await usageOf(service);
+      const until = await service.call('usage');
       return { ...until, percent: (100 * (until.cpuMs - from.cpuMs)) / (until.uptimeMs - from.uptimeMs) };
     }),
   );
@@ -121,29 +103,14 @@ async function measureIdle(services: readonly Service[]): Promise<Samples> {
 }
 
 async function measureFloor(): Promise<Samples> {
-  const service = await start();
-  await stop(service);
-  const { cpuMs, megabytes } = service.started;
+  await using service = fork();
+  await service.ready();
+  const { cpuMs, megabytes } = await service.call('started');
   return { first: [cpuMs], restart: [cpuMs], memory: [megabytes] };
 }
 
-async function start(...words: string[]): Promise<Service> {
+function fork(...args: string[]): Service {
   // With this variable, any Node.js process spends tens of milliseconds on parsing certificates.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  const child = fork(new URL('./support/replica-cost-service.js', import.meta.url), words, { env });
-  return { child, started: await nextUsage(child) };
-}
-
-function usageOf({ child }: Service): Promise<Usage> {
-  child.send('report');
-  return nextUsage(child);
-}
-
-async function nextUsage(child: ChildProcess): Promise<Usage> {
-  const [usage] = (await once(child, 'message', { signal: AbortSignal.timeout(60_000) })) as [Usage];
-  return usage;
-}
-
-async function stop({ child }: Service): Promise<void> {
-  if (child.kill('SIGKILL')) await once(child, 'exit');
+  return new ForkedReplica(new URL('./support/replica-cost-service.js', import.meta.url), args, { env });
 }

@@ -4,13 +4,19 @@
  */
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type * as Electorate from '../../src/replica/replica.js';
+import type { Call, Reply } from './replica-child.js';
 
-/** What the process sends when it has started, and in response to every message. */
-export interface Usage {
+interface Usage {
   readonly cpuMs: number;
   readonly uptimeMs: number;
   readonly megabytes: number;
   readonly isLeading: boolean;
+}
+
+export interface Calls {
+  /** The usage when the process had started. */
+  started(): Usage;
+  usage(): Usage;
 }
 
 const [library, options = ''] = process.argv.slice(2);
@@ -24,11 +30,16 @@ if (library !== undefined) {
   });
   await replica.waitForLeader();
 }
-report();
-process.on('message', report).once('disconnect', () => process.exit());
+const started = usage();
+// These lines do the work of `serveCalls`, without its module.
+process.once('disconnect', () => process.exit());
+process.on('message', ({ id, name }: Call) =>
+  process.send?.({ type: 'reply', id, value: name === 'started' ? started : usage() } satisfies Reply),
+);
+process.send?.({ type: 'ready' });
 
-function report(): void {
+function usage(): Usage {
   const { user, system } = process.cpuUsage();
   const [cpuMs, megabytes] = [(user + system) / 1000, process.memoryUsage.rss() / 2 ** 20];
-  process.send?.({ cpuMs, uptimeMs: performance.now(), megabytes, isLeading } satisfies Usage);
+  return { cpuMs, uptimeMs: performance.now(), megabytes, isLeading };
 }
