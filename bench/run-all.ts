@@ -41,7 +41,6 @@ const alone = new Set([
   'stress-ablation.js',
   'thread-pool.js',
   'threads-command.js',
-  'twenty-five-nodes.js',
 ]);
 const folder = fileURLToPath(new URL('.', import.meta.url));
 const benches = readdirSync(folder).filter((file) => file.endsWith('.js') && !notBenchmarks.has(file));
