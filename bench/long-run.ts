@@ -68,7 +68,7 @@ async function propose(cluster: Cluster, count: number): Promise<void> {
 }
 
 async function measureTransfer(): Promise<void> {
-  printHeader('Leadership transfer as seen by a client: longest gap between two responses');
+  printHeader('Leadership transfer as seen by a client: longest gap between two replies');
   await using cluster = await Cluster.start({ nodes: 3 });
   await settle(cluster, timeout());
   const gapsMs: number[] = [];

@@ -8,7 +8,7 @@ import { fixedDelay } from '../src/options/delay.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { median } from '../src/lab/result/statistics.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';
-import type { Answer, Task } from './support/simulated-elections-thread.js';
+import type { Reply, Task } from './support/simulated-elections-thread.js';
 
 printHeader('Simulated elections per second, on two cores');
 const threads = 2;
@@ -24,9 +24,9 @@ async function measure(checked: boolean, round: number): Promise<{ elections: nu
   const tasks = Array.from({ length: threads }, (_, thread): Task => {
     return { elections, checked, seed: round * threads + thread };
   });
-  const answers = await Promise.all(tasks.map((task): Promise<Answer> => pool.run(task)));
-  const sum = (of: (answer: Answer) => number): number =>
-    answers.reduce((total, answer) => total + of(answer), 0);
+  const replies = await Promise.all(tasks.map((task): Promise<Reply> => pool.run(task)));
+  const sum = (of: (reply: Reply) => number): number =>
+    replies.reduce((total, reply) => total + of(reply), 0);
   return {
     elections: sum(({ seconds }) => elections / seconds),
     steps: sum(({ steps, seconds }) => steps / seconds) / threads,

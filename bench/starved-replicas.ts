@@ -80,8 +80,8 @@ class Group implements AsyncDisposable {
     const writes: Write[] = [];
     const beganMs = performance.now();
     const writeOnce = async (id: string, over: AbortSignal): Promise<void> => {
-      const response = await this.#call(over, (members, signal) => members.write(id, signal));
-      if (response !== null) writes.push({ atMs: performance.now() - beganMs, term: termOf(response) });
+      const reply = await this.#call(over, (members, signal) => members.write(id, signal));
+      if (reply !== null) writes.push({ atMs: performance.now() - beganMs, term: termOf(reply) });
     };
     const run = async (over: AbortSignal): Promise<void> => {
       for (let turn = 0; writes.length < count; turn += 1) {
@@ -222,8 +222,8 @@ function describeFirst(first: Write | undefined, limitMs: number): string {
   return first === undefined ? `no write in ${limitMs / 1000} s` : `first write in ${figure(first.atMs)} ms`;
 }
 
-/** Reads the term from the response to a write, of either system. */
-function termOf(response: unknown): number {
-  const { term, header } = response as { term?: number; header?: { raft_term: string } };
+/** Reads the term from the reply to a write, of either system. */
+function termOf(reply: unknown): number {
+  const { term, header } = reply as { term?: number; header?: { raft_term: string } };
   return term ?? Number(header?.raft_term);
 }

@@ -41,14 +41,14 @@ if (leads) {
   /** The number of nodes that have written each proposal. An entry is deleted once all three have. */
   const copies = new Map<number, number>();
   const count = (numbers: Iterable<number>): void => {
-    const answers: number[] = [];
+    const replies: number[] = [];
     for (const number of numbers) {
       const known = copies.get(number) ?? 0;
-      if (known === 1) answers.push(number);
+      if (known === 1) replies.push(number);
       if (known === 2) copies.delete(number);
       else copies.set(number, known + 1);
     }
-    if (answers.length > 0) parentPort?.postMessage(answers);
+    if (replies.length > 0) parentPort?.postMessage(replies);
   };
   for (const port of ports) port.on('message', count);
   parentPort?.on('message', (rows: Rows) => {

@@ -21,8 +21,8 @@ export class BareReplication implements AsyncDisposable {
   private constructor(workers: readonly Worker[], folder: string | null) {
     this.#workers = workers;
     this.#folder = folder;
-    workers[0]?.on('message', (answers: readonly number[]) => {
-      for (const number of answers) {
+    workers[0]?.on('message', (replies: readonly number[]) => {
+      for (const number of replies) {
         this.#waiting.get(number)?.();
         this.#waiting.delete(number);
       }

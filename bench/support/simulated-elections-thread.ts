@@ -12,7 +12,7 @@ export interface Task {
   readonly checked: boolean;
 }
 
-export interface Answer {
+export interface Reply {
   readonly meanMs: number;
   readonly steps: number;
   /** The wall-clock time for all elections. */
@@ -23,7 +23,7 @@ export interface Answer {
  * Simulates elections with five nodes, a timeout and jitter of 150 ms each, and zero network and disk
  * latency.
  */
-export default function simulateElections(task: Task): Answer {
+export default function simulateElections(task: Task): Reply {
   const leader = new LostLeader({
     voters: 5,
     core: coreOptions({
@@ -38,7 +38,7 @@ export default function simulateElections(task: Task): Answer {
 }
 
 /** Crashes the leader `elections` times, and runs each simulation until the next leader is ready. */
-export function timeElections(leader: LostLeader, { elections, seed, checked }: Task): Answer {
+export function timeElections(leader: LostLeader, { elections, seed, checked }: Task): Reply {
   let sumMs = 0;
   let steps = 0;
   const start = performance.now();

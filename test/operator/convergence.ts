@@ -44,7 +44,7 @@ async function checkStatuses(group: Group): Promise<string | null> {
 }
 
 function checkStatus(group: Group, status: ReplicaStatus | null, leader: ReplicaStatus): string | null {
-  if (status === null) return 'does not answer';
+  if (status === null) return 'does not reply';
   const { id, node, waitsFor, links } = status;
   if (waitsFor !== null) return `waits for ${waitsFor}`;
   if (node?.participating !== true) return 'takes no part';
@@ -64,11 +64,11 @@ async function checkContents(group: Group): Promise<string | null> {
 async function checkService(group: Group, host: Host): Promise<string | null> {
   const written = await within(callTimeoutMs, host.call('write', {}));
   if (written === null || written.error !== undefined)
-    return `${host.name} cannot write: ${written?.error?.message ?? 'no answer'}`;
+    return `${host.name} cannot write: ${written?.error?.message ?? 'no reply'}`;
   const { acknowledged } = group.history;
   const read = await within(callTimeoutMs, host.call('read'));
   if (read === null || read.error !== undefined)
-    return `${host.name} cannot read: ${read?.error?.message ?? 'no answer'}`;
+    return `${host.name} cannot read: ${read?.error?.message ?? 'no reply'}`;
   group.check(checkRead(read.value, acknowledged));
   return (await host.isReady()) === true ? null : `${host.name} is not ready`;
 }

@@ -9,7 +9,7 @@ import { ServiceProcess, type Launch, type OutcomeOf } from './service-process.j
 import type { Calls, Report } from './service.js';
 import { within } from './waiting.js';
 
-const answerTimeoutMs = 5_000;
+const replyTimeoutMs = 5_000;
 
 interface Listener {
   onReport(host: Host, report: Report, processName: string): void;
@@ -94,16 +94,16 @@ export class Host {
     return this.#process.call(name, ...args);
   }
 
-  /** Null: the process does not answer. */
+  /** Null: the process does not reply. */
   async status(): Promise<ReplicaStatus | null> {
-    const outcome = this.isResponsive ? await within(answerTimeoutMs, this.call('status')) : null;
+    const outcome = this.isResponsive ? await within(replyTimeoutMs, this.call('status')) : null;
     return outcome === null || outcome.error !== undefined ? null : outcome.value;
   }
 
-  /** The answer of the readiness probe. Null: there is none. */
+  /** The result of the readiness probe. Null: there is none. */
   async isReady(): Promise<boolean | null> {
     try {
-      const signal = AbortSignal.timeout(answerTimeoutMs);
+      const signal = AbortSignal.timeout(replyTimeoutMs);
       const response = await fetch(`http://${this.monitorAt}/ready`, { signal });
       await response.text();
       return response.ok;

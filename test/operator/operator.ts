@@ -100,7 +100,7 @@ export class Operator {
     this.maybeFault();
     await this.group.until(`changeMembers rejects with ${remedy}`, async () => {
       const outcome = await this.#callPatiently(caller, list);
-      if (outcome === null) return 'no answer';
+      if (outcome === null) return 'no reply';
       if (outcome.error === undefined) throw new Error(`Not refused: changeMembers accepted a wrong folder`);
       return remedy.test(outcome.error.message) ? null : outcome.error.message;
     });
@@ -111,7 +111,7 @@ export class Operator {
     await this.group.until(`${host.name} names the remedy ${remedy}`, async () => {
       const waitsFor = (await host.status())?.waitsFor;
       if (!remedy.test(waitsFor ?? '')) return `its waitsFor is ${waitsFor}`;
-      return (await host.isReady()) === false ? null : '/ready does not answer with 503';
+      return (await host.isReady()) === false ? null : '/ready does not return 503';
     });
     this.refused(`waitsFor: ${refusal}`, host.name);
   }
@@ -153,7 +153,7 @@ export class Operator {
 
   async #tryChange(caller: Host, wanted: readonly Host[]): Promise<string | null> {
     const outcome = await this.#callPatiently(caller, addressesOf(wanted));
-    if (outcome === null) return `${caller.name} does not answer`;
+    if (outcome === null) return `${caller.name} does not reply`;
     if (outcome.error?.code === 'storeForeign') await this.#emptyFolder(outcome.error, wanted);
     if (outcome.error !== undefined) await sleep(retryPauseMs * slowdown());
     return outcome.error?.message ?? null;
@@ -174,7 +174,7 @@ export class Operator {
     // Pending calls poll the new members. Too many of them would starve a busy machine.
     if (this.#pendingChanges.size >= maxPendingChanges) await this.#endPendingChanges();
     const outcome = await within(patienceMs * slowdown(), this.#call(caller, list));
-    // A call without a definite answer may still take effect.
+    // A call without a definite reply may still take effect.
     const code = outcome?.error?.code ?? '';
     if (outcome === null || code === 'outcomeUnknown' || interruptions.has(code)) this.#hasLateCalls = true;
     return outcome;

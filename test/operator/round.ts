@@ -116,7 +116,7 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
 async function describeStatus(host: Host): Promise<string> {
   const title = `${describe([host])} (store ${host.store})`;
   const status = await host.status();
-  if (status === null) return `${title}: no answer`;
+  if (status === null) return `${title}: no reply`;
   const { isLeading, leader, waitsFor, supervised, node, links } = status;
   const { role, term, leaderId, lastLogIndex, commitIndex, appliedIndex, configuration, peers } = node ?? {};
   const lines = [

@@ -1,6 +1,6 @@
 /**
  * Replicas forward comlink's private messages to each other, so that format is part of the protocol. These tests
- * replay the calls and responses recorded from cc8e636 against the installed comlink.
+ * replay the calls and replies recorded from cc8e636 against the installed comlink.
  */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -17,18 +17,18 @@ const recorded = read('test/released/messages/messages.jsonl')
   .map((frame) => frame.data);
 const exchanges = recorded
   .filter(({ type }) => type === 'APPLY')
-  .map((call) => ({ call, response: recorded.find(({ id, type }) => id === call.id && type !== 'APPLY') }));
+  .map((call) => ({ call, reply: recorded.find(({ id, type }) => id === call.id && type !== 'APPLY') }));
 
 test('comlink is pinned to one version', (t) => {
   t.regex(JSON.parse(read('package.json')).dependencies.comlink, /^\d+\.\d+\.\d+$/u);
   t.is(exchanges.length, 2);
 });
 
-for (const { call, response } of exchanges) {
+for (const { call, reply } of exchanges) {
   const [method] = call.path;
   const values = call.argumentList.map(({ value }: { value: unknown }) => value);
 
-  test(`comlink sends the recorded call of ${method}, and reads its response`, async (t) => {
+  test(`comlink sends the recorded call of ${method}, and reads its reply`, async (t) => {
     const { port1, port2 } = new MessageChannel();
     t.teardown(() => port1.close());
     const result = callsTo<Record<string, (...values: unknown[]) => unknown>>(port1)(
@@ -36,20 +36,20 @@ for (const { call, response } of exchanges) {
     );
     const [sent] = await once(port2, 'message');
     t.deepEqual({ ...sent, id: call.id }, call);
-    port2.postMessage({ ...response, id: sent.id });
-    t.deepEqual(await result, response.value);
+    port2.postMessage({ ...reply, id: sent.id });
+    t.deepEqual(await result, reply.value);
   });
 
-  test(`comlink reads the recorded call of ${method}, and sends its response`, async (t) => {
+  test(`comlink reads the recorded call of ${method}, and sends its reply`, async (t) => {
     const { port1, port2 } = new MessageChannel();
     t.teardown(() => port1.close());
     serveCalls(port1, {
       [method]: (...received: unknown[]) => {
         t.deepEqual(received, values);
-        return response.value;
+        return reply.value;
       },
     });
     port2.postMessage(call);
-    t.deepEqual((await once(port2, 'message'))[0], response);
+    t.deepEqual((await once(port2, 'message'))[0], reply);
   });
 }

@@ -54,7 +54,7 @@ test('the protocol version of cc8e636 is supported, and its hellos and introduct
   }
 });
 
-test('the requests, calls, responses, events and all nine message types of cc8e636 pass validation', (t) => {
+test('the requests, calls, replies, events and all nine message types of cc8e636 pass validation', (t) => {
   const seen = new Set<string>();
   for (const { kind, from, frame } of frames) {
     seen.add(frame.type === 'port' ? frame.port : frame.type);

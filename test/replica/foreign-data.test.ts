@@ -1,4 +1,4 @@
-/** Any response from another process that passes validation must be safe for the caller to use. */
+/** Any reply from another process that passes validation must be safe for the caller to use. */
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { assert, asyncProperty } from 'fast-check';
@@ -55,18 +55,18 @@ for (const [who, read] of [
   ['another replica', fromReplica],
   ['a host', readFromHost],
 ] as const)
-  test(`any response from ${who} gives the caller a result or an error, and crashes nothing`, async (t) => {
+  test(`any reply from ${who} gives the caller a result or an error, and crashes nothing`, async (t) => {
     const [control, requests, events] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
     const nodes = new Nodes(resolveClusterOptions({}), new KeepAlive({ ref: () => {}, unref: () => {} }));
     const ports = { controlPort: control.port1, requestPort: requests.port1, eventPort: events.port1 };
     nodes.add({ node: id, incarnation: 1, ...ports }, () => {});
     t.teardown(() => nodes.close());
-    let answer: unknown = null;
+    let reply: unknown = null;
     control.port2.on('message', (call: { id: string }) =>
-      control.port2.postMessage({ ...(answer as object), id: call.id }),
+      control.port2.postMessage({ ...(reply as object), id: call.id }),
     );
     requests.port2.on('message', ({ rows }: { rows: readonly unknown[] }) =>
-      requests.port2.postMessage([rows[0], ...(answer as unknown[]).slice(1)]),
+      requests.port2.postMessage([rows[0], ...(reply as unknown[]).slice(1)]),
     );
     const members = { voters: [id], learners: [] };
     let passed = 0;
@@ -80,7 +80,7 @@ for (const [who, read] of [
         }
         if (said.type !== 'port' || (Array.isArray(said.data) && said.data.length === 0)) return;
         passed += 1;
-        answer = said.data;
+        reply = said.data;
         if (said.port === 'events') return nodes.publish(said.data as never);
         const node = nodes.remote(id);
         const calls =

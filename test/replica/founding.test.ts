@@ -16,40 +16,40 @@ function introduce(id: string, more: Partial<Introduction> = {}): Introduction {
   return { id: asNodeId(id), group: 'g', store: `store of ${id}`, members, founding: null, ...more };
 }
 
-function answers(...given: (Introduction | readonly [string, string])[]): Map<NodeId, Introduction | string> {
+function replies(...given: (Introduction | readonly [string, string])[]): Map<NodeId, Introduction | string> {
   return new Map<NodeId, Introduction | string>(
     given.map((one) => ('id' in one ? [one.id, one] : [asNodeId(one[0]), one[1]])),
   );
 }
 
-const formed = decideFounding(introduce('a'), addresses, answers(introduce('b'), introduce('c')));
+const formed = decideFounding(introduce('a'), addresses, replies(introduce('b'), introduce('c')));
 const founding = 'configuration' in formed ? formed.configuration : null;
 
 test('the first replica by name forms the group once all others report empty stores', (t) => {
   t.deepEqual(founding?.voters, members);
   t.deepEqual(founding?.places?.['b'], { address: 'h:2', store: 'store of b' });
-  t.like(decideFounding(introduce('a'), addresses, answers(introduce('b'), ['c', 'silent'])), {
+  t.like(decideFounding(introduce('a'), addresses, replies(introduce('b'), ['c', 'silent'])), {
     waitsFor: 'c: silent',
   });
   const other = introduce('c', { members: ['a', 'c'].map(asNodeId) });
-  t.true('waitsFor' in decideFounding(introduce('a'), addresses, answers(introduce('b'), other)));
-  t.true('waitsFor' in decideFounding(introduce('b'), addresses, answers(introduce('a'), introduce('c'))));
+  t.true('waitsFor' in decideFounding(introduce('a'), addresses, replies(introduce('b'), other)));
+  t.true('waitsFor' in decideFounding(introduce('b'), addresses, replies(introduce('a'), introduce('c'))));
 });
 
 test('a founding member adopts the group from any peer, even while others are down', (t) => {
-  const answer = decideFounding(
+  const decision = decideFounding(
     introduce('b'),
     addresses,
-    answers(introduce('c', { founding }), ['a', 'silent']),
+    replies(introduce('c', { founding }), ['a', 'silent']),
   );
-  t.deepEqual(answer, { configuration: founding });
+  t.deepEqual(decision, { configuration: founding });
 });
 
 test('an emptied store is not a member, whatever its `members` option says', (t) => {
   for (const id of ['a', 'b']) {
     const self = introduce(id, { store: 'emptied' });
     const others = members.filter((other) => other !== id).map((other) => introduce(other, { founding }));
-    t.like(decideFounding(self, addresses, answers(...others)), { configuration: { voters: [] } });
+    t.like(decideFounding(self, addresses, replies(...others)), { configuration: { voters: [] } });
   }
 });
 
@@ -64,14 +64,14 @@ test('an introduction from an unexpected replica is rejected', (t) => {
 const laterOne = (added: unknown): object =>
   introduce('b', { founding: { ...founding, added } as Introduction['founding'] });
 
-test('any response from a member leads to a storable decision or to waiting for that member', async (t) => {
-  let answer = '';
-  const server = createServer((_, response) => response.end(answer));
+test('any reply from a member leads to a storable decision or to waiting for that member', async (t) => {
+  let reply = '';
+  const server = createServer((_, response) => response.end(reply));
   const address = `127.0.0.1:${await listen(server, { host: '127.0.0.1', port: 0 }, 'listen')}`;
   const id = asNodeId('b');
   await assert(
     asyncProperty(spoilt(laterOne(1)), async (text) => {
-      answer = text;
+      reply = text;
       const introduced = await fetchPeerInfo({ id, group: 'g', address }, null)
         .then((value) => readIntroduction(value, id, 'g'))
         .catch((error: Error) => error.message);

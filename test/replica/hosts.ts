@@ -88,7 +88,7 @@ export class Hosts implements AsyncDisposable {
     );
   }
 
-  /** Makes a host's firewall answer all inbound TCP packets with a reset. */
+  /** Makes a host's firewall reject all inbound TCP packets with a reset. */
   async reject(id: string): Promise<void> {
     const chain = 'add chain inet firewall inbound { type filter hook input priority 0; }';
     const rule = 'add rule inet firewall inbound meta l4proto tcp reject with tcp reset';

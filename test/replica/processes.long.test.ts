@@ -26,7 +26,7 @@ test.serial('blocking the main thread for 5 s causes no election, and the mandat
   const written = processes.until((id, [word]) => id !== leader && word === 'acknowledged');
   await written;
   await unblocked;
-  // The status response comes after all earlier output of the process.
+  // The status reply comes after all earlier output of the process.
   const { node } = (await processes.ask(leader, 'status', 'status')) as ReplicaStatus;
   t.is(Number(node?.term), Number(leadership?.term));
   t.deepEqual(processes.leaderships, [leadership]);
@@ -90,8 +90,8 @@ test.serial(
       );
     };
 
-    const [, answer] = (await once(call(robbed), 'unexpected-response')) as [unknown, IncomingMessage];
-    t.is(answer.statusCode, 403);
+    const [, response] = (await once(call(robbed), 'unexpected-response')) as [unknown, IncomingMessage];
+    t.is(response.statusCode, 403);
     const babbler = call(thief);
     await once(babbler, 'open');
     babbler.send('nonsense');

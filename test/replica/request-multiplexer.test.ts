@@ -28,11 +28,11 @@ function starvedNode(t: ExecutionContext) {
   );
   return {
     connect() {
-      const answers: unknown[][] = [];
-      const client: Client = { answer: (_, data) => answers.push(data as unknown[]) };
+      const replies: unknown[][] = [];
+      const client: Client = { answer: (_, data) => replies.push(data as unknown[]) };
       return {
-        answers,
-        answeredIds: () => answers.flat().filter((_, at) => at % replyWidth === 0),
+        replies,
+        repliedIds: () => replies.flat().filter((_, at) => at % replyWidth === 0),
         send: (batch: Requests) => multiplexer.ask(client, 'requests', batch),
         disconnect: () => multiplexer.forget(client),
       };
@@ -56,7 +56,7 @@ test('a burst that is larger than the mailbox reaches the node in parts, in orde
   client.send(proposals(1500, '0'));
   client.send({ type: 'readIndex', rows: [1501] });
   t.deepEqual([await node.run(), await node.run(), await node.run()], [600, 600, 301]);
-  t.deepEqual(client.answeredIds(), ids(1501));
+  t.deepEqual(client.repliedIds(), ids(1501));
 });
 
 for (const [what, flood] of [
@@ -71,7 +71,7 @@ for (const [what, flood] of [
     for (const id of ids(3)) {
       polite.send({ type: 'propose', rows: [id, '0', 0, 0, 0] });
       await node.run();
-      t.deepEqual(polite.answers.at(-1), [id, 1, 1, null]);
+      t.deepEqual(polite.replies.at(-1), [id, 1, 1, null]);
     }
   });
 
@@ -81,7 +81,7 @@ test('flooding clients get equal shares, whichever came first, and together fit 
   for (const client of clients) client.send(proposals(5000, '0'));
   t.is(await node.run(), laneSize);
   t.is(await node.run(), 1000);
-  for (const { answers } of clients) t.is(answers.at(-1)?.length, 200 * replyWidth);
+  for (const { replies } of clients) t.is(replies.at(-1)?.length, 200 * replyWidth);
 });
 
 for (const [type, rest] of [
@@ -92,11 +92,11 @@ for (const [type, rest] of [
     const node = starvedNode(t);
     const client = node.connect();
     for (const id of ids(14)) client.send({ type, rows: [id, ...rest] });
-    t.deepEqual(client.answers, [
+    t.deepEqual(client.replies, [
       [13, ...refusal],
       [14, ...refusal],
     ]);
-    t.notThrows(() => checkReply(asNodeId('a'), 'requests', client.answers[0]));
+    t.notThrows(() => checkReply(asNodeId('a'), 'requests', client.replies[0]));
     t.is(await node.run(), 4);
     client.send({ type, rows: [15, ...rest] });
     t.deepEqual([await node.run(), await node.run(), await node.run()], [4, 4, 1]);
@@ -108,8 +108,8 @@ test('requests without a value count towards the bound, which refuses only the f
   const [flooding, polite] = [node.connect(), node.connect()];
   flooding.send({ type: 'readIndex', rows: ids(maxWaitingCalls.reads + laneSize) });
   for (const client of [flooding, polite]) client.send({ type: 'readIndex', rows: [1e6, 1e6 + 1] });
-  t.deepEqual(flooding.answers, [[1e6, ...refusal, 1e6 + 1, ...refusal]]);
-  t.deepEqual(polite.answers, []);
+  t.deepEqual(flooding.replies, [[1e6, ...refusal, 1e6 + 1, ...refusal]]);
+  t.deepEqual(polite.replies, []);
 });
 
 test('a peer cannot lengthen the queue of a starved node by reconnecting', async (t) => {
@@ -122,7 +122,7 @@ test('a peer cannot lengthen the queue of a starved node by reconnecting', async
   });
   t.is(await node.run(), 8);
   t.deepEqual(
-    closed.flatMap(({ answers }) => answers),
+    closed.flatMap(({ replies }) => replies),
     [],
   );
   node.connect().send(proposals(1000, '0'));

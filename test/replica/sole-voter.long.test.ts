@@ -79,20 +79,17 @@ test.serial(
   },
 );
 
-test.serial(
-  'a sole voter that is stopped while polling its peers does not wait for a response',
-  async (t) => {
-    await using group = await Group.create();
-    const first = await group.start('a', { members: { a: group.members['a'] ?? '' } });
-    await first.waitForLeader();
-    await first.stop();
-    const again = await group.start('a', { electionTimeoutMs: 60_000 });
-    t.regex((await again.status()).waitsFor ?? '', /asks whether/u);
-    const fromMs = performance.now();
-    await again.stop();
-    t.true(performance.now() - fromMs < supervisorStopMs);
-  },
-);
+test.serial('a sole voter that is stopped while polling its peers does not wait for a reply', async (t) => {
+  await using group = await Group.create();
+  const first = await group.start('a', { members: { a: group.members['a'] ?? '' } });
+  await first.waitForLeader();
+  await first.stop();
+  const again = await group.start('a', { electionTimeoutMs: 60_000 });
+  t.regex((await again.status()).waitsFor ?? '', /asks whether/u);
+  const fromMs = performance.now();
+  await again.stop();
+  t.true(performance.now() - fromMs < supervisorStopMs);
+});
 
 /** `RESIZES=50` takes some minutes. */
 const resizes = Number(process.env['RESIZES'] ?? 2);

@@ -52,14 +52,14 @@ async function say(to: number, path: string, text: string): Promise<void> {
   if ((await caller.answer) !== null) throw new Error('It was not let in');
   const { socket } = caller;
   socket.send(textOf(port('events', null)));
-  const answered = new Promise<void>((resolve) =>
+  const ponged = new Promise<void>((resolve) =>
     socket.on('message', (data) => {
       if (String(data).startsWith('{"type":"pong"')) resolve();
     }),
   );
   socket.send(text);
   socket.send(textOf({ type: 'ping', atMs: 1 }));
-  await Promise.race([answered, caller.ended]);
+  await Promise.race([ponged, caller.ended]);
 }
 
 test.serial('no frame from another process crashes or blocks a replica', async (t) => {

@@ -14,10 +14,10 @@ export interface Verdicts {
   readonly own: Verdict;
 }
 
-export type Outcome = 'passed' | 'failed' | 'undecided' | 'too few answers';
+export type Outcome = 'passed' | 'failed' | 'undecided' | 'too few replies';
 
 /** A history needs at least this many completed reads, writes and compare-and-sets each to pass. */
-const leastAnswers = 5;
+const minReplies = 5;
 
 function hasGo(): boolean {
   return spawnSync('go', ['version']).status === 0;
@@ -69,9 +69,9 @@ function ownVerdict(operations: readonly Operation[], timeout: number): Verdict 
 export function outcomeOf({ operations, problems, givenUp }: History, { porcupine, own }: Verdicts): Outcome {
   if (porcupine === 'Illegal' || own === 'Illegal' || problems.length > 0) return 'failed';
   if (porcupine !== 'Ok' || own !== 'Ok' || givenUp !== undefined) return 'undecided';
-  const answered = operations.filter(({ key, returnedAt }) => key !== lockKey && returnedAt !== null);
+  const completed = operations.filter(({ key, returnedAt }) => key !== lockKey && returnedAt !== null);
   const counts = ['read', 'write', 'cas'].map(
-    (wanted) => answered.filter(({ kind }) => kind === wanted).length,
+    (wanted) => completed.filter(({ kind }) => kind === wanted).length,
   );
-  return Math.min(...counts) < leastAnswers ? 'too few answers' : 'passed';
+  return Math.min(...counts) < minReplies ? 'too few replies' : 'passed';
 }

@@ -4,7 +4,7 @@ import { sharedNowMs } from '../../../src/base/clock.js';
 import type { RandomState } from '../../../src/raft/random.js';
 import { drawInt } from '../../../src/simulation/checks/faults.js';
 import type { Operation } from '../../../src/simulation/checks/linearizability.js';
-import type { Answer, Group } from './group.js';
+import type { Reply, Group } from './group.js';
 import { pick } from './history.js';
 
 interface Key {
@@ -24,7 +24,7 @@ const mostOfKey = { calls: 400, open: 3 };
 const longPatienceMs = 4_000;
 
 export class Clients {
-  /** On the shared clock. Refused calls and unanswered reads are left out. */
+  /** On the shared clock. Refused calls and reads without a reply are left out. */
   readonly operations: Operation[] = [];
   /** While true, clients start no new calls. */
   isQuiet = false;
@@ -105,7 +105,7 @@ export class Clients {
     kind: Operation['kind'],
     key: Key,
     patienceMs: number,
-  ): Promise<Answer['type']> {
+  ): Promise<Reply['type']> {
     const value = String(this.#nextNumber());
     const request =
       kind === 'read'
@@ -120,25 +120,25 @@ export class Clients {
       calledAt: sharedNowMs(),
     };
     // A stopped process cannot report its own timeout.
-    const silence = sleep<Answer>(1.2 * patienceMs, { type: 'unknown' }, { ref: false });
-    const answer = await Promise.race([this.#group.call(at, request, patienceMs), silence]);
+    const silence = sleep<Reply>(1.2 * patienceMs, { type: 'unknown' }, { ref: false });
+    const reply = await Promise.race([this.#group.call(at, request, patienceMs), silence]);
     const returnedAt = sharedNowMs();
     key.calls += 1;
-    if (answer.type === 'read') {
-      this.operations.push({ ...call, value: answer.value, returnedAt });
-      key.seen = answer.value;
-    } else if (answer.type === 'applied') {
-      this.operations.push({ ...call, ...(kind === 'cas' && { done: answer.done }), returnedAt });
-      if (answer.done) {
+    if (reply.type === 'read') {
+      this.operations.push({ ...call, value: reply.value, returnedAt });
+      key.seen = reply.value;
+    } else if (reply.type === 'applied') {
+      this.operations.push({ ...call, ...(kind === 'cas' && { done: reply.done }), returnedAt });
+      if (reply.done) {
         key.seen = value;
         this.#writes.set(at, (this.#writes.get(at) ?? 0) + 1);
-      } else if (kind === 'write') this.#problems.push(`The write of ${value} was answered with false`);
-    } else if (answer.type !== 'refused' && kind !== 'read') {
+      } else if (kind === 'write') this.#problems.push(`The write of ${value} returned false`);
+    } else if (reply.type !== 'refused' && kind !== 'read') {
       this.operations.push({ ...call, returnedAt: null });
       key.open += 1;
     }
-    if (answer.type === 'unexpected') this.#problems.push(`A ${kind} at ${at} failed with ${answer.error}`);
-    return answer.type;
+    if (reply.type === 'unexpected') this.#problems.push(`A ${kind} at ${at} failed with ${reply.error}`);
+    return reply.type;
   }
 
   #nextNumber(): number {

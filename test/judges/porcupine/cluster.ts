@@ -17,7 +17,7 @@ export async function startCluster(nodes: number, settings: Settings, { problems
       callMap(
         {
           propose: (command, options) => cluster.propose(command, options),
-          // Every other read is answered by the client's own node, which may be a follower.
+          // Every other read is served by the client's own node, which may be a follower.
           read: async (query, options) =>
             (reads += 1) % 2 === 0
               ? await cluster.read(query, options)

@@ -44,7 +44,7 @@ export const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>
     await sleep(timeoutMs + forMs);
   },
   /**
-   * The leader's entries arrive but the responses do not, so clients retry commands that are already in the
+   * The leader's entries arrive but the replies do not, so clients retry commands that are already in the
    * log.
    */
   async deafen({ group, node, others, forMs, timeoutMs }) {
@@ -113,7 +113,7 @@ export const overlappingKinds: readonly string[] = [
 ];
 
 /**
- * Two majorities write in turn, and have only the replaced name in common. If the old process has answered for the new
+ * Two majorities write in turn, and have only the replaced name in common. If the old process has replied for the new
  * one, the second majority lacks acknowledged writes.
  */
 async function relyOnNewStore({ group, clients, others }: Scene, endOld: () => Promise<void>): Promise<void> {

@@ -6,7 +6,7 @@ import type { Look } from './history.js';
 
 export type Request = Parameters<ReplicatedMap<string>['apply']>[0] | { readonly get: string };
 
-export type Answer =
+export type Reply =
   | { readonly type: 'read'; readonly value: string | null }
   | { readonly type: 'applied'; readonly done: boolean }
   /** `refused` means that the error guarantees that nothing was replicated. */
@@ -48,7 +48,7 @@ export interface Group extends AsyncDisposable {
   ids(): readonly string[];
   leader(): Promise<string>;
   /** Never rejects. May never resolve while that process is stopped. */
-  call(at: string, request: Request, patienceMs: number): Promise<Answer>;
+  call(at: string, request: Request, patienceMs: number): Promise<Reply>;
   /** SIGKILL. */
   kill(id: string): Promise<unknown>;
   restart(id: string): Promise<unknown>;
@@ -84,7 +84,7 @@ const refusals = new Set([
 /**
  * Makes one call. Errors are trusted: a refused write that later becomes visible makes the history illegal.
  */
-export async function callMap(map: MapCalls, request: Request, patienceMs: number): Promise<Answer> {
+export async function callMap(map: MapCalls, request: Request, patienceMs: number): Promise<Reply> {
   const signal = AbortSignal.timeout(patienceMs);
   try {
     if ('get' in request)

@@ -54,9 +54,9 @@ function swap({ id, calledAt, returnedAt }: Look, expected: string | null, value
  * The operations on one key, with one result corrupted: a read returns an earlier value, or a compare-and-set
  * result is inverted.
  */
-export function withChangedAnswer(operations: readonly Operation[], random: RandomState): Operation[] {
-  const answered = operations.filter(({ kind, returnedAt }) => kind !== 'write' && returnedAt !== null);
-  const chosen = pick(random, answered);
+export function withChangedReply(operations: readonly Operation[], random: RandomState): Operation[] {
+  const completed = operations.filter(({ kind, returnedAt }) => kind !== 'write' && returnedAt !== null);
+  const chosen = pick(random, completed);
   const ofKey = operations.filter(({ key }) => key === chosen.key);
   const at = ofKey.indexOf(chosen);
   if (chosen.kind === 'cas') return ofKey.with(at, { ...chosen, done: chosen.done !== true });

@@ -12,7 +12,7 @@ import { temporaryFolder } from '../../cluster/support.js';
 import { Checkers, exitWithoutGo, outcomeOf, type Verdicts } from './checkers.js';
 import { startCluster } from './cluster.js';
 import { faults, usualKinds } from './faults.js';
-import { withChangedAnswer, type History } from './history.js';
+import { withChangedReply, type History } from './history.js';
 import { recordReal, type Plan } from './real.js';
 import { Replicas } from './replicas.js';
 import { recordFigure8, recordSimulated } from './simulated.js';
@@ -95,7 +95,7 @@ function judge(checkers: Checkers, history: Recorded, tally: Tally): void {
   if (outcome === 'failed' || outcome === 'undecided') keep(checkers, history, verdicts, outcome);
   if (outcome !== 'passed') return;
   // Two checkers that accept everything would also agree, so they are compared on a corrupted history too.
-  const operations = withChangedAnswer(history.operations, createRandom(history.seed));
+  const operations = withChangedReply(history.operations, createRandom(history.seed));
   const ofCopy = checkers.judge(operations, 3_000);
   const agreement = agreementOf(ofCopy);
   tally.changed[agreement] += 1;

@@ -9,7 +9,7 @@ import { checkLinearizability, type Operation } from '../../../src/simulation/ch
 import { temporaryFolder } from '../../cluster/support.js';
 import { Checkers, outcomeOf } from './checkers.js';
 import { Clients } from './clients.js';
-import type { Answer } from './group.js';
+import type { Reply } from './group.js';
 import { lockOperations, pick } from './history.js';
 import { recordFigure8, recordSimulated } from './simulated.js';
 import { Tally } from './tally.js';
@@ -110,16 +110,16 @@ test('a history passes only with two Ok verdicts, enough completed calls and no 
   const operations = history.operations.filter(
     ({ kind, returnedAt }) => kind === 'read' || returnedAt === null,
   );
-  t.is(outcomeOf({ ...history, operations }, ok), 'too few answers');
+  t.is(outcomeOf({ ...history, operations }, ok), 'too few replies');
 });
 
 test('the final reads run concurrently, so that many keys on a slow machine do not look stuck', async (t) => {
   let calls = 0;
-  const answer = async (): Promise<Answer> => {
+  const reply = async (): Promise<Reply> => {
     calls += 1;
     return { type: 'read', value: null };
   };
-  const clients = new Clients({ ids: () => ['a', 'b'], call: answer }, createRandom(1), []);
+  const clients = new Clients({ ids: () => ['a', 'b'], call: reply }, createRandom(1), []);
   const before = calls;
   const reading = clients.readAll();
   t.is(calls - before, 6, 'three keys at two nodes');
@@ -129,7 +129,7 @@ test('the final reads run concurrently, so that many keys on a slow machine do n
 
 test('a source is green only when a history has passed and none has failed', (t) => {
   const tally = new Tally();
-  const colors = (['undecided', 'too few answers', 'passed', 'failed'] as const).map((outcome) => {
+  const colors = (['undecided', 'too few replies', 'passed', 'failed'] as const).map((outcome) => {
     tally.add({ operations: [], faults: [], problems: [] }, outcome);
     return tally.isGreen;
   });

@@ -7,12 +7,12 @@ import { sendReport, serveCalls } from '../../../bench/support/replica-child.js'
 import { sharedNowMs } from '../../../src/base/clock.js';
 import { Replica, type ReplicaOptions } from '../../../src/index.js';
 import type ReplicatedMap from '../../../src/machine/map.js';
-import { callMap, retryUntilDone, problemsIn, type Answer, type Request } from './group.js';
+import { callMap, retryUntilDone, problemsIn, type Reply, type Request } from './group.js';
 import type { Look } from './history.js';
 
 export interface Calls {
-  callMap(request: Request, patienceMs: number): Promise<Answer>;
-  changeMembers(members: Readonly<Record<string, string>>): Promise<Answer>;
+  callMap(request: Request, patienceMs: number): Promise<Reply>;
+  changeMembers(members: Readonly<Record<string, string>>): Promise<Reply>;
 }
 
 export type Report =

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ForkedReplica } from '../../../bench/support/replica-process.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { freePorts } from '../../network/support.js';
-import type { Answer, Group, Notes, Replacement, Request, Settings } from './group.js';
+import type { Reply, Group, Notes, Replacement, Request, Settings } from './group.js';
 import type { Look } from './history.js';
 import { Proxies } from './proxies.js';
 import type { Calls, Report } from './replica-process.js';
@@ -75,7 +75,7 @@ export class Replicas implements Group {
   }
 
   /** While a replaced process keeps running, calls alternate between it and its successor. */
-  async call(at: string, request: Request, patienceMs: number): Promise<Answer> {
+  async call(at: string, request: Request, patienceMs: number): Promise<Reply> {
     const namesakes = [...this.#running.keys()].filter(({ id }) => id === at);
     const store = namesakes[(this.#calls += 1) % namesakes.length] ?? this.#storeOf(at);
     return await this.#call(store, 'callMap', request, patienceMs);
@@ -199,7 +199,7 @@ export class Replicas implements Group {
     store: Store,
     name: Name,
     ...args: Parameters<Calls[Name]>
-  ): Promise<Answer> {
+  ): Promise<Reply> {
     const running = this.#running.get(store);
     if (running === undefined || running.isEnding || !running.child.isReady) return { type: 'refused' };
     try {

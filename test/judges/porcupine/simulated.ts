@@ -28,7 +28,7 @@ export function recordSimulated(seed: number): History {
 /**
  * Figure 8 of the Raft paper, which random faults almost never produce: a majority holds a write of an
  * earlier term, and the write is still overwritten. The simulation's own checks are off, so that only client
- * responses count.
+ * replies count.
  */
 export function recordFigure8(seed: number): History {
   const clients = new RegisterClients(streamOf(seed, 'clients'), true);

@@ -6,7 +6,7 @@ import { lockKey, type History } from './history.js';
 export type Agreement = 'illegal for both' | 'legal for both' | 'undecided' | 'judged differently';
 
 export class Tally {
-  readonly histories: Record<Outcome, number> = { passed: 0, failed: 0, undecided: 0, 'too few answers': 0 };
+  readonly histories: Record<Outcome, number> = { passed: 0, failed: 0, undecided: 0, 'too few replies': 0 };
   readonly changed: Record<Agreement, number> = {
     'illegal for both': 0,
     'legal for both': 0,

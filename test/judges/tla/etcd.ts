@@ -88,7 +88,7 @@ class EtcdTurn {
         this.#message('Send', snapshotOf(effect.message));
       else if (effect.type === 'persist' && this.#view.role === roles.leader && effect.entries.length > 0) {
         this.#appendUpTo(effect.entries.at(-1)?.index ?? 0);
-        this.#answerItself('MsgAppResp', this.#view.log);
+        this.#replyToItself('MsgAppResp', this.#view.log);
       }
     }
     Object.assign(this.#view, viewOf(this.#after));
@@ -102,7 +102,7 @@ class EtcdTurn {
       view.state = { ...view.state, term: event.term + shift, vote: view.nid };
       view.role = roles.candidate;
       this.#add('BecomeCandidate');
-      this.#answerItself('MsgVoteResp', 0);
+      this.#replyToItself('MsgVoteResp', 0);
     } else if (event.type === 'elected') {
       view.role = roles.leader;
       this.#add('BecomeLeader');
@@ -133,7 +133,7 @@ class EtcdTurn {
   }
 
   /** An etcd node counts its own vote and its own log through a message to itself. */
-  #answerItself(type: EtcdMessage['type'], index: number): void {
+  #replyToItself(type: EtcdMessage['type'], index: number): void {
     const { nid, state } = this.#view;
     const message = { type, term: state.term, from: nid, to: nid, index };
     this.#message('Send', message);
@@ -231,10 +231,10 @@ function envelopeOf({ term, from, to }: Pick<Message, 'term' | 'from' | 'to'>): 
 }
 
 /** Such a refusal changes nothing at the voter, so the request counts as lost. */
-function ignoresRequest(answer: Message): boolean {
+function ignoresRequest(reply: Message): boolean {
   return (
-    answer.type === 'voteReply' &&
-    ['leaseLive', 'leaderActive', 'notInConfiguration'].includes(answer.reason ?? '')
+    reply.type === 'voteReply' &&
+    ['leaseLive', 'leaderActive', 'notInConfiguration'].includes(reply.reason ?? '')
   );
 }
 
