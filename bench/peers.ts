@@ -97,7 +97,7 @@ async function compareLatency(sides: readonly Side[], timeouts: Timeouts, electi
 }
 
 async function compareFalseElections(sides: readonly Side[], load: string): Promise<void> {
-  const forMs = size(10_000, 200);
+  const forMs = size(20_000, 200);
   console.log(
     `\nFalse elections in ${(rounds * forMs) / 1000} s, ${load}: five nodes, timeout ${short.electionTimeoutMs} ms`,
   );
