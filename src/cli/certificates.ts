@@ -10,7 +10,7 @@ import { makeFolder } from '../base/files.js';
 import type { Authority } from '../network/certificates.js';
 import { checkCredentials } from '../network/credentials.js';
 import { refuseOption, resolveOptions } from '../options/option-table.js';
-import { resolveMembers } from '../options/cluster-options.js';
+import { resolveMembers } from '../options/members.js';
 import { certificateStatus } from '../replica/renewal.js';
 import type { CommandSpec } from './command.js';
 

@@ -15,10 +15,10 @@ import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-ma
 import { checkNames, checkValue, refuseOption } from '../options/option-table.js';
 import {
   resolveClusterOptions,
-  resolveMembers,
   type ClusterOptions,
   type ResolvedClusterOptions,
 } from '../options/cluster-options.js';
+import { resolveMembers } from '../options/members.js';
 import { asLogIndex, asNodeId, type NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
 import { unreachable } from '../raft/invariant.js';

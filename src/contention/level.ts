@@ -1,7 +1,7 @@
 /** Parses and formats the level of a contention, such as `100/500@leader` in `hog:100/500@leader`. */
 import { maxBurdenMs, maxBurners } from '../base/limits.js';
 import { refuseOption } from '../options/option-table.js';
-import { isNodeId } from '../options/cluster-options.js';
+import { isNodeId } from '../options/members.js';
 import type { NodeId } from '../raft/brands.js';
 
 /**

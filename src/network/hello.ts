@@ -4,7 +4,7 @@
  */
 import { olderPeerPings, peerPings, type PingTimes } from '../base/limits.js';
 import { isAddress } from '../options/address.js';
-import { isNodeId } from '../options/cluster-options.js';
+import { isNodeId } from '../options/members.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Generation } from '../raft/configuration.js';
 import type { LogPosition } from '../raft/log.js';

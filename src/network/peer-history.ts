@@ -6,7 +6,7 @@
 import type { Delivery } from '../actor/protocol.js';
 import { isAddress } from '../options/address.js';
 import { maxNodes } from '../base/limits.js';
-import { isNodeId } from '../options/cluster-options.js';
+import { isNodeId } from '../options/members.js';
 import { asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSameStore } from '../raft/configuration.js';
 import { isCount, isRecord } from '../base/guards.js';

@@ -2,18 +2,17 @@
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { checkAddress } from './address.js';
-import { maxDurationMs, maxNodeIdLength, maxNodes, memoryStoreMb, minHeartbeatMs } from '../base/limits.js';
+import { maxDurationMs, memoryStoreMb, minHeartbeatMs } from '../base/limits.js';
 import {
   checkNames,
-  checkValue,
-  refuseOption,
+  checkOption,
   resolveOptions,
   type OptionsOf,
   type OptionTable,
   type ResolvedOptions,
 } from './option-table.js';
-import { asNodeId, type NodeId } from '../raft/brands.js';
-import type { Members } from '../raft/configuration.js';
+import { checkMembers, checkPriorities, membersFrom, memberTable } from './members.js';
+import type { NodeId } from '../raft/brands.js';
 import {
   longestTimeout,
   standardRules,
@@ -21,32 +20,6 @@ import {
   type AdaptiveTimeout,
   type CoreOptions,
 } from '../raft/options.js';
-
-const memberTable = {
-  /**
-   * The voting nodes: a count, which names them `n1`, `n2` and so on, or a list of ids. Each node runs in its
-   * own worker thread.
-   *
-   * @default 5
-   */
-  nodes: {
-    type: 'custom',
-    default: 5 as number | readonly string[],
-    flag: '--nodes <count>',
-    about: 'number of voting nodes, each in its own thread',
-  },
-  /**
-   * Non-voting nodes, which receive the log but never vote or lead: a count (numbered after the voters) or a
-   * list of ids.
-   *
-   * @default 0
-   */
-  learners: {
-    type: 'custom',
-    default: 0 as number | readonly string[],
-    about: 'non-voting nodes: a count or a list of ids',
-  },
-} as const;
 
 /**
  * The options of the Raft core (`src/raft`). Their defaults are defined only here and in {@link coreOptions}.
@@ -716,17 +689,22 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   checkTimes(core);
   checkRules(core, given.unsafeCombination);
   const { store, dataDir, keep } = given;
-  check('dataDir', dataDir, store === 'disk' || dataDir === null, "to be left out when `store` is 'memory'");
+  checkOption(
+    'dataDir',
+    dataDir,
+    store === 'disk' || dataDir === null,
+    "to be left out when `store` is 'memory'",
+  );
   const survives = store === 'disk' || placement === 'threads';
-  check(
+  checkOption(
     'store',
     store,
     survives,
     "to be 'disk' when nodes are processes, because a crash would lose the votes in memory",
   );
   checkHosts(given);
-  check('keep', keep, store === 'disk' || !keep, "to be false when `store` is 'memory'");
-  check(
+  checkOption('keep', keep, store === 'disk' || !keep, "to be false when `store` is 'memory'");
+  checkOption(
     'keep',
     keep,
     dataDir === null || !keep,
@@ -832,25 +810,25 @@ function timeoutsFrom(
   if (electionTimeoutMs !== 'adaptive') {
     const rule = `to be left out unless \`electionTimeoutMs\` is 'adaptive' (it is ${electionTimeoutMs})`;
     for (const [name, value] of Object.entries(adaptiveTimeout ?? {}))
-      check(`adaptiveTimeout.${name}`, value, value === undefined, rule);
+      checkOption(`adaptiveTimeout.${name}`, value, value === undefined, rule);
     return { electionTimeoutMs, adaptiveTimeout: null };
   }
   const rule = `to be at least \`adaptiveTimeout.minMs\` (${minMs})`;
-  check('adaptiveTimeout.maxMs', maxMs, maxMs >= minMs, rule);
+  checkOption('adaptiveTimeout.maxMs', maxMs, maxMs >= minMs, rule);
   return { electionTimeoutMs: minMs, adaptiveTimeout: { minMs, maxMs, ...memory } };
 }
 
 function checkTimes(core: CoreOptions): void {
   const { electionTimeoutMs, adaptiveTimeout, heartbeatMs, quorumPatience } = core;
   const timeout = adaptiveTimeout === null ? 'electionTimeoutMs' : 'adaptiveTimeout.minMs';
-  check(
+  checkOption(
     'heartbeatMs',
     heartbeatMs,
     heartbeatMs < electionTimeoutMs,
     `to be less than \`${timeout}\` (${electionTimeoutMs})`,
   );
   const maxMultiple = Math.floor(maxDurationMs / longestTimeout(core));
-  check(
+  checkOption(
     'quorumPatience',
     quorumPatience,
     quorumPatience >= 1 && quorumPatience <= maxMultiple,
@@ -859,69 +837,19 @@ function checkTimes(core: CoreOptions): void {
 }
 
 function checkRules({ rules, voteTimeoutMs }: CoreOptions, unsafeCombination: boolean): void {
-  check(
+  checkOption(
     'rules.lease',
     rules.lease,
     unsafeCombination || rules.lease === rules.quorumCheck,
     `to equal \`rules.quorumCheck\` (${rules.quorumCheck}) unless \`unsafeCombination\` is set`,
   );
-  check(
+  checkOption(
     'voteTimeoutMs',
     voteTimeoutMs,
     voteTimeoutMs === null || rules.retryWait || rules.stepDownOnVoteTimeout || unsafeCombination,
     // Without a random delay, two candidates that split the vote would retry in lockstep forever.
     'to be left out without the rules `retryWait` and `stepDownOnVoteTimeout` unless `unsafeCombination` is set',
   );
-}
-
-function membersFrom(option: string, members: unknown, alreadyNamed: number): NodeId[] {
-  if (!Array.isArray(members)) {
-    const min = option === 'nodes' ? 1 : 0;
-    const size = checkValue(option, { type: 'count', min: min, max: maxNodes }, members);
-    return Array.from({ length: size }, (_, index) => asNodeId(`n${alreadyNamed + index + 1}`));
-  }
-  // `members.map` would skip the holes of a sparse array instead of rejecting them.
-  return Array.from(members, (id: unknown, index) => {
-    const rule = `to be 1 to ${maxNodeIdLength} letters, digits, '-' or '_', the first a letter or digit`;
-    check(`${option}[${index}]`, id, isNodeId(id), rule);
-    return asNodeId(String(id));
-  });
-}
-
-/**
- * Whether the value is a valid node id. Ids are used as folder names, so path separators and dots are not
- * allowed.
- */
-export function isNodeId(id: unknown): id is NodeId {
-  return typeof id === 'string' && /^[A-Za-z0-9][A-Za-z0-9_-]*$/u.test(id) && id.length <= maxNodeIdLength;
-}
-
-/**
- * Validates the target of a membership change.
- *
- * @param name The name of the caller's argument that lists the voters, for error messages.
- * @throws {ElectorateError} `invalidOption`
- */
-export function resolveMembers(
-  given: { readonly voters: readonly string[]; readonly learners: readonly string[] },
-  name = 'voters',
-): Members {
-  for (const option of ['voters', 'learners'] as const)
-    check(option, given[option], Array.isArray(given[option]), 'to be a list of ids');
-  const voters = membersFrom(name, given.voters, 0);
-  const learners = membersFrom('learners', given.learners, 0);
-  checkMembers(name, voters, learners);
-  return { voters, learners };
-}
-
-function checkMembers(option: string, voters: readonly NodeId[], learners: readonly NodeId[]): void {
-  check(option, voters, voters.length > 0, 'to name at least one node');
-  const all = [...voters, ...learners];
-  check(option, all.length, all.length <= maxNodes, `and \`learners\` to be at most ${maxNodes} together`);
-  // Ids name folders, and some file systems are case-insensitive.
-  const distinct = new Set(all.map((id) => id.toLowerCase()));
-  const both = learners.length === 0 ? '' : 'and `learners` ';
-  check(option, all, distinct.size === all.length, `${both}to be distinct, ignoring case`);
 }
 
 function moduleFrom(module: unknown): string | null {
@@ -931,7 +859,7 @@ function moduleFrom(module: unknown): string | null {
   // A test environment may replace the global `URL`, so `instanceof` would miss one of the two classes.
   const isUrl = Object.prototype.toString.call(module) === '[object URL]';
   const url = isUrl || typeof module === 'string' ? String(module) : '';
-  check(
+  checkOption(
     'stateMachine',
     module,
     URL.canParse(url),
@@ -940,26 +868,22 @@ function moduleFrom(module: unknown): string | null {
   return url;
 }
 
-function checkPriorities(priorities: unknown, voters: readonly NodeId[]): void {
-  const isObject = typeof priorities === 'object' && priorities !== null && !Array.isArray(priorities);
-  check('priorities', priorities, isObject, 'to be an object');
-  for (const [id, priority] of Object.entries(priorities as object)) {
-    check('priorities', id, voters.includes(asNodeId(id)), `to name only voters (${voters.join(', ')})`);
-    checkValue(`priorities.${id}`, { type: 'count', min: 0 }, priority);
-  }
-}
-
 /** Options that refer to files or threads of this machine, and so cannot be combined with `hosts`. */
 const localOnlyOptions = ['dataDir', 'stateMachine', 'voteLog', 'niceness'] as const;
 
 function checkHosts({ hosts, certificate, ...given }: ResolvedOptions<typeof clusterTable>): void {
-  check('certificate', certificate, hosts !== null || certificate === null, 'to be left out without `hosts`');
+  checkOption(
+    'certificate',
+    certificate,
+    hosts !== null || certificate === null,
+    'to be left out without `hosts`',
+  );
   if (hosts === null) return;
-  check('hosts', hosts, hosts.length > 0, 'to name at least one machine');
+  checkOption('hosts', hosts, hosts.length > 0, 'to name at least one machine');
   const elsewhere = '`certificate` to be set, because remote hosts require TLS';
   for (const host of hosts) checkAddress('hosts', host, certificate === null ? elsewhere : null);
   for (const option of localOnlyOptions)
-    check(
+    checkOption(
       option,
       given[option],
       !given[option],
@@ -971,12 +895,8 @@ function restartLimits(given: ResolvedOptions<typeof clusterTable>['restart']): 
   if (given === null) return null;
   const { backoffMs, maxBackoffMs = Math.max(2_000, backoffMs) } = given;
   const rule = `to be at least \`restart.backoffMs\` (${backoffMs})`;
-  check('restart.maxBackoffMs', maxBackoffMs, maxBackoffMs >= backoffMs, rule);
+  checkOption('restart.maxBackoffMs', maxBackoffMs, maxBackoffMs >= backoffMs, rule);
   return { ...given, maxBackoffMs };
-}
-
-function check(option: string, value: unknown, holds: boolean, rule: string): void {
-  if (!holds) refuseOption(option, value, rule);
 }
 
 function deepFreeze<T extends object>(value: T): T {

@@ -172,6 +172,11 @@ export function optionLines(table: OptionTable, path = '', fallbackText = 'none'
   });
 }
 
+/** @throws {ElectorateError} `invalidOption` unless the rule holds. */
+export function checkOption(option: string, value: unknown, holds: boolean, rule: string): void {
+  if (!holds) refuseOption(option, value, rule);
+}
+
 /**
  * Throws the standard error for an invalid option or argument.
  *

@@ -13,7 +13,7 @@ import {
 import { isNodeEvent, leaderEvents } from '../supervision/leader-view.js';
 import { payloadAt } from '../base/flat-entries.js';
 import type { PortName } from '../network/frames.js';
-import { isNodeId, resolveMembers } from '../options/cluster-options.js';
+import { isNodeId, resolveMembers } from '../options/members.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
 import { isCount, isRecord } from '../base/guards.js';

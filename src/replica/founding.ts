@@ -4,7 +4,7 @@
  * disk emptied at that moment could end up in two groups. A replica that arrives later with an empty store
  * must be added explicitly, because it may have lost votes and entries.
  */
-import { isNodeId } from '../options/cluster-options.js';
+import { isNodeId } from '../options/members.js';
 import { plainText } from '../text/plain-text.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';

@@ -7,7 +7,7 @@ import type { NodeStatus } from '../actor/protocol.js';
 import type { NodeFailure } from '../supervision/client/failures.js';
 import { isAddress } from '../options/address.js';
 import { maxNodes } from '../base/limits.js';
-import { isNodeId } from '../options/cluster-options.js';
+import { isNodeId } from '../options/members.js';
 import type { Configuration } from '../raft/configuration.js';
 import { isCount, isRecord } from '../base/guards.js';
 import type { ResolvedReplicaOptions } from './options.js';

@@ -16,10 +16,10 @@ import {
 import {
   clusterOptionTable,
   resolveClusterOptions,
-  resolveMembers,
   type ClusterOptions,
   type ResolvedClusterOptions,
 } from '../options/cluster-options.js';
+import { resolveMembers } from '../options/members.js';
 import type { NodeId } from '../raft/brands.js';
 import { warnOfLoopback } from './loopback.js';
 

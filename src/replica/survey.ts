@@ -9,7 +9,7 @@ import { fetchPeerInfo } from '../network/peer-info.js';
 import { checkCredentials, type Credentials } from '../network/credentials.js';
 import { explainFailure } from '../network/failure.js';
 import { trustingHost } from '../network/keyring.js';
-import { isNodeId } from '../options/cluster-options.js';
+import { isNodeId } from '../options/members.js';
 import { plainText } from '../text/plain-text.js';
 import { isSameStore } from '../raft/configuration.js';
 import { waits } from '../text/waits.js';

@@ -1,7 +1,7 @@
 /** Tracks the current leader from the events that have reached this thread. It does no I/O. */
 import type { NodeEvent } from '../actor/protocol.js';
 import { isTime } from '../network/frames.js';
-import { isNodeId } from '../options/cluster-options.js';
+import { isNodeId } from '../options/members.js';
 import { asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isCount, isRecord } from '../base/guards.js';
 import type { SupervisorEvent } from './events.js';

@@ -7,7 +7,7 @@ import type { Delivery } from '../../actor/protocol.js';
 import { isAddress } from '../../options/address.js';
 import { resolveDelay } from '../../options/delay.js';
 import { isDelivery, isTime, packed, parseUntrustedJson, unpacked } from '../../network/frames.js';
-import { isNodeId } from '../../options/cluster-options.js';
+import { isNodeId } from '../../options/members.js';
 import { plainText } from '../../text/plain-text.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import { isConfiguration } from '../../storage/parse-stored.js';

@@ -1,7 +1,8 @@
 /** Validates the options that describe the network of a case: `linkLoss`, `regions` and `regionDelay`. */
 import { isRecord } from '../../base/guards.js';
 import { maxNodes } from '../../base/limits.js';
-import { isNodeId, type ClusterOptions, type ResolvedClusterOptions } from '../../options/cluster-options.js';
+import type { ClusterOptions, ResolvedClusterOptions } from '../../options/cluster-options.js';
+import { isNodeId } from '../../options/members.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../options/delay.js';
 import { checkValue, refuseOption } from '../../options/option-table.js';
 import type { NodeId } from '../../raft/brands.js';

@@ -1,7 +1,7 @@
 /** Converts the stores of stopped data folders back to format 1, for a rollback to version 0.1.0. */
 import { readdirSync } from 'node:fs';
 import { ElectorateError } from '../../base/errors.js';
-import { isNodeId } from '../../options/cluster-options.js';
+import { isNodeId } from '../../options/members.js';
 import { downgradeStore } from '../../storage/downgrade.js';
 import { openFailure } from '../../storage/open-failure.js';
 import { readStoppedStore } from '../../storage/stopped-store.js';

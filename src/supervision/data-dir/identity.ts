@@ -10,7 +10,7 @@ import { putFileOnThread } from '../../base/file-writer.js';
 import { flushFolder, putFile, putFileAsync } from '../../base/files.js';
 import { isSystemFile } from '../../base/system-files.js';
 import { isPeerRecord, type PeerRecord } from '../../network/peer-history.js';
-import { isNodeId } from '../../options/cluster-options.js';
+import { isNodeId } from '../../options/members.js';
 import { refuseOption } from '../../options/option-table.js';
 import { plainText } from '../../text/plain-text.js';
 import type { Configuration, Generation } from '../../raft/configuration.js';
