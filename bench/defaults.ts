@@ -5,7 +5,8 @@
  */
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { summarize } from '../src/lab/result/statistics.js';
-import { coreOptions, resolveClusterOptions } from '../src/options/cluster-options.js';
+import { resolveClusterOptions } from '../src/options/cluster-options.js';
+import { coreOptions } from '../src/options/core-options.js';
 import { standardRules, type CoreOptions } from '../src/raft/options.js';
 import { renderText } from '../src/report/text.js';
 import { LostLeader } from '../src/simulation/lost-leader.js';

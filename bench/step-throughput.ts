@@ -4,7 +4,7 @@
  * copies of the states, so the measurement excludes queues and links.
  */
 import { deepStrictEqual } from 'node:assert/strict';
-import { coreOptions } from '../src/options/cluster-options.js';
+import { coreOptions } from '../src/options/core-options.js';
 import { median } from '../src/lab/result/statistics.js';
 import { asNodeId } from '../src/raft/brands.js';
 import type { Input } from '../src/raft/inputs.js';

@@ -9,7 +9,7 @@
  *
  * An empty line separates blocks. Several commands may share a block. Times are in milliseconds.
  */
-import { coreOptions } from '../src/options/cluster-options.js';
+import { coreOptions } from '../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../src/raft/brands.js';
 import type { Configuration } from '../src/raft/configuration.js';
 import { configurationInForce, type Entry } from '../src/raft/log.js';

@@ -1,5 +1,5 @@
 /** The worker thread of the `simulated-elections` benchmark. */
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { standardRules } from '../../src/raft/options.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import { LostLeader } from '../../src/simulation/lost-leader.js';

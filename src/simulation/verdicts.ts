@@ -1,5 +1,5 @@
 /** Evaluates a failure scenario: whether the group recovers, how quickly, and after how many terms. */
-import { coreOptions } from '../options/cluster-options.js';
+import { coreOptions } from '../options/core-options.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import { standardRules, vanillaRules, type CoreOptions, type Rules } from '../raft/options.js';
 import { createRandom, drawUint32 } from '../raft/random.js';

@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { resolverFlags } from '../base/launch.js';
-import { coreOptions } from '../options/cluster-options.js';
+import { coreOptions } from '../options/core-options.js';
 import type { ReplicaOptions } from '../replica/options.js';
 import { manifest } from '../base/version.js';
 import { portsFor } from './loopback.js';

@@ -4,7 +4,7 @@ import test from 'ava';
 import * as fc from 'fast-check';
 import { NodeClock, idleTickMsFor, sharedNowMs, tickMsFor } from '../../src/base/clock.js';
 import { Timers } from '../../src/actor/timers.js';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { FakeLoop } from './fake-loop.js';
 
 /** A clock together with the timers that drive its ticks. */

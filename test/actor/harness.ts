@@ -2,7 +2,7 @@
 import { MessageChannel, Worker, type MessagePort } from 'node:worker_threads';
 import type { ExecutionContext } from 'ava';
 import { wrap, type Endpoint, type Remote } from 'comlink';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { runActor, type Runtime } from '../../src/actor/actor.js';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { KeepAlive } from '../../src/supervision/client/keep-alive.js';

@@ -4,7 +4,7 @@
  * entry is exposed before it is persisted.
  */
 import assert from 'node:assert/strict';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import { isVoter, otherVoters, type Configuration, type Members } from '../../src/raft/configuration.js';
 import type {

@@ -3,7 +3,7 @@
  * again when the lag ends.
  */
 import test from 'ava';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import { standardRules } from '../../src/raft/options.js';
 import { createRandom, drawBetween } from '../../src/raft/random.js';

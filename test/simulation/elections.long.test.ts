@@ -1,7 +1,7 @@
 import test from 'ava';
 import { mean } from 'simple-statistics';
 import { fixedDelay } from '../../src/options/delay.js';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { wideAreaPercentiles } from '../../src/lab/result/published.js';
 import { standardRules, vanillaRules } from '../../src/raft/options.js';
 import { LostLeader } from '../../src/simulation/lost-leader.js';

@@ -1,6 +1,6 @@
 /** A node that still replays its log leads only if no other node can. */
 import test from 'ava';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { vanillaRules } from '../../src/raft/options.js';
 import type { SimulatedNode } from '../../src/simulation/node.js';
 import type { World } from '../../src/simulation/world.js';

@@ -4,7 +4,7 @@
  */
 import test from 'ava';
 import { fixedDelay } from '../../src/options/delay.js';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { Outcome } from '../../src/raft/effects.js';
 import { configurationInForce } from '../../src/raft/log.js';

@@ -1,7 +1,7 @@
 /** Replication over slow or lossy links and slow disks. */
 import test from 'ava';
 import { fixedDelay } from '../../src/options/delay.js';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { World } from '../../src/simulation/world.js';
 import { commands } from '../raft/harness.js';

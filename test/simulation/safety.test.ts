@@ -1,6 +1,6 @@
 /** Tests the safety checker by injecting each violation that it must detect into a simulation. */
 import test, { type ExecutionContext } from 'ava';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { Effect } from '../../src/raft/effects.js';
 import type { Message } from '../../src/raft/messages.js';

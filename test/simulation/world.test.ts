@@ -1,6 +1,6 @@
 import test from 'ava';
 import { fixedDelay } from '../../src/options/delay.js';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { asTerm, type NodeId } from '../../src/raft/brands.js';
 import { lastIndexOf } from '../../src/raft/log.js';
 import { standardRules } from '../../src/raft/options.js';

@@ -1,6 +1,6 @@
 /** Simulated worlds for these tests. By default the network has no faults and disks take no time. */
 import { fixedDelay } from '../../src/options/delay.js';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import type { SimulatedNode } from '../../src/simulation/node.js';
 import type { WorldObserver } from '../../src/simulation/observer.js';

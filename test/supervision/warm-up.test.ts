@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from 'ava';
 import type { NodeInit } from '../../src/actor/protocol.js';
 import { runNode } from '../../src/supervision/run-node.js';
 import { warmUp } from '../../src/supervision/warm-up.js';
-import { coreOptions } from '../../src/options/cluster-options.js';
+import { coreOptions } from '../../src/options/core-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { standardRules, vanillaRules, type Rules } from '../../src/raft/options.js';
 import { slow, startLocal } from '../actor/harness.js';

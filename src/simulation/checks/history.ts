@@ -3,7 +3,7 @@
  * The faults then stop, and the cluster must elect a leader and commit within a time limit. The seed
  * determines the plan, and the plan determines the whole history.
  */
-import { coreOptions } from '../../options/cluster-options.js';
+import { coreOptions } from '../../options/core-options.js';
 import { asNodeId, type NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { invariant, InvariantError } from '../../raft/invariant.js';

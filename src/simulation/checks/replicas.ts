@@ -2,7 +2,7 @@
  * Replicas in virtual time. Adds a liveness check to the checks of `Services`: whenever a quorum is healthy,
  * some service must soon act as leader.
  */
-import { coreOptions } from '../../options/cluster-options.js';
+import { coreOptions } from '../../options/core-options.js';
 import { isQuorum } from '../../raft/ballot.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';

@@ -18,7 +18,7 @@ import { findProcessFolders } from '../../../src/supervision/data-dir/process-fo
 import { maxClustersPerHost } from '../../../src/base/limits.js';
 import { readRefusal } from '../../../src/network/peer-connection.js';
 import type { Refusal } from '../../../src/network/refusal.js';
-import { coreOptions } from '../../../src/options/cluster-options.js';
+import { coreOptions } from '../../../src/options/core-options.js';
 import { anywhere, Guest, secretOf, startWith } from './guest.js';
 import { testRequiring } from '../../requirements.js';
 

@@ -1,7 +1,7 @@
 /** Simulated histories in virtual time, each exactly reproducible from its seed. */
 import { fixedDelay } from '../../../src/options/delay.js';
 import { messageOf } from '../../../src/base/errors.js';
-import { coreOptions } from '../../../src/options/cluster-options.js';
+import { coreOptions } from '../../../src/options/core-options.js';
 import { lastIndexOf } from '../../../src/raft/log.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { createRandom } from '../../../src/raft/random.js';

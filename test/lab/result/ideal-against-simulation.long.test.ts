@@ -3,7 +3,7 @@
  * Each tolerance is four standard errors of the sample, and at most one per cent.
  */
 import test from 'ava';
-import { coreOptions } from '../../../src/options/cluster-options.js';
+import { coreOptions } from '../../../src/options/core-options.js';
 import { idealElection } from '../../../src/lab/result/ideal.js';
 import { summarize } from '../../../src/lab/result/statistics.js';
 import { standardRules, vanillaRules } from '../../../src/raft/options.js';

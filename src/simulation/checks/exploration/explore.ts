@@ -4,7 +4,7 @@
  * duplicated in any order. The search is breadth first, so counterexamples are shortest, and states that
  * differ only in node names count as one. The invariants are in `global-checks.ts`.
  */
-import { coreOptions } from '../../../options/cluster-options.js';
+import { coreOptions } from '../../../options/core-options.js';
 import { asNodeId, type NodeId } from '../../../raft/brands.js';
 import type { TimerName } from '../../../raft/inputs.js';
 import { standardRules, type CoreOptions, type Rules } from '../../../raft/options.js';

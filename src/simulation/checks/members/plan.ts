@@ -3,7 +3,7 @@
  * other faults.
  */
 import { fixedDelay } from '../../../options/delay.js';
-import { coreOptions } from '../../../options/cluster-options.js';
+import { coreOptions } from '../../../options/core-options.js';
 import { asNodeId, asTerm, type NodeId } from '../../../raft/brands.js';
 import type { Configuration } from '../../../raft/configuration.js';
 import { drawBetween, drawUint32, type RandomState } from '../../../raft/random.js';
