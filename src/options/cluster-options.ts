@@ -4,7 +4,6 @@ import { pathToFileURL } from 'node:url';
 import { checkAddress } from './address.js';
 import { memoryStoreMb } from '../base/limits.js';
 import {
-  checkNames,
   checkOption,
   resolveOptions,
   type OptionsOf,
@@ -406,61 +405,6 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     restart: restartLimits(given.restart),
     ...(options.snapshotAfter === undefined ? {} : { isSnapshotAfterGiven: true as const }),
   });
-}
-
-/** The cluster options that the supervisor passes to each node. */
-export interface NodeOptions extends Pick<
-  ResolvedClusterOptions,
-  'stateMachine' | 'stateMachineTimeoutMs' | 'snapshotAfter' | 'mailbox' | 'voteLog'
-> {
-  readonly options: CoreOptions;
-  readonly scalesSnapshots?: boolean;
-}
-
-export function nodeOptions(cluster: ResolvedClusterOptions): NodeOptions {
-  const { stateMachine, stateMachineTimeoutMs, snapshotAfter, mailbox, voteLog } = cluster;
-  return {
-    options: coreOptions(cluster),
-    stateMachine,
-    stateMachineTimeoutMs,
-    snapshotAfter,
-    scalesSnapshots: cluster.isSnapshotAfterGiven !== true,
-    mailbox,
-    voteLog,
-  };
-}
-
-/**
- * Validates the node options that a host receives from a remote cluster, by the rules for a cluster with
- * `hosts`.
- *
- * @throws {ElectorateError} `invalidOption`
- */
-export function resolveNodeOptions({
-  options,
-  stateMachine,
-  stateMachineTimeoutMs,
-  snapshotAfter,
-  scalesSnapshots,
-  mailbox,
-  voteLog,
-}: NodeOptions): NodeOptions {
-  const isAdaptive = options.adaptiveTimeout !== null;
-  const voters = Object.keys(options.priorities);
-  const cluster = {
-    ...checkNames('options', options, Object.keys(coreTable)),
-    stateMachine,
-    stateMachineTimeoutMs,
-    snapshotAfter: scalesSnapshots === true ? undefined : snapshotAfter,
-    mailbox,
-    voteLog,
-    electionTimeoutMs: isAdaptive ? 'adaptive' : options.electionTimeoutMs,
-    nodes: voters.length === 0 ? 1 : voters,
-    hosts: ['127.0.0.1:7500'],
-    // The remote cluster has already checked this combination against its own `unsafeCombination`.
-    unsafeCombination: true,
-  };
-  return nodeOptions(resolveClusterOptions(cluster as ClusterOptions));
 }
 
 /** A node's process sends no heartbeat while it encodes a value for its sockets, for up to 100 ms per MB. */

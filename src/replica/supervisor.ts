@@ -34,7 +34,7 @@ import { Network, type RemoteIncarnation } from '../network/network.js';
 import { PeerHistory } from '../network/peer-history.js';
 import { fetchPeerInfo } from '../network/peer-info.js';
 import { parseAddress } from '../options/address.js';
-import { nodeOptions } from '../options/cluster-options.js';
+import { nodeOptions } from '../options/node-options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSoleVoter, isVoter, type Configuration } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';

@@ -5,12 +5,10 @@ import { ElectorateError } from '../../src/base/errors.js';
 import { optionLines } from '../../src/options/option-table.js';
 import {
   clusterOptionTable,
-  nodeOptions,
   resolveClusterOptions,
-  resolveNodeOptions,
   type ClusterOptions,
-  type NodeOptions,
 } from '../../src/options/cluster-options.js';
+import { nodeOptions, resolveNodeOptions, type NodeOptions } from '../../src/options/node-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { standardRules, vanillaRules } from '../../src/raft/options.js';
 

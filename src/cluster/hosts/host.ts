@@ -27,7 +27,7 @@ import type { Refusal } from '../../network/refusal.js';
 import { receiveFrames } from '../../network/receive-frames.js';
 import { listen, makeServer, refuseBrowser } from '../../network/server.js';
 import { certifiedName } from '../../network/tls.js';
-import { resolveNodeOptions } from '../../options/cluster-options.js';
+import { resolveNodeOptions } from '../../options/node-options.js';
 import { plainText } from '../../text/plain-text.js';
 import { hostProtocol, readToHost, writeHostFrame, type FromHost, type ToHost } from './host-frames.js';
 import { HostSecret, secretHeader } from './host-secret.js';

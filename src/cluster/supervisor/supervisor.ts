@@ -11,7 +11,7 @@ import { serveCalls } from '../../actor/remote-calls.js';
 import { Throttle } from '../../actor/throttle.js';
 import type { StoreInit } from '../../actor/protocol.js';
 import { ElectorateError } from '../../base/errors.js';
-import { nodeOptions } from '../../options/cluster-options.js';
+import { nodeOptions } from '../../options/node-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { createJournal } from '../../storage/memory-store.js';
 import { hasStore, storePathOf } from '../../supervision/data-dir/data-dir.js';
