@@ -14,7 +14,8 @@ import {
   type OptionTable,
   type ResolvedOptions,
 } from '../../options/option-table.js';
-import { clusterTable, type ClusterOptions } from '../../options/cluster-options.js';
+import type { ClusterOptions } from '../../options/cluster-options.js';
+import { clusterTable } from '../../options/cluster-table.js';
 import { advise, type Advice } from '../result/advice.js';
 import { isFaultInduced, isWon } from '../result/election.js';
 import type { CellOptions } from '../run/cell.js';

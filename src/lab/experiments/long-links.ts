@@ -4,7 +4,7 @@
  */
 import { fixedDelay } from '../../options/delay.js';
 import { resolveOptions, type OptionsOf, type OptionTable } from '../../options/option-table.js';
-import { clusterTable } from '../../options/cluster-options.js';
+import { clusterTable } from '../../options/cluster-table.js';
 import type { CellOptions } from '../run/cell.js';
 import { runExperiment, type ExperimentRun } from '../run/experiment.js';
 import { wideAreaSettings } from '../result/published.js';
