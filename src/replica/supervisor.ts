@@ -3,18 +3,13 @@
  * leader lease. It has its own thread, so that a busy service cannot delay heartbeats.
  */
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import type { MessagePort } from 'node:worker_threads';
 import { nodeEventLoop, sharedNowMs } from '../base/clock.js';
 import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
 import { serveCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, recordReplica, storePathOf } from '../supervision/data-dir/data-dir.js';
 import { measuresWarmNodes } from '../supervision/measured.js';
 import { alarmsOn } from '../supervision/delay-queue.js';
-import type {
-  CertificateObservation,
-  SupervisorEvent,
-  SupervisorObservation,
-} from '../supervision/events.js';
+import type { CertificateObservation } from '../supervision/events.js';
 import { resolveLinkPolicy, type LinkPolicy } from '../supervision/link.js';
 import { NodeThread, type NodeIncarnation, type NodeSettings } from '../supervision/node-thread.js';
 import { NodeSupervisor } from '../supervision/node-supervisor.js';
@@ -42,6 +37,7 @@ import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../mandate/lease-manager.js';
 import { machineClocks } from '../mandate/suspension.js';
 import { awaitFounding, findLaterMembers, introductionOf } from './discovery.js';
+import { EventPort } from './event-port.js';
 import { outsider, type Introduction } from './founding.js';
 import { Generations } from './generations.js';
 import type { Monitor } from './monitor.js';
@@ -49,7 +45,7 @@ import { MetadataWriter } from './metadata-writer.js';
 import { PeerFailures } from './peer-failures.js';
 import { Ports } from './ports.js';
 import { awaitPredecessor, type WaitOutcome } from './predecessor.js';
-import type { FromReplica, ProcessStatus, ReplicaInit } from './protocol.js';
+import type { ProcessStatus, ReplicaInit } from './protocol.js';
 import { waitsForGroup } from './reachability.js';
 import { certificateStatus, type Certificate } from './renewal.js';
 import { gatherHealth, type ReplicaHealth } from './health.js';
@@ -64,17 +60,19 @@ const healthTimeoutMs = 3_000;
 export async function runReplicaSupervisor(init: ReplicaInit): Promise<void> {
   // The port has no listener yet, and a probe may sleep on a timer that does not keep the thread alive.
   init.controlPort.ref();
+  const events = new EventPort(init.eventPort);
   // Wait before the supervisor reads the replica's record, which the predecessor writes until it stops.
   const waited = await awaitPredecessor(init.options, {
     isCancelled: () => Atomics.load(init.cancelWait, 0) === 1,
-    onSlow: (message) => init.eventPort.postMessage({ type: 'warning', message } satisfies FromReplica),
+    onSlow: (message) => events.warn(message),
   });
-  serveCalls(init.controlPort, new ReplicaSupervisor(init, waited));
+  serveCalls(init.controlPort, new ReplicaSupervisor(init, events, waited));
 }
 
 /** The thread that owns the `Replica` calls the public methods of this class through the control port. */
 export class ReplicaSupervisor {
   readonly #init: ReplicaInit;
+  readonly #events: EventPort;
   readonly #waited: WaitOutcome;
   readonly #router: Router<RemoteIncarnation | NodeIncarnation>;
   readonly #network: Network;
@@ -109,12 +107,12 @@ export class ReplicaSupervisor {
   #halted: { readonly incarnation: number; readonly waitsFor: string } | null = null;
   /** When the replica learned the current configuration, on the shared clock. */
   #membersLearnedMs = 0;
-  #lastEventId = 0;
   #monitor: Monitor | null = null;
   /** Resolves when the peers have been notified that the node has exited. */
   #goodbye: Promise<void> = Promise.resolve();
 
-  constructor(init: ReplicaInit, waited: WaitOutcome) {
+  constructor(init: ReplicaInit, events: EventPort, waited: WaitOutcome) {
+    this.#events = events;
     this.#waited = waited;
     const { store, lease } = init;
     this.#keyring =
@@ -137,7 +135,7 @@ export class ReplicaSupervisor {
       // There are no direct channels, because all other nodes are in other processes.
       channels: { open: () => {}, close: () => 0 },
       onRejected: (from, reason, detail) =>
-        this.#emit({ type: 'messageRejected', reason, detail }, { node: from }),
+        this.#events.emit({ type: 'messageRejected', reason, detail }, { node: from }),
     });
     this.#leaseManager = new LeaseManager({
       id,
@@ -148,15 +146,15 @@ export class ReplicaSupervisor {
       loop: nodeEventLoop,
       lease: new SharedLease(lease),
       notify: (service) => this.#thread?.setService(service),
-      begin: (term, offsets) => this.#post({ type: 'mandateBegan', term, offsets }),
-      end: (term, reason) => this.#post({ type: 'mandateEnded', term, reason }),
+      begin: (term, offsets) => this.#events.post({ type: 'mandateBegan', term, offsets }),
+      end: (term, reason) => this.#events.post({ type: 'mandateEnded', term, reason }),
       send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
     });
     this.#ports = new Ports({
       isMonitored: options.monitorAt !== null,
       laneSize: options.node.mailbox.data,
       ask: (other, frame) => this.#network.sendRequest(other, frame),
-      post: (message, ports) => this.#post(message, ports),
+      post: (message, ports) => this.#events.post(message, ports),
       observe: (batch) => this.#observe(batch),
     });
     this.#generations = new Generations(options, this.#stopping.signal, {
@@ -179,10 +177,9 @@ export class ReplicaSupervisor {
         : new ExitWatcher(exitSocket, {
             request: (peer, request) => this.#network.requestExitSocket(peer, request),
             onIndirect: (peer) =>
-              this.#post({
-                type: 'warning',
-                message: `The exit socket from ${peer.id} passes through a proxy or NAT and cannot be used. If ${peer.id} dies, ${id} waits for the election timeout`,
-              }),
+              this.#events.warn(
+                `The exit socket from ${peer.id} passes through a proxy or NAT and cannot be used. If ${peer.id} dies, ${id} waits for the election timeout`,
+              ),
             onExit: (peer) =>
               this.#node.peerExited(peer.id, peer.incarnation, sightings.termOf(peer), peer.store),
           });
@@ -202,7 +199,7 @@ export class ReplicaSupervisor {
         onAnswer: (from, frame) => this.#ports.answer(from, frame),
         onConnected: (hello) => {
           const { id: from, incarnation } = hello;
-          this.#emit({ type: 'connected' }, { node: from, incarnation });
+          this.#events.emit({ type: 'connected' }, { node: from, incarnation });
           this.#ports.bridge(from, incarnation);
           this.#exitWatcher?.watch(hello);
         },
@@ -211,12 +208,12 @@ export class ReplicaSupervisor {
           this.#exitWatcher === null ? socket.destroy() : this.#exitWatcher.acceptTcp(socket, greeting),
         onLost: (from, reason) => {
           this.#ports.unbridge(from);
-          this.#emit({ type: 'disconnected', reason }, { node: from });
+          this.#events.emit({ type: 'disconnected', reason }, { node: from });
         },
         validateGeneration: (hello, refusal) => this.#generations.validate(hello, refusal),
         onOldCopy: (by, detail) => this.#inBackground(this.#endAsOldCopy(waits.newestFolder(by, detail))),
         onRefused: ({ reason, detail }, by, times) => {
-          this.#emit({
+          this.#events.emit({
             type: 'refused',
             reason,
             detail: times === 1 ? detail : `${detail} (${times} times)`,
@@ -235,7 +232,7 @@ export class ReplicaSupervisor {
           timeoutMs: healthTimeoutMs,
         }),
       isFailing: () => this.#node.status.failure !== null,
-      onChange: (peer, failure) => this.#post({ type: 'peerFailure', node: peer, failure }),
+      onChange: (peer, failure) => this.#events.post({ type: 'peerFailure', node: peer, failure }),
     });
     this.#node = new NodeSupervisor(id, {
       previousIncarnations: record.lives,
@@ -263,7 +260,7 @@ export class ReplicaSupervisor {
         this.#learnMembers(known);
       },
       isStoreLost: () => !hasStore(storePathOf(dataDir, id)),
-      emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
+      emit: (observation, about) => this.#events.emit(observation, { node: id, ...about }),
       publishPorts: (thread) => this.#ports.handOut(thread),
       notifyExit: (incarnation, term) => {
         this.#goodbye = this.#sayGoodbye(incarnation, term);
@@ -341,7 +338,7 @@ export class ReplicaSupervisor {
 
   /** Emits a certificate event on behalf of the main thread. */
   announce(observation: CertificateObservation): void {
-    this.#emit(observation, { node: this.#init.options.id });
+    this.#events.emit(observation, { node: this.#init.options.id });
   }
 
   /** Sets whether the service wants to lead. */
@@ -449,7 +446,7 @@ export class ReplicaSupervisor {
       this.#waitsFor = splitStack(messageOf(error)).reason;
       if (this.#stopping.signal.aborted) return;
       const message = `Replica ${this.#init.options.id} cannot take part in its group. ${messageOf(error)}`;
-      this.#post({ type: 'warning', message });
+      this.#events.warn(message);
     });
   }
 
@@ -468,7 +465,7 @@ export class ReplicaSupervisor {
         if (lifecycle === 'failed' || this.#isOldCopy || !(isLaunch || isPassing(reason, code))) throw error;
         this.#stopping.signal.throwIfAborted();
         this.#waitsFor = isDiskFull(reason) ? waits.room(reason) : waits.passing(reason);
-        if (isFirst) this.#post({ type: 'warning', message: `Replica ${id} waits for ${this.#waitsFor}` });
+        if (isFirst) this.#events.warn(`Replica ${id} waits for ${this.#waitsFor}`);
       }
       await sleep(fullDiskRetryMs, undefined, { signal: this.#stopping.signal });
     }
@@ -525,7 +522,7 @@ export class ReplicaSupervisor {
     // Persist the verdict, because the peers may be unreachable at the next start.
     await this.#persistently(() => recordReplica(options.dataDir, { oldCopy: reason }));
     await this.#node.stop();
-    this.#emit(
+    this.#events.emit(
       { type: 'failed', code: 'storeLost', reason },
       { node: node.id, incarnation: node.incarnation },
     );
@@ -542,7 +539,7 @@ export class ReplicaSupervisor {
     this.#waitsFor = reason;
     this.#metadata.add({ oldCopy: reason });
     const { id: node, incarnation } = this.#node.status;
-    this.#emit({ type: 'failed', code: 'storeLost', reason }, { node, incarnation });
+    this.#events.emit({ type: 'failed', code: 'storeLost', reason }, { node, incarnation });
     await this.#node.retire();
   }
 
@@ -584,12 +581,12 @@ export class ReplicaSupervisor {
   #openExitSocket(watcher: NodeId, { secret, name }: ExitSocketRequest): void {
     if (this.#exitWatcher === null) return;
     if (name !== null)
-      return this.#post({ type: 'openExitSocket', order: { kind: 'local', watcher, secret, name } });
+      return this.#events.post({ type: 'openExitSocket', order: { kind: 'local', watcher, secret, name } });
     const { group, exitSocket } = this.#init.options;
     const address = parseAddress(this.#network.links.find(({ id }) => id === watcher)?.address ?? '');
     if (exitSocket !== 'tcp' || this.#keyring === null || address === null) return;
     const target = { address, group, credentials: this.#keyring.current, listedAt: this.#listedAt(watcher) };
-    this.#post({ type: 'openExitSocket', order: { kind: 'tcp', watcher, secret, ...target } });
+    this.#events.post({ type: 'openExitSocket', order: { kind: 'tcp', watcher, secret, ...target } });
   }
 
   #meet(remote: RemoteIncarnation): void {
@@ -644,21 +641,6 @@ export class ReplicaSupervisor {
       if (event.type === 'machineResumed') this.#stuck = null;
       if (event.type === 'ready' || event.type === 'steppedDown') this.#leaseManager.observe(event);
     }
-  }
-
-  #emit(
-    observation: SupervisorObservation,
-    about: Partial<Pick<SupervisorEvent, 'cause' | 'node' | 'incarnation' | 'atMs'>> = {},
-  ): number {
-    this.#lastEventId += 1;
-    const id = this.#lastEventId;
-    const stamp = { id, cause: null, node: null, incarnation: 0, atMs: sharedNowMs(), ...about };
-    this.#post({ type: 'event', event: { ...observation, ...stamp } });
-    return id;
-  }
-
-  #post(message: FromReplica, ports: MessagePort[] = []): void {
-    this.#init.eventPort.postMessage(message, ports);
   }
 }
 
