@@ -4,7 +4,7 @@
  */
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { nodeEventLoop, sharedNowMs } from '../base/clock.js';
-import type { Delivery, NodeEvents, NodeStatus } from '../actor/protocol.js';
+import type { Delivery, NodeEvents } from '../actor/protocol.js';
 import { serveCalls } from '../actor/remote-calls.js';
 import { hasStore, markFounded, recordReplica, storePathOf } from '../supervision/data-dir/data-dir.js';
 import { measuresWarmNodes } from '../supervision/measured.js';
@@ -31,17 +31,18 @@ import { fetchPeerInfo } from '../network/peer-info.js';
 import { parseAddress } from '../options/address.js';
 import { nodeOptions } from '../options/node-options.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
-import { isSoleVoter, isVoter, type Configuration } from '../raft/configuration.js';
+import { isVoter, type Configuration } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../mandate/lease-manager.js';
 import { machineClocks } from '../mandate/suspension.js';
-import { awaitFounding, findLaterMembers, introductionOf } from './discovery.js';
+import { awaitFounding, introductionOf } from './discovery.js';
 import { EventPort } from './event-port.js';
 import { outsider, type Introduction } from './founding.js';
 import { Generations } from './generations.js';
 import type { Monitor } from './monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
+import { OldCopyGuard } from './old-copy.js';
 import { PeerFailures } from './peer-failures.js';
 import { Ports } from './ports.js';
 import { awaitPredecessor, type WaitOutcome } from './predecessor.js';
@@ -86,7 +87,7 @@ export class ReplicaSupervisor {
   readonly #metadata: MetadataWriter;
   /** Whether the store was complete at some time, so that its absence is a loss. */
   #hadStore: boolean;
-  #isOldCopy: boolean;
+  readonly #oldCopy: OldCopyGuard;
   readonly #keyring: Keyring | null;
   #certificateEndMs: number | null = null;
   /** The node's newest incarnation. */
@@ -123,8 +124,6 @@ export class ReplicaSupervisor {
     const record = recordReplica(dataDir, {});
     this.#founding = record.founding;
     this.#hadStore = hasStore(storePathOf(dataDir, id));
-    this.#waitsFor = record.oldCopy ?? null;
-    this.#isOldCopy = this.#waitsFor !== null;
     this.#metadata = new MetadataWriter(dataDir);
     const sightings = new PeerHistory(record.sightings ?? [], (all, news) =>
       news === 'term' ? this.#metadata.addLater({ sightings: all }) : this.#metadata.add({ sightings: all }),
@@ -158,12 +157,12 @@ export class ReplicaSupervisor {
       observe: (batch) => this.#observe(batch),
     });
     this.#generations = new Generations(options, this.#stopping.signal, {
-      hello: () => (this.#isOldCopy ? null : this.#network.hello),
+      hello: () => (this.#oldCopy.isRefused ? null : this.#network.hello),
       configuration: () => this.#network.members.configuration,
       nodeStatus: () => this.#ports.nodeStatus(),
       onLeftOut: (leftOutBy, reason) => {
         this.#metadata.add({ leftOutBy });
-        this.#inBackground(this.#endAsOldCopy(waits.emptyFolder(reason)));
+        this.#inBackground(this.#oldCopy.refuse(waits.emptyFolder(reason)));
       },
     });
     const address = members[id] ?? '';
@@ -211,7 +210,7 @@ export class ReplicaSupervisor {
           this.#events.emit({ type: 'disconnected', reason }, { node: from });
         },
         validateGeneration: (hello, refusal) => this.#generations.validate(hello, refusal),
-        onOldCopy: (by, detail) => this.#inBackground(this.#endAsOldCopy(waits.newestFolder(by, detail))),
+        onOldCopy: (by, detail) => this.#inBackground(this.#oldCopy.refuse(waits.newestFolder(by, detail))),
         onRefused: ({ reason, detail }, by, times) => {
           this.#events.emit({
             type: 'refused',
@@ -266,6 +265,8 @@ export class ReplicaSupervisor {
         this.#goodbye = this.#sayGoodbye(incarnation, term);
       },
     });
+    const parts = { options, store, node: this.#node, events, signal: this.#stopping.signal };
+    this.#oldCopy = new OldCopyGuard(record.oldCopy ?? null, { ...parts, metadata: this.#metadata });
   }
 
   /** Resolves when the replica is listening. Its node starts as soon as the group is formed. */
@@ -275,7 +276,7 @@ export class ReplicaSupervisor {
     this.#certificateEndMs = certificateEndMs;
     await this.#openMonitor();
     await this.#network.listen(this.#init.options.listen);
-    if (this.#isOldCopy) return;
+    if (this.#oldCopy.isRefused) return;
     if (this.#founding === null) return this.#inBackground(this.#form());
     this.#logRead = this.#begin(false);
     await this.#logRead;
@@ -308,7 +309,12 @@ export class ReplicaSupervisor {
     return {
       node: this.#node.status,
       waitsFor:
-        this.#waitsFor ?? (failure && waits.node(failure.message)) ?? halted ?? this.#stuckCall() ?? cutOff,
+        this.#oldCopy.reason ??
+        this.#waitsFor ??
+        (failure && waits.node(failure.message)) ??
+        halted ??
+        this.#stuckCall() ??
+        cutOff,
       links,
       exitSockets: this.#exitWatcher?.sockets ?? {},
       refused,
@@ -423,7 +429,7 @@ export class ReplicaSupervisor {
       this.#router.close();
       this.#exitWatcher?.close();
       const node = this.#activeIncarnation;
-      if (node !== null && !this.#isOldCopy)
+      if (node !== null && !this.#oldCopy.isRefused)
         this.#network.sayGoodbye(node.incarnation, node.counters.highestSentTerm);
     }
     // TLS holds back a frame until the previous write has completed, which takes one event loop turn.
@@ -436,7 +442,7 @@ export class ReplicaSupervisor {
     const { store, options } = this.#init;
     const { id, group, node } = options;
     const { configuration } = this.#network.members;
-    const refused = this.#isOldCopy && this.#waitsFor !== null ? { oldCopy: this.#waitsFor } : {};
+    const refused = this.#oldCopy.reason === null ? {} : { oldCopy: this.#oldCopy.reason };
     return { id, group, store, members: node.voters, founding: this.#founding, configuration, ...refused };
   }
 
@@ -462,7 +468,8 @@ export class ReplicaSupervisor {
         const { lifecycle } = this.#node.status;
         // The node's supervisor has already judged the failure of a launch.
         const isLaunch = error instanceof ElectorateError && error.details['node'] === id;
-        if (lifecycle === 'failed' || this.#isOldCopy || !(isLaunch || isPassing(reason, code))) throw error;
+        if (lifecycle === 'failed' || this.#oldCopy.isRefused || !(isLaunch || isPassing(reason, code)))
+          throw error;
         this.#stopping.signal.throwIfAborted();
         this.#waitsFor = isDiskFull(reason) ? waits.room(reason) : waits.passing(reason);
         if (isFirst) this.#events.warn(`Replica ${id} waits for ${this.#waitsFor}`);
@@ -502,45 +509,12 @@ export class ReplicaSupervisor {
       this.#waitsFor = null;
       begin();
     };
-    const hasOthers = Object.keys(this.#init.options.members).length > 1;
-    const node = await this.#ports.nodeStatus();
-    if (node === null || !hasOthers || !isSoleVoter(node.configuration, node.id, this.#init.store))
-      takePart();
-    else this.#inBackground(this.#refuseOldCopy(node).then(takePart));
-  }
-
-  /**
-   * Checks with the peers before a sole voter starts. It can elect itself, so a copy of its store from before
-   * the group grew would become a second leader.
-   */
-  async #refuseOldCopy(node: NodeStatus): Promise<void> {
-    const { store, options } = this.#init;
+    const status = await this.#ports.nodeStatus();
+    if (status === null || !this.#oldCopy.needsCheck(status)) return takePart();
     this.#waitsFor = waits.others();
-    const other = await findLaterMembers(node, store, options, this.#stopping.signal);
-    if (other === null) return;
-    const reason = waits.laterMembers(other, node.id);
-    // Persist the verdict, because the peers may be unreachable at the next start.
-    await this.#persistently(() => recordReplica(options.dataDir, { oldCopy: reason }));
-    await this.#node.stop();
-    this.#events.emit(
-      { type: 'failed', code: 'storeLost', reason },
-      { node: node.id, incarnation: node.incarnation },
+    this.#inBackground(
+      this.#oldCopy.checkWithPeers(status, (write) => this.#persistently(write)).then(takePart),
     );
-    throw new ElectorateError('storeLost', reason);
-  }
-
-  /**
-   * Stops the node permanently. Otherwise each restart would raise the old copy's incarnation until it passed
-   * the check, and peers that never saw the newer store would accept it.
-   */
-  async #endAsOldCopy(reason: string): Promise<void> {
-    if (this.#isOldCopy) return;
-    this.#isOldCopy = true;
-    this.#waitsFor = reason;
-    this.#metadata.add({ oldCopy: reason });
-    const { id: node, incarnation } = this.#node.status;
-    this.#events.emit({ type: 'failed', code: 'storeLost', reason }, { node, incarnation });
-    await this.#node.retire();
   }
 
   #settingsOf(incarnation: number): NodeSettings {
@@ -626,7 +600,7 @@ export class ReplicaSupervisor {
     await new Promise<void>((resolve) => this.#leaseManager.ended(resolve));
     // An old copy sends no goodbye. The real folder may return with the same incarnation number, and peers
     // must not ignore it.
-    if (!this.#isOldCopy) this.#network.sayGoodbye(incarnation, term);
+    if (!this.#oldCopy.isRefused) this.#network.sayGoodbye(incarnation, term);
   }
 
   #stuckCall(): string | null {
