@@ -2,24 +2,21 @@
  * The supervisor of a replica. It runs the Raft node, maintains the connections to the peers, and manages the
  * leader lease. It has its own thread, so that a busy service cannot delay heartbeats.
  */
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { nodeEventLoop, sharedNowMs } from '../base/clock.js';
 import type { Delivery, NodeEvents } from '../actor/protocol.js';
 import { serveCalls } from '../actor/remote-calls.js';
-import { hasStore, markFounded, recordReplica, storePathOf } from '../supervision/data-dir/data-dir.js';
+import { hasStore, recordReplica, storePathOf } from '../supervision/data-dir/data-dir.js';
 import { measuresWarmNodes } from '../supervision/measured.js';
 import { alarmsOn } from '../supervision/delay-queue.js';
 import type { CertificateObservation } from '../supervision/events.js';
 import { resolveLinkPolicy, type LinkPolicy } from '../supervision/link.js';
 import { NodeThread, type NodeIncarnation, type NodeSettings } from '../supervision/node-thread.js';
 import { NodeSupervisor } from '../supervision/node-supervisor.js';
-import { isDiskFull, isPassing } from '../supervision/passing-failure.js';
 import { Router } from '../supervision/router.js';
 import { deriveSeed } from '../supervision/seeds.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
-import { fullDiskRetryMs } from '../base/limits.js';
-import { splitStack } from '../base/stack-text.js';
 import type { Applicant } from '../network/admission.js';
 import { machineId, type ExitSocketRequest } from '../network/exit-socket/protocol.js';
 import { ExitWatcher } from '../network/exit-socket/watcher.js';
@@ -30,15 +27,15 @@ import { PeerHistory } from '../network/peer-history.js';
 import { fetchPeerInfo } from '../network/peer-info.js';
 import { parseAddress } from '../options/address.js';
 import { nodeOptions } from '../options/node-options.js';
-import { asLogIndex, asTerm, type NodeId, type Term } from '../raft/brands.js';
-import { isVoter, type Configuration } from '../raft/configuration.js';
+import type { NodeId, Term } from '../raft/brands.js';
+import { isVoter } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../mandate/lease-manager.js';
 import { machineClocks } from '../mandate/suspension.js';
-import { awaitFounding, introductionOf } from './discovery.js';
+import { beforeAllEntries, Bootstrap } from './bootstrap.js';
+import { introductionOf } from './discovery.js';
 import { EventPort } from './event-port.js';
-import { outsider, type Introduction } from './founding.js';
 import { Generations } from './generations.js';
 import type { Monitor } from './monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
@@ -85,8 +82,7 @@ export class ReplicaSupervisor {
   readonly #ports: Ports;
   readonly #peerFailures: PeerFailures;
   readonly #metadata: MetadataWriter;
-  /** Whether the store was complete at some time, so that its absence is a loss. */
-  #hadStore: boolean;
+  readonly #bootstrap: Bootstrap;
   readonly #oldCopy: OldCopyGuard;
   readonly #keyring: Keyring | null;
   #certificateEndMs: number | null = null;
@@ -95,13 +91,6 @@ export class ReplicaSupervisor {
   readonly #stopping = new AbortController();
   /** The node's newest incarnation that has joined the network. */
   #activeIncarnation: NodeIncarnation | null = null;
-  #founding: Configuration | null;
-  /**
-   * Resolves when the configuration in the log is known. Before that, the replica would look empty to its
-   * peers.
-   */
-  #logRead: Promise<void> = Promise.resolve();
-  #waitsFor: string | null = null;
   /** The incarnation whose state machine is stuck. */
   #stuck: { readonly incarnation: number; readonly waitsFor: string } | null = null;
   /** The last incarnation whose state machine halted. */
@@ -122,8 +111,6 @@ export class ReplicaSupervisor {
     const { id, group, members, node, dataDir } = options;
     this.#init = { ...init, options };
     const record = recordReplica(dataDir, {});
-    this.#founding = record.founding;
-    this.#hadStore = hasStore(storePathOf(dataDir, id));
     this.#metadata = new MetadataWriter(dataDir);
     const sightings = new PeerHistory(record.sightings ?? [], (all, news) =>
       news === 'term' ? this.#metadata.addLater({ sightings: all }) : this.#metadata.add({ sightings: all }),
@@ -162,7 +149,7 @@ export class ReplicaSupervisor {
       nodeStatus: () => this.#ports.nodeStatus(),
       onLeftOut: (leftOutBy, reason) => {
         this.#metadata.add({ leftOutBy });
-        this.#inBackground(this.#oldCopy.refuse(waits.emptyFolder(reason)));
+        this.#bootstrap.inBackground(this.#oldCopy.refuse(waits.emptyFolder(reason)));
       },
     });
     const address = members[id] ?? '';
@@ -184,7 +171,7 @@ export class ReplicaSupervisor {
           });
     this.#network = new Network(
       { group, id, address, store, credentials, addresses: members, history: sightings, exitSocket },
-      inForce(this.#founding),
+      beforeAllEntries(record.founding),
       {
         onMet: (remote) => this.#meet(remote),
         onMessages: (sender, messages) => this.#receive(sender, messages),
@@ -210,7 +197,8 @@ export class ReplicaSupervisor {
           this.#events.emit({ type: 'disconnected', reason }, { node: from });
         },
         validateGeneration: (hello, refusal) => this.#generations.validate(hello, refusal),
-        onOldCopy: (by, detail) => this.#inBackground(this.#oldCopy.refuse(waits.newestFolder(by, detail))),
+        onOldCopy: (by, detail) =>
+          this.#bootstrap.inBackground(this.#oldCopy.refuse(waits.newestFolder(by, detail))),
         onRefused: ({ reason, detail }, by, times) => {
           this.#events.emit({
             type: 'refused',
@@ -219,7 +207,7 @@ export class ReplicaSupervisor {
             by,
           });
         },
-        introduce: () => this.#logRead.then(() => this.#introduction),
+        introduce: () => this.#bootstrap.introduce(),
         health: () => this.#health(),
       },
     );
@@ -267,6 +255,13 @@ export class ReplicaSupervisor {
     });
     const parts = { options, store, node: this.#node, events, signal: this.#stopping.signal };
     this.#oldCopy = new OldCopyGuard(record.oldCopy ?? null, { ...parts, metadata: this.#metadata });
+    this.#bootstrap = new Bootstrap(record.founding, {
+      ...parts,
+      network: this.#network,
+      ports: this.#ports,
+      oldCopy: this.#oldCopy,
+      learnMembers: (known) => this.#learnMembers(known),
+    });
   }
 
   /** Resolves when the replica is listening. Its node starts as soon as the group is formed. */
@@ -276,10 +271,7 @@ export class ReplicaSupervisor {
     this.#certificateEndMs = certificateEndMs;
     await this.#openMonitor();
     await this.#network.listen(this.#init.options.listen);
-    if (this.#oldCopy.isRefused) return;
-    if (this.#founding === null) return this.#inBackground(this.#form());
-    this.#logRead = this.#begin(false);
-    await this.#logRead;
+    await this.#bootstrap.start();
   }
 
   async #openMonitor(): Promise<void> {
@@ -309,8 +301,7 @@ export class ReplicaSupervisor {
     return {
       node: this.#node.status,
       waitsFor:
-        this.#oldCopy.reason ??
-        this.#waitsFor ??
+        this.#bootstrap.waitsFor ??
         (failure && waits.node(failure.message)) ??
         halted ??
         this.#stuckCall() ??
@@ -438,85 +429,6 @@ export class ReplicaSupervisor {
     Atomics.notify(goodbyeSent, 0);
   }
 
-  get #introduction(): Introduction {
-    const { store, options } = this.#init;
-    const { id, group, node } = options;
-    const { configuration } = this.#network.members;
-    const refused = this.#oldCopy.reason === null ? {} : { oldCopy: this.#oldCopy.reason };
-    return { id, group, store, members: node.voters, founding: this.#founding, configuration, ...refused };
-  }
-
-  /** Runs a task that depends on peers without blocking `start`. Its error is permanent, and becomes `waitsFor`. */
-  #inBackground(task: Promise<void>): void {
-    task.catch((error: unknown) => {
-      this.#waitsFor = splitStack(messageOf(error)).reason;
-      if (this.#stopping.signal.aborted) return;
-      const message = `Replica ${this.#init.options.id} cannot take part in its group. ${messageOf(error)}`;
-      this.#events.warn(message);
-    });
-  }
-
-  /** Runs a step of a start in the background, and repeats it for as long as its failure may pass. */
-  async #persistently<T>(step: () => T | Promise<T>): Promise<T> {
-    const { id } = this.#init.options;
-    for (let isFirst = true; ; isFirst = false) {
-      try {
-        return await step();
-      } catch (error) {
-        const { reason } = splitStack(messageOf(error));
-        const code = error instanceof ElectorateError ? error.code : null;
-        const { lifecycle } = this.#node.status;
-        // The node's supervisor has already judged the failure of a launch.
-        const isLaunch = error instanceof ElectorateError && error.details['node'] === id;
-        if (lifecycle === 'failed' || this.#oldCopy.isRefused || !(isLaunch || isPassing(reason, code)))
-          throw error;
-        this.#stopping.signal.throwIfAborted();
-        this.#waitsFor = isDiskFull(reason) ? waits.room(reason) : waits.passing(reason);
-        if (isFirst) this.#events.warn(`Replica ${id} waits for ${this.#waitsFor}`);
-      }
-      await sleep(fullDiskRetryMs, undefined, { signal: this.#stopping.signal });
-    }
-  }
-
-  async #form(): Promise<void> {
-    const { options } = this.#init;
-    const founding = await awaitFounding(
-      this.#introduction,
-      options,
-      this.#stopping.signal,
-      (why) => (this.#waitsFor = why),
-      () => this.#network.wasCalled,
-    );
-    await this.#persistently(() => recordReplica(options.dataDir, { founding }));
-    this.#founding = founding;
-    await this.#begin(true);
-  }
-
-  /** @param isInBackground Whether `start` has returned, so that no caller could retry a failure that may pass. */
-  async #begin(isInBackground: boolean): Promise<void> {
-    const attempt = async <T>(step: () => T | Promise<T>): Promise<T> =>
-      await (isInBackground ? this.#persistently(step) : step());
-    this.#learnMembers(inForce(this.#founding));
-    // The node reports the configuration in its log before this resolves.
-    const begin = await attempt(() => this.#node.launch(isInBackground));
-    this.#hadStore = true;
-    await attempt(() => markFounded(this.#init.options.dataDir));
-    // Write the incarnation again under the store's lock, because the previous process could write the file
-    // until it released that lock.
-    await attempt(() => recordReplica(this.#init.options.dataDir, { lives: this.#node.status.incarnation }));
-    const takePart = (): void => {
-      this.#stopping.signal.throwIfAborted();
-      this.#waitsFor = null;
-      begin();
-    };
-    const status = await this.#ports.nodeStatus();
-    if (status === null || !this.#oldCopy.needsCheck(status)) return takePart();
-    this.#waitsFor = waits.others();
-    this.#inBackground(
-      this.#oldCopy.checkWithPeers(status, (write) => this.#persistently(write)).then(takePart),
-    );
-  }
-
   #settingsOf(incarnation: number): NodeSettings {
     const { id, group, node, dataDir } = this.#init.options;
     // Persist the incarnation before its first message, so that its number is never reused.
@@ -526,13 +438,12 @@ export class ReplicaSupervisor {
       group,
       incarnation,
       roster: this.#router.ids,
-      configuration: this.#founding ?? outsider,
+      ...this.#bootstrap.nodeSettings,
       ...nodeOptions(node),
       isReplica: true,
       isMeasured: measuresWarmNodes(),
       storeName: this.#init.store,
       seed: deriveSeed(node.seed, 0, incarnation),
-      store: { kind: 'disk', path: storePathOf(dataDir, id), founded: this.#hadStore },
     };
   }
 
@@ -616,12 +527,4 @@ export class ReplicaSupervisor {
       if (event.type === 'ready' || event.type === 'steppedDown') this.#leaseManager.observe(event);
     }
   }
-}
-
-/** Places the bootstrap configuration at position (0, 0), before all entries. */
-function inForce(configuration: Configuration | null): ConfigurationInForce {
-  return {
-    position: { term: asTerm(0), index: asLogIndex(0) },
-    configuration: configuration ?? outsider,
-  };
 }

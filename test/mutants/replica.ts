@@ -14,10 +14,12 @@ export const replica: MutantsByFile = {
       'if (founding === null) {',
       'if (false) {',
     ],
+  ],
+  'replica/bootstrap.ts': [
     [
       'identity rule 8: a replica introduces itself before it has read its log',
       'this.#logRead.then(() => this.#introduction)',
-      'this.#introduction',
+      'Promise.resolve(this.#introduction)',
     ],
   ],
   'replica/change-members.ts': [
