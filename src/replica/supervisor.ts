@@ -18,17 +18,13 @@ import { deriveSeed } from '../supervision/seeds.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import type { Applicant } from '../network/admission.js';
-import { machineId, type ExitSocketRequest } from '../network/exit-socket/protocol.js';
-import { ExitWatcher } from '../network/exit-socket/watcher.js';
 import type { Hello } from '../network/hello.js';
 import { Keyring, trustingHost } from '../network/keyring.js';
 import { Network, type RemoteIncarnation } from '../network/network.js';
 import { PeerHistory } from '../network/peer-history.js';
 import { fetchPeerInfo } from '../network/peer-info.js';
-import { parseAddress } from '../options/address.js';
 import { nodeOptions } from '../options/node-options.js';
 import type { NodeId, Term } from '../raft/brands.js';
-import { isVoter } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../mandate/lease-manager.js';
@@ -36,6 +32,7 @@ import { machineClocks } from '../mandate/suspension.js';
 import { beforeAllEntries, Bootstrap } from './bootstrap.js';
 import { introductionOf } from './discovery.js';
 import { EventPort } from './event-port.js';
+import { ExitNotices, exitSocketSupport } from './exit-notices.js';
 import { Generations } from './generations.js';
 import type { Monitor } from './monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
@@ -74,8 +71,7 @@ export class ReplicaSupervisor {
   readonly #waited: WaitOutcome;
   readonly #router: Router<RemoteIncarnation | NodeIncarnation>;
   readonly #network: Network;
-  /** Null if the rule `exitNotice` is off. */
-  readonly #exitWatcher: ExitWatcher | null;
+  readonly #exits: ExitNotices;
   readonly #node: NodeSupervisor;
   readonly #generations: Generations;
   readonly #leaseManager: LeaseManager;
@@ -154,21 +150,7 @@ export class ReplicaSupervisor {
     });
     const address = members[id] ?? '';
     const { credentials } = options;
-    const exitSocket = node.rules.exitNotice
-      ? { machine: machineId(), tcp: options.exitSocket === 'tcp' }
-      : undefined;
-    this.#exitWatcher =
-      exitSocket === undefined
-        ? null
-        : new ExitWatcher(exitSocket, {
-            request: (peer, request) => this.#network.requestExitSocket(peer, request),
-            onIndirect: (peer) =>
-              this.#events.warn(
-                `The exit socket from ${peer.id} passes through a proxy or NAT and cannot be used. If ${peer.id} dies, ${id} waits for the election timeout`,
-              ),
-            onExit: (peer) =>
-              this.#node.peerExited(peer.id, peer.incarnation, sightings.termOf(peer), peer.store),
-          });
+    const exitSocket = exitSocketSupport(options);
     this.#network = new Network(
       { group, id, address, store, credentials, addresses: members, history: sightings, exitSocket },
       beforeAllEntries(record.founding),
@@ -187,11 +169,11 @@ export class ReplicaSupervisor {
           const { id: from, incarnation } = hello;
           this.#events.emit({ type: 'connected' }, { node: from, incarnation });
           this.#ports.bridge(from, incarnation);
-          this.#exitWatcher?.watch(hello);
+          this.#exits.watcher?.watch(hello);
         },
-        onExitSocketRequest: (from, request) => this.#openExitSocket(from, request),
+        onExitSocketRequest: (from, request) => this.#exits.openSocket(from, request),
         onExitSocket: (socket, greeting) =>
-          this.#exitWatcher === null ? socket.destroy() : this.#exitWatcher.acceptTcp(socket, greeting),
+          this.#exits.watcher === null ? socket.destroy() : this.#exits.watcher.acceptTcp(socket, greeting),
         onLost: (from, reason) => {
           this.#ports.unbridge(from);
           this.#events.emit({ type: 'disconnected', reason }, { node: from });
@@ -211,6 +193,15 @@ export class ReplicaSupervisor {
         health: () => this.#health(),
       },
     );
+    this.#exits = new ExitNotices(exitSocket, {
+      options,
+      events,
+      network: this.#network,
+      keyring: this.#keyring,
+      isOldCopy: () => this.#oldCopy.isRefused,
+      listedAt: (member) => this.#listedAt(member),
+      onExit: (peer) => this.#node.peerExited(peer.id, peer.incarnation, sightings.termOf(peer), peer.store),
+    });
     this.#peerFailures = new PeerFailures({
       peers: () => this.#network.links,
       healthOf: (peer, at) =>
@@ -307,7 +298,7 @@ export class ReplicaSupervisor {
         this.#stuckCall() ??
         cutOff,
       links,
-      exitSockets: this.#exitWatcher?.sockets ?? {},
+      exitSockets: this.#exits.watcher?.sockets ?? {},
       refused,
       version: manifest.version,
       certificate,
@@ -398,7 +389,7 @@ export class ReplicaSupervisor {
     await this.#goodbye;
     this.#router.close();
     this.#ports.close();
-    this.#exitWatcher?.close();
+    this.#exits.watcher?.close();
     await this.#network.close();
     await this.#monitor?.close();
     this.#leaseManager.close();
@@ -415,13 +406,11 @@ export class ReplicaSupervisor {
    * @param watchers The peers that have an exit socket from this process.
    */
   async leave(goodbyeSent: Int32Array, watchers: readonly NodeId[]): Promise<void> {
-    const { configuration } = this.#network.members;
-    if (!watchers.some((id) => isVoter(configuration, id) && this.#network.isConnectedTo(id))) {
+    if (!this.#exits.isWatchedByVoter(watchers)) {
       this.#router.close();
-      this.#exitWatcher?.close();
+      this.#exits.watcher?.close();
       const node = this.#activeIncarnation;
-      if (node !== null && !this.#oldCopy.isRefused)
-        this.#network.sayGoodbye(node.incarnation, node.counters.highestSentTerm);
+      if (node !== null) this.#exits.sayGoodbye(node.incarnation, node.counters.highestSentTerm);
     }
     // TLS holds back a frame until the previous write has completed, which takes one event loop turn.
     await setImmediate();
@@ -462,18 +451,6 @@ export class ReplicaSupervisor {
     ];
   }
 
-  /** Has the service's thread open the exit socket that a peer has requested. */
-  #openExitSocket(watcher: NodeId, { secret, name }: ExitSocketRequest): void {
-    if (this.#exitWatcher === null) return;
-    if (name !== null)
-      return this.#events.post({ type: 'openExitSocket', order: { kind: 'local', watcher, secret, name } });
-    const { group, exitSocket } = this.#init.options;
-    const address = parseAddress(this.#network.links.find(({ id }) => id === watcher)?.address ?? '');
-    if (exitSocket !== 'tcp' || this.#keyring === null || address === null) return;
-    const target = { address, group, credentials: this.#keyring.current, listedAt: this.#listedAt(watcher) };
-    this.#events.post({ type: 'openExitSocket', order: { kind: 'tcp', watcher, secret, ...target } });
-  }
-
   #meet(remote: RemoteIncarnation): void {
     this.#router.add(remote.id);
     this.#router.connect(remote);
@@ -509,9 +486,7 @@ export class ReplicaSupervisor {
    */
   async #sayGoodbye(incarnation: number, term: Term): Promise<void> {
     await new Promise<void>((resolve) => this.#leaseManager.ended(resolve));
-    // An old copy sends no goodbye. The real folder may return with the same incarnation number, and peers
-    // must not ignore it.
-    if (!this.#oldCopy.isRefused) this.#network.sayGoodbye(incarnation, term);
+    this.#exits.sayGoodbye(incarnation, term);
   }
 
   #stuckCall(): string | null {
