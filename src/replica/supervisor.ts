@@ -18,6 +18,7 @@ import { deriveSeed } from '../supervision/seeds.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import type { Applicant } from '../network/admission.js';
+import type { ExitSocketSupport } from '../network/exit-socket/protocol.js';
 import type { Hello } from '../network/hello.js';
 import { Keyring, trustingHost } from '../network/keyring.js';
 import { Network, type RemoteIncarnation } from '../network/network.js';
@@ -25,6 +26,7 @@ import { PeerHistory } from '../network/peer-history.js';
 import { fetchPeerInfo } from '../network/peer-info.js';
 import { nodeOptions } from '../options/node-options.js';
 import type { NodeId, Term } from '../raft/brands.js';
+import type { Configuration } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../mandate/lease-manager.js';
@@ -100,38 +102,17 @@ export class ReplicaSupervisor {
   constructor(init: ReplicaInit, events: EventPort, waited: WaitOutcome) {
     this.#events = events;
     this.#waited = waited;
-    const { store, lease } = init;
     this.#keyring =
       init.options.credentials && new Keyring(init.options.credentials, (member) => this.#listedAt(member));
     const options = { ...init.options, credentials: this.#keyring };
-    const { id, group, members, node, dataDir } = options;
     this.#init = { ...init, options };
-    const record = recordReplica(dataDir, {});
-    this.#metadata = new MetadataWriter(dataDir);
-    const sightings = new PeerHistory(record.sightings ?? [], (all, news) =>
+    const record = recordReplica(options.dataDir, {});
+    this.#metadata = new MetadataWriter(options.dataDir);
+    const history = new PeerHistory(record.sightings ?? [], (all, news) =>
       news === 'term' ? this.#metadata.addLater({ sightings: all }) : this.#metadata.add({ sightings: all }),
     );
-    this.#router = new Router([id], deriveSeed(node.seed, 1, 0), {
-      nowMs: sharedNowMs,
-      setAlarm: alarmsOn(sharedNowMs),
-      // There are no direct channels, because all other nodes are in other processes.
-      channels: { open: () => {}, close: () => 0 },
-      onRejected: (from, reason, detail) =>
-        this.#events.emit({ type: 'messageRejected', reason, detail }, { node: from }),
-    });
-    this.#leaseManager = new LeaseManager({
-      id,
-      storeName: store,
-      timeoutMs: node.electionTimeoutMs,
-      clocks: machineClocks,
-      hostPatienceMs: options.hostPatienceMs,
-      loop: nodeEventLoop,
-      lease: new SharedLease(lease),
-      notify: (service) => this.#thread?.setService(service),
-      begin: (term, offsets) => this.#events.post({ type: 'mandateBegan', term, offsets }),
-      end: (term, reason) => this.#events.post({ type: 'mandateEnded', term, reason }),
-      send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
-    });
+    this.#router = this.#createRouter();
+    this.#leaseManager = this.#createLeaseManager();
     this.#ports = new Ports({
       isMonitored: options.monitorAt !== null,
       laneSize: options.node.mailbox.data,
@@ -139,60 +120,9 @@ export class ReplicaSupervisor {
       post: (message, ports) => this.#events.post(message, ports),
       observe: (batch) => this.#observe(batch),
     });
-    this.#generations = new Generations(options, this.#stopping.signal, {
-      hello: () => (this.#oldCopy.isRefused ? null : this.#network.hello),
-      configuration: () => this.#network.members.configuration,
-      nodeStatus: () => this.#ports.nodeStatus(),
-      onLeftOut: (leftOutBy, reason) => {
-        this.#metadata.add({ leftOutBy });
-        this.#bootstrap.inBackground(this.#oldCopy.refuse(waits.emptyFolder(reason)));
-      },
-    });
-    const address = members[id] ?? '';
-    const { credentials } = options;
+    this.#generations = this.#createGenerations();
     const exitSocket = exitSocketSupport(options);
-    this.#network = new Network(
-      { group, id, address, store, credentials, addresses: members, history: sightings, exitSocket },
-      beforeAllEntries(record.founding),
-      {
-        onMet: (remote) => this.#meet(remote),
-        onMessages: (sender, messages) => this.#receive(sender, messages),
-        onGoodbye: ({ id: from, incarnation, store: fromStore }, term) => {
-          const wasCurrent = this.#router.disconnect(from, incarnation);
-          this.#node.peerExited(from, incarnation, term, fromStore);
-          // The connection outlives a node that has failed, and calls to that node would get no response.
-          if (wasCurrent) this.#ports.unbridge(from);
-        },
-        onCall: (inbound, frame) => this.#ports.call(inbound, frame),
-        onAnswer: (from, frame) => this.#ports.answer(from, frame),
-        onConnected: (hello) => {
-          const { id: from, incarnation } = hello;
-          this.#events.emit({ type: 'connected' }, { node: from, incarnation });
-          this.#ports.bridge(from, incarnation);
-          this.#exits.watcher?.watch(hello);
-        },
-        onExitSocketRequest: (from, request) => this.#exits.openSocket(from, request),
-        onExitSocket: (socket, greeting) =>
-          this.#exits.watcher === null ? socket.destroy() : this.#exits.watcher.acceptTcp(socket, greeting),
-        onLost: (from, reason) => {
-          this.#ports.unbridge(from);
-          this.#events.emit({ type: 'disconnected', reason }, { node: from });
-        },
-        validateGeneration: (hello, refusal) => this.#generations.validate(hello, refusal),
-        onOldCopy: (by, detail) =>
-          this.#bootstrap.inBackground(this.#oldCopy.refuse(waits.newestFolder(by, detail))),
-        onRefused: ({ reason, detail }, by, times) => {
-          this.#events.emit({
-            type: 'refused',
-            reason,
-            detail: times === 1 ? detail : `${detail} (${times} times)`,
-            by,
-          });
-        },
-        introduce: () => this.#bootstrap.introduce(),
-        health: () => this.#health(),
-      },
-    );
+    this.#network = this.#createNetwork(record.founding, history, exitSocket);
     this.#exits = new ExitNotices(exitSocket, {
       options,
       events,
@@ -200,51 +130,11 @@ export class ReplicaSupervisor {
       keyring: this.#keyring,
       isOldCopy: () => this.#oldCopy.isRefused,
       listedAt: (member) => this.#listedAt(member),
-      onExit: (peer) => this.#node.peerExited(peer.id, peer.incarnation, sightings.termOf(peer), peer.store),
+      onExit: (peer) => this.#node.peerExited(peer.id, peer.incarnation, history.termOf(peer), peer.store),
     });
-    this.#peerFailures = new PeerFailures({
-      peers: () => this.#network.links,
-      healthOf: (peer, at) =>
-        fetchPeerInfo({ id: peer, group, address: at }, credentials, {
-          path: '/status',
-          timeoutMs: healthTimeoutMs,
-        }),
-      isFailing: () => this.#node.status.failure !== null,
-      onChange: (peer, failure) => this.#events.post({ type: 'peerFailure', node: peer, failure }),
-    });
-    this.#node = new NodeSupervisor(id, {
-      previousIncarnations: record.lives,
-      router: {
-        connect: (thread, term) => {
-          this.#activeIncarnation = thread;
-          this.#router.connect(thread);
-          this.#network.join(thread.incarnation, term);
-        },
-        disconnect: (self, incarnation) => {
-          this.#leaseManager.ended();
-          return this.#router.disconnect(self, incarnation);
-        },
-        route: (from, incarnation, messages, sentMs) => {
-          const leaving = this.#leaseManager.filterOutgoing(messages as readonly FlatMessage[], sentMs);
-          if (leaving.length > 0) this.#router.route(from, incarnation, leaving, sentMs);
-        },
-      },
-      restart: node.restart,
-      exitNotice: node.rules.exitNotice,
-      createIncarnation: (settings, listener) => (this.#thread = new NodeThread(settings, null, listener)),
-      settingsOf: (incarnation) => this.#settingsOf(incarnation),
-      learnMembers: (known) => {
-        this.#leaseManager.setConfiguration(known.configuration);
-        this.#learnMembers(known);
-      },
-      isStoreLost: () => !hasStore(storePathOf(dataDir, id)),
-      emit: (observation, about) => this.#events.emit(observation, { node: id, ...about }),
-      publishPorts: (thread) => this.#ports.handOut(thread),
-      notifyExit: (incarnation, term) => {
-        this.#goodbye = this.#sayGoodbye(incarnation, term);
-      },
-    });
-    const parts = { options, store, node: this.#node, events, signal: this.#stopping.signal };
+    this.#peerFailures = this.#createPeerFailures();
+    this.#node = this.#createNode(record.lives);
+    const parts = { options, store: init.store, node: this.#node, events, signal: this.#stopping.signal };
     this.#oldCopy = new OldCopyGuard(record.oldCopy ?? null, { ...parts, metadata: this.#metadata });
     this.#bootstrap = new Bootstrap(record.founding, {
       ...parts,
@@ -416,6 +306,150 @@ export class ReplicaSupervisor {
     await setImmediate();
     Atomics.store(goodbyeSent, 0, 1);
     Atomics.notify(goodbyeSent, 0);
+  }
+
+  #createRouter(): Router<RemoteIncarnation | NodeIncarnation> {
+    const { id, node } = this.#init.options;
+    return new Router([id], deriveSeed(node.seed, 1, 0), {
+      nowMs: sharedNowMs,
+      setAlarm: alarmsOn(sharedNowMs),
+      // There are no direct channels, because all other nodes are in other processes.
+      channels: { open: () => {}, close: () => 0 },
+      onRejected: (from, reason, detail) =>
+        this.#events.emit({ type: 'messageRejected', reason, detail }, { node: from }),
+    });
+  }
+
+  #createLeaseManager(): LeaseManager {
+    const { options, store, lease } = this.#init;
+    const { id, node } = options;
+    return new LeaseManager({
+      id,
+      storeName: store,
+      timeoutMs: node.electionTimeoutMs,
+      clocks: machineClocks,
+      hostPatienceMs: options.hostPatienceMs,
+      loop: nodeEventLoop,
+      lease: new SharedLease(lease),
+      notify: (service) => this.#thread?.setService(service),
+      begin: (term, offsets) => this.#events.post({ type: 'mandateBegan', term, offsets }),
+      end: (term, reason) => this.#events.post({ type: 'mandateEnded', term, reason }),
+      send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
+    });
+  }
+
+  #createGenerations(): Generations {
+    return new Generations(this.#init.options, this.#stopping.signal, {
+      hello: () => (this.#oldCopy.isRefused ? null : this.#network.hello),
+      configuration: () => this.#network.members.configuration,
+      nodeStatus: () => this.#ports.nodeStatus(),
+      onLeftOut: (leftOutBy, reason) => {
+        this.#metadata.add({ leftOutBy });
+        this.#bootstrap.inBackground(this.#oldCopy.refuse(waits.emptyFolder(reason)));
+      },
+    });
+  }
+
+  #createNetwork(
+    founding: Configuration | null,
+    history: PeerHistory,
+    exitSocket: ExitSocketSupport | undefined,
+  ): Network {
+    const { options, store } = this.#init;
+    const { id, group, members, credentials } = options;
+    const address = members[id] ?? '';
+    return new Network(
+      { group, id, address, store, credentials, addresses: members, history, exitSocket },
+      beforeAllEntries(founding),
+      {
+        onMet: (remote) => this.#meet(remote),
+        onMessages: (sender, messages) => this.#receive(sender, messages),
+        onGoodbye: ({ id: from, incarnation, store: fromStore }, term) => {
+          const wasCurrent = this.#router.disconnect(from, incarnation);
+          this.#node.peerExited(from, incarnation, term, fromStore);
+          // The connection outlives a node that has failed, and calls to that node would get no response.
+          if (wasCurrent) this.#ports.unbridge(from);
+        },
+        onCall: (inbound, frame) => this.#ports.call(inbound, frame),
+        onAnswer: (from, frame) => this.#ports.answer(from, frame),
+        onConnected: (hello) => {
+          const { id: from, incarnation } = hello;
+          this.#events.emit({ type: 'connected' }, { node: from, incarnation });
+          this.#ports.bridge(from, incarnation);
+          this.#exits.watcher?.watch(hello);
+        },
+        onExitSocketRequest: (from, request) => this.#exits.openSocket(from, request),
+        onExitSocket: (socket, greeting) =>
+          this.#exits.watcher === null ? socket.destroy() : this.#exits.watcher.acceptTcp(socket, greeting),
+        onLost: (from, reason) => {
+          this.#ports.unbridge(from);
+          this.#events.emit({ type: 'disconnected', reason }, { node: from });
+        },
+        validateGeneration: (hello, refusal) => this.#generations.validate(hello, refusal),
+        onOldCopy: (by, detail) =>
+          this.#bootstrap.inBackground(this.#oldCopy.refuse(waits.newestFolder(by, detail))),
+        onRefused: ({ reason, detail }, by, times) => {
+          this.#events.emit({
+            type: 'refused',
+            reason,
+            detail: times === 1 ? detail : `${detail} (${times} times)`,
+            by,
+          });
+        },
+        introduce: () => this.#bootstrap.introduce(),
+        health: () => this.#health(),
+      },
+    );
+  }
+
+  #createPeerFailures(): PeerFailures {
+    const { group, credentials } = this.#init.options;
+    return new PeerFailures({
+      peers: () => this.#network.links,
+      healthOf: (peer, at) =>
+        fetchPeerInfo({ id: peer, group, address: at }, credentials, {
+          path: '/status',
+          timeoutMs: healthTimeoutMs,
+        }),
+      isFailing: () => this.#node.status.failure !== null,
+      onChange: (peer, failure) => this.#events.post({ type: 'peerFailure', node: peer, failure }),
+    });
+  }
+
+  #createNode(previousIncarnations: number): NodeSupervisor {
+    const { id, node, dataDir } = this.#init.options;
+    return new NodeSupervisor(id, {
+      previousIncarnations,
+      router: {
+        connect: (thread, term) => {
+          this.#activeIncarnation = thread;
+          this.#router.connect(thread);
+          this.#network.join(thread.incarnation, term);
+        },
+        disconnect: (self, incarnation) => {
+          this.#leaseManager.ended();
+          return this.#router.disconnect(self, incarnation);
+        },
+        route: (from, incarnation, messages, sentMs) => {
+          const leaving = this.#leaseManager.filterOutgoing(messages as readonly FlatMessage[], sentMs);
+          if (leaving.length > 0) this.#router.route(from, incarnation, leaving, sentMs);
+        },
+      },
+      restart: node.restart,
+      exitNotice: node.rules.exitNotice,
+      createIncarnation: (settings, listener) => (this.#thread = new NodeThread(settings, null, listener)),
+      settingsOf: (incarnation) => this.#settingsOf(incarnation),
+      learnMembers: (known) => {
+        this.#leaseManager.setConfiguration(known.configuration);
+        this.#learnMembers(known);
+      },
+      isStoreLost: () => !hasStore(storePathOf(dataDir, id)),
+      emit: (observation, about) => this.#events.emit(observation, { node: id, ...about }),
+      publishPorts: (thread) => this.#ports.handOut(thread),
+      notifyExit: (incarnation, term) => {
+        this.#goodbye = this.#sayGoodbye(incarnation, term);
+      },
+    });
   }
 
   #settingsOf(incarnation: number): NodeSettings {
