@@ -20,8 +20,8 @@ const relieve = 'If frequent, check CPU, disk and network load, or raise `electi
 const report = 'Report a bug, and include the message';
 
 const waited: Record<keyof typeof waits, Row> = {
-  answer: [
-    waits.answer('b', 'connection refused …'),
+  reply: [
+    waits.reply('b', 'connection refused …'),
     'The first start needs all members. Start `b`, or fix the address or certificate named in the message',
   ],
   sameMembers: [waits.sameMembers('b', 'a, b'), 'Give all replicas the same `members`'],

@@ -1,4 +1,4 @@
-/** Entry point of a thread that answers each message with its reading of the shared clock. */
+/** Entry point of a thread that replies to each message with its reading of the shared clock. */
 import { workerData, type MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../src/base/clock.js';
 

@@ -6,5 +6,5 @@ import { handlerOf } from '../src/lab/run/simulation-pool.js';
 export const elections: (batch: never) => string = handlerOf(electionJob);
 export const situations: (batch: never) => string = handlerOf(situationJob);
 
-/** Responds once the thread has loaded its modules. */
+/** Replies once the thread has loaded its modules. */
 export default function ready(): void {}

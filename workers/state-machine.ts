@@ -21,22 +21,22 @@ runThread(async () => {
   const Machine = await loadClass(init);
   const instance = new Machine();
 
-  let respond: ((message: ToMachine) => Promise<void>) | null = null;
+  let handle: ((message: ToMachine) => Promise<void>) | null = null;
   let last = Promise.resolve();
   init.port.on('message', (message: SharedArrayBuffer | ToMachine) => {
-    if (!('type' in message)) respond = responder(instance, new CurrentCall(message));
+    if (!('type' in message)) handle = handlerFor(instance, new CurrentCall(message));
     // A request waits for the one before it, whose methods may be async.
-    else last = last.then(() => respond?.(message));
+    else last = last.then(() => handle?.(message));
   });
 });
 
 /**
- * The thread runs no further query while the node has yet to receive answers of this length. That bounds the memory
+ * The thread runs no further query while the node has yet to receive results of this length. That bounds the memory
  * of any number of concurrent reads, and lets commands come between them.
  */
 const maxUnreceivedLength = 4 * 2 ** 20;
 
-function responder(
+function handlerFor(
   instance: InstanceType<MachineClass>,
   currentCall: CurrentCall,
 ): (message: ToMachine) => Promise<void> {
@@ -44,7 +44,7 @@ function responder(
   let sentLength = 0;
   const take = async (
     message: ToMachine,
-  ): Promise<readonly [answer: unknown, transferred: ArrayBuffer[]]> => {
+  ): Promise<readonly [result: unknown, transferred: ArrayBuffer[]]> => {
     switch (message.type) {
       case 'apply': {
         const results = await host.apply(unflattenEntries(message.entries));
@@ -68,9 +68,9 @@ function responder(
     let reply: FromMachine;
     let transferred: ArrayBuffer[] = [];
     try {
-      let answer: unknown;
-      [answer, transferred] = await take(message);
-      reply = { answer };
+      let result: unknown;
+      [result, transferred] = await take(message);
+      reply = { result };
     } catch (error) {
       reply = { error: `${describe(error)}${userFramesOf(error)}` };
     }

@@ -244,7 +244,7 @@ class Actor {
       hasSuccessor: () =>
         this.#state.leadership?.peers.some((peer) => mayTakeOver(this.#state, this.#clock.read(), peer)) ??
         false,
-      answer: (requestId, reply) => this.#control.answer(requestId, reply),
+      reply: (requestId, reply) => this.#control.reply(requestId, reply),
       send: (part) => resources.transport.send([part], loop.nowMs()),
       saved: (type, snapshot) => {
         this.#offer({ type, snapshot, arrived: this.#clock.read() });
@@ -278,8 +278,8 @@ class Actor {
       timers: this.#timers,
       snapshots: this.#applier,
       reply: (requestId, outcome) => {
-        if (outcome.type === 'committed') this.#applier.answer(requestId, outcome);
-        else this.#control.answer(requestId, outcome);
+        if (outcome.type === 'committed') this.#applier.reply(requestId, outcome);
+        else this.#control.reply(requestId, outcome);
       },
     });
     this.#control = new Control(loop, init, {

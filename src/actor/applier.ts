@@ -28,7 +28,7 @@ interface ApplierDeps extends SnapshotDeps {
   halted(index: LogIndex, waitsFor: string): void;
   /** Whether this node is the leader and has a peer to transfer leadership to. */
   hasSuccessor(): boolean;
-  answer(requestId: number, reply: Reply): void;
+  reply(requestId: number, reply: Reply): void;
 }
 
 /**
@@ -170,10 +170,10 @@ export class Applier {
   }
 
   /** Replies to a committed proposal as soon as the state machine has applied it. */
-  answer(requestId: number, outcome: Committed): void {
+  reply(requestId: number, outcome: Committed): void {
     if (this.#waitsFor === null) this.#proposals.set(outcome.index, { requestId, outcome });
     // The client will retry, and the next leader returns the result from the client's session.
-    else this.#deps.answer(requestId, { type: 'outcomeUnknown', waitsFor: this.#waitsFor });
+    else this.#deps.reply(requestId, { type: 'outcomeUnknown', waitsFor: this.#waitsFor });
   }
 
   /**
@@ -184,7 +184,7 @@ export class Applier {
     if (this.#waitsFor !== null) return;
     this.#waitsFor = waits.newerClass(before, index, unknown);
     this.#deps.halted(index, this.#waitsFor);
-    for (const { requestId, outcome } of this.#proposals.values()) this.answer(requestId, outcome);
+    for (const { requestId, outcome } of this.#proposals.values()) this.reply(requestId, outcome);
     this.#proposals.clear();
     this.#wakeReaders();
   }
@@ -195,18 +195,18 @@ export class Applier {
    */
   query(requestId: number, json: string, index: number): void {
     const { refusal } = this;
-    if (refusal !== null) return this.#deps.answer(requestId, refusal);
+    if (refusal !== null) return this.#deps.reply(requestId, refusal);
     if (index > this.#submittedIndex) {
       if (this.#participating) this.#readers.push({ requestId, json, index });
-      else this.#deps.answer(requestId, { type: 'storeFailed' });
+      else this.#deps.reply(requestId, { type: 'storeFailed' });
       return;
     }
     const readIndex = this.#submittedIndex;
     const reply = (result: QueryResult): void => {
-      if (result === deferred) this.#deps.answer(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
+      if (result === deferred) this.#deps.reply(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
       // The halt or the stuck call is already recorded, so the repeated call refuses the query.
       else if (isHalt(result)) this.query(requestId, json, index);
-      else this.#deps.answer(requestId, { type: 'answered', index: readIndex, result });
+      else this.#deps.reply(requestId, { type: 'answered', index: readIndex, result });
     };
     this.#run(this.#deps.machine.query(json).then(reply));
   }
@@ -265,7 +265,7 @@ export class Applier {
       if (proposal === undefined) continue;
       this.#proposals.delete(index);
       const { type, term } = proposal.outcome;
-      this.#deps.answer(proposal.requestId, { type, index, term, result });
+      this.#deps.reply(proposal.requestId, { type, index, term, result });
     }
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is
     // expensive to collect.
@@ -287,7 +287,7 @@ export class Applier {
     // The snapshot skips these entries, so their results are known only to the sessions.
     for (const [at, { requestId }] of this.#proposals)
       if (at > this.#submittedIndex && at <= index && this.#proposals.delete(at))
-        this.#deps.answer(requestId, { type: 'outcomeUnknown' });
+        this.#deps.reply(requestId, { type: 'outcomeUnknown' });
     this.#submittedIndex = index;
     const halt = await this.#deps.machine.restore(parts);
     if (isHalt(halt)) this.halt(halt, 'snapshot', index);
@@ -312,7 +312,7 @@ export class Applier {
     for (const [index, { requestId }] of this.#proposals) {
       if (index <= this.#submittedIndex) continue;
       this.#proposals.delete(index);
-      this.#deps.answer(requestId, { type: 'outcomeUnknown' });
+      this.#deps.reply(requestId, { type: 'outcomeUnknown' });
     }
   }
 

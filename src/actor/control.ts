@@ -62,7 +62,7 @@ export class Control {
   ) {
     this.#controlled = controlled;
     this.#held = new HeldResults(loop);
-    this.#replies = new Outbox(loop, (answers) => requestPort.postMessage(answers));
+    this.#replies = new Outbox(loop, (replies) => requestPort.postMessage(replies));
     requestPort.on('message', (requests: Requests) => this.#take(requests));
     const control: NodeControl = {
       status: controlled.status,
@@ -74,7 +74,7 @@ export class Control {
     serveCalls(controlPort, control);
   }
 
-  answer(requestId: number, reply: Reply): void {
+  reply(requestId: number, reply: Reply): void {
     const query = this.#queries.get(requestId);
     if (query !== undefined) {
       this.#queries.delete(requestId);
@@ -159,7 +159,7 @@ export class Control {
   #enqueue(request: Request): void {
     const refusal = this.#controlled.enqueue(request);
     if (refusal === null) return;
-    for (const requestId of requestIdsOf(request)) this.answer(requestId, refusal);
+    for (const requestId of requestIdsOf(request)) this.reply(requestId, refusal);
   }
 
   #query(rows: Flat): void {

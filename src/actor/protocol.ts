@@ -346,7 +346,7 @@ export interface NodeStatus {
   readonly lastContactMs: number | null;
   /**
    * The remaining restart wait, in ms. A restarted node refuses to vote during this time, because it may have
-   * granted a lease before the restart.
+   * granted a follower lease before the restart.
    */
   readonly restartWaitMs: number;
   /** The leader's replication progress for each peer. It is empty if the node is not the leader. */

@@ -9,7 +9,7 @@ import { ElectorateError, fromWire, toWire, type WireError } from '../base/error
 
 /** Serves calls to the methods of `target` until the port is closed. */
 export function serveCalls(port: MessagePort, target: object): void {
-  const answering = new Proxy(target, {
+  const replying = new Proxy(target, {
     get(_, name) {
       const method: unknown = Reflect.get(target, name);
       if (typeof method !== 'function') return undefined;
@@ -27,7 +27,7 @@ export function serveCalls(port: MessagePort, target: object): void {
   endpoint.addEventListener('message', (event) => {
     if (!isCall((event as MessageEvent).data)) event.stopImmediatePropagation();
   });
-  expose(answering, endpoint);
+  expose(replying, endpoint);
 }
 
 /**

@@ -71,7 +71,7 @@ export function statusAt(
     })),
     confirmed: leads && time.nowMs < confirmedUntilMs(state, time),
     lastContactMs: lastTurn.role === 'follower' && contact !== null ? time.nowMs - contact.nowMs : null,
-    // Before this incarnation's first contact with a leader, the only possible lease is the restart wait.
+    // Before this incarnation's first contact with a leader, the only possible follower lease is the restart wait.
     restartWaitMs: contact === null ? Math.max(0, followerLeaseUntilMs - time.nowMs) : 0,
   };
 }

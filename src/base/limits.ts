@@ -198,7 +198,7 @@ export const termRecordDelayMs = 200;
 /** The most bytes buffered for a slow peer. Further messages are dropped, as a network would drop them. */
 export const maxWaitingBytes: number = 4 * 2 ** 20;
 /**
- * The most bytes of responses that a remote caller may leave unread before it is disconnected: twice the
+ * The most bytes of replies that a remote caller may leave unread before it is disconnected: twice the
  * largest frame.
  */
 export const maxUnreadBytes: number = 2 ** 28;

@@ -48,19 +48,19 @@ export const recover: CommandSpec = {
     const paths = dataFoldersAmong(named);
     // Imported lazily, because the modules load LevelDB.
     const { openStoppedFolder } = await import('../replica/stopped-folder.js');
-    const { findAnswering, planRecovery, writeRecovery } = await import('../replica/recovery.js');
+    const { findRunning, planRecovery, writeRecovery } = await import('../replica/recovery.js');
     const folders: StoppedFolder[] = [];
     try {
       for (const path of paths) folders.push(await openStoppedFolder(path));
       const recovery = planRecovery(folders, afterToken);
       printLines(...folders.map(describeFolder), '', ...describePlan(recovery, folders), '');
-      const answering = force ? [] : await findAnswering(recovery);
-      if (answering.length > 0) {
+      const running = force ? [] : await findRunning(recovery);
+      if (running.length > 0) {
         const remedy =
           'Stop every replica first, or there could be two leaders. Use `force` to skip this check';
         throw new ElectorateError(
           'memberAnswers',
-          `Nothing was changed. These replicas are still running: ${listed(answering)}. ${remedy}`,
+          `Nothing was changed. These replicas are still running: ${listed(running)}. ${remedy}`,
         );
       }
       if (dryRun)

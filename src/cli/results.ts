@@ -43,7 +43,7 @@ const explain: CommandSpec = {
   description:
     'Reads the JSON result of a benchmark command (- for stdin) and explains individual elections. ' +
     "Prints a summary and a timeline: each node's last heartbeat, how late each timer fired, every " +
-    'request and response, and the duration of every disk write.',
+    'request and reply, and the duration of every disk write.',
   examples: [
     'bench --json elections.json',
     'explain elections.json',

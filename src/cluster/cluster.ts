@@ -930,7 +930,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
    * hang or are down, and it resets no counters. For the full Raft state of a node, use {@link
    * NodeHandle.status}.
    *
-   * Nodes that are connected and in the leader's term are not contacted. The others get 100 ms to respond.
+   * Nodes that are connected and in the leader's term are not contacted. The others get 100 ms to reply.
    *
    * @throws {ElectorateError} `clusterStopped` or `clusterFailed` if the cluster is no longer running.
    * @example

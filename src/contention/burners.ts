@@ -36,8 +36,8 @@ export async function burnInThreads(count: number, nice: number): Promise<Runnin
     await Promise.all(threads.map(({ worker }) => worker.terminate()));
   };
   try {
-    const answers = await Promise.all(threads.map((thread) => thread.receive<string | null>()));
-    const refusal = answers.find((answer) => answer !== null);
+    const replies = await Promise.all(threads.map((thread) => thread.receive<string | null>()));
+    const refusal = replies.find((reply) => reply !== null);
     if (refusal !== undefined)
       throw notStarted(`Cannot run CPU burner threads at priority ${nice}: ${refusal}`);
     for (const thread of threads) thread.port.postMessage('burn');

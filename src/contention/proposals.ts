@@ -15,11 +15,11 @@ const beatMs = 100;
  */
 const perBeat = 64;
 /** The maximum number of pending proposals per node, in bursts. Proposals beyond that are skipped. */
-const unansweredBeats = 4;
+const pendingBeats = 4;
 
 /**
  * Sends proposals in an open loop: every node, leader or not, gets a burst per interval without waiting for
- * earlier responses.
+ * earlier replies.
  */
 export function floodWithProposals(cluster: ProposableCluster, fill: number): RunningLoad {
   const ended = new AbortController();
@@ -27,10 +27,10 @@ export function floodWithProposals(cluster: ProposableCluster, fill: number): Ru
   // Each pending proposal adds a listener, which would trigger the leak warning of Node.js.
   setMaxListeners(0, signal);
   const count = Math.max(1, Math.round(fill * perBeat));
-  const unanswered = new Map<NodeId, Set<Promise<void>>>(cluster.nodeIds.map((id) => [id, new Set()]));
+  const pending = new Map<NodeId, Set<Promise<void>>>(cluster.nodeIds.map((id) => [id, new Set()]));
   const timer = setInterval(() => {
-    for (const [id, waiting] of unanswered) {
-      const room = count * unansweredBeats - waiting.size;
+    for (const [id, waiting] of pending) {
+      const room = count * pendingBeats - waiting.size;
       for (let i = 0; i < Math.min(count, room); i += 1) {
         const proposal = proposeTo(cluster, id, signal).finally(() => waiting.delete(proposal));
         waiting.add(proposal);
@@ -41,7 +41,7 @@ export function floodWithProposals(cluster: ProposableCluster, fill: number): Ru
     async end() {
       clearInterval(timer);
       ended.abort();
-      await Promise.all([...unanswered.values()].flatMap((waiting) => [...waiting]));
+      await Promise.all([...pending.values()].flatMap((waiting) => [...waiting]));
     },
   };
 }

@@ -55,9 +55,9 @@ export class StallMonitor implements AsyncDisposable {
 
   /** Returns the longest stall since the previous call, in ms. */
   async longestMs(): Promise<number> {
-    const answer = this.#thread.receive<number>();
+    const reply = this.#thread.receive<number>();
     this.#thread.port.postMessage(null);
-    return await answer;
+    return await reply;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -58,9 +58,9 @@ export class PressureWatch implements AsyncDisposable {
   }
 
   async #end(): Promise<SamplerReport> {
-    const answer = this.#thread.receive<SamplerReport>();
+    const reply = this.#thread.receive<SamplerReport>();
     this.#thread.port.postMessage({ type: 'end' } satisfies ToSampler);
-    const seen = await answer;
+    const seen = await reply;
     await this.#exited;
     return seen;
   }

@@ -12,7 +12,7 @@ import { explanationMarkup } from '../report/page.js';
 import { logEvents, timeWidth } from './log-events.js';
 import { nowOf, type WatchedCluster, type WatchedElection } from './watch-elections.js';
 
-/** Rounds to 0.01 ms, which is enough to order two responses that arrive almost together. */
+/** Rounds to 0.01 ms, which is enough to order two replies that arrive almost together. */
 const toHundredth = (ms: number): number => Math.round(100 * ms) / 100;
 /**
  * The interval for polling nodes and delivering events. Batching keeps the work during an election to a few
@@ -27,7 +27,7 @@ const toleranceMs = 5;
  * slow disk.
  */
 const roleEventPriorityMs = 1000;
-/** The delay between polling and delivering a batch. Only a busy node takes longer to respond. */
+/** The delay between polling and delivering a batch. Only a busy node takes longer to reply. */
 const statusWaitMs = 15;
 
 /** The part of the cluster API that the feed needs. */
@@ -150,8 +150,8 @@ export function startFeed(
   };
 
   /**
-   * Polls one node and emits what changed. A hung node responds once it resumes. A crashed node never
-   * responds, but its crash was already emitted.
+   * Polls one node and emits what changed. A hung node replies once it resumes. A crashed node never
+   * replies, but its crash was already emitted.
    */
   const pollStatus = async (id: NodeId): Promise<void> => {
     if (polling.has(id)) return;
@@ -307,8 +307,8 @@ function messageOf(event: ClusterEvent): NonNullable<TimelineEvent['message']> |
       return { kind: 'request', ...times };
     case 'preVoteReply':
     case 'voteReply':
-      // Draw a vote response only for its `answered` event. Other events with the same cause can be delayed
-      // by a disk write until after the next response.
+      // Draw a vote reply only for its `answered` event. Other events with the same cause can be delayed
+      // by a disk write until after the next reply.
       if (event.type !== 'answered') return null;
       return { kind: event.granted ? 'granted' : 'refused', ...times };
     case 'appendEntriesReply':
@@ -321,7 +321,7 @@ function messageOf(event: ClusterEvent): NonNullable<TimelineEvent['message']> |
 
 /**
  * Estimates when a follower received heartbeats since the previous poll. The status was taken at some point
- * between the request and the response, which can be far apart on a busy machine. Adding the reported gaps to
+ * between the request and the reply, which can be far apart on a busy machine. Adding the reported gaps to
  * the last known heartbeat time narrows it down.
  */
 function heartbeatTimesOf(

@@ -199,7 +199,7 @@ export class SimulatedCluster implements FeedCluster, AsyncDisposable {
     const told = { ...event, at: new Date() } as ClusterEvent;
     this.#pendingEvents.push(told);
     if (told.type !== 'elected') return;
-    // The previous leader can no longer respond to its pending proposals, so reject them.
+    // The previous leader can no longer reply to its pending proposals, so reject them.
     for (const { lost } of this.#proposals.values()) lost(noLeaderError());
     this.#proposals.clear();
   }

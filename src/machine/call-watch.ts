@@ -70,7 +70,7 @@ export class CallWatch {
   }
 
   /** Records a reply. `isWaiting` says whether further requests wait. */
-  answered(isWaiting: boolean): void {
+  replied(isWaiting: boolean): void {
     this.#isWaiting = isWaiting;
     this.#progress();
   }

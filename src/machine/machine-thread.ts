@@ -28,16 +28,16 @@ import {
  */
 export type ToMachine =
   | { readonly type: 'apply'; readonly entries: Flat }
-  /** `receivedLength` is the length of all answers that the node had received from this thread when it sent these. */
+  /** `receivedLength` is the length of all query results that the node had received from this thread when it sent these. */
   | { readonly type: 'query'; readonly queries: readonly string[]; receivedLength: number }
   | { readonly type: 'snapshot' }
   | { readonly type: 'restore'; readonly parts: readonly Uint8Array[] };
 
 /** A reply from the state machine thread. `error` is the message of a fatal error. */
-export type FromMachine = { readonly answer: unknown } | { readonly error: string };
+export type FromMachine = { readonly result: unknown } | { readonly error: string };
 
 interface Waiting<T> {
-  resolve(answer: T): void;
+  resolve(result: T): void;
   reject(error: Error): void;
 }
 
@@ -191,12 +191,12 @@ export class MachineThread implements Machine {
     const request = this.#sent.shift();
     if ('error' in reply) request?.reject(new ElectorateError('stateMachineFailed', reply.error));
     else {
-      const { answer } = reply;
+      const { result } = reply;
       // A halted instance is never replaced, because the new one would forget the halt.
-      if (isHalt(Array.isArray(answer) ? answer.at(-1) : answer)) this.#instance = 'halted';
-      request?.resolve(answer);
+      if (isHalt(Array.isArray(result) ? result.at(-1) : result)) this.#instance = 'halted';
+      request?.resolve(result);
     }
-    this.#watch?.answered(this.#sent.length + this.#unsent.length > 0);
+    this.#watch?.replied(this.#sent.length + this.#unsent.length > 0);
     this.#send();
   }
 

@@ -129,8 +129,8 @@ export interface Halt {
   readonly unknown: string;
 }
 
-export function isHalt(answer: unknown): answer is Halt {
-  return typeof answer === 'object' && answer !== null && 'unknown' in answer;
+export function isHalt(result: unknown): result is Halt {
+  return typeof result === 'object' && result !== null && 'unknown' in result;
 }
 
 export type QueryResult = MachineResult | LargeResult | Halt | typeof deferred;

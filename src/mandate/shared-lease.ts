@@ -6,7 +6,7 @@ import type { Term } from '../raft/brands.js';
 
 /** The reasons why a leader lease ends, with the text used in the `leadershipLost` error. */
 export const endReasons = {
-  unconfirmed: 'no quorum renewed the lease in time',
+  unconfirmed: 'no quorum renewed the leader lease in time',
   deposed: 'another replica is being elected',
   handedOver: 'leadership was transferred',
   hostSilent: 'the service blocked its event loop for longer than `hostPatienceMs`',

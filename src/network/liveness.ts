@@ -10,7 +10,7 @@ import { threadTicker, type Ticker } from './ticker.js';
 
 /** How one end of a connection keeps traffic flowing. */
 export type Keepalive =
-  /** The client sends a ping, which the server answers. */
+  /** The client sends a ping, to which the server replies. */
   | { ping(): void }
   /**
    * The server sends a keepalive when it receives bytes but no ping. That happens when the client's ping is

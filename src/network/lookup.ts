@@ -2,7 +2,7 @@
  * A caching DNS lookup. Node.js runs only two lookups at a time, and each takes seconds if the name server is
  * down. So each host has at most one lookup in flight, lookups of slow hosts run one after another, and a
  * connection never waits if a previous address is known. The system's resolver also waits for the thread pool,
- * which the application may keep busy, so a direct lookup stands in while it has not answered.
+ * which the application may keep busy, so a direct lookup stands in while it has not returned.
  */
 import { lookup as dnsLookup, type LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';

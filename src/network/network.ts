@@ -69,11 +69,11 @@ interface Listener {
   onMessages(sender: Hello, messages: readonly Delivery[]): void;
   onGoodbye(sender: Hello, term: Term): void;
   /**
-   * `onCall` receives a request for the local node, and `onAnswer` a response or events from a peer's node.
+   * `onCall` receives a request for the local node, and `onReply` a reply or events from a peer's node.
    * Both throw if the data is malformed.
    */
   onCall(inbound: InboundConnection, frame: Extract<Frame, { type: 'port' }>): void;
-  onAnswer(from: NodeId, frame: Extract<Frame, { type: 'port' }>): void;
+  onReply(from: NodeId, frame: Extract<Frame, { type: 'port' }>): void;
   onConnected(peer: Hello): void;
   /** Receives a peer's request that the current incarnation open an exit socket. */
   onExitSocketRequest?(from: NodeId, request: ExitSocketRequest): void;
@@ -210,7 +210,7 @@ export class Network {
     if (this.#peers.get(id)?.address !== address) this.#connect(id, address);
   }
 
-  /** Tries each known address of a peer until the expected store responds. */
+  /** Tries each known address of a peer until the expected store replies. */
   #connect(id: NodeId, hint?: string): void {
     const hello = this.#hello;
     const addresses = (): string[] => this.#addressesOf(id, hint);
@@ -233,10 +233,10 @@ export class Network {
         else if (peer.isConnected) this.#listener.onConnected(met);
       },
       onFrame: (frame) => {
-        if (frame.type === 'port' && this.#peers.get(id) === peer) this.#listener.onAnswer(id, frame);
+        if (frame.type === 'port' && this.#peers.get(id) === peer) this.#listener.onReply(id, frame);
       },
       onMalformed: (why) =>
-        this.#reportRefusal({ reason: 'malformed', detail: `${id} sent a malformed response: ${why}` }, null),
+        this.#reportRefusal({ reason: 'malformed', detail: `${id} sent a malformed reply: ${why}` }, null),
       onLost: (why) => this.#listener.onLost(id, why),
       onRefused: (refusal, isByPeer) => {
         if (refusal.reason === 'oldCopy' && !isByPeer) return this.#reportRefusal(refusal, null);

@@ -69,7 +69,7 @@ export class PeerConnection {
   #backlog = new Backlog();
   /** The bytes sent since the last ping. */
   #untimedBytes = 0;
-  /** When the last ping that followed `maxUntimedBytes` was sent, or null if it has been answered. */
+  /** When the last ping that followed `maxUntimedBytes` was sent, or null if its reply has arrived. */
   #loadedPingMs: number | null = null;
   /** The keepalives received since the last pong. */
   #keepalives = 0;

@@ -180,7 +180,7 @@ export class PeerServer {
         socket.send(writeFrame(frame));
         if (socket.bufferedAmount <= maxUnreadBytes || socket.readyState !== socket.OPEN) return;
         socket.terminate();
-        refuse(`${hello.id} was disconnected because it does not read the responses to its requests`);
+        refuse(`${hello.id} was disconnected because it does not read the replies to its requests`);
       },
       onEnd: (then) => void socket.once('close', then),
       end: () => socket.terminate(),

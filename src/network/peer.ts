@@ -31,7 +31,7 @@ interface PeerListener {
   validate(hello: Hello): Refusal | null;
   /** Called with the peer's hello whenever one of the two connections opens. */
   onMet(hello: Hello): void;
-  /** Receives a response or an event from the peer's node. */
+  /** Receives a reply or an event from the peer's node. */
   onFrame(frame: Frame): void;
   /** Called when a malformed frame has closed a connection. The connection will be reopened. */
   onMalformed(why: string): void;
@@ -161,7 +161,7 @@ export class Peer {
   }
 
   /**
-   * Adds this link's delivery delay to a heartbeat response. Both ends do so, because entries queue at the
+   * Adds this link's delivery delay to a heartbeat reply. Both ends do so, because entries queue at the
    * leader and their acknowledgements queue at the follower. The message may be unvalidated.
    */
   addBacklog(message: FlatMessage): FlatMessage {
@@ -181,10 +181,10 @@ export class Peer {
     const bulk =
       control.length === messages.length ? [] : messages.filter(({ message }) => !isControlMessage(message));
     if (control.length > 0) this.#deliver('control', control);
-    // Responses are small, so they share a frame. Other messages get one each, because the receiver cannot
+    // Replies are small, so they share a frame. Other messages get one each, because the receiver cannot
     // handle a heartbeat while it parses a large frame.
-    const responses = bulk.filter(({ message }) => message.type === 'appendEntriesReply');
-    if (responses.length > 0) this.#deliver('bulk', responses);
+    const replies = bulk.filter(({ message }) => message.type === 'appendEntriesReply');
+    if (replies.length > 0) this.#deliver('bulk', replies);
     for (const each of bulk) if (each.message.type !== 'appendEntriesReply') this.#deliver('bulk', [each]);
   }
 
@@ -223,7 +223,7 @@ export class Peer {
 
   /**
    * Handles a lost connection. Losing `control` also resets `bulk`, because request ids restart after a loss
-   * and a late response must not match a new request.
+   * and a late reply must not match a new request.
    */
   #lose(connection: ConnectionName, why: string, listener: PeerListener): void {
     // Only `control` reports a loss, to avoid duplicates.

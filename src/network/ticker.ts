@@ -4,7 +4,7 @@
  *
  * Timeouts count ticks instead of elapsed time, so that a stalled thread does not blame a peer for data that
  * it has not read yet. A late tick counts even less: it shows a machine that is short of CPU time, where peers
- * respond slowly, and where reconnecting takes the CPU time that heartbeats need.
+ * reply slowly, and where reconnecting takes the CPU time that heartbeats need.
  */
 import { nodeEventLoop } from '../base/clock.js';
 import type { Cancel, EventLoop } from '../base/event-loop.js';

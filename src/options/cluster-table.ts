@@ -13,7 +13,8 @@ export const clusterTable = {
     of: ['standard', 'vanilla'],
     default: 'standard',
     flag: '--profile <name>',
-    about: 'protocol features: standard (pre-vote, leases and more) or vanilla (the Raft paper only)',
+    about:
+      'protocol features: standard (pre-vote, follower leases and more) or vanilla (the Raft paper only)',
   },
   /**
    * Allows combinations of rules that can leave a cluster without a leader, such as `lease` without
@@ -204,7 +205,7 @@ export const clusterTable = {
     about: "capacity of each node's mailbox",
     of: {
       /**
-       * Maximum number of queued votes, heartbeats and responses.
+       * Maximum number of queued votes, heartbeats and replies.
        *
        * @default 1024
        */
@@ -213,7 +214,7 @@ export const clusterTable = {
         min: 1,
         max: 1_000_000,
         default: 1_024,
-        about: 'maximum number of queued votes, heartbeats and responses',
+        about: 'maximum number of queued votes, heartbeats and replies',
       },
       /**
        * Maximum number of queued AppendEntries messages and proposals.

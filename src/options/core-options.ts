@@ -128,10 +128,10 @@ export const coreTable = {
     about: 'delay between the campaigns of consecutive ranked successors',
   },
   /**
-   * Number of election timeouts that a leader waits without responses from a quorum before it steps down. At
-   * least 1. After one timeout its lease has expired and it yields to any candidate, so a higher value delays
+   * Number of election timeouts that a leader waits without replies from a quorum before it steps down. At
+   * least 1. After one timeout its follower leases have expired and it yields to any candidate, so a higher value delays
    * failover only if no other node can campaign. It prevents false elections when a busy CPU or disk delays
-   * responses beyond a short timeout.
+   * replies beyond a short timeout.
    *
    * @default 1; 3 if the election timeout is adaptive or below 75 ms
    */
@@ -212,8 +212,8 @@ export const coreTable = {
        * A voter that has heard from the leader within the election timeout refuses to vote for another node.
        */
       lease: { type: 'switch', about: 'voters that recently heard from the leader refuse to replace it' },
-      /** A leader steps down when it gets no responses from a quorum (CheckQuorum). */
-      quorumCheck: { type: 'switch', about: 'a leader steps down when no quorum responds' },
+      /** A leader steps down when it gets no replies from a quorum (CheckQuorum). */
+      quorumCheck: { type: 'switch', about: 'a leader steps down when no quorum replies' },
       /** A candidate that loses a round becomes a follower again. If off, it campaigns again at once. */
       stepDownOnVoteTimeout: {
         type: 'switch',
@@ -255,8 +255,8 @@ export const coreTable = {
        * `stallGraceMs`.
        */
       runningClock: { type: 'switch', about: "a node's own stalls do not count as missed heartbeats" },
-      /** A restarted node refuses to vote until any lease that it granted before the restart has expired. */
-      restartWait: { type: 'switch', about: 'honor a granted lease across a restart' },
+      /** A restarted node refuses to vote until any follower lease that it granted before the restart has expired. */
+      restartWait: { type: 'switch', about: 'honor a granted follower lease across a restart' },
       /** A new cluster holds its first election without waiting for the election timeout. */
       promptStart: { type: 'switch', about: 'a new cluster elects without waiting for the election timeout' },
       /**

@@ -80,7 +80,7 @@ export type CoreEvent =
       readonly term: Term;
       /** The term and index of the last entry in the log. */
       readonly lastLog: LogPosition;
-      /** How long the node refuses to vote, in ms, because it may have granted a lease before the restart. */
+      /** How long the node refuses to vote, in ms, because it may have granted a follower lease before the restart. */
       readonly restartWaitMs: number;
     }
   /** The follower timed out on its leader and is about to campaign. */
@@ -197,7 +197,7 @@ export type CoreEvent =
       readonly candidateId: NodeId;
       /** Why the request was refused. */
       readonly reason: RefusalReason;
-      /** The remaining time of this node's lease, in ms, if `reason` is `leaseLive`. Otherwise null. */
+      /** The remaining time of this node's follower lease, in ms, if `reason` is `leaseLive`. Otherwise null. */
       readonly followerLeaseLeftMs: number | null;
       /** Time since the last heartbeat, in ms, excluding this node's stalls. Null if none has arrived yet. */
       readonly silentMs: number | null;

@@ -55,7 +55,7 @@ export interface Rules {
    */
   readonly runningClock: boolean;
   /**
-   * Honor leases across a restart: a node that starts with a term above 0 grants no vote for one election
+   * Honor follower leases across a restart: a node that starts with a term above 0 grants no vote for one election
    * timeout.
    */
   readonly restartWait: boolean;
@@ -106,7 +106,7 @@ export interface AdaptiveTimeout {
 
 export interface CoreOptions {
   /**
-   * T: the minimum time without a heartbeat before a follower times out, and the length of a lease. With an
+   * T: the minimum time without a heartbeat before a follower times out, and the length of a follower lease. With an
    * adaptive timeout this is the minimum, and the current value is `RaftState.timeoutMs`.
    */
   readonly electionTimeoutMs: number;

@@ -83,14 +83,14 @@ async function checkOwnName(
 ): Promise<void> {
   const address = members[caller.id];
   if (address === undefined || address === caller.members[caller.id]) return;
-  // No process responds at the new address if this replica is about to move there.
+  // No process replies at the new address if this replica is about to move there.
   const there = await caller.identify(caller.id, address).catch(() => signal?.throwIfAborted());
   if (there !== undefined && there.store !== caller.store) refuseOwnName(caller.id, address);
 }
 
 /**
  * Refuses to give the caller's id to another store. The leader would disconnect the caller, which would never
- * get its response.
+ * get its reply.
  */
 function refuseOwnName(id: string, address: string): never {
   const rule = `to be this replica's own address: call \`changeMembers\` on another replica to reassign the id ${id} to another \`dataDir\``;

@@ -49,14 +49,14 @@ export async function awaitFounding(
     if (wasCalled()) return outsider;
   }
   for (;;) {
-    const answers = await Promise.all(
+    const replies = await Promise.all(
       othersIn(options).map(
         async ([id, address]) =>
           [id, await introductionOf(id, address, options).catch(explainFailure)] as const,
       ),
     );
     signal.throwIfAborted();
-    const founding = decideFounding(self, options.members, new Map(answers));
+    const founding = decideFounding(self, options.members, new Map(replies));
     if ('configuration' in founding) return founding.configuration;
     onWaiting(founding.waitsFor);
     await sleep(retryMs, undefined, { signal });
@@ -116,14 +116,14 @@ export async function findLaterMembers(
  * Whether the peer knows a newer configuration, or null if its response does not tell. This uses the hello,
  * which every version sends.
  */
-function knowsLater(answer: Hello | Refusal | null, self: Hello): boolean | null {
-  if (answer === null) return null;
+function knowsLater(reply: Hello | Refusal | null, self: Hello): boolean | null {
+  if (reply === null) return null;
   // A peer refuses for these reasons only if its configuration is at least as new, or if it has seen a later
   // incarnation of this node.
-  if ('reason' in answer)
-    return ['notAMember', 'otherStore', 'oldCopy', 'oldGeneration'].includes(answer.reason) ? true : null;
+  if ('reason' in reply)
+    return ['notAMember', 'otherStore', 'oldCopy', 'oldGeneration'].includes(reply.reason) ? true : null;
   // A node that has just started has not yet reported its log's configuration to its supervisor.
-  return answer.configured.index === 0 ? null : isOlder(self.configured, answer.configured);
+  return reply.configured.index === 0 ? null : isOlder(self.configured, reply.configured);
 }
 
 /**
@@ -142,10 +142,10 @@ export async function exchangeHello(
     leftOut: self.generation.leftOut.filter(({ id }) => id === other.id),
   };
   return await new Promise((resolve) => {
-    const end = (answer: Hello | Refusal | null): void => {
+    const end = (reply: Hello | Refusal | null): void => {
       forget();
       peer.close();
-      resolve(answer);
+      resolve(reply);
     };
     const peer = new Peer(
       { id: other.id, addresses: () => [other.address] },

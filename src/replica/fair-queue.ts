@@ -25,7 +25,7 @@ interface Load {
 export class FairQueue<Client> {
   readonly #capacity: number;
   readonly #send: (client: Client, requests: Requests) => void;
-  /** Only clients with unanswered requests have an account. */
+  /** Only clients with pending requests have an account. */
   readonly #accounts = new Map<Client, Account>();
   /** The requests of all clients that the node has. */
   readonly #sent: Load = { count: 0, bytes: 0 };

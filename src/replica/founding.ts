@@ -45,24 +45,24 @@ export const outsider: Configuration = { voters: [], oldVoters: null, learners: 
  * Decides which configuration this replica boots with.
  *
  * @param addresses The addresses of all members, including this one.
- * @param answers The introduction of each other member, or a string that says why there is none.
+ * @param replies The introduction of each other member, or a string that says why there is none.
  */
 export function decideFounding(
   self: Introduction,
   addresses: Readonly<Record<string, string>>,
-  answers: ReadonlyMap<NodeId, Introduction | string>,
+  replies: ReadonlyMap<NodeId, Introduction | string>,
 ): Founding {
-  const introductions = [self, ...[...answers.values()].filter((answer) => typeof answer !== 'string')];
+  const introductions = [self, ...[...replies.values()].filter((reply) => typeof reply !== 'string')];
   const formed = introductions.flatMap(({ founding }) => founding ?? []);
   const own = formed.find(({ places }) => places?.[self.id]?.store === self.store);
   if (own !== undefined) return { configuration: own };
   if (formed.length > 0) return { configuration: outsider };
 
   const members = self.members.toSorted();
-  for (const [id, answer] of answers) {
-    if (typeof answer === 'string') return { waitsFor: waits.answer(id, answer) };
-    if (answer.members.toSorted().join() !== members.join()) {
-      const theirs = answer.members.join(', ');
+  for (const [id, reply] of replies) {
+    if (typeof reply === 'string') return { waitsFor: waits.reply(id, reply) };
+    if (reply.members.toSorted().join() !== members.join()) {
+      const theirs = reply.members.join(', ');
       return { waitsFor: waits.sameMembers(id, theirs) };
     }
   }

@@ -33,7 +33,7 @@ export class PeerFailures {
     this.#timer = setInterval(() => this.#check(), intervalMs).unref();
   }
 
-  /** Records that a heartbeat or its response has arrived. */
+  /** Records that a heartbeat or its reply has arrived. */
   heardReplication(): void {
     this.#isReplicating = true;
   }

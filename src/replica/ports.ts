@@ -62,7 +62,7 @@ export class Ports {
     this.#multiplexer = multiplexer;
     this.#leading = [];
     const ports = { control: control.port2, requests: requests.port2 };
-    const service: Client = { answer: (port, data) => ports[port].postMessage(data) };
+    const service: Client = { reply: (port, data) => ports[port].postMessage(data) };
     for (const port of ['control', 'requests'] as const)
       ports[port].on('message', (data: unknown) => multiplexer.ask(service, port, data));
     controlPort.once('close', () => {
@@ -81,7 +81,7 @@ export class Ports {
   /**
    * Forwards a reply or events from a remote node to the local service. Throws if the data is malformed.
    */
-  answer(from: NodeId, { port, data }: PortFrame): void {
+  reply(from: NodeId, { port, data }: PortFrame): void {
     checkReply(from, port, data);
     this.#bridges.get(from)?.[port].postMessage(data);
   }
@@ -139,7 +139,7 @@ export class Ports {
   #subscribe(inbound: InboundConnection): void {
     if (this.#multiplexer !== null && this.#leading.length > 0) inbound.send(eventFrame(this.#leading));
     if (this.#remoteClients.has(inbound)) return;
-    const client: Client = { answer: (port, data) => inbound.send({ type: 'port', port, data }) };
+    const client: Client = { reply: (port, data) => inbound.send({ type: 'port', port, data }) };
     this.#remoteClients.set(inbound, client);
     inbound.onEnd(() => {
       this.#remoteClients.delete(inbound);

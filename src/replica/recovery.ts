@@ -91,15 +91,15 @@ export function planRecovery(folders: readonly StoppedFolder[], seenTerm: number
  * Returns the members whose address accepts a TCP connection. This needs no certificate, and also finds a
  * hung process. It includes the survivor, whose folder may be a copy.
  */
-export async function findAnswering({ survivor, address: own, generation }: Recovery): Promise<string[]> {
+export async function findRunning({ survivor, address: own, generation }: Recovery): Promise<string[]> {
   const ids = new Map<string, NodeId>(generation.leftOut.map(({ address, id }) => [address, id])).set(
     own,
     survivor.id,
   );
-  const answering = await Promise.all(
+  const running = await Promise.all(
     [...ids].map(async ([address, id]) => ((await accepts(address)) ? [`${id} at ${address}`] : [])),
   );
-  return answering.flat();
+  return running.flat();
 }
 
 /**

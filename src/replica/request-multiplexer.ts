@@ -12,12 +12,12 @@ import { requestWidths } from './foreign-data.js';
 
 type Port = Exclude<PortName, 'events'>;
 
-/** A sender of requests. `answer` receives its replies. */
+/** A sender of requests. `reply` receives its replies. */
 export interface Client {
-  answer(port: Port, data: unknown): void;
+  reply(port: Port, data: unknown): void;
 }
 
-/** A request or call that the node has not answered yet. */
+/** A request or call that the node has not replied to yet. */
 interface Pending {
   readonly client: Client;
   /** The id that the client gave it. */
@@ -48,12 +48,12 @@ export class RequestMultiplexer {
     this.#queue = new FairQueue(capacity, (client, requests) => this.#send(client, requests));
     this.#control = node.controlPort;
     this.#requests = node.requestPort;
-    this.#requests.on('message', (answers: Replies) => this.#answer(answers));
+    this.#requests.on('message', (replies: Replies) => this.#reply(replies));
     this.#control.once('close', () => this.#onClose.forEach((giveUp) => giveUp()));
-    this.#control.on('message', (answer: { readonly id: unknown }) => {
-      const pending = this.#take(answer.id);
+    this.#control.on('message', (reply: { readonly id: unknown }) => {
+      const pending = this.#take(reply.id);
       if (pending !== undefined && !this.#forgotten.has(pending.client))
-        pending.client.answer('control', { ...answer, id: pending.number });
+        pending.client.reply('control', { ...reply, id: pending.number });
     });
   }
 
@@ -62,12 +62,12 @@ export class RequestMultiplexer {
     return await new Promise((resolve) => {
       const giveUp = (): void => resolve(null);
       this.#onClose.add(giveUp);
-      const answer = (_: Port, data: unknown): void => {
+      const reply = (_: Port, data: unknown): void => {
         this.#onClose.delete(giveUp);
         resolve((data as { readonly value: NodeStatus }).value);
       };
       // This is a method call in Comlink's message format.
-      this.ask({ answer }, 'control', { type: 'APPLY', path: ['status'], argumentList: [] });
+      this.ask({ reply }, 'control', { type: 'APPLY', path: ['status'], argumentList: [] });
     });
   }
 
@@ -89,9 +89,9 @@ export class RequestMultiplexer {
     if (this.#queue.offer(client, requests)) return;
     const { type, rows } = requests;
     const refusal: Reply = { type: 'mailboxFull' };
-    const answers: unknown[] = [];
-    for (let at = 0; at < rows.length; at += requestWidths[type]) answers.push(rows[at], refusal, 0, null);
-    client.answer('requests', answers);
+    const replies: unknown[] = [];
+    for (let at = 0; at < rows.length; at += requestWidths[type]) replies.push(rows[at], refusal, 0, null);
+    client.reply('requests', replies);
   }
 
   #send(client: Client, requests: Requests): void {
@@ -102,18 +102,18 @@ export class RequestMultiplexer {
     this.#requests.postMessage({ ...requests, rows: renumbered } satisfies Requests);
   }
 
-  #answer(answers: Replies): void {
+  #reply(replies: Replies): void {
     const byClient = new Map<Client, unknown[]>();
-    for (let at = 0; at < answers.length; at += replyWidth) {
-      const pending = this.#take(answers[at]);
+    for (let at = 0; at < replies.length; at += replyWidth) {
+      const pending = this.#take(replies[at]);
       if (pending === undefined) continue;
       const { client, number, bytes } = pending;
       this.#queue.finish(client, bytes);
       let rows = byClient.get(client);
       if (rows === undefined) byClient.set(client, (rows = []));
-      rows.push(number, answers[at + 1], answers[at + 2], answers[at + 3]);
+      rows.push(number, replies[at + 1], replies[at + 2], replies[at + 3]);
     }
-    for (const [client, rows] of byClient) if (!this.#forgotten.has(client)) client.answer('requests', rows);
+    for (const [client, rows] of byClient) if (!this.#forgotten.has(client)) client.reply('requests', rows);
     this.#queue.sendWaiting();
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is
     // expensive to collect.

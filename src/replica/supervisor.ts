@@ -367,11 +367,11 @@ export class ReplicaSupervisor {
         onGoodbye: ({ id: from, incarnation, store: fromStore }, term) => {
           const wasCurrent = this.#router.disconnect(from, incarnation);
           this.#node.peerExited(from, incarnation, term, fromStore);
-          // The connection outlives a node that has failed, and calls to that node would get no response.
+          // The connection outlives a node that has failed, and calls to that node would get no reply.
           if (wasCurrent) this.#ports.unbridge(from);
         },
         onCall: (inbound, frame) => this.#ports.call(inbound, frame),
-        onAnswer: (from, frame) => this.#ports.answer(from, frame),
+        onReply: (from, frame) => this.#ports.reply(from, frame),
         onConnected: (hello) => {
           const { id: from, incarnation } = hello;
           this.#events.emit({ type: 'connected' }, { node: from, incarnation });

@@ -64,7 +64,7 @@ interface Listed {
   readonly store?: string | undefined;
 }
 
-interface Answer extends Listed {
+interface MemberResponse extends Listed {
   readonly group: string;
   readonly members: readonly Listed[];
   /** Null if the member runs version 0.1.0. */
@@ -80,14 +80,14 @@ export async function survey(address: string, credentials: Credentials | null): 
     },
   );
   const { group } = first;
-  const answers = new Map([[first.id, first]]);
+  const responses = new Map([[first.id, first]]);
   const failures = new Map<string, string>();
   const askAll = async (members: readonly Listed[]): Promise<void> => {
-    const open = members.filter((member) => !answers.has(member.id) && !failures.has(keyOf(member)));
+    const open = members.filter((member) => !responses.has(member.id) && !failures.has(keyOf(member)));
     await Promise.all(
       open.map((member) =>
         askMember({ ...member, group }, credentials).then(
-          (answer) => answers.set(member.id, answer),
+          (response) => responses.set(member.id, response),
           (error: unknown) => failures.set(keyOf(member), explain(error)),
         ),
       ),
@@ -96,34 +96,34 @@ export async function survey(address: string, credentials: Credentials | null): 
   await askAll(first.members);
   // Use the membership of the most up-to-date replica. The first one may be behind, or know only the initial
   // members.
-  const { members } = [...answers.values()].reduce((best, next) =>
+  const { members } = [...responses.values()].reduce((best, next) =>
     progressOf(next) > progressOf(best) ? next : best,
   );
   const listed = members.find(({ id }) => id === first.id);
   const isReplaced = !isSameStore(listed?.store, first.health?.store);
   // The real member with that id may be another process, at the address that the group lists.
-  if (isReplaced) answers.delete(first.id);
+  if (isReplaced) responses.delete(first.id);
   await askAll(members);
   const isOutsider =
-    listed === undefined || (isReplaced && answers.get(first.id)?.health?.store !== first.health?.store);
-  const leader = leaderIn(answers);
-  const atLeader = answers.get(leader?.id ?? '')?.health?.members;
+    listed === undefined || (isReplaced && responses.get(first.id)?.health?.store !== first.health?.store);
+  const leader = leaderIn(responses);
+  const atLeader = responses.get(leader?.id ?? '')?.health?.members;
   const unreachable = new Map(
-    members.filter(({ id }) => !answers.has(id)).map((member) => [member.id, failures.get(keyOf(member))]),
+    members.filter(({ id }) => !responses.has(id)).map((member) => [member.id, failures.get(keyOf(member))]),
   );
   return {
     group: sanitize(group),
     leader,
     outsider: isOutsider ? { id: first.id, address, problems: outsiderProblems(first) } : null,
     members: members.map((member) => {
-      const answer = answers.get(member.id);
+      const response = responses.get(member.id);
       const problems =
-        answer === undefined
+        response === undefined
           ? [`no response: ${unreachable.get(member.id)}`]
-          : problemsOf(answer, unreachable);
+          : problemsOf(response, unreachable);
       const matchIndex = atLeader?.find(({ id }) => id === member.id)?.matchIndex;
       // A `matchIndex` of 0 means that the leader has not heard from the member yet.
-      return { ...describe(member, answer, matchIndex || null), problems };
+      return { ...describe(member, response, matchIndex || null), problems };
     }),
   };
 }
@@ -135,7 +135,7 @@ async function askMember(
     address,
   }: { readonly id: string | null; readonly group: string; readonly address: string | null },
   credentials: Credentials | null,
-): Promise<Answer> {
+): Promise<MemberResponse> {
   if (address === null) throw new Error('its address is not known: ask another replica');
   if (credentials === null && !isLoopback(checkAddress('address', address, null)))
     throw new Error('only loopback addresses can be queried without a certificate: pass --certificate');
@@ -143,14 +143,14 @@ async function askMember(
     path: '/status',
     timeoutMs,
   });
-  const answer = { ...readAnswer(body), address };
-  if (id !== null && (answer.id !== id || answer.group !== group))
-    throw new Error(`the address belongs to ${answer.id} of group ${answer.group}: correct the address`);
-  return answer;
+  const response = { ...readResponse(body), address };
+  if (id !== null && (response.id !== id || response.group !== group))
+    throw new Error(`the address belongs to ${response.id} of group ${response.group}: correct the address`);
+  return response;
 }
 
 /** Parses a health report, or the introduction that version 0.1.0 returns for every path. */
-function readAnswer(body: unknown): Omit<Answer, 'address'> {
+function readResponse(body: unknown): Omit<MemberResponse, 'address'> {
   if (isReplicaHealth(body)) return { id: body.id, group: body.group, members: body.members, health: body };
   if (!isRecord(body) || !isNodeId(body['id']) || typeof body['group'] !== 'string' || 'node' in body)
     throw new Error('the server at that address is not a replica: correct the address');
@@ -171,28 +171,31 @@ function keyOf({ id, address }: Listed): string {
   return `${id} ${address}`;
 }
 
-function progressOf({ health }: Answer): number {
+function progressOf({ health }: MemberResponse): number {
   return health?.node?.commitIndex ?? -1;
 }
 
 /** Returns the leader of the latest term. A node that denies being the leader overrides its followers. */
-function leaderIn(answers: ReadonlyMap<string, Answer>): Survey['leader'] {
-  const named = [...answers.values()].flatMap(({ health }) => {
+function leaderIn(responses: ReadonlyMap<string, MemberResponse>): Survey['leader'] {
+  const named = [...responses.values()].flatMap(({ health }) => {
     const { leaderId: id = null, term = 0 } = health?.node ?? {};
     if (id === null) return [];
-    const own = answers.get(id)?.health ?? null;
+    const own = responses.get(id)?.health ?? null;
     return own === null || own.node?.role === 'leader' ? [{ id, term }] : [];
   });
   return named.toSorted((a, b) => b.term - a.term)[0] ?? null;
 }
 
 /** Falls back to a generic message, because a replica may not know yet that it was removed. */
-function outsiderProblems({ id, health }: Answer): string[] {
+function outsiderProblems({ id, health }: MemberResponse): string[] {
   return [sanitize(health?.problem ?? `it waits for ${waits.membership(id, [])}`)];
 }
 
 /** @param unreachable the members that did not respond to this command, each with the reason */
-function problemsOf({ health }: Answer, unreachable: ReadonlyMap<string, string | undefined>): string[] {
+function problemsOf(
+  { health }: MemberResponse,
+  unreachable: ReadonlyMap<string, string | undefined>,
+): string[] {
   if (health === null) return [];
   const { problem, members, certificate } = health;
   const own = sanitize(problem ?? '');
@@ -220,14 +223,14 @@ function problemsOf({ health }: Answer, unreachable: ReadonlyMap<string, string 
 /** Copies the known fields one by one, because a response may contain unvalidated extra fields. */
 function describe(
   { id, address }: Listed,
-  answer: Answer | undefined,
+  response: MemberResponse | undefined,
   matchIndex: number | null,
 ): Omit<Member, 'problems'> {
-  const { version = null, isLeading = null, certificate = null, node, members } = answer?.health ?? {};
+  const { version = null, isLeading = null, certificate = null, node, members } = response?.health ?? {};
   return {
     id,
-    address: address ?? answer?.address ?? null,
-    answers: answer !== undefined,
+    address: address ?? response?.address ?? null,
+    answers: response !== undefined,
     version,
     role: node?.role ?? null,
     isLeading,

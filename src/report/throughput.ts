@@ -48,7 +48,7 @@ export function throughputReport(result: Result): Report {
       ...onPage(
         ...rangesChart({
           title: 'Write and read latency',
-          note: 'Time from request to response, over all runs.',
+          note: 'Time from request to reply, over all runs.',
           x: 'ms',
           rows: cells.flatMap(({ cell, throughput }) => [
             {
@@ -174,7 +174,7 @@ function overloadOf({ cell, throughput }: CellResult, isNamed: boolean): ReturnT
  */
 function describeLoadModel(cells: readonly CellResult[]): string {
   const steady = cells.filter(({ cell }) => cell.writes?.perSecond !== undefined);
-  if (steady.length === 0) return 'Closed loop: each client waits for a response before its next request.';
+  if (steady.length === 0) return 'Closed loop: each client waits for a reply before its next request.';
   const behind = steady.filter(
     ({ cell, summary: { writes, reads } }) =>
       Math.min(rateOf(writes), rateOf(reads)) < minAchievedRateShare * (cell.writes?.perSecond ?? 0),
@@ -186,7 +186,7 @@ function describeLoadModel(cells: readonly CellResult[]): string {
 
 /**
  * The cluster has kept up if it achieves this share of the requested rate. The margin allows for the last
- * responses arriving after the last requests.
+ * replies arriving after the last requests.
  */
 const minAchievedRateShare = 0.95;
 

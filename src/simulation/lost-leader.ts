@@ -140,7 +140,7 @@ export class LostLeader {
 function learntSlotMs({ core, linkDelay }: LostLeaderOptions): number {
   const leadership = { roundTripMs: core.successorSlotMs / 3 };
   const random = createRandom(0);
-  for (let answers = 0; answers < 1000; answers += 1) {
+  for (let replies = 0; replies < 1000; replies += 1) {
     recordRoundTrip(leadership, (drawDelayNs(linkDelay, random) + drawDelayNs(linkDelay, random)) / 1e6);
   }
   return slotMs({ leadership, options: core, timeoutMs: core.electionTimeoutMs });

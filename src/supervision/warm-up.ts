@@ -73,7 +73,7 @@ export async function warmUp(
     if (leader === undefined) continue;
     term = leader.ledTerm;
     leader.propose();
-    await loop.until(() => leader.isAnswered);
+    await loop.until(() => leader.hasReply);
     if (election === elections) break;
     // Cycle through three cases: an exit that is detected as it would be for the real node, an exit that is detected
     // the other way, and a leadership transfer.
@@ -105,7 +105,7 @@ class WarmUpNode {
   /** The last term in which this node was elected, or 0. */
   ledTerm = 0 as Term;
   /** Whether this node has replied to the latest proposal. */
-  isAnswered = false;
+  hasReply = false;
   readonly #port: MessagePort;
   readonly #requestPort: MessagePort;
   readonly #calls: ReturnType<typeof callsTo<NodeControl>>;
@@ -121,7 +121,7 @@ class WarmUpNode {
     this.#requestPort = requests.port1;
     this.#calls = callsTo<NodeControl>(control.port1);
     requests.port1.on('message', () => {
-      this.isAnswered = true;
+      this.hasReply = true;
     });
     raft.port1.on('message', ({ type }: FromNode) => {
       this.isOpen ||= type === 'opened';
@@ -153,7 +153,7 @@ class WarmUpNode {
   }
 
   propose(): void {
-    this.isAnswered = false;
+    this.hasReply = false;
     const rows: unknown[] = [1];
     pushPayload(rows, { type: 'command', json: '{}' });
     this.#requestPort.postMessage({ type: 'propose', rows } satisfies Requests);

@@ -33,7 +33,7 @@ export async function serveMember(port: number, options: ReplicaOptions): Promis
 }
 
 /** Serves the adapter's requests, which come one at a time and all have the body `{}`. */
-function onRequest(socket: Socket, answer: (path: string) => Promise<unknown>): void {
+function onRequest(socket: Socket, handle: (path: string) => Promise<unknown>): void {
   const respond = (status: string, body: string): boolean =>
     socket.write(`HTTP/1.1 ${status}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
   let request = '';
@@ -42,7 +42,7 @@ function onRequest(socket: Socket, answer: (path: string) => Promise<unknown>): 
     if (!request.endsWith('\r\n\r\n{}')) return;
     const [, path = ''] = request.split(' ', 2);
     request = '';
-    answer(path).then(
+    handle(path).then(
       (value) => respond('200 OK', JSON.stringify(value)),
       (error: unknown) => respond('503 Service Unavailable', messageOf(error)),
     );

@@ -29,9 +29,9 @@ const retryMs = 25;
 
 export interface Successor {
   readonly id: string;
-  /** When the member's first response as leader arrived. */
+  /** When the member's first reply as leader arrived. */
   readonly seenMs: number;
-  /** When the last poll was sent that the member answered as a non-leader, or null if there was none. */
+  /** When the last poll was sent to which the member replied as a non-leader, or null if there was none. */
   readonly deniedMs: number | null;
   /** How late the timer of the last poll fired. */
   readonly lateMs: number;
@@ -70,7 +70,7 @@ export class GroupObserver {
   successor(ids: readonly string[], outer: AbortSignal, perTick: number = ids.length): Promise<Successor> {
     let turn = 0;
     const deniedMs = new Map<string, number>();
-    /** The signal of each member's outstanding poll. An adapter may ignore it and never respond. */
+    /** The signal of each member's outstanding poll. An adapter may ignore it and never reply. */
     const outstanding = new Map<string, AbortSignal>();
     const poll = async (id: string, { signal, lateMs, finish }: Tick<Successor>): Promise<void> => {
       const askedMs = sharedNowMs();
@@ -124,9 +124,9 @@ export class GroupObserver {
   }
 
   async #onlyLeader(ids: readonly string[], signal: AbortSignal): Promise<string | null> {
-    const answers = await Promise.all(ids.map((id) => this.#leads(id, signal)));
-    if (answers.includes(null)) return null;
-    const leaders = ids.filter((_, at) => answers[at]);
+    const replies = await Promise.all(ids.map((id) => this.#leads(id, signal)));
+    if (replies.includes(null)) return null;
+    const leaders = ids.filter((_, at) => replies[at]);
     if (leaders.length === 1) return leaders[0] as string;
     this.lastProblem = `${leaders.length} members claim to be the leader`;
     return null;

@@ -3,7 +3,7 @@
  * them.
  */
 export const waits = {
-  answer: (id: string, why: string): string => `${id}: ${why}`,
+  reply: (id: string, why: string): string => `${id}: ${why}`,
   sameMembers: (id: string, theirs: string): string =>
     `${id}: it was started with different \`members\` (${theirs}); use the same list on every replica`,
   founder: (id: string): string => `${id}: it has not bootstrapped the group yet`,

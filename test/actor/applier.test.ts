@@ -17,11 +17,11 @@ function applierOf(
 ): {
   readonly applier: Applier;
   readonly taken: Snapshot[];
-  readonly answers: (readonly [requestId: number, type: Reply['type']])[];
+  readonly replies: (readonly [requestId: number, type: Reply['type']])[];
   advance(): Promise<void>;
 } {
   const taken: Snapshot[] = [];
-  const answers: [number, Reply['type']][] = [];
+  const replies: [number, Reply['type']][] = [];
   const applier = new Applier({
     outcomes: null,
     loop: nodeEventLoop,
@@ -42,7 +42,7 @@ function applierOf(
       readSnapshot: async () => null,
     },
     snapshotAfter: 10_000,
-    answer: (requestId, { type }) => answers.push([requestId, type]),
+    reply: (requestId, { type }) => replies.push([requestId, type]),
     send: () => {},
     saved: (_type, snapshot) => taken.push(snapshot),
     failed: (error) => {
@@ -52,7 +52,7 @@ function applierOf(
   return {
     applier,
     taken,
-    answers,
+    replies,
     async advance() {
       applier.advance(state, time);
       await new Promise(setImmediate);
@@ -111,18 +111,18 @@ test('a large state is snapshotted only after as many bytes have been committed,
 
 test('when a node stops participating, no caller keeps waiting for its commits', async (t) => {
   const node = leader();
-  const { applier, answers, advance } = applierOf(node);
+  const { applier, replies, advance } = applierOf(node);
   commitLong(node, 1);
   await advance();
   const index = node.state.commitIndex;
   applier.query(1, 'null', index + 1);
-  applier.answer(2, { type: 'committed', ...at(1, index + 1) });
+  applier.reply(2, { type: 'committed', ...at(1, index + 1) });
   node.storeFails();
   await advance();
   applier.query(3, 'null', index + 1);
   applier.query(4, 'null', index);
   await advance();
-  t.deepEqual(answers, [
+  t.deepEqual(replies, [
     [1, 'storeFailed'],
     [2, 'outcomeUnknown'],
     [3, 'storeFailed'],
@@ -192,7 +192,7 @@ test('a slow state machine applies every entry once and in order, whatever snaps
     const draw = (below: number): number => drawUint32(random) % below;
     const node = followerOf('n2');
     const slow = new Slow();
-    const answers: Reply[] = [];
+    const replies: Reply[] = [];
     const failures: unknown[] = [];
     const take = ({ effects }: Outcome): void => {
       for (const effect of effects) if (effect.type === 'keepPart') applier.keepPart(effect);
@@ -212,7 +212,7 @@ test('a slow state machine applies every entry once and in order, whatever snaps
         readSnapshot: async () => null,
       },
       snapshotAfter: 5,
-      answer: (_requestId, reply) => answers.push(reply),
+      reply: (_requestId, reply) => replies.push(reply),
       send: () => {},
       saved: (type, snapshot) => {
         kinds.add(type);
@@ -252,8 +252,8 @@ test('a slow state machine applies every entry once and in order, whatever snaps
     t.is(slow.index, node.state.commitIndex, `seed ${seed}`);
     t.is(applier.appliedIndex, node.state.commitIndex);
     t.deepEqual(node.state.snapshot, slow.saved, `seed ${seed}`);
-    t.is(answers.length, queries);
-    for (const answer of answers) t.true(answer.type === 'answered' && Number(answer.result) >= answer.index);
+    t.is(replies.length, queries);
+    for (const answer of replies) t.true(answer.type === 'answered' && Number(answer.result) >= answer.index);
   }
   t.is(kinds.size, 2);
 });
@@ -283,7 +283,7 @@ test('regression: a long log reaches the state machine in bounded batches, and c
     hasSuccessor: () => false,
     halted: () => {},
     report: () => {},
-    answer: () => {},
+    reply: () => {},
     send: () => {},
     saved: () => {},
     failed: (error) => t.fail(String(error)),

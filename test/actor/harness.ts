@@ -6,7 +6,7 @@ import { coreOptions } from '../../src/options/core-options.js';
 import { runActor, type Runtime } from '../../src/actor/actor.js';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { KeepAlive } from '../../src/supervision/client/keep-alive.js';
-import { Requests, type Answer } from '../../src/supervision/client/requests.js';
+import { Requests, type NodeReply } from '../../src/supervision/client/requests.js';
 import { flattenMessage, type FlatMessage } from '../../src/base/flat-entries.js';
 import type {
   FromNode,
@@ -44,7 +44,7 @@ export interface TestNode {
   /** All messages that the node has sent so far. */
   readonly sent: FlatMessage[];
   readonly events: NodeEvent[];
-  propose(json: string): Promise<Answer>;
+  propose(json: string): Promise<NodeReply>;
   tell(input: ToNode): void;
   deliver(...messages: readonly Message[]): void;
   /** Gives the node its end of a direct channel. */

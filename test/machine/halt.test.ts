@@ -43,7 +43,7 @@ test('a snapshot requested after the halting command is not saved, and every wai
   t.teardown(() => machine.close());
   const { state, time } = follower({ term: 1, entries });
   state.commitIndex = asLogIndex(3);
-  const answers: Record<number, string> = {};
+  const replies: Record<number, string> = {};
   const applier = new Applier({
     machine,
     store: {
@@ -58,18 +58,18 @@ test('a snapshot requested after the halting command is not saved, and every wai
     maxDeferredBytes: 0,
     report: ({ reason }) => t.fail(reason),
     hasSuccessor: () => false,
-    answer: (requestId, { type }) => void (answers[requestId] = type),
+    reply: (requestId, { type }) => void (replies[requestId] = type),
     send: () => {},
     saved: () => {},
     failed: (error) => t.fail(String(error)),
   });
-  for (const index of [1, 2, 3]) applier.answer(index, { type: 'committed', ...at(1, index) });
+  for (const index of [1, 2, 3]) applier.reply(index, { type: 'committed', ...at(1, index) });
   applier.advance(state, time);
   applier.query(4, 'null', 3);
   applier.query(5, 'null', 9);
   await machine.apply([]);
   await new Promise(setImmediate);
-  t.deepEqual(answers, {
+  t.deepEqual(replies, {
     1: 'committed',
     2: 'outcomeUnknown',
     3: 'outcomeUnknown',

@@ -17,7 +17,7 @@ export const actor: MutantsByFile = {
   'actor/applier.ts': [
     ['a replay does not count as lag', 'if (toReplay > 0)', 'if (false)'],
     [
-      '§6.4: a node answers a read before it has caught up',
+      '§6.4: a node serves a read before it has caught up',
       'if (index > this.#submittedIndex) {',
       'if (false) {',
     ],
@@ -114,7 +114,7 @@ export const actor: MutantsByFile = {
     ['no expiry waits for what has arrived', "return timer !== 'heartbeat';", 'return false;'],
     ['a vote expiry waits for no contact', " || mail.expiry.timer === 'vote'", ''],
     ['a quorum check waits for no contact', "mail.expiry.timer === 'quorumCheck' || ", ''],
-    ['an answer is no contact', " || mail.message.type === 'appendEntriesReply'", ''],
+    ['a reply is no contact', " || mail.message.type === 'appendEntriesReply'", ''],
     ['requests are never dropped', "mail.type === 'message' || isRequest(mail)", "mail.type === 'message'"],
   ],
   'actor/interpreter.ts': [

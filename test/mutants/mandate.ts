@@ -15,7 +15,7 @@ export const mandate: MutantsByFile = {
       'this.#configuration ??= configuration',
     ],
     [
-      'replicas: a late answer begins a term that was handed over',
+      'replicas: a late reply begins a term that was handed over',
       'this.#led.term <= this.#endedTerm',
       'false',
     ],

@@ -4,7 +4,7 @@ import type { MutantsByFile } from './mutant.js';
 export const raftElections: MutantsByFile = {
   'raft/ballot.ts': [
     ['half is a quorum', 'Math.floor(voters / 2) + 1', 'Math.ceil(voters / 2)'],
-    ['a peer answers twice', 'if (hasVoted(ballot, from)) return false;', ''],
+    ['a peer replies twice', 'if (hasVoted(ballot, from)) return false;', ''],
     [
       'pitfall 22: the new configuration alone decides',
       'configuration.oldVoters === null || holds(configuration.oldVoters)',
@@ -16,7 +16,7 @@ export const raftElections: MutantsByFile = {
       'return true\n',
     ],
     ['pitfall 22: the better half commits', 'Math.min(reached', 'Math.max(reached'],
-    ['pitfall 17: whoever answers is counted', 'return count;', 'return members.length;'],
+    ['pitfall 17: whoever replies is counted', 'return count;', 'return members.length;'],
     ['a round is lost one refusal early', 'ballot.refused) >= quorumSize', 'ballot.refused) > quorumSize'],
     [
       'pitfall 3: the oldest contact, the least match',
@@ -60,7 +60,7 @@ export const raftElections: MutantsByFile = {
       '  if (silent !== isUnresponsive(state, time, b)) return !silent;\n',
       '',
     ],
-    ['who has never answered is not silent', 'contact === null || time', 'contact !== null && time'],
+    ['who has never replied is not silent', 'contact === null || time', 'contact !== null && time'],
     ['silent only beyond T', 'contact.nowMs >= timeoutMs', 'contact.nowMs > timeoutMs'],
     ['the shorter log goes first', 'a.matchIndex > b.matchIndex', 'a.matchIndex < b.matchIndex'],
     ['pitfall 17: learners are ranked', '    if (!isVoter(configuration, peer.id)) continue;\n', ''],
@@ -179,7 +179,7 @@ export const raftElections: MutantsByFile = {
       'false',
     ],
     [
-      'a split vote draws its wait with every answer',
+      'a split vote draws its wait with every reply',
       '!round.waitBegun && dependsOnUnresponsivePeers',
       'dependsOnUnresponsivePeers',
     ],
@@ -190,13 +190,13 @@ export const raftElections: MutantsByFile = {
     ],
     ['pitfall 27: a split vote does not raise the wait', '    state.failedRounds += 1;\n', ''],
     [
-      'a split vote does not wait for who answered the pre-vote',
+      'a split vote does not wait for who replied to the pre-vote',
       'state.responsive.every((id) => hasVoted(round.ballot, id))',
       'true',
     ],
     ['its rules are not read by a split vote', 'if (!preVote || !earlyLoss || !retryWait) return false;', ''],
     [
-      'who answers is not remembered',
+      'who replies is not remembered',
       'if (!state.responsive.includes(message.from)) state.responsive.push(message.from);',
       '',
     ],
@@ -219,7 +219,7 @@ export const raftElections: MutantsByFile = {
     ],
     // Answers.
     [
-      'pitfall 8: a higher term in an answer is ignored',
+      'pitfall 8: a higher term in a reply is ignored',
       'if (message.term > state.currentTerm) {',
       'if (false) {',
     ],
@@ -229,24 +229,20 @@ export const raftElections: MutantsByFile = {
       'if (message.term > state.currentTerm && message.round.counter === state.round?.round.counter) {',
     ],
     [
-      'pitfall 8: an answer from a lower term is ignored',
+      'pitfall 8: a reply from a lower term is ignored',
       '  const { round } = state;\n',
       '  const { round } = state;\n  if (message.term < state.currentTerm) return null;\n',
     ],
-    ['pitfall 2: a vote’s answer counts in a pre-vote', 'round.phase !== phase || ', ''],
-    ['pitfall 2: the answer to another term counts', ' || message.requestTerm !== round.term', ''],
+    ['pitfall 2: a vote’s reply counts in a pre-vote', 'round.phase !== phase || ', ''],
+    ['pitfall 2: the reply to another term counts', ' || message.requestTerm !== round.term', ''],
+    ['pitfall 2: the reply of another round counts', 'message.round.counter !== round.round.counter || ', ''],
     [
-      'pitfall 2: the answer of another round counts',
-      'message.round.counter !== round.round.counter || ',
-      '',
-    ],
-    [
-      'pitfall 2: the answer of another life’s round counts',
+      'pitfall 2: the reply of another incarnation’s round counts',
       ' || message.round.incarnation !== round.round.incarnation',
       '',
     ],
     [
-      'a second answer is handled',
+      'a second reply is handled',
       'if (!recordVote(round.ballot, message.from, message.granted)) return null;',
       'recordVote(round.ballot, message.from, message.granted);',
     ],
@@ -300,7 +296,7 @@ export const raftElections: MutantsByFile = {
       'armElectionTimer(turn);',
     ],
     [
-      'the first in line takes the silence of the living for their answer',
+      'the first in line takes the silence of the living for their reply',
       '    state.responsive = otherVoters(configuration, state.id).filter((id) => id !== notice.node);\n',
       '',
     ],
@@ -480,13 +476,13 @@ export const raftElections: MutantsByFile = {
       'return isOlder(request.lastLog, position);',
     ],
     [
-      'pitfall 8: answers carry the prospective term',
+      'pitfall 8: replies carry the prospective term',
       '    term: state.currentTerm,\n',
       '    term: request.term,\n',
     ],
-    ['answers do not echo the term', 'requestTerm: request.term', 'requestTerm: state.currentTerm'],
+    ['replies do not echo the term', 'requestTerm: request.term', 'requestTerm: state.currentTerm'],
     [
-      'answers do not echo the round',
+      'replies do not echo the round',
       '    round: request.round,\n    granted',
       '    round: { incarnation: state.incarnation, counter: state.roundCounter },\n    granted',
     ],

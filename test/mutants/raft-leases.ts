@@ -76,7 +76,7 @@ export const raftLeases: MutantsByFile = {
       '',
     ],
     [
-      'pitfall 28: nobody has answered a new leader yet',
+      'pitfall 28: nobody has replied to a new leader yet',
       'Math.max(peer.contact[clock] + (isPromise ? peer.promisedMs : 0), since)',
       'peer.contact[clock] + (isPromise ? peer.promisedMs : 0)',
     ],

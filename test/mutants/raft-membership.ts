@@ -38,7 +38,7 @@ export const raftMembership: MutantsByFile = {
       'false',
     ],
     ['§4.1 too few are left to decide', 'isSame || hasLiveQuorum(turn, leadership, catchUp)', 'true'],
-    ['§4.1 a node that has died since counts as one that answers', ' || contact.runningMs < sinceMs', ''],
+    ['§4.1 a node that has died since counts as one that replies', ' || contact.runningMs < sinceMs', ''],
     [
       '§4.3 the new voters decide alone at once',
       'oldVoters: isSame ? null : configuration.voters',

@@ -63,7 +63,7 @@ export const raftRoles: MutantsByFile = {
       '',
     ],
     [
-      'answers that come too late are lost',
+      'replies that come too late are lost',
       "  if (reason === 'quorumLost') recordQuorumLoss(state, turn.time);\n",
       '',
     ],
@@ -88,12 +88,12 @@ export const raftRoles: MutantsByFile = {
     ],
     ['a pre-vote asks for the current term', "'preVote', nextTerm(state)", "'preVote', state.currentTerm"],
     [
-      'pre-vote: the own answer does not count',
+      'pre-vote: the own reply does not count',
       'nextTerm(state));\n  recordVote(round.ballot, state.id, true);',
       'nextTerm(state));',
     ],
     [
-      'a sole voter waits for answers to its pre-vote',
+      'a sole voter waits for replies to its pre-vote',
       '  if (isWon(round.ballot)) {\n    winPreVote',
       '  if (false) {\n    winPreVote',
     ],
@@ -125,7 +125,7 @@ export const raftRoles: MutantsByFile = {
       '  recordVote',
     ],
     [
-      'vote: the own answer does not count',
+      'vote: the own reply does not count',
       '  persistHardState(turn);\n  recordVote(round.ballot, state.id, true);',
       '  persistHardState(turn);',
     ],
@@ -163,7 +163,7 @@ export const raftRoles: MutantsByFile = {
       '  state.leadership = null;',
     ],
     [
-      'pending proposals are never answered',
+      'pending proposals get no reply',
       "  for (const { requestId } of pending) reply(turn, requestId, { type: 'outcomeUnknown' });\n",
       '',
     ],

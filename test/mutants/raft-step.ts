@@ -13,11 +13,11 @@ export const raftStep: MutantsByFile = {
     ],
     ['refuses a node that missed many elections', 'maxMissedTerms = 2 ** 32', 'maxMissedTerms = 2 ** 20'],
     [
-      'a node answers however long its disk hangs',
+      'a node replies however long its disk hangs',
       '  if (writingMs >= heartbeatWhileWritingLimitMs(state)) return null;\n',
       '',
     ],
-    ['a leader with a slow disk has no room for answers', 'writingMs >= state.timeoutMs &&', 'false &&'],
+    ['a leader with a slow disk has no room for replies', 'writingMs >= state.timeoutMs &&', 'false &&'],
     ['an outdated heartbeat leaves during a write', '&& isDue(state, input) && send', '&& send'],
     ['an outdated expiry fires', 'timer.armed && timer.generation === input.generation', 'timer.armed'],
     ['a cleared timer fires', 'timer.armed && timer', 'timer'],
@@ -122,7 +122,7 @@ export const raftStep: MutantsByFile = {
   ],
   'raft/messages.ts': [
     ['pitfall 12: heartbeats queue behind bulk', 'message.entries.length === 0', 'false'],
-    ['pitfall 12: answers to heartbeats queue behind bulk', 'message.entryCount === 0', 'false'],
+    ['pitfall 12: replies to heartbeats queue behind bulk', 'message.entryCount === 0', 'false'],
     ['bulk overtakes', 'message.entries.length === 0', 'true'],
   ],
   'raft/extensions/halt.ts': [

@@ -53,14 +53,14 @@ export const raftTimeouts: MutantsByFile = {
       "recordOwnQuorumGap(state, time.runningMs - quorumContactMs(state, time, 'runningMs'), time)",
     ],
     ['a leader that was rightly deposed complains', ' || !isLeaderActive(state, time)', ''],
-    ['late answers of another term count', ' || message.requestTerm !== unanswered.term', ''],
+    ['late replies of another term count', ' || message.requestTerm !== unanswered.term', ''],
     [
-      'late answers to what was answered before count',
+      'late replies to what was acknowledged before count',
       'message.sent.runningMs <= unanswered.sinceMs || ',
       '',
     ],
     [
-      'one late answer is a quorum',
+      'one late reply is a quorum',
       'isQuorum(configurationInForce(state.log).configuration, [state.id, ...answered])',
       'true',
     ],
@@ -69,7 +69,7 @@ export const raftTimeouts: MutantsByFile = {
       'if (higher !== peak) return;',
       'if (from !== state.id) return;',
     ],
-    ['a report begins anew with each answer', 'ageMs: Math.max(0, time.nowMs - peak.atMs)', 'ageMs: 0'],
+    ['a report begins anew with each reply', 'ageMs: Math.max(0, time.nowMs - peak.atMs)', 'ageMs: 0'],
     ['a told gap begins anew', 'time.nowMs - gap.ageMs }', 'time.nowMs }'],
     [
       'lease: a follower says the floor',

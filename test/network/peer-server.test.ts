@@ -60,7 +60,7 @@ test.serial('a client with a malformed hello or an unknown path is rejected as u
 });
 
 test.serial(
-  'a member that sends a malformed response is disconnected, reported once, and redialled',
+  'a member that sends a malformed reply is disconnected, reported once, and redialled',
   async (t) => {
     const [one, two] = await freePorts(2);
     const b = new WebSocketServer({

@@ -58,7 +58,7 @@ export class End {
         tell();
       },
       onCall: () => {},
-      onAnswer: () => {},
+      onReply: () => {},
       introduce: () => null,
     });
   }

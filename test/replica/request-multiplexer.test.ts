@@ -29,7 +29,7 @@ function starvedNode(t: ExecutionContext) {
   return {
     connect() {
       const replies: unknown[][] = [];
-      const client: Client = { answer: (_, data) => replies.push(data as unknown[]) };
+      const client: Client = { reply: (_, data) => replies.push(data as unknown[]) };
       return {
         replies,
         repliedIds: () => replies.flat().filter((_, at) => at % replyWidth === 0),

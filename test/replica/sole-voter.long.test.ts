@@ -61,7 +61,7 @@ test.serial(
         onMessages: ignore,
         onGoodbye: ignore,
         onCall: ignore,
-        onAnswer: ignore,
+        onReply: ignore,
         onConnected: ignore,
         onLost: ignore,
         onRefused: ignore,

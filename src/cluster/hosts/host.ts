@@ -198,7 +198,7 @@ class Host {
   }
 }
 
-/** Answers a plain HTTP request, such as one from a browser, with a short description of the server. */
+/** Responds to a plain HTTP request, such as one from a browser, with a short description of the server. */
 function introduce(request: IncomingMessage, response: ServerResponse): void {
   const page = refuseBrowser(request);
   response.writeHead(page === null ? 200 : 403, { 'content-type': 'text/plain', connection: 'close' });

@@ -115,7 +115,7 @@ class HostedNode {
       },
       onGoodbye: () => {},
       onCall: () => {},
-      onAnswer: () => {},
+      onReply: () => {},
       onConnected: () => {},
       onLost: () => {},
       onRefused: () => {},

@@ -183,9 +183,9 @@ class HostConnection {
 
   async #readClock(): Promise<void> {
     for (let pings = 0; pings < firstPings; pings += 1) {
-      const answered = new Promise<void>((resolve) => (this.#pinged = resolve));
+      const replied = new Promise<void>((resolve) => (this.#pinged = resolve));
       this.#ping();
-      await answered;
+      await replied;
       if (!this.#isOpen) throw new ElectorateError('startFailed', `No node was started: ${this.#lost}`);
     }
   }

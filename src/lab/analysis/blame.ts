@@ -56,7 +56,7 @@ export function blameFor(run: WatchedRun, { node, leaderId: leader, atMs, silent
   if (end?.type === 'steppedDown' && end.reason === 'quorumLost')
     return blameForLostQuorum(run, leader, end.atMs);
   if (end?.type === 'steppedDown' && end.reason === 'noProgress') {
-    const evidence = `${leader} stepped down because followers responded but no quorum accepted its entries`;
+    const evidence = `${leader} stepped down because followers replied but no quorum accepted its entries`;
     const sinceMs = toMicrosecond(end.atMs - run.measured.fromMs);
     return { cause: 'unknown', thread: leader, forMs: 0, sinceMs, evidence, byHost: false };
   }
@@ -73,7 +73,7 @@ export function blameFor(run: WatchedRun, { node, leaderId: leader, atMs, silent
 }
 
 /**
- * Diagnoses a leader that stepped down because no quorum responded. The leader needs only the fastest
+ * Diagnoses a leader that stepped down because no quorum replied. The leader needs only the fastest
  * followers that complete a quorum, so the diagnosis examines the slowest of those and ignores the rest.
  */
 export function blameForLostQuorum(run: WatchedRun, leader: NodeId, atMs: number): Blame {
@@ -96,7 +96,7 @@ export function blameForLostQuorum(run: WatchedRun, leader: NodeId, atMs: number
     })
     .toSorted((a, b) => a.mostMs - b.mostMs);
   const needed = byFollower[Math.floor(voters.length / 2) - 1];
-  const prefix = `${leader} stepped down because no quorum responded: `;
+  const prefix = `${leader} stepped down because no quorum replied: `;
   return verdict(run, needed?.covers ?? [], { spans, prefix });
 }
 

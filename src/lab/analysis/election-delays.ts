@@ -132,8 +132,8 @@ function stagesOf(
   const stages = [
     [sentMs, arrivedMs, 'a request was', `in transit from ${candidate} to ${to}`],
     [arrivedMs, handledMs, 'a request waited', `in the mailbox of ${to}`],
-    [decidedMs, answerArrivedMs, 'an answer was', `in transit from ${to} to ${candidate}`],
-    [answerArrivedMs, answerHandledMs, 'an answer waited', `in the mailbox of ${candidate}`],
+    [decidedMs, answerArrivedMs, 'a reply was', `in transit from ${to} to ${candidate}`],
+    [answerArrivedMs, answerHandledMs, 'a reply waited', `in the mailbox of ${candidate}`],
   ] as const;
   return stages.flatMap(([fromMs, untilMs, before, behind]) => {
     if (fromMs === null || untilMs === null) return [];

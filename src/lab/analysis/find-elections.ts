@@ -41,7 +41,7 @@ interface OpenElection {
   readonly suspecters: Set<NodeId>;
   /** The first node that requested votes in a later term, or null if no new term began. */
   firstCandidate: NodeId | null;
-  /** When the leader stepped down because no quorum responded. */
+  /** When the leader stepped down because no quorum replied. */
   quorumLostMs: number | null;
 }
 

@@ -178,7 +178,7 @@ function leaseHolders(leases: readonly Request[]): string {
 function describeTimeout({ openedMs, endedMs, requests }: TimelineRound): string {
   const silent = requests.filter(({ answerHandledMs }) => answerHandledMs === null).map(({ to }) => to);
   const end = endedMs === null ? 'never decided' : `abandoned after ${inMs(endedMs - openedMs)}`;
-  return `${end}${silent.length === 0 ? '' : ` without a response from ${named(silent)}`}`;
+  return `${end}${silent.length === 0 ? '' : ` without a reply from ${named(silent)}`}`;
 }
 
 function outvoted(

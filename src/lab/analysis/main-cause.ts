@@ -44,7 +44,7 @@ function whyNobodyWon(election: Election): string {
   if (rounds === 0) return 'no node campaigned';
   const campaigns = rounds === 1 ? 'the only campaign' : `each of ${rounds} campaigns`;
   return (
-    [...splitVotesOf(election), ...refusalsOf(election)][0] ?? `${campaigns} got too few responses in time`
+    [...splitVotesOf(election), ...refusalsOf(election)][0] ?? `${campaigns} got too few replies in time`
   );
 }
 

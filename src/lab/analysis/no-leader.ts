@@ -6,7 +6,7 @@ import { longestTimeout } from '../../raft/options.js';
 import { delayBetween, preferredLeader } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';
 
-/** Loss is blamed once this share of the requests gets no response. */
+/** Loss is blamed once this share of the requests gets no reply. */
 const heavyLoss = 1 / 3;
 
 /**
@@ -29,7 +29,7 @@ export function whyNoLeader(cell: Cell): string | null {
   const writeMs = typicalMs(cell.storeDelay);
   const roundMs = tripMs + writeMs;
   if (tripMs >= timeoutMs)
-    return `The round trip to a quorum (${ms(tripMs)}) ${tripMs > timeoutMs ? 'exceeds' : 'equals'} ${timeout}, so responses arrive too late; raise the timeout to several round trips.`;
+    return `The round trip to a quorum (${ms(tripMs)}) ${tripMs > timeoutMs ? 'exceeds' : 'equals'} ${timeout}, so replies arrive too late; raise the timeout to several round trips.`;
   if (writeMs >= timeoutMs)
     return `A disk write (${ms(writeMs)}) takes at least ${timeout}, so votes arrive too late; raise the timeout to several writes.`;
   const round = `A vote takes a round trip and a disk write (${ms(roundMs)})`;
@@ -38,7 +38,7 @@ export function whyNoLeader(cell: Cell): string | null {
   if (roundMs >= timeoutMs) return `${round}, which does not fit in ${timeout}; raise the timeout.`;
   const unanswered = 1 - (1 - linkLoss) ** 2;
   if (unanswered >= heavyLoss)
-    return `With ${percent(linkLoss)} message loss, ${percent(unanswered)} of the heartbeats and vote requests get no response, so a quorum rarely answers in time.`;
+    return `With ${percent(linkLoss)} message loss, ${percent(unanswered)} of the heartbeats and vote requests get no reply, so a quorum rarely replies in time.`;
   // Rivals are unaware of a candidate until its write is done and its request has arrived.
   const windowMs = writeMs + tripMs / 2;
   if (!rules.retryWait && (!rules.rankedSuccessors || cell.fault === 'start') && electionJitterMs <= windowMs)
@@ -56,7 +56,7 @@ export function timedOut(cell: Cell, what: string, otherwise?: string): Electora
   return new ElectorateError('trialTimedOut', why === undefined ? what : `${what}. ${why}`);
 }
 
-/** Returns the typical time until a node has the responses of a quorum, from the voters that are up. */
+/** Returns the typical time until a node has the replies of a quorum, from the voters that are up. */
 function quorumRoundTripMs(cell: Cell, id: NodeId, up: readonly NodeId[]): number {
   const trips = up
     .filter((peer) => peer !== id)

@@ -47,11 +47,11 @@ export function outagesOf(writes: Writes, during: Span, leastMs: number): Outage
 export function waitsOf({ dueMs, ackedMs }: Writes, during: Span): Span[] {
   const due = inOrder(dueMs, during);
   const waits: Span[] = [];
-  let unanswered = 0;
+  let pending = 0;
   for (const untilMs of [...inOrder(ackedMs, during), during.untilMs]) {
-    const fromMs = due[unanswered] ?? untilMs;
+    const fromMs = due[pending] ?? untilMs;
     if (fromMs < untilMs) waits.push({ fromMs, untilMs });
-    while ((due[unanswered] ?? Number.POSITIVE_INFINITY) < untilMs) unanswered += 1;
+    while ((due[pending] ?? Number.POSITIVE_INFINITY) < untilMs) pending += 1;
   }
   return waits;
 }

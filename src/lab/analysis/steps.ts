@@ -64,7 +64,7 @@ function stepsOfRound({
   return [
     step({ node, atMs: openedMs }, `starts a ${what} for term ${term}${late}${stall}`),
     ...requests.map((request) => {
-      const text = `asks ${request.to} for its ${what}: ${answerOf(request)}`;
+      const text = `asks ${request.to} for its ${what}: ${describeReply(request)}`;
       const tone = request.answer === 'granted' ? 'good' : 'bad';
       return step({ node, atMs: request.sentMs ?? openedMs }, text, tone);
     }),
@@ -74,10 +74,10 @@ function stepsOfRound({
   ];
 }
 
-function answerOf(request: TimelineRound['requests'][number]): string {
+function describeReply(request: TimelineRound['requests'][number]): string {
   const { sentMs, arrivedMs, handledMs, decidedMs, answer, leaseMs, answerArrivedMs, answerHandledMs } =
     request;
-  if (answer === null) return 'no response';
+  if (answer === null) return 'no reply';
   const lease = leaseMs === null ? '' : ` (${inMs(leaseMs)} left)`;
   const decision = answer === 'granted' ? answer : `refused, ${refusalClause(answer)}${lease}`;
   const stages = [

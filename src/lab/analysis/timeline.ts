@@ -8,7 +8,7 @@ import type { LeaderLoss } from './analyse.js';
 import { toMicrosecond, type Timeline, type TimelineRound } from '../result/election.js';
 import type { EventOf, KeptEvent } from './recorder.js';
 
-type Answer = EventOf<'voteGranted' | 'voteRefused'>;
+type Decision = EventOf<'voteGranted' | 'voteRefused'>;
 
 /**
  * Builds the timeline of one election.
@@ -65,10 +65,12 @@ export function timelineOf(loss: LeaderLoss, events: readonly KeptEvent[]): Time
 }
 
 /**
- * Returns when each node last heard from the old leader. Timeouts and vote responses both report the time
+ * Returns when each node last heard from the old leader. Timeouts and vote replies both report the time
  * since that contact, until the node hears from another leader.
  */
-function lastContacts(events: readonly (Answer | EventOf<'suspected'>)[]): { node: NodeId; atMs: number }[] {
+function lastContacts(
+  events: readonly (Decision | EventOf<'suspected'>)[],
+): { node: NodeId; atMs: number }[] {
   const heard = new Map<NodeId, number>();
   for (const { node, cause, sharedSilentMs } of events) {
     if (heard.has(node) || sharedSilentMs === null) continue;
@@ -112,7 +114,7 @@ function roundOf(
       .filter((id) => id !== node)
       .map((to) => {
         const decided = seen.find(
-          (event): event is Answer =>
+          (event): event is Decision =>
             (event.type === 'voteGranted' || event.type === 'voteRefused') &&
             event.node === to &&
             event.candidateId === node &&

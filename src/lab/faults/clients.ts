@@ -38,7 +38,7 @@ export class Clients implements Disposable {
   readonly #acknowledged: Acknowledged[] = [];
   readonly #timers: NodeJS.Timeout[] = [];
   readonly #dueMs: number[] = [];
-  readonly #answers = new EventEmitter();
+  readonly #replies = new EventEmitter();
 
   /**
    * Starts the clients.
@@ -87,7 +87,7 @@ export class Clients implements Disposable {
    */
   first(sentAfterMs: number, afterTerm: number, signal: AbortSignal): Promise<Acknowledged> {
     const counts = ({ sentMs, term }: Acknowledged): boolean => sentMs > sentAfterMs && term > afterTerm;
-    return firstFound(() => this.#acknowledged.find(counts) ?? null, this.#answers, signal);
+    return firstFound(() => this.#acknowledged.find(counts) ?? null, this.#replies, signal);
   }
 
   [Symbol.dispose](): void {
@@ -103,11 +103,11 @@ export class Clients implements Disposable {
       const { term } = await this.#cluster.node(to).propose(null, { signal });
       guess.acknowledged(to);
       this.#acknowledged.push({ sentMs, ackedMs: sharedNowMs(), term });
-      this.#answers.emit('news');
+      this.#replies.emit('news');
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ElectorateError)) throw error;
-      // Keep sending to this node: it is still the leader, but is busy or waiting for a heartbeat response.
+      // Keep sending to this node: it is still the leader, but is busy or waiting for a heartbeat reply.
       if (error.code === 'leaderUnconfirmed' || error.code === 'mailboxFull') return;
       const { leaderId } = error.details;
       guess.refused(to, typeof leaderId === 'string' ? (leaderId as NodeId) : null);
@@ -135,7 +135,7 @@ export class LeaderGuess {
 
   /**
    * Returns the node for a write that is sent now. Moves on to the next node if the current one has not
-   * responded in time.
+   * replied in time.
    */
   ask(nowMs: number): NodeId {
     if (this.#waitingSinceMs !== null && nowMs - this.#waitingSinceMs > this.#timeoutMs) {

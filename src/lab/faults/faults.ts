@@ -209,7 +209,7 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
 const foreverMs = 1e9;
 
 /**
- * The errors with which a leader rejects a request when other nodes do not catch up or respond in time. It
+ * The errors with which a leader rejects a request when other nodes do not catch up or reply in time. It
  * stays leader, so the request can be retried.
  */
 const retryableCodes = new Set<string>(['transferFailed', 'newQuorumMissing', 'catchUpFailed']);
@@ -241,7 +241,7 @@ async function remove(cluster: Cluster, leader: NodeId): Promise<number> {
       steppedDownMs ??= event.atMs;
   });
   const askedMs = await retryUntilAccepted(() => cluster.removeNode(leader));
-  // The thread has exited, but its last events arrive on a different port than the response.
+  // The thread has exited, but its last events arrive on a different port than the reply.
   await setImmediate();
   unsubscribe();
   return steppedDownMs ?? askedMs;
@@ -297,7 +297,7 @@ async function writeUntilStalled(cluster: Cluster, leader: NodeId, until: AbortS
     } catch (error) {
       if (until.aborted) return;
       if (!(error instanceof ElectorateError)) throw error;
-      // On a busy machine, even a healthy leader may have to wait for its next heartbeat response.
+      // On a busy machine, even a healthy leader may have to wait for its next heartbeat reply.
       if (error.code !== 'leaderUnconfirmed') return;
       await setTimeout(cluster.options.heartbeatMs);
     }

@@ -93,7 +93,7 @@ export class InjectedSettings implements Disposable {
     }
   }
 
-  /** Waits for the events of all calls so far. They arrive on another port, at most one loop turn after a response. */
+  /** Waits for the events of all calls so far. They arrive on another port, at most one loop turn after a reply. */
   async #eventsSoFar(): Promise<void> {
     await this.#cluster.status();
     await setImmediate();

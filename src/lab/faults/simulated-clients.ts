@@ -78,13 +78,13 @@ export class SimulatedClients {
 
   /** Delivers a reply of the world to its client, after the link delay. */
   replied(requestId: number, outcome: Outcome): void {
-    this.#inOneWay(() => this.#answer(requestId, outcome));
+    this.#inOneWay(() => this.#reply(requestId, outcome));
   }
 
   /** Fails the pending writes to a node whose thread has exited. */
   ended(id: NodeId): void {
     this.#in(this.#times.exitMs, () => {
-      for (const [requestId, { to }] of this.#calls) if (to === id) this.#answer(requestId, noLeader);
+      for (const [requestId, { to }] of this.#calls) if (to === id) this.#reply(requestId, noLeader);
     });
   }
 
@@ -104,7 +104,7 @@ export class SimulatedClients {
     this.#lastRequestId += 1;
     const requestId = this.#lastRequestId;
     this.#calls.set(requestId, { guess, to, sentMs });
-    if (!world.node(to).up) this.#answer(requestId, noLeader);
+    if (!world.node(to).up) this.#reply(requestId, noLeader);
     else {
       // A rejection by a full mailbox is ignored, because it says nothing about the leader. If the thread
       // exits meanwhile, `ended` fails the write.
@@ -112,7 +112,7 @@ export class SimulatedClients {
     }
   }
 
-  #answer(requestId: number, outcome: Outcome): void {
+  #reply(requestId: number, outcome: Outcome): void {
     const call = this.#calls.get(requestId);
     if (call === undefined) return;
     this.#calls.delete(requestId);

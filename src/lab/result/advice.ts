@@ -31,7 +31,7 @@ interface Requirements {
   /** The number of voters, at least 3. */
   readonly nodes: number;
   /**
-   * The rule profile: `standard` has pre-vote, leases and ranked successors, and `vanilla` follows the Raft
+   * The rule profile: `standard` has pre-vote, follower leases and ranked successors, and `vanilla` follows the Raft
    * paper.
    */
   readonly profile: 'standard' | 'vanilla';

@@ -38,7 +38,7 @@ export interface Cell {
     /** The size of each value, in bytes. */
     readonly valueBytes: number;
     /**
-     * The total request rate per second (open loop). Absent if each client waits for its response (closed
+     * The total request rate per second (open loop). Absent if each client waits for its reply (closed
      * loop).
      */
     readonly perSecond?: number;

@@ -21,7 +21,7 @@ export const phaseNames = [
   'preVote',
   /** Vote: until a quorum has voted for the winner, which makes it leader. */
   'vote',
-  /** Until a quorum has responded to the new leader's first AppendEntries. */
+  /** Until a quorum has replied to the new leader's first AppendEntries. */
   'establish',
   /** First commit: until the new leader's first entry is committed. */
   'ready',
@@ -34,7 +34,7 @@ export const phaseNames = [
  * - `lostRounds`: failed rounds, until the winner starts its successful campaign.
  * - `preVote`: the winner's pre-vote; 0 without pre-vote.
  * - `vote`: the winner's vote, until it is leader.
- * - `establish`: until a quorum has responded to its first AppendEntries.
+ * - `establish`: until a quorum has replied to its first AppendEntries.
  * - `ready`: the rest of the time until its first commit.
  */
 export type Phases = Readonly<Record<(typeof phaseNames)[number], number>>;
@@ -83,7 +83,7 @@ export interface Election {
   readonly resolutionMs?: number | undefined;
   /**
    * The CPU time in ms that the measuring process spent on this election of an external system. It excludes
-   * what the members spent on responding. Absent otherwise.
+   * what the members spent on replying. Absent otherwise.
    */
   readonly observerCpuMs?: number | undefined;
   /**
@@ -329,7 +329,7 @@ export interface Timeline {
     readonly votes: readonly NodeId[];
     /** When it was elected. */
     readonly electedMs: number;
-    /** When a quorum had responded to its first AppendEntries, or null if that did not happen. */
+    /** When a quorum had replied to its first AppendEntries, or null if that did not happen. */
     readonly establishedMs: number | null;
     /** When its first entry was committed, or null if that did not happen. */
     readonly readyMs: number | null;
@@ -378,15 +378,15 @@ export interface TimelineRound {
     readonly arrivedMs: number | null;
     /** When the voter handled the request. */
     readonly handledMs: number | null;
-    /** When the voter sent its response, after persisting its vote if that was necessary. */
+    /** When the voter sent its reply, after persisting its vote if that was necessary. */
     readonly decidedMs: number | null;
     /** `granted`, or the reason for the refusal. */
     readonly answer: 'granted' | RefusalReason | null;
     /** The remaining time of the leader lease that caused the refusal, in ms. */
     readonly leaseMs: number | null;
-    /** When the response arrived in the candidate's mailbox. */
+    /** When the reply arrived in the candidate's mailbox. */
     readonly answerArrivedMs: number | null;
-    /** When the candidate counted the response. */
+    /** When the candidate counted the reply. */
     readonly answerHandledMs: number | null;
   }[];
 }

@@ -105,7 +105,7 @@ export interface Calls {
   /** The request latency in ms. At a fixed rate it counts from when each request was due. */
   readonly ms: Summary;
   /**
-   * The longest time without any response, in ms. After a leader fault it lasts until the next leader serves
+   * The longest time without any reply, in ms. After a leader fault it lasts until the next leader serves
    * requests.
    */
   readonly longestGapMs: number;
@@ -192,7 +192,7 @@ export interface CallsSummary {
   readonly p50Ms: Summary;
   /** The p99 request latency of each run, in ms. */
   readonly p99Ms: Summary;
-  /** The longest time without a response in each run, in ms. */
+  /** The longest time without a reply in each run, in ms. */
   readonly longestGapMs: Summary;
 }
 

@@ -123,7 +123,7 @@ function hasIdeal(cell: Cell): boolean {
 
 /**
  * Builds the model's input from a cell and its measured costs. For an adaptive timeout it uses the value that
- * a leader reaches if no response is ever late.
+ * a leader reaches if no reply is ever late.
  */
 export function idealInput({ engine, fault, linkDelay, logs, cluster }: Cell, costs: Costs): IdealInput {
   const { voters, rules, adaptiveTimeout, electionJitterMs, heartbeatMs, retryJitterMs, successorSlotMs } =

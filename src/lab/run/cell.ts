@@ -116,7 +116,7 @@ const table = {
     about: 'with writes: size of each value, in bytes',
   },
   /**
-   * The total request rate per second, sent without waiting for responses (open loop). Needs `writes`.
+   * The total request rate per second, sent without waiting for replies (open loop). Needs `writes`.
    * Requests that the cluster refuses are counted and not retried. Without it, each client sends its next request
    * when the previous one completes.
    *
@@ -126,9 +126,9 @@ const table = {
     type: 'number',
     above: 0,
     max: 1_000_000,
-    defaultText: 'closed loop: each client waits for its response',
+    defaultText: 'closed loop: each client waits for its reply',
     flag: '--rate <count>',
-    about: 'with writes: requests per second, sent without waiting for responses (open loop)',
+    about: 'with writes: requests per second, sent without waiting for replies (open loop)',
   },
   /**
    * The number of clients. During elections, each writes every `clientIntervalMs`, and the result gains

@@ -197,7 +197,7 @@ class RunProcess {
   }
 
   #send(message: ToRun): void {
-    // Send errors are ignored. A lost message gets no response, which `measure` detects.
+    // Send errors are ignored. A lost message gets no reply, which `measure` detects.
     if (this.#child.connected) this.#child.send(message, () => {});
   }
 }

@@ -11,7 +11,7 @@ import {
   type ParentProcess,
 } from './contended-run.js';
 
-/** A message from the parent to the child. All but `run` are responses. */
+/** A message from the parent to the child. All but `run` are replies. */
 export type ToRun =
   | { readonly type: 'run'; readonly task: ContendedTask }
   /** The external contention has started. */

@@ -71,7 +71,7 @@ export class RunWatch {
 
   /**
    * Polls the nodes one last time and returns the totals. Call it after the contention has ended, so that the
-   * nodes can respond.
+   * nodes can reply.
    */
   async end(): Promise<Counted> {
     this.stop();

@@ -46,7 +46,7 @@ export class SimulationPool {
   #piscina: Piscina | null = null;
   #isReady = false;
   #isClosed = false;
-  /** The number of batches that the worker threads have not answered yet. */
+  /** The number of batches that the worker threads have not returned yet. */
   #inFlight = 0;
   /** The time that the calling thread has spent on batches. */
   #spentMs = 0;
@@ -130,7 +130,7 @@ export class SimulationPool {
       minThreads: this.#workers,
       maxThreads: this.#workers,
       concurrentTasksPerWorker: batchesPerWorker,
-      // With atomics, a thread runs its whole queue before it responds, and then waits idle for more.
+      // With atomics, a thread runs its whole queue before it replies, and then waits idle for more.
       atomics: 'disabled',
       execArgv,
       env: env as Record<string, string>,
@@ -149,7 +149,7 @@ export class SimulationPool {
 
   #delegate<Input, Output>(name: string, setting: unknown, batch: PendingBatch<Input, Output>): void {
     const { inputs, from } = batch;
-    const answer = async (): Promise<void> => {
+    const reply = async (): Promise<void> => {
       this.#inFlight += 1;
       try {
         batch.outputs = JSON.parse(await this.#piscina?.run({ setting, inputs, from }, { name })) as Output[];
@@ -159,11 +159,11 @@ export class SimulationPool {
       }
       this.#inFlight -= 1;
     };
-    batch.arrived = answer();
+    batch.arrived = reply();
   }
 }
 
-/** Returns a worker thread's handler for a job. It responds with JSON, which is faster than a structured clone. */
+/** Returns a worker thread's handler for a job. It replies with JSON, which is faster than a structured clone. */
 export function handlerOf<Setting, Input, Output>({
   prepare,
 }: Job<Setting, Input, Output>): (batch: Batch<Setting, Input>) => string {

@@ -117,7 +117,7 @@ export async function callAgain(clients: number, call: Call, isOver: () => boole
 }
 
 /**
- * Open loop: sends `perSecond` requests per second regardless of responses, until `isOver` holds and all have
+ * Open loop: sends `perSecond` requests per second regardless of replies, until `isOver` holds and all have
  * completed. Latency counts from when a request was due, which avoids coordinated omission. A refused request is
  * counted and not retried, because retries would raise the rate.
  * @param clients The number of client ids, which are used round-robin.
@@ -167,7 +167,7 @@ export async function callSteadily(
       continue;
     }
     send(Math.min(nowMs, Math.max(dueMs, wakeMs)), nowMs);
-    // Yield regularly, so that responses are processed even when sending is behind schedule.
+    // Yield regularly, so that replies are processed even when sending is behind schedule.
     if (sent % 100 === 0) await setImmediate();
   }
   const sendingMs = Math.max(performance.now() - timed.beganMs, (1000 * sent) / perSecond);

@@ -27,7 +27,7 @@ const messageLabels = {
   granted: 'receives a vote from',
   refused: 'is denied a vote by',
   entries: 'receives a heartbeat or entries from',
-  answer: 'receives a response from',
+  answer: 'receives a reply from',
 } as const;
 
 function find<E extends HTMLElement = HTMLElement>(id: string): E {
@@ -73,8 +73,9 @@ function openLivePage(): void {
     if (!allowedMethods.has(request[0])) return;
     if (clock.mode !== 'live') goToPresent();
     const problem = find('problem');
-    const answer = await fetch('call', { method: 'POST', body: JSON.stringify(request) }).catch(() => null);
-    problem.textContent = answer?.ok === true ? '' : ((await answer?.text()) ?? 'The cluster has stopped.');
+    const response = await fetch('call', { method: 'POST', body: JSON.stringify(request) }).catch(() => null);
+    problem.textContent =
+      response?.ok === true ? '' : ((await response?.text()) ?? 'The cluster has stopped.');
   };
   const showElection = (event: TimelineEvent | null): void => {
     watched = event;
@@ -239,8 +240,8 @@ function openLivePage(): void {
       message && clock.mode === 'paused' ? `${node} ${messageLabels[message.kind]} ${message.from}` : null;
     const label = now?.text ?? heard ?? recent.findLast(({ text }) => text !== undefined)?.text ?? '';
     const beats = heartbeatsPerSecond(timeline, clock.atMs);
-    const answered = timeline.acknowledgedWrites(clock.atMs - 1000, clock.atMs).length;
-    const writes = allowedMethods.size === 0 ? '' : `, ${answered} client writes/s`;
+    const acknowledged = timeline.acknowledgedWrites(clock.atMs - 1000, clock.atMs).length;
+    const writes = allowedMethods.size === 0 ? '' : `, ${acknowledged} client writes/s`;
     find('now').textContent =
       clock.mode !== 'paused' && speed >= 1
         ? `${beats} heartbeats/s${writes}`

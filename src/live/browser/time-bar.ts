@@ -39,11 +39,11 @@ export function drawTimeBar(
 }
 
 /** Draws a tick for each acknowledged write, and a line across each outage. */
-function writesMarkup(answered: readonly number[], x: (ms: number) => number): string[] {
-  const strokes = new Set(answered.map((ms) => Math.round(x(ms))));
+function writesMarkup(acknowledged: readonly number[], x: (ms: number) => number): string[] {
+  const strokes = new Set(acknowledged.map((ms) => Math.round(x(ms))));
   const path = [...strokes].map((at) => `M${at} 44v8`).join('');
-  const outages = answered.slice(1).flatMap((ms, at) => {
-    const sinceMs = answered[at] ?? ms;
+  const outages = acknowledged.slice(1).flatMap((ms, at) => {
+    const sinceMs = acknowledged[at] ?? ms;
     if (ms - sinceMs < minOutageMs) return [];
     const [left, right] = [x(sinceMs), x(ms)];
     const label = right - left > 190 ? `writes unavailable for ${Math.round(ms - sinceMs)} ms` : '';

@@ -37,10 +37,10 @@ async function threadsShareClock(): Promise<boolean> {
   const failed = new Promise<never>((_, reject) => worker.on('error', reject));
   try {
     for (let trip = 0; trip < roundTrips; trip += 1) {
-      const answer = once(port1, 'message');
+      const reply = once(port1, 'message');
       const beforeMs = sharedNowMs();
       port1.postMessage(null);
-      const [thereMs] = (await Promise.race([answer, failed])) as [number];
+      const [thereMs] = (await Promise.race([reply, failed])) as [number];
       if (!(beforeMs <= thereMs && thereMs <= sharedNowMs())) return false;
     }
     return true;

@@ -15,7 +15,7 @@ import type { Entry, Proposal, Ticket } from '../../raft/log.js';
 import { drain } from '../drain.js';
 import type { KeepAlive } from './keep-alive.js';
 import { PendingCalls, type RaceOptions } from '../../base/pending-calls.js';
-import { isHeld, Requests, type Answer } from './requests.js';
+import { isHeld, Requests, type NodeReply } from './requests.js';
 import { SliceFetcher } from './slice-fetcher.js';
 
 /** The position of a committed value in the log. */
@@ -172,19 +172,19 @@ export class RemoteNode {
    */
   async propose(proposal: Proposal, { signal }: CallOptions = {}): Promise<Applied<unknown>> {
     this.#check(signal);
-    let answer = await this.#requests.propose(proposal, signal);
+    let reply = await this.#requests.propose(proposal, signal);
     // A retry gets a lost result from the client's session.
-    if (answer.type === 'done' && isHeld(answer.result))
-      answer = (await this.#fetch(answer, answer.result, true, signal)) ?? { type: 'outcomeUnknown' };
-    if (answer.type === 'done') {
-      const { index, term } = answer;
-      const { value: result, lost } = resultOf(this.#id, 'commandFailed', answer.result as MachineResult);
+    if (reply.type === 'done' && isHeld(reply.result))
+      reply = (await this.#fetch(reply, reply.result, true, signal)) ?? { type: 'outcomeUnknown' };
+    if (reply.type === 'done') {
+      const { index, term } = reply;
+      const { value: result, lost } = resultOf(this.#id, 'commandFailed', reply.result as MachineResult);
       return lost === undefined ? { index, term, result } : { index, term, result, resultLost: lost };
     }
     const { ended } = this.#pending;
-    if (answer.type === 'outcomeUnknown' && ended !== null)
+    if (reply.type === 'outcomeUnknown' && ended !== null)
       throw outcomeUnknown(this.#id, 'the node exited', ended);
-    throw refusalOf(this.#id, answer);
+    throw refusalOf(this.#id, reply);
   }
 
   /**
@@ -208,18 +208,18 @@ export class RemoteNode {
     { signal }: CallOptions = {},
   ): Promise<Answered<unknown>> {
     const isForLeader = index === null;
-    let answer: Answer | null;
+    let reply: NodeReply | null;
     do {
       const hasRoom =
         !this.#slices.isFull || (await this.#pending.race(this.#slices.room(isForLeader), { signal }));
       this.#check(signal);
-      answer = hasRoom ? await this.#requests.query(json, index, signal) : { type: 'outcomeUnknown' };
-      if (answer.type === 'done' && isHeld(answer.result))
-        answer = await this.#fetch(answer, answer.result, isForLeader, signal);
-    } while (answer === null || 'isDeferred' in answer);
-    const result = answer.type === 'done' ? (answer.result as MachineResult) : null;
+      reply = hasRoom ? await this.#requests.query(json, index, signal) : { type: 'outcomeUnknown' };
+      if (reply.type === 'done' && isHeld(reply.result))
+        reply = await this.#fetch(reply, reply.result, isForLeader, signal);
+    } while (reply === null || 'isDeferred' in reply);
+    const result = reply.type === 'done' ? (reply.result as MachineResult) : null;
     const { value, lost } = resultOf(this.#id, 'queryFailed', result);
-    if (lost === undefined) return { index: this.#indexOf(answer), answer: value };
+    if (lost === undefined) return { index: this.#indexOf(reply), answer: value };
     const why = `The result of \`query\` cannot be serialized: ${lost}`;
     throw new ElectorateError('queryFailed', why, { details: { node: this.#id } });
   }
@@ -286,24 +286,24 @@ export class RemoteNode {
 
   /** Replaces a held result by its text. Returns null if the node has dropped it, so that the call must be repeated. */
   async #fetch(
-    answer: Extract<Answer, { type: 'done' }>,
+    reply: Extract<NodeReply, { type: 'done' }>,
     held: HeldResult,
     isForLeader: boolean,
     signal: AbortSignal | undefined,
-  ): Promise<Answer | null> {
+  ): Promise<NodeReply | null> {
     if (this.#pending.ended !== null) return { type: 'outcomeUnknown' };
     const fetched = await new PendingCalls().race(this.#slices.fetch(held, { isForLeader, signal }), {
       signal,
     });
     if (fetched === 'lost') return null;
-    return fetched === 'abandoned' ? { type: 'outcomeUnknown' } : { ...answer, result: fetched.text };
+    return fetched === 'abandoned' ? { type: 'outcomeUnknown' } : { ...reply, result: fetched.text };
   }
 
-  #indexOf(answer: Answer): LogIndex {
-    if (answer.type === 'done') return answer.index;
+  #indexOf(reply: NodeReply): LogIndex {
+    if (reply.type === 'done') return reply.index;
     // A read has no side effects, so report an error that lets the caller retry elsewhere.
-    if (answer.type === 'outcomeUnknown') throw this.#pending.ended ?? nodeDown(this.#id);
-    throw refusalOf(this.#id, answer);
+    if (reply.type === 'outcomeUnknown') throw this.#pending.ended ?? nodeDown(this.#id);
+    throw refusalOf(this.#id, reply);
   }
 
   async #call<T>(invoke: (node: Remote<NodeControl>) => Promise<T>, options: RaceOptions = {}): Promise<T> {
@@ -374,7 +374,7 @@ function resultOf(
 
 function refusalOf(
   id: NodeId,
-  reply: Exclude<Answer | MembershipOutcome, { type: 'done' | 'membersChanged' }>,
+  reply: Exclude<NodeReply | MembershipOutcome, { type: 'done' | 'membersChanged' }>,
 ): ElectorateError {
   if ('waitsFor' in reply) return halted(id, reply);
   if ('stuck' in reply) return refusal('mailboxFull', id, `it waits for ${reply.stuck}`);

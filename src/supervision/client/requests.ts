@@ -29,7 +29,7 @@ import { realImmediate } from '../../base/real-timers.js';
 /**
  * A node's reply: either the log index, the term (0 for a read) and the state machine's result, or a refusal.
  */
-export type Answer =
+export type NodeReply =
   | {
       readonly type: 'done';
       readonly index: LogIndex;
@@ -49,7 +49,7 @@ interface Waiting {
   readonly bytes: number;
   readonly kind: Kind;
   /** Null once the request is no longer pending. */
-  settle: ((answer: Answer) => void) | null;
+  settle: ((reply: NodeReply) => void) | null;
 }
 
 export function isHeld(result: MachineResult | HeldResult): result is HeldResult {
@@ -78,29 +78,29 @@ export class Requests {
       query: outbox('query'),
       slice: outbox('slice'),
     };
-    port.on('message', (answers: Replies) => this.#settle(answers));
+    port.on('message', (replies: Replies) => this.#settle(replies));
   }
 
   /**
    * Sends a proposal. Refuses it locally if it would overflow the node's mailbox, because the node could
    * refuse it only after receiving all the data.
    */
-  propose(proposal: Proposal, signal: AbortSignal | undefined): Promise<Answer> {
+  propose(proposal: Proposal, signal: AbortSignal | undefined): Promise<NodeReply> {
     const bytes = bytesOf({ payload: proposal });
     // Refuse in the next event loop iteration, or a caller that retries at once would keep the replies out.
     if (this.#bytes + bytes > maxLaneBytes) return realImmediate().then(() => ({ type: 'mailboxFull' }));
     const { rows } = this.#outboxes.propose;
-    const answer = this.#wait(bytes, 'proposal', signal);
+    const reply = this.#wait(bytes, 'proposal', signal);
     rows.push(this.#lastId);
     pushPayload(rows, proposal);
-    return answer;
+    return reply;
   }
 
   /** Asks the leader for the read index: the log index that must be applied for a linearizable read. */
-  readIndex(signal: AbortSignal | undefined): Promise<Answer> {
-    const answer = this.#wait(0, 'read', signal);
+  readIndex(signal: AbortSignal | undefined): Promise<NodeReply> {
+    const reply = this.#wait(0, 'read', signal);
     this.#outboxes.readIndex.rows.push(this.#lastId);
-    return answer;
+    return reply;
   }
 
   /**
@@ -109,18 +109,18 @@ export class Requests {
    * @param index The log index that must be applied first. With null, the node must be the leader and
    * determines the read index itself.
    */
-  query(json: string, index: LogIndex | null, signal: AbortSignal | undefined): Promise<Answer> {
-    const answer = this.#wait(json.length, index === null ? 'read' : 'query', signal);
+  query(json: string, index: LogIndex | null, signal: AbortSignal | undefined): Promise<NodeReply> {
+    const reply = this.#wait(json.length, index === null ? 'read' : 'query', signal);
     this.#outboxes.query.rows.push(this.#lastId, json, index);
-    return answer;
+    return reply;
   }
 
   /** Asks for a slice of a large result. Resolves with null if the node no longer has it, or has exited. */
   async slice(handle: number, number: number, isForLeader: boolean): Promise<string | null> {
     const waiting = this.#wait(0, isForLeader ? 'read' : 'query', undefined);
     this.#outboxes.slice.rows.push(this.#lastId, handle, number);
-    const answer = await waiting;
-    return answer.type === 'done' && typeof answer.result === 'string' ? answer.result : null;
+    const reply = await waiting;
+    return reply.type === 'done' && typeof reply.result === 'string' ? reply.result : null;
   }
 
   /** Makes the node drop a large result, by asking for a slice past its end. Nobody waits for the reply. */
@@ -131,13 +131,13 @@ export class Requests {
   /** Settles pending requests with `outcomeUnknown`: all, those that only a leader can serve, or the proposals. */
   abandon(which: 'all' | 'forLeader' | 'proposals'): void {
     // The node's last replies may still be waiting in the port.
-    drain(this.#port, (answers: Replies) => this.#settle(answers));
+    drain(this.#port, (replies: Replies) => this.#settle(replies));
     for (const [id, { kind }] of this.#waiting)
       if (which === 'all' || kind === 'proposal' || (which === 'forLeader' && kind === 'read'))
         this.#take(id)?.({ type: 'outcomeUnknown' });
   }
 
-  #wait(bytes: number, kind: Kind, signal: AbortSignal | undefined): Promise<Answer> {
+  #wait(bytes: number, kind: Kind, signal: AbortSignal | undefined): Promise<NodeReply> {
     this.#lastId += 1;
     const id = this.#lastId;
     if (this.#waiting.size === 0) this.#release = this.#keepAlive.acquire();
@@ -152,9 +152,9 @@ export class Requests {
         reject(signal.reason);
       };
       const removeListener = onAbort(signal, abort);
-      const settle = (answer: Answer): void => {
+      const settle = (reply: NodeReply): void => {
         removeListener();
-        resolve(answer);
+        resolve(reply);
       };
       this.#waiting.set(id, { bytes, kind, settle });
     });
@@ -177,20 +177,20 @@ export class Requests {
     return settle;
   }
 
-  #settle(answers: Replies): void {
-    for (let at = 0; at < answers.length; at += replyWidth) {
+  #settle(replies: Replies): void {
+    for (let at = 0; at < replies.length; at += replyWidth) {
       const [index, term, result] = [
-        answers[at + 1],
-        answers[at + 2] as Term,
-        answers[at + 3] as MachineResult | HeldResult,
+        replies[at + 1],
+        replies[at + 2] as Term,
+        replies[at + 3] as MachineResult | HeldResult,
       ];
-      const settle = this.#take(answers[at] as number);
+      const settle = this.#take(replies[at] as number);
       // The call was cancelled.
       if (settle === null && isHeld(result)) this.release(result);
       settle?.(
         typeof index === 'number'
           ? { type: 'done', index: index as LogIndex, term, result }
-          : (index as Answer),
+          : (index as NodeReply),
       );
     }
   }

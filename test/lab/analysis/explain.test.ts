@@ -176,7 +176,7 @@ test('under contention the thread to blame is part of the sentence', (t) => {
   );
   t.regex(sentence, /^n3 was elected in 161 ms; the event loop of n1 was blocked\.$/);
   const delay = "n1's thread waited 140 ms for a CPU, n2's thread 90.0 ms and n3's thread 80.0 ms";
-  const evidence = `n1 stepped down because no quorum responded: during 150 ms without contact, ${delay}`;
+  const evidence = `n1 stepped down because no quorum replied: during 150 ms without contact, ${delay}`;
   const long = explained({}, { fault: null, blame: { ...blame, evidence } });
   t.is(long.sentence, `n3 was elected in 161 ms; during 150 ms without contact, ${delay}.`);
   t.true(long.findings.some(({ text }) => text === evidence));
@@ -204,7 +204,7 @@ const losses: Readonly<Record<string, readonly TimelineRound[]>> = {
     round(n2, 160, 5, { n3: 'staleLog', n4: 'staleLog' }, lost),
   ],
   'n2 and n3 campaigned in term 5 and split the vote 2:2': split,
-  "n2's first round was abandoned after 8.0 ms without a response from n4 and n5": [
+  "n2's first round was abandoned after 8.0 ms without a reply from n4 and n5": [
     round(n2, 160, 5, { n4: null, n5: null }, { outcome: 'timedOut', endedMs: 168 }),
   ],
   "n2's first round was overtaken by n3": [round(n2, 160, 5, {}, { outcome: 'leaderHeard' })],
@@ -266,7 +266,7 @@ const holdUps: Readonly<Record<string, readonly [Partial<Timeline>, Partial<Elec
     { writes: [{ node: n3, atMs: 161, tookMs: 4, hardState: false, entries: 1 }] },
     { readyMs: 166 },
   ],
-  'an answer was 6.0 ms in transit from n2 to n3': [{ rounds: [vote(answeredLate)] }],
+  'a reply was 6.0 ms in transit from n2 to n3': [{ rounds: [vote(answeredLate)] }],
   'a request waited 3.5 ms in the mailbox of n2': [{ rounds: [vote({ handledMs: 164 })] }],
 };
 
@@ -347,10 +347,7 @@ test('without a timeline, the explanation uses the figures of the election', (t)
   } as const;
   const sentenceOf = (more: Partial<Election>): string =>
     explain({ ...nobody, firstElectedMs: null, ...more }, { costs }).sentence;
-  t.is(
-    sentenceOf({ rounds: 9 }),
-    'No leader was elected; each of 9 campaigns got too few responses in time.',
-  );
+  t.is(sentenceOf({ rounds: 9 }), 'No leader was elected; each of 9 campaigns got too few replies in time.');
   t.is(sentenceOf({ rounds: 9, splitVotes: 4 }), 'No leader was elected; the vote was split 4 times.');
 });
 

@@ -91,7 +91,7 @@ test('a node’s own stall does not shift the time at which it last heard the le
   );
 });
 
-test('a rejection carries its reason and the lease, and a request without a response is still listed', (t) => {
+test('a rejection carries its reason and the lease, and a request without a reply is still listed', (t) => {
   const unanswered = events.filter(({ type }) => type !== 'answered');
   const refused = unanswered.map((event) =>
     event.type === 'voteGranted'

@@ -41,7 +41,7 @@ test('a write delayed by the client’s own busy thread counts from its schedule
   t.true(third > second && third <= blockedMs + intervalMs, `${third - blockedMs} ms into the block`);
 });
 
-test('clients take turns, and sent writes are reported even without a response', async (t) => {
+test('clients take turns, and sent writes are reported even without a reply', async (t) => {
   const fromMs = sharedNowMs();
   const { dueMs, acknowledged } = await sentWithoutAnswer(2, { count: 2, intervalMs: 200 });
   t.is(dueMs.length, 2);

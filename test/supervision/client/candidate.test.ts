@@ -16,7 +16,7 @@ import type { Proposal } from '../../../src/raft/log.js';
 interface Received {
   readonly node: string;
   readonly proposal: Proposal;
-  answer(reply: Reply): void;
+  reply(reply: Reply): void;
 }
 
 const committed = { type: 'committed', index: asLogIndex(1), term: asTerm(1), result: null } as const;
@@ -38,7 +38,7 @@ async function withPendingCommand(t: ExecutionContext, localId: string | null, o
         arrivals.emit('proposal', {
           node,
           proposal,
-          answer: (reply: Reply) => stub.answer(requestId, reply),
+          reply: (reply: Reply) => stub.reply(requestId, reply),
         });
       return null;
     };
@@ -52,7 +52,7 @@ async function withPendingCommand(t: ExecutionContext, localId: string | null, o
   publish({ type: 'ready', node: 'a', term: 5 });
   const result = nodes.propose('x', {});
   // The first proposal opens the session.
-  (await next()).answer(committed);
+  (await next()).reply(committed);
   const campaign = (phase: string, term: number): void =>
     publish({ type: 'roundOpened', node: 'b', phase, term });
   return { result, pending: await next(), next, campaign };
@@ -63,17 +63,17 @@ test("a replica's candidate gets the pending commands, with their tickets, befor
   campaign('vote', 6);
   const moved = await next();
   t.like(moved, { node: 'b', proposal: pending.proposal });
-  moved.answer({ ...committed, index: asLogIndex(3) });
+  moved.reply({ ...committed, index: asLogIndex(3) });
   t.like(await result, { index: 3 });
 });
 
 test('a command returns to the leader if the candidate loses', async (t) => {
   const { result, pending, next, campaign } = await withPendingCommand(t, 'b');
   campaign('vote', 6);
-  (await next()).answer({ type: 'notLeader', leaderId: null });
+  (await next()).reply({ type: 'notLeader', leaderId: null });
   const returned = await next();
   t.like(returned, { node: 'a', proposal: pending.proposal });
-  returned.answer(committed);
+  returned.reply(committed);
   await result;
 });
 
@@ -87,12 +87,12 @@ test('candidacies that keep failing do not extend the wait for a leader', async 
     (error: unknown) => error,
   );
   const refusal = { type: 'notLeader', leaderId: null } as const;
-  pending.answer({ type: 'outcomeUnknown' });
-  (await next()).answer(refusal);
+  pending.reply({ type: 'outcomeUnknown' });
+  (await next()).reply(refusal);
   for (let term = 6; ; term += 1) {
     await setTimeout(10);
     campaign('vote', term);
-    const outcome = await Promise.race([failure, next().then((moved) => moved.answer(refusal))]);
+    const outcome = await Promise.race([failure, next().then((moved) => moved.reply(refusal))]);
     if (outcome !== undefined) return void t.like(outcome, { code: 'outcomeUnknown' });
   }
 });
@@ -105,6 +105,6 @@ for (const [what, localId, phase, term] of [
   test(`${what} leaves a command with the leader`, async (t) => {
     const { result, pending, next, campaign } = await withPendingCommand(t, localId);
     campaign(phase, term);
-    pending.answer(committed);
+    pending.reply(committed);
     t.like(await Promise.race([result, next()]), { index: 1 });
   });

@@ -66,7 +66,7 @@ test('a rejection by the node reaches the caller as an ElectorateError', async (
 test('the client sends no more proposals than fit in the mailbox, and sends more after a response', async (t) => {
   const { node, remote } = connect({
     enqueue: ({ requests }: Proposals) => {
-      for (const { requestId } of requests) node.answer(requestId, committed);
+      for (const { requestId } of requests) node.reply(requestId, committed);
       return true;
     },
   });
@@ -111,7 +111,7 @@ test('events emitted before a response are delivered before it, so a retrying cl
   const { node, remote, events } = connect(
     {
       enqueue: ({ requests }: Proposals) => {
-        for (const { requestId } of requests) node.answer(requestId, committed);
+        for (const { requestId } of requests) node.reply(requestId, committed);
         // Responses are sent on the next event loop turn. If both have arrived, the response port is read first.
         setImmediate(() => {
           events.postMessage([]);
@@ -134,11 +134,11 @@ test('regression: a query whose large answer the node has dropped is sent again,
   const { node, remote } = connect({
     query(requestId: number) {
       const step = steps.shift();
-      if (step === 'deferred') return node.answer(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
+      if (step === 'deferred') return node.reply(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
       // The node holds nothing under this handle.
       const result =
         step === 'dropped' ? ({ handle: 99, size: 7 } as never) : { bytes, length: 7, sample: '' };
-      return node.answer(requestId, { type: 'answered', index: asLogIndex(1), result });
+      return node.reply(requestId, { type: 'answered', index: asLogIndex(1), result });
     },
   });
   t.like(await remote.query('null', asLogIndex(1)), { answer: 'large' });

@@ -137,11 +137,11 @@ export class Connections {
       const connection = this.#accept(caller, callee, hello);
       peer.isCalling = connection !== null;
       if (connection === null) return;
-      const answer = helloOf(callee);
+      const reply = helloOf(callee);
       caller.process.supervisor.after(delayMs, () => {
         peer.isCalling = false;
         if (callee.peers.get(hello.id)?.inbound !== connection) return;
-        if (caller.peers.get(name) === peer && this.#admit(caller, answer)) peer.outbound = connection;
+        if (caller.peers.get(name) === peer && this.#admit(caller, reply)) peer.outbound = connection;
         else end(connection);
       });
     });

@@ -152,7 +152,7 @@ export class Group extends Services {
       this.#report('gets a message for another store', node);
       return super.receive(node, message);
     }
-    this.#report('responds for another store, as an older release does', node);
+    this.#report('replies for another store, as an older release does', node);
     this.#misled.add(node.id);
     const { toStore: _toStore, ...known } = message;
     return super.receive(node, known);
