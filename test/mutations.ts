@@ -23,7 +23,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
       ' ',
     ),
-    ...'messages time log progress configuration random ballot replay reads snapshots halt identity others-bugs'.split(
+    ...'messages time log progress configuration random ballot replay reads snapshots halt identity starved-replica others-bugs'.split(
       ' ',
     ),
   ]
@@ -51,16 +51,11 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   ].map((name) => `storage/${name}.test.js`),
 };
 
-/** Timeouts by source folder, in ms. A mutant can cause an endless loop, or make a test wait forever. */
-const limitsMs: Readonly<Record<string, number>> = {
-  raft: 300_000,
-  actor: 120_000,
-  network: 30_000,
-  replica: 120_000,
-  mandate: 120_000,
-  machine: 60_000,
-  storage: 120_000,
-};
+/**
+ * How long the suite may go without finishing a test, in ms. A mutant can cause an endless loop, or make a test wait
+ * forever. A limit on the whole suite would count a survivor as killed on a busy machine.
+ */
+const testLimitMs = 90_000;
 
 async function main(word: string, markdown: string | undefined): Promise<number> {
   const work = mkdtempSync(join(tmpdir(), 'electorate-mutations-'));
@@ -75,10 +70,10 @@ async function main(word: string, markdown: string | undefined): Promise<number>
     const broken = compile(work, [word]);
     const lanes = Array.from({ length: availableParallelism() }, (_, lane) => createLane(work, lane));
     const [first] = lanes;
-    for (const room of new Set(broken.map(({ file }) => topFolderOf(file)))) {
+    for (const folder of new Set(broken.map(({ file }) => topFolderOf(file)))) {
       if (first === undefined) break;
-      arrange(first, `${room}/none.ts`);
-      const unbroken = await firstFailure(first, `${room}/none.ts`);
+      arrange(first, `${folder}/none.ts`);
+      const unbroken = await firstFailure(first);
       if (unbroken !== null) throw new Error(`The tests fail before anything is broken: ${unbroken}`);
     }
     const verdicts = await runAll(lanes, broken);
@@ -110,7 +105,7 @@ async function runAll(lanes: readonly string[], broken: readonly Broken[]): Prom
       const target = join(lane, 'dist', 'src', next.file.replace(/ts$/u, 'js'));
       copyFileSync(next.compiled, target);
       arrange(lane, next.file);
-      const killedBy = await firstFailure(lane, next.file);
+      const killedBy = await firstFailure(lane);
       copyFileSync(join(dirname(next.compiled), basename(target)), target);
       verdicts.push({ broken: next, killedBy });
       process.stderr.write(killedBy === null ? `\nsurvives: ${next.file}: ${next.name}\n` : '.');
@@ -123,8 +118,8 @@ async function runAll(lanes: readonly string[], broken: readonly Broken[]): Prom
   );
 }
 
-/** Runs the tests for a source file until one fails. Returns its title, or null if all pass. */
-async function firstFailure(lane: string, file: string): Promise<string | null> {
+/** Runs the lane's suite until one fails. Returns its title, or null if all pass. */
+async function firstFailure(lane: string): Promise<string | null> {
   const ava = join(lane, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
   // Use a separate process group, so that a timeout also kills AVA's child process.
   const child = spawn(process.execPath, [ava, '--tap', '--serial', '--fail-fast'], {
@@ -132,16 +127,18 @@ async function firstFailure(lane: string, file: string): Promise<string | null> 
     detached: true,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
-  const limitMs = limitsMs[topFolderOf(file)];
   let hung = false;
   const timer = setTimeout(() => {
     hung = true;
     if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-  }, limitMs);
+  }, testLimitMs);
   let output = '';
-  for await (const chunk of child.stdout) output += String(chunk);
+  for await (const chunk of child.stdout) {
+    output += String(chunk);
+    timer.refresh();
+  }
   clearTimeout(timer);
-  if (hung) return `no end within ${(limitMs ?? 0) / 1000} s`;
+  if (hung) return `a test that did not end within ${testLimitMs / 1000} s`;
   const title = /^not ok \d+ - (?<title>.*)$/mu.exec(output)?.groups?.['title'];
   if (title !== undefined) return title;
   if (!/^# pass [1-9]/mu.test(output) || !/^# fail 0$/mu.test(output))
