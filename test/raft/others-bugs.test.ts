@@ -170,7 +170,7 @@ test('redpanda: the first entries of a log come again', (t) => {
   t.deepEqual(n1.state.log.entries, commands([1, 1, 1]));
 });
 
-test('Ratis: an answer to a heartbeat vouches for a diverged log', (t) => {
+test('Ratis: a reply to a heartbeat vouches for a diverged log', (t) => {
   const n1 = leader({ term: 2, log: [1, 2] });
   const n2 = follower({ id: 'n2', term: 1, log: [1, 1, 1] });
   const answered = n1.receive(answerOf(n2, n1.fire('heartbeat')));
@@ -205,7 +205,7 @@ test('etcd: a new leader reads at its old commit', (t) => {
   t.like(soFar(n2).replies, [{ type: 'readable', index: 3 }]);
 });
 
-test('etcd: a late answer proves a repeated read', (t) => {
+test('etcd: a late reply proves a repeated read', (t) => {
   const [n1, n2, n3] = group();
   n1.advance(1);
   const first = n1.asksToRead(1);
@@ -319,7 +319,7 @@ function replaceDisk(n1: TestNode, n2: TestNode): TestNode {
   return follower({ id: 'n3', voters: null });
 }
 
-test('openraft: a late answer counts for a node that was added again', (t) => {
+test('openraft: a late reply counts for a node that was added again', (t) => {
   const [n1, n2, n3] = group();
   const write = n1.propose('x');
   n1.receive(answerOf(n2, write));
@@ -331,7 +331,7 @@ test('openraft: a late answer counts for a node that was added again', (t) => {
   t.deepEqual(emptied.state.log.entries, n1.state.log.entries);
 });
 
-test('openraft: the same with a late answer to a snapshot', (t) => {
+test('openraft: the same with a late reply to a snapshot', (t) => {
   const [n1, n2, n3] = group();
   exchange([n1, n2], n1.propose('x').sent);
   n1.takesSnapshot(2);
