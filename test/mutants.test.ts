@@ -1,7 +1,8 @@
 /** The list of mutants keeps up with the core: what can no longer be applied breaks nothing and proves nothing. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import { mutants } from './mutants.js';
+import { suiteOf } from './mutants/suites.js';
 
 for (const [file, list] of Object.entries(mutants)) {
   test(`every mutant of ${file} still finds its text, exactly once, and changes it`, (t) => {
@@ -13,3 +14,11 @@ for (const [file, list] of Object.entries(mutants)) {
     t.is(new Set(list.map(([name]) => name)).size, list.length, 'each has a name of its own');
   });
 }
+
+test('every file with mutants has a suite, and its tests exist', (t) => {
+  for (const file of Object.keys(mutants)) {
+    const suite = suiteOf(file);
+    t.not(suite.length, 0, file);
+    for (const name of suite) t.true(existsSync(new URL(name, import.meta.url)), name);
+  }
+});

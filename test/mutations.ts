@@ -10,46 +10,13 @@ import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { renderText } from '../src/report/text.js';
 import { compile, createLane, type Broken } from './broken-copies.js';
+import { suiteOf } from './mutants/suites.js';
 
 interface Verdict {
   readonly broken: Broken;
   /** The title of the first test that failed; null when all passed. */
   readonly killedBy: string | null;
 }
-
-/** The tests for each folder of `src`, fastest first. They run in one process, up to the first failure. */
-const suites: Readonly<Record<string, readonly string[]>> = {
-  raft: [
-    ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
-      ' ',
-    ),
-    ...'messages time log progress configuration random ballot replay reads snapshots halt identity starved-replica others-bugs'.split(
-      ' ',
-    ),
-  ]
-    .map((name) => `raft/${name}.test.js`)
-    .concat(
-      'scenarios.test.js',
-      'simulation/replay.test.js',
-      'simulation/replication.test.js',
-      'simulation/slow-disks.test.js',
-      'simulation/slow-links.test.js',
-      'simulation/replicas.test.js',
-    ),
-  actor:
-    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier snapshotter'
-      .split(' ')
-      .map((name) => `actor/${name}.test.js`)
-      .concat('replica/replacement.test.js'),
-  mandate: ['simulation/replicas.test.js', 'mandate/lease-manager.test.js', 'mandate/mandates.test.js'],
-  machine: ['sessions', 'state-machine-host', 'halt', 'outcomes'].map((name) => `machine/${name}.test.js`),
-  network: ['network/admission.test.js', 'network/exit-socket.test.js'],
-  replica: ['replica/replacement.test.js'],
-  storage: [
-    ...'wal/segment wal/log-writer wal/read-log wal/create-log snapshot-file memory-store'.split(' '),
-    ...'writer-thread disk-store format-1/level-files format-1/level-records format-1/journal'.split(' '),
-  ].map((name) => `storage/${name}.test.js`),
-};
 
 /**
  * How long the suite may go without finishing a test, in ms. A mutant can cause an endless loop, or make a test wait
@@ -69,13 +36,7 @@ async function main(word: string, markdown: string | undefined): Promise<number>
   try {
     const broken = compile(work, [word]);
     const lanes = Array.from({ length: availableParallelism() }, (_, lane) => createLane(work, lane));
-    const [first] = lanes;
-    for (const folder of new Set(broken.map(({ file }) => topFolderOf(file)))) {
-      if (first === undefined) break;
-      arrange(first, `${folder}/none.ts`);
-      const unbroken = await firstFailure(first);
-      if (unbroken !== null) throw new Error(`The tests fail before anything is broken: ${unbroken}`);
-    }
+    await checkUnbroken(lanes, broken);
     const verdicts = await runAll(lanes, broken);
     if (markdown === undefined) process.stdout.write(`${tableOf(verdicts)}\n`);
     else writeFileSync(markdown, markdownOf(verdicts));
@@ -86,15 +47,25 @@ async function main(word: string, markdown: string | undefined): Promise<number>
   }
 }
 
-/** Writes the suite with the mutated file's own tests first: they are the most likely to fail, and their titles say the most. */
 function arrange(lane: string, file: string): void {
-  const own = file.replace(/ts$/u, 'test.js');
-  const suite = suites[topFolderOf(file)] ?? [];
-  const order = suite.toSorted((a, b) => Number(b === own) - Number(a === own));
-  writeFileSync(
-    join(lane, 'dist', 'test', 'suite.test.js'),
-    order.map((name) => `import './${name}';\n`).join(''),
-  );
+  const imports = suiteOf(file).map((name) => `import './${name}';\n`);
+  writeFileSync(join(lane, 'dist', 'test', 'suite.test.js'), imports.join(''));
+}
+
+/** Runs the suite of each source folder without a mutant, because a failure there would count as a kill. */
+async function checkUnbroken(lanes: readonly string[], broken: readonly Broken[]): Promise<void> {
+  const files = new Map(broken.map(({ file }) => [topFolderOf(file), file])).values();
+  const failures: string[] = [];
+  const work = async (lane: string): Promise<void> => {
+    for (const file of files) {
+      arrange(lane, file);
+      const title = await firstFailure(lane);
+      if (title !== null) failures.push(`${topFolderOf(file)}: ${title}`);
+    }
+  };
+  await Promise.all(lanes.map(work));
+  if (failures.length > 0)
+    throw new Error(`The tests fail before anything is broken:\n${failures.join('\n')}`);
 }
 
 async function runAll(lanes: readonly string[], broken: readonly Broken[]): Promise<Verdict[]> {

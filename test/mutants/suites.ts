@@ -1,0 +1,47 @@
+/** The tests that a mutant must get past. */
+import { posix } from 'node:path';
+
+/** The tests for each folder of `src`, fastest first. They run in one process, up to the first failure. */
+const suites: Readonly<Record<string, readonly string[]>> = {
+  raft: [
+    ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
+      ' ',
+    ),
+    ...'messages time log progress configuration random ballot replay reads snapshots halt identity starved-replica others-bugs'.split(
+      ' ',
+    ),
+  ]
+    .map((name) => `raft/${name}.test.js`)
+    .concat(
+      'scenarios.test.js',
+      'simulation/replay.test.js',
+      'simulation/replication.test.js',
+      'simulation/slow-disks.test.js',
+      'simulation/slow-links.test.js',
+      'simulation/replicas.test.js',
+    ),
+  actor:
+    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier snapshotter'
+      .split(' ')
+      .map((name) => `actor/${name}.test.js`)
+      .concat('replica/replacement.test.js'),
+  base: ['actor/clock.test.js', 'actor/timers.test.js', 'actor/actor.test.js'],
+  mandate: ['simulation/replicas.test.js', 'mandate/lease-manager.test.js', 'mandate/mandates.test.js'],
+  machine: ['sessions', 'state-machine-host', 'halt', 'outcomes'].map((name) => `machine/${name}.test.js`),
+  network: ['network/admission.test.js', 'network/exit-socket.test.js'],
+  replica: ['replica/replacement.test.js'],
+  storage: [
+    ...'wal/segment wal/log-writer wal/read-log wal/create-log snapshot-file memory-store'.split(' '),
+    ...'writer-thread disk-store format-1/level-files format-1/level-records format-1/journal'.split(' '),
+  ].map((name) => `storage/${name}.test.js`),
+};
+
+/**
+ * Returns the compiled tests for a source file, relative to `dist/test`. The file's own tests come first: they are the
+ * most likely to fail, and their titles say the most.
+ */
+export function suiteOf(file: string): string[] {
+  const isOwn = (test: string): boolean => posix.basename(test, '.test.js') === posix.basename(file, '.ts');
+  const suite = suites[file.slice(0, file.indexOf('/'))] ?? [];
+  return suite.toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)));
+}
