@@ -58,8 +58,9 @@ export function createLane(work: string, index: number): string {
   cpSync(join(root, 'dist'), join(lane, 'dist'), { recursive: true });
   // A bundle would not load the broken file, so plain modules replace those that lead to bundles.
   tsc('-p', root, '--noCheck', '--outDir', join(lane, 'dist'));
-  cpSync(join(root, 'test', 'scenarios'), join(lane, 'test', 'scenarios'), { recursive: true });
-  symlinkSync(join(root, 'node_modules'), join(lane, 'node_modules'), 'junction');
+  // Tests read their transcripts and plans from the source tree.
+  for (const folder of ['test', 'node_modules'])
+    symlinkSync(join(root, folder), join(lane, folder), 'junction');
   const config = {
     type: 'module',
     ava: { files: ['dist/test/suite.test.js'], workerThreads: false, timeout: '10m' },
