@@ -17,7 +17,7 @@ for (const [file, list] of Object.entries(mutants)) {
 
 test('every file with mutants has a suite, and its tests exist', (t) => {
   for (const file of Object.keys(mutants)) {
-    const suite = suiteOf(file);
+    const suite = suiteOf(file).flat();
     t.not(suite.length, 0, file);
     for (const name of suite) t.true(existsSync(new URL(name, import.meta.url)), name);
   }

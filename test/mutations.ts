@@ -47,19 +47,13 @@ async function main(word: string, markdown: string | undefined): Promise<number>
   }
 }
 
-function arrange(lane: string, file: string): void {
-  const imports = suiteOf(file).map((name) => `import './${name}';\n`);
-  writeFileSync(join(lane, 'dist', 'test', 'suite.test.js'), imports.join(''));
-}
-
 /** Runs the suite of each source folder without a mutant, because a failure there would count as a kill. */
 async function checkUnbroken(lanes: readonly string[], broken: readonly Broken[]): Promise<void> {
   const files = new Map(broken.map(({ file }) => [topFolderOf(file), file])).values();
   const failures: string[] = [];
   const work = async (lane: string): Promise<void> => {
     for (const file of files) {
-      arrange(lane, file);
-      const title = await firstFailure(lane);
+      const title = await firstFailure(lane, file);
       if (title !== null) failures.push(`${topFolderOf(file)}: ${title}`);
     }
   };
@@ -75,8 +69,7 @@ async function runAll(lanes: readonly string[], broken: readonly Broken[]): Prom
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const target = join(lane, 'dist', 'src', next.file.replace(/ts$/u, 'js'));
       copyFileSync(next.compiled, target);
-      arrange(lane, next.file);
-      const killedBy = await firstFailure(lane);
+      const killedBy = await firstFailure(lane, next.file);
       copyFileSync(join(dirname(next.compiled), basename(target)), target);
       verdicts.push({ broken: next, killedBy });
       process.stderr.write(killedBy === null ? `\nsurvives: ${next.file}: ${next.name}\n` : '.');
@@ -89,8 +82,19 @@ async function runAll(lanes: readonly string[], broken: readonly Broken[]): Prom
   );
 }
 
-/** Runs the lane's suite until one fails. Returns its title, or null if all pass. */
-async function firstFailure(lane: string): Promise<string | null> {
+/** Runs the tests for a source file until one fails. Returns its title, or null if all pass. */
+async function firstFailure(lane: string, file: string): Promise<string | null> {
+  for (const batch of suiteOf(file)) {
+    const title = await runBatch(lane, batch);
+    if (title !== null) return title;
+  }
+  return null;
+}
+
+/** Runs test files in one process, which saves a start of AVA for each. */
+async function runBatch(lane: string, tests: readonly string[]): Promise<string | null> {
+  const imports = tests.map((name) => `import './${name}';\n`);
+  writeFileSync(join(lane, 'dist', 'test', 'suite.test.js'), imports.join(''));
   const ava = join(lane, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
   // Use a separate process group, so that a timeout also kills AVA's child process.
   const child = spawn(process.execPath, [ava, '--tap', '--serial', '--fail-fast'], {

@@ -1,7 +1,7 @@
 /** The tests that a mutant must get past. */
 import { posix } from 'node:path';
 
-/** The tests for each folder of `src`, fastest first. They run in one process, up to the first failure. */
+/** The tests for each folder of `src`, fastest first. */
 const suites: Readonly<Record<string, readonly string[]>> = {
   raft: [
     ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
@@ -37,11 +37,17 @@ const suites: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Returns the compiled tests for a source file, relative to `dist/test`. The file's own tests come first: they are the
- * most likely to fail, and their titles say the most.
+ * Returns the compiled tests for a source file, relative to `dist/test`, in batches that run one after the other. The
+ * file's own tests come first: they are the most likely to fail, and their titles say the most. Tests on real
+ * replicas come last, and in a batch of their own, because AVA would run their `test.serial` before all others.
  */
-export function suiteOf(file: string): string[] {
-  const isOwn = (test: string): boolean => posix.basename(test, '.test.js') === posix.basename(file, '.ts');
+export function suiteOf(file: string): string[][] {
   const suite = suites[file.slice(0, file.indexOf('/'))] ?? [];
-  return suite.toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)));
+  const rankOf = (test: string): number => {
+    if (posix.basename(test, '.test.js') === posix.basename(file, '.ts')) return 0;
+    return test.startsWith('replica/') ? 2 : 1;
+  };
+  return [0, 1, 2]
+    .map((rank) => suite.filter((test) => rankOf(test) === rank))
+    .filter((batch) => batch.length > 0);
 }
