@@ -99,7 +99,9 @@ type Call = (client: number) => Promise<unknown>;
 export async function callAgain(clients: number, call: Call, isOver: () => boolean): Promise<Calls> {
   const timed = new TimedCalls();
   const serve = async (client: number): Promise<void> => {
-    for (let sinceMs = timed.beganMs; !isOver();) {
+    let sinceMs = timed.beganMs;
+    // Each client calls at least once, because a stall may outlast a short duration before the first check.
+    do {
       for (;;) {
         try {
           await call(client);
@@ -110,7 +112,7 @@ export async function callAgain(clients: number, call: Call, isOver: () => boole
         }
       }
       sinceMs = timed.complete(sinceMs);
-    }
+    } while (!isOver());
   };
   await Promise.all(Array.from({ length: clients }, (_, client) => serve(client)));
   return timed.result();

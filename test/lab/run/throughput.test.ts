@@ -115,3 +115,12 @@ test('at a fixed rate no more calls are made once one has failed', async (t) => 
   );
   t.false(isOver());
 });
+
+test('regression: a stall that outlasts the whole duration still gives one sample for each client', async (t) => {
+  const { ms } = await callAgain(
+    3,
+    () => Promise.resolve(),
+    () => true,
+  );
+  t.is(ms.count, 3);
+});
