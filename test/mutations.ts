@@ -24,11 +24,15 @@ interface Verdict {
  */
 const testLimitMs = 90_000;
 
+/** A function that kills each running batch. Batches have their own process groups, so an interrupt does not reach them. */
+const runningBatches = new Set<() => void>();
+
 async function main(word: string, markdown: string | undefined): Promise<number> {
   const work = mkdtempSync(join(tmpdir(), 'electorate-mutations-'));
   const clean = (): void => rmSync(work, { recursive: true, force: true });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
+      for (const kill of runningBatches) kill();
       clean();
       process.exit(1);
     });
@@ -102,10 +106,12 @@ async function runBatch(lane: string, tests: readonly string[]): Promise<string 
     detached: true,
     stdio: ['ignore', 'pipe', 'ignore'],
   });
+  const kill = (): void => void (child.pid !== undefined && process.kill(-child.pid, 'SIGKILL'));
+  runningBatches.add(kill);
   let hung = false;
   const timer = setTimeout(() => {
     hung = true;
-    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+    kill();
   }, testLimitMs);
   let output = '';
   for await (const chunk of child.stdout) {
@@ -113,6 +119,7 @@ async function runBatch(lane: string, tests: readonly string[]): Promise<string 
     timer.refresh();
   }
   clearTimeout(timer);
+  runningBatches.delete(kill);
   if (hung) return `a test that did not end within ${testLimitMs / 1000} s`;
   const title = /^not ok \d+ - (?<title>.*)$/mu.exec(output)?.groups?.['title'];
   if (title !== undefined) return title;
