@@ -21,7 +21,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       'simulation/replicas.test.js',
     ),
   actor:
-    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier snapshotter'
+    'mailbox send-window backpressure packed reporter clock timers parse-message interpreter actor applier snapshotter direct-channel'
       .split(' ')
       .map((name) => `actor/${name}.test.js`)
       .concat('replica/replacement.test.js'),
@@ -39,13 +39,13 @@ const suites: Readonly<Record<string, readonly string[]>> = {
 /**
  * Returns the compiled tests for a source file, relative to `dist/test`, in batches that run one after the other. The
  * file's own tests come first: they are the most likely to fail, and their titles say the most. Tests on real
- * replicas come last, and in a batch of their own, because AVA would run their `test.serial` before all others.
+ * threads come last, and in a batch of their own, because AVA would run their `test.serial` before all others.
  */
 export function suiteOf(file: string): string[][] {
   const suite = suites[file.slice(0, file.indexOf('/'))] ?? [];
   const rankOf = (test: string): number => {
     if (posix.basename(test, '.test.js') === posix.basename(file, '.ts')) return 0;
-    return test.startsWith('replica/') ? 2 : 1;
+    return /^(?:replica\/|actor\/(?:actor|backpressure)\.)/u.test(test) ? 2 : 1;
   };
   return [0, 1, 2]
     .map((rank) => suite.filter((test) => rankOf(test) === rank))
