@@ -14,7 +14,12 @@ import { up } from '../src/cli/up.js';
 import { programWith } from './cli/program-with.js';
 
 const root = new URL('../../', import.meta.url);
-const texts = new Map(pages.map((page) => [page.href, readFileSync(page, 'utf8')]));
+const texts = new Map(
+  [...pages, new URL('../../bench/README.md', import.meta.url)].map((page) => [
+    page.href,
+    readFileSync(page, 'utf8'),
+  ]),
+);
 
 test('every link of a page leads to a file, or to a heading of one', (t) => {
   t.true(pages.length > 5);

@@ -156,7 +156,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
   exited: ["The node's thread exited", 'Unless `planned` is true, fix the cause in `reason` and `stack`'],
   failed: [
     'The node failed and will not be restarted',
-    'Look up its `code` [below](#errors), and restart the process afterwards',
+    '[Look up its `code`](#a-node-fails), and restart the process afterwards',
   ],
   heartbeatNearMiss: ['A heartbeat arrived just before the election timeout', relieve],
   invariantViolated: [
@@ -235,7 +235,10 @@ const errors: Partial<Record<ErrorCode, Row>> = {
     'A port is in use, a thread could not be created, or the start took too long',
     'Fix the cause in the message',
   ],
-  storeForeign: ['The folder belongs to another replica or program', 'Correct `dataDir`, `id` or `group`'],
+  storeForeign: [
+    'The folder belongs to another replica or program',
+    'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](upgrades.md#roll-back)',
+  ],
   storeLocked: [
     'Another process has the folder open',
     'Stop that process first, or raise `predecessorTimeoutMs`',

@@ -3,6 +3,7 @@ import { spawn, type ChildProcessWithoutNullStreams, type SpawnOptions } from 'n
 import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { ElectorateError } from '../../src/base/errors.js';
 import type { Call, Reply } from './replica-child.js';
 
 /** The exit code of a process, or the signal that has ended it. */
@@ -104,7 +105,7 @@ export class ReplicaProcess implements AsyncDisposable {
       if (this.#ending !== undefined)
         throw new Error(`Expected the process to ${action}, but it ended with ${this.#ending}`);
       await once(this.events, 'change', { signal }).catch(() => {
-        throw new Error(`Expected the process to ${action} within ${limitMs} ms`);
+        throw new ElectorateError('trialTimedOut', `Expected the process to ${action} within ${limitMs} ms`);
       });
     }
   }

@@ -64,7 +64,7 @@ export type ErrorCode =
   /**
    * A write to the store failed, and the node has stopped participating. After an error that may pass, such as a
    * full disk or a lack of file descriptors, the node restarts by itself. Otherwise repair the disk, then call
-   * `restart(id)`. A full memory store cannot recover: start a new cluster.
+   * `restart(id)`, or restart a replica's process. A full memory store cannot recover: start a new cluster.
    */
   | 'storeFailed'
   /**
@@ -101,7 +101,7 @@ export type ErrorCode =
    */
   | 'storeLost'
   /**
-   * Recovery was refused because a member of the group still responds. Stop that member, or pass `--force`.
+   * Recovery was refused because a member of the group is still running. Stop that member, or pass `--force`.
    */
   | 'memberAnswers'
   /** The data folder cannot be created, read or written. Check its path and permissions. */

@@ -376,7 +376,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
       },
     };
     const explained = <T>(call: Promise<T>, options: CallOptions | undefined): Promise<T> =>
-      this.#explained(call, options?.signal, `${known} had not responded.`);
+      this.#explained(call, options?.signal, `${known} had not replied.`);
     return {
       id: known,
       status: (options) => explained(handle.status(options), options),
@@ -468,7 +468,7 @@ export class Cluster<M = undefined> implements AsyncDisposable {
    * @param to The id of the new leader. If omitted, the current leader picks the best successor.
    * @throws {ElectorateError} `unknownNode` if the cluster has no such node.
    * @throws {ElectorateError} `transferFailed` if the target did not become leader. The old leader stays in
-   * office if the target is not a voter, does not respond, or does not catch up within an election timeout.
+   * office if the target is not a voter, does not reply, or does not catch up within an election timeout.
    * @example
    * ```js
    * const { id, term } = await cluster.transferLeadership('n2');

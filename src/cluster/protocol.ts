@@ -48,10 +48,10 @@ export interface ClusterNode extends SupervisedNode {
   /**
    * The node's own view of its role, or null unless its `lifecycle` is `'up'` or `'hung'`. A learner is a
    * `'follower'`. A hung or isolated leader remains `'leader'` until it learns better, so two nodes can have that
-   * role in different terms. Any other node that does not respond counts as a `'follower'`.
+   * role in different terms. Any other node that does not reply counts as a `'follower'`.
    */
   readonly role: Role | null;
-  /** The node's current term or, if it is down or does not respond, the last term that it is known to have had. */
+  /** The node's current term or, if it is down or does not reply, the last term that it is known to have had. */
   readonly term: Term;
 }
 

@@ -89,7 +89,7 @@ export class SimulatedCluster implements FeedCluster, AsyncDisposable {
     return {
       status: async () => {
         const { up, stalledUntilNs, state } = this.#world.node(id);
-        if (!up || stalledUntilNs > 0) throw new ElectorateError('nodeDown', `${id} is not responding`);
+        if (!up || stalledUntilNs > 0) throw new ElectorateError('nodeDown', `${id} does not reply`);
         const heard = this.#heartbeats.get(id);
         const isFollower = state.role === 'follower' && state.contact !== null;
         return {

@@ -129,7 +129,8 @@ export const coreTable = {
   },
   /**
    * Number of election timeouts that a leader waits without replies from a quorum before it steps down. At
-   * least 1. After one timeout its follower leases have expired and it yields to any candidate, so a higher value delays
+   * least 1. After one timeout the follower leases have expired and it yields to any candidate, so a higher value
+   * delays
    * failover only if no other node can campaign. It prevents false elections when a busy CPU or disk delays
    * replies beyond a short timeout.
    *

@@ -183,7 +183,7 @@ export interface AppendEntriesReply extends Envelope {
 
 /**
  * A divergence check. `asked` is the index range for which the sender wants a checksum of the recipient's
- * command results. `told` replies to the recipient's last such request.
+ * command results. `told` is the reply to the recipient's last such request.
  */
 export interface Comparison {
   readonly asked: readonly [firstIndex: number, lastIndex: number] | null;

@@ -34,7 +34,7 @@ export interface ReplicaHealth {
   /** Present if the peers should not wait for this replica's node. Older versions omit it. */
   readonly failure?: NodeFailure;
   readonly certificate: CertificateStatus | null;
-  /** Null if the Raft node is not running or does not respond. */
+  /** Null if the Raft node is not running or does not reply. */
   readonly node: {
     readonly role: string;
     readonly term: number;
@@ -86,7 +86,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
   // Each restart of a failing node makes its connections again, which is no sign of a network problem.
   const down = linksDown(isFailing ? links.filter(({ problem }) => problem !== null) : links);
   const nonVoter = learners.includes(options.id) ? 'learner' : 'outsider';
-  const unresponsive = node === null ? 'its Raft node does not respond' : null;
+  const unresponsive = node === null ? 'its Raft node does not reply' : null;
   const failure = sources.failure();
   return {
     ...(failure === null ? {} : { failure }),

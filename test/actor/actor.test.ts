@@ -537,7 +537,7 @@ test.serial(
 );
 
 test.serial(
-  'a follower responds to a proposal with the leader’s id, a sole voter commits it, and a non-JSON value is refused',
+  'a follower replies to a proposal with the leader’s id, a sole voter commits it, and a non-JSON value is refused',
   async (t) => {
     const follower = await startLocal(t);
     t.deepEqual(await follower.propose('x'), {
@@ -594,7 +594,7 @@ test.serial('after a peer’s exit notice, further messages from that incarnatio
   t.like(after, { mailbox: { control: 1, data: 1 } });
 });
 
-test.serial('during a log write, a follower responds to heartbeats and nothing else', async (t) => {
+test.serial('during a log write, a follower replies to heartbeats and nothing else', async (t) => {
   const store = new HeldStore();
   const node = await startLocal(t, {}, { openStore: () => store });
   const repliesTo = (entries: number): FlatMessage[] =>

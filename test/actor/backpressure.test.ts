@@ -102,7 +102,7 @@ for (const [name, linkOf] of [
 }
 
 test.serial(
-  'regression: stale responses that wait for a write do not use the quota of current ones',
+  'regression: stale replies that wait for a write do not use the quota of current ones',
   async (t) => {
     const store = new HeldStore();
     const node = await startLocal(t, { mailbox }, { openStore: () => store });

@@ -3,7 +3,7 @@ import type { WriteDelay } from '../../src/actor/burden.js';
 import { DiskStall } from '../../src/actor/burdens/disk-stall.js';
 import { FakeLoop } from './fake-loop.js';
 
-/** A delay for writes that a response depends on. */
+/** A delay for writes that a reply depends on. */
 function uniform(minMs: number, maxMs: number): WriteDelay {
   return { delay: { type: 'uniform', minMs, maxMs }, termsToo: false };
 }

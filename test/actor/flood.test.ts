@@ -12,7 +12,7 @@ for (const [lane, entryCount] of [
   ['control', 0],
   ['data', 1],
 ] as const) {
-  test(`a stale response for the ${lane} lane is well-formed, goes to that lane, and has no effect on any node`, (t) => {
+  test(`a stale reply for the ${lane} lane is well-formed, goes to that lane, and has no effect on any node`, (t) => {
     const message = staleReply(toN1, entryCount);
     t.deepEqual(parseMessage(message, new Set(['n2']), 1), { message });
     t.is(isControlMessage(message), lane === 'control');

@@ -82,7 +82,7 @@ test('a result that nobody fetches is dropped', async (t) => {
   t.is(await fetcher.fetch(result, call), 'lost');
 });
 
-test('one response carries a bounded amount of text', (t) => {
+test('one reply carries a bounded amount of text', (t) => {
   const results: unknown[] = [...Array.from({ length: 100 }, () => 'x'.repeat(50_000)), 'true', null];
   t.is(packResults(results).length, 90);
   t.deepEqual(results.slice(-2), ['true', null]);

@@ -51,7 +51,7 @@ test('pitfall 5: messages after a write are sent once it is flushed, and events 
   t.deepEqual(log.slice(1), ['tell written', 'send n2', 'set election', 'tell b']);
 });
 
-test('after a failed write nothing is sent or emitted, but timers still follow the core and proposals get responses', async (t) => {
+test('after a failed write nothing is sent or emitted, but timers still follow the core and proposals get replies', async (t) => {
   const log: string[] = [];
   const disk = new HeldStore();
   const reply: Effect = { type: 'reply', requestId: 7, outcome: { type: 'leaderUnconfirmed' } };

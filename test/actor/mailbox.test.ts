@@ -72,7 +72,7 @@ function takeAll(mailbox: Mailbox): Mail[] {
   return taken;
 }
 
-test('pitfall 12: votes, heartbeats, their responses and transfers overtake bulk traffic, and each lane keeps its order', (t) => {
+test('pitfall 12: votes, heartbeats, their replies and transfers overtake bulk traffic, and each lane keeps its order', (t) => {
   const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
   const data = [message(append(2)), propose(1), message(appendReply({ entryCount: 2 })), propose(2)];
   const control = [
@@ -178,7 +178,7 @@ test('messages over a lane’s limit are dropped and counted, and the oldest are
   t.true(mailbox.offer(propose(3)), 'room again');
 });
 
-test('values too large to queue are dropped, while smaller values and responses still fit', (t) => {
+test('values too large to queue are dropped, while smaller values and replies still fit', (t) => {
   const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
   const json = 'x'.repeat(maxLaneBytes / 2);
   const longest = propose(1, json);

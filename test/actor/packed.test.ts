@@ -8,7 +8,7 @@ import { append, appendReply, heartbeat, voteRequest } from './messages.js';
 const common = { incarnation: 2, term: asTerm(9), sent: { nowMs: 3.5, runningMs: 2.5 } };
 const position = { term: asTerm(4), index: asLogIndex(5) };
 
-test('requests and responses cross threads packed as arrays, other messages unpacked, and all arrive unchanged', (t) => {
+test('requests and replies cross threads packed as arrays, other messages unpacked, and all arrive unchanged', (t) => {
   const lists = [
     heartbeat({
       ...common,

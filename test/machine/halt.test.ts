@@ -38,7 +38,7 @@ test('no mistyped command halts electorate/map', async (t) => {
   t.is(results.at(-1), 'true');
 });
 
-test('a snapshot requested after the halting command is not saved, and every waiting client gets a response', async (t) => {
+test('a snapshot requested after the halting command is not saved, and every waiting client gets a reply', async (t) => {
   const machine = new MachineThread(new URL('../children/stock.js', import.meta.url).href, 'n1');
   t.teardown(() => machine.close());
   const { state, time } = follower({ term: 1, entries });

@@ -58,7 +58,7 @@ class Scene {
     return this.manager.filterOutgoing([message], this.nowMs).length === 1;
   }
 
-  /** Makes the node leader of term 3, with a response from a quorum. */
+  /** Makes the node leader of term 3, with a reply from a quorum. */
   leads(): void {
     this.lets('appendEntries', 3);
     this.answers(b, 3, 1_000);
@@ -82,7 +82,7 @@ class Scene {
   }
 }
 
-test('a leader acts from its first quorum response until the latest quorum’s lease expires', (t) => {
+test('a leader acts from its first quorum reply until the latest quorum’s lease expires', (t) => {
   using scene = new Scene([a, b, c, asNodeId('d'), asNodeId('e')]);
   t.true(scene.lets('appendEntries', 3));
   scene.answers(b, 3, 1_000);
@@ -90,7 +90,7 @@ test('a leader acts from its first quorum response until the latest quorum’s l
   scene.nowMs = 1_010;
   scene.answers(c, 3, 1_005);
   t.deepEqual(scene.begun, [3]);
-  // The older of the two responses decides, less a margin of one fifth for clock drift.
+  // The older of the two replies decides, less a margin of one fifth for clock drift.
   t.is(scene.lease.untilMsOf(asTerm(3)), 1_080);
   scene.answers(b, 3, 1_009);
   t.is(scene.lease.untilMsOf(asTerm(3)), 1_085);
@@ -153,7 +153,7 @@ test('a service is notified when its leader lease ends, and acts again only in a
   t.deepEqual(scene.begun, [3, 5]);
 });
 
-/** Lets the lease of term 3 lapse: the next response arrives after the lease has expired. */
+/** Lets the lease of term 3 lapse: the next reply arrives after the lease has expired. */
 function lapse(scene: Scene): void {
   scene.nowMs += 200;
   scene.answers(b, 3, scene.nowMs - 150);
@@ -228,7 +228,7 @@ test('with several voters, being elected is not enough to act as leader', (t) =>
   t.deepEqual(scene.begun, []);
 });
 
-test('each voter counts with the latest expiry of any of its responses, using the lease duration that it reported', (t) => {
+test('each voter counts with the latest expiry of any of its replies, using the lease duration that it reported', (t) => {
   using scene = new Scene();
   scene.lets('appendEntries', 3);
   for (const nothing of [0, -1, '500', Number.NaN, 1e300]) scene.answers(b, 3, 1_000, nothing);
@@ -255,7 +255,7 @@ test('a sole voter’s lease gets an expiry when other voters are added, and los
   t.deepEqual(scene.ended, [[asTerm(3), 'unconfirmed']]);
 });
 
-test('a late response does not start the service after its node has transferred leadership, stepped down or exited', (t) => {
+test('a late reply does not start the service after its node has transferred leadership, stepped down or exited', (t) => {
   for (const end of [
     (scene: Scene) => scene.lets('timeoutNow', 3),
     (scene: Scene) =>

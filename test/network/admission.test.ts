@@ -44,7 +44,7 @@ test('rule 6: when a name passes to another store, the old store loses both dire
   await old.until(() => old.refusals.some(({ refusal }) => refusal.reason === 'otherStore'));
   await using successor = await new End('b', three, after, { store: 'new' }).open();
   await a.until(() => isConnectedAt(a, three));
-  a.stations.get(b)?.deliver([deliveryOf('a', 'b')]);
+  a.remotes.get(b)?.deliver([deliveryOf('a', 'b')]);
   await successor.until(() => successor.received.length === 1);
   t.deepEqual([a.goodbyes, old.received], [[], []]);
 });

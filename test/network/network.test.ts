@@ -27,9 +27,9 @@ test('messages pass in both directions over mutual TLS, and snapshot bytes arriv
   await Promise.all([a.open(), b.open(7)]);
   await a.until(() => a.isConnectedTo('b'));
   await b.until(() => b.isConnectedTo('a'));
-  a.stations.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b')]);
+  a.remotes.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b')]);
   const data = Uint8Array.from({ length: 300 }, (_, at) => at % 256);
-  b.stations.get(asNodeId('a'))?.deliver([deliveryOf('b', 'a', { type: 'snapshotPart', data })]);
+  b.remotes.get(asNodeId('a'))?.deliver([deliveryOf('b', 'a', { type: 'snapshotPart', data })]);
   await b.until(() => b.received.length === 1);
   await a.until(() => a.received.length === 1);
   t.like(b.received[0], { from: 'a', incarnation: 1, message: { type: 'appendEntries', to: 'b' } });
@@ -50,8 +50,8 @@ test('a restarted peer is recognized as a new incarnation and receives messages 
   }
   await a.until(() => !a.isConnectedTo('b'));
   await using b = await new End('b', two, members).open(2);
-  await a.until(() => a.isConnectedTo('b') && a.stations.get(asNodeId('b'))?.incarnation === 2);
-  a.stations.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b')]);
+  await a.until(() => a.isConnectedTo('b') && a.remotes.get(asNodeId('b'))?.incarnation === 2);
+  a.remotes.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b')]);
   await b.until(() => b.received.length === 1);
   t.like(b.received[0], { from: 'a', message: { type: 'appendEntries', to: 'b' } });
 });
@@ -63,7 +63,7 @@ test('entries are sent one message per frame, so a heartbeat does not wait for a
   await using b = await new End('b', two, members).open();
   await a.until(() => a.isConnectedTo('b'));
   const entries = [['x'.repeat(100)]];
-  a.stations
+  a.remotes
     .get(asNodeId('b'))
     ?.deliver([deliveryOf('a', 'b', { entries }), deliveryOf('a', 'b'), deliveryOf('a', 'b', { entries })]);
   await b.until(() => b.received.length === 3);
@@ -77,7 +77,7 @@ test('the acknowledgements of one call share a frame, so a flood of them costs o
   await using b = await new End('b', two, members).open();
   await a.until(() => a.isConnectedTo('b'));
   const response = deliveryOf('a', 'b', { type: 'appendEntriesReply', entryCount: 1 });
-  a.stations.get(asNodeId('b'))?.deliver([response, response, response]);
+  a.remotes.get(asNodeId('b'))?.deliver([response, response, response]);
   await b.until(() => b.received.length === 3);
   t.deepEqual(b.together, [3]);
 });
@@ -195,7 +195,7 @@ test('a process does not connect to another group, and reports which peer it rea
   await b.open();
   await eventually(async () => /certificate/u.test(b.network.links[0]?.problem ?? ''));
   t.regex(b.network.links[0]?.problem ?? '', /certificate of a of group g instead of a of group h/u);
-  t.deepEqual(a.stations.size, 0);
+  t.deepEqual(a.remotes.size, 0);
 });
 
 test('a lagging replica accepts a member that it does not know yet', async (t) => {
@@ -206,7 +206,7 @@ test('a lagging replica accepts a member that it does not know yet', async (t) =
   await b.until(() => b.isConnectedTo('a'));
   // The replica learns the peer's address from the inbound connection.
   await a.until(() => a.isConnectedTo('b'));
-  t.deepEqual([...a.stations.keys()].map(String), ['b']);
+  t.deepEqual([...a.remotes.keys()].map(String), ['b']);
   t.deepEqual([a.refusals, b.refusals], [[], []]);
 });
 
@@ -221,8 +221,8 @@ test('two versions interoperate during an upgrade, and fields that the older one
   await using b = await new End('b', two, members, { versions: next }).open();
   await a.until(() => a.isConnectedTo('b'));
   await b.until(() => b.isConnectedTo('a'));
-  a.stations.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b')]);
-  b.stations.get(asNodeId('a'))?.deliver([deliveryOf('b', 'a', { mood: 'gay' })]);
+  a.remotes.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b')]);
+  b.remotes.get(asNodeId('a'))?.deliver([deliveryOf('b', 'a', { mood: 'gay' })]);
   await b.until(() => b.received.length === 1);
   await a.until(() => a.received.length === 1);
   t.like(b.received[0]?.message, { mood: 'calm' });
@@ -237,7 +237,7 @@ test('a member removed and re-added while connecting gets no heartbeat that was 
   await using a = await new End('a', one, members).open();
   await a.until(() => a.isConnectedTo('b'));
   const beat = (leaderCommit: number): void =>
-    a.stations.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b', { leaderCommit })]);
+    a.remotes.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b', { leaderCommit })]);
   // A new incarnation reconnects, and no connection attempt completes within this event loop turn.
   a.network.join(2);
   beat(7);

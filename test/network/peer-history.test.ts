@@ -72,5 +72,5 @@ test('a process that connects to an old copy does not mistake itself for one', a
   await using a = await new End('a', one, members, { history: sightings }).open();
   await eventually(async () => /old copy/u.test(a.network.links[0]?.problem ?? '') && b.foundOldBy.size > 0);
   t.deepEqual([[...a.foundOldBy], [...b.foundOldBy]], [[], ['a']]);
-  t.is(a.stations.size, 0);
+  t.is(a.remotes.size, 0);
 });

@@ -17,7 +17,7 @@ test('a browser page is rejected and learns nothing', async (t) => {
   const [response] = await once(get(`http://127.0.0.1:${one}/`, { headers: { origin } }), 'response');
   t.like(await readRefusal(response), { reason: 'untrusted' });
   t.is(a.network.refused, 2);
-  t.deepEqual([...a.stations], []);
+  t.deepEqual([...a.remotes], []);
 });
 
 test('a client that names another group is not told the name of this group', async (t) => {
@@ -28,7 +28,7 @@ test('a client that names another group is not told the name of this group', asy
   const refusal = await stranger.answer;
   t.is(refusal?.reason, 'otherGroup');
   t.false(refusal?.detail.includes(group));
-  t.deepEqual([...a.stations], []);
+  t.deepEqual([...a.remotes], []);
 });
 
 test.serial('a client with a malformed hello or an unknown path is rejected as unidentified', async (t) => {
@@ -56,7 +56,7 @@ test.serial('a client with a malformed hello or an unknown path is rejected as u
   }
   t.is(a.network.refused, calls.length);
   t.is(a.refusals.length, 1);
-  t.deepEqual([...a.stations], []);
+  t.deepEqual([...a.remotes], []);
 });
 
 test.serial(

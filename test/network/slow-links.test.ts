@@ -16,14 +16,14 @@ async function open(id: string, { places }: SlowLinks): Promise<End> {
 async function sendLongText(a: End, b: End): Promise<void> {
   await a.until(() => a.isConnectedTo('b'));
   await b.until(() => b.isConnectedTo('a'));
-  a.stations.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b', { entries: ['x'.repeat(400_000)] })]);
+  a.remotes.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b', { entries: ['x'.repeat(400_000)] })]);
 }
 
 /** Sends a heartbeat response, and returns the backlog that it arrives with. */
 async function reportedMs(from: End, to: End): Promise<number> {
   const before = to.received.length;
-  for (const station of from.stations.values())
-    station.deliver([deliveryOf('', '', { type: 'appendEntriesReply', entryCount: 0 })]);
+  for (const remote of from.remotes.values())
+    remote.deliver([deliveryOf('', '', { type: 'appendEntriesReply', entryCount: 0 })]);
   await to.until(() => to.received.length > before);
   const { backlogMs = 0 } = (to.received[before]?.message ?? {}) as { backlogMs?: number };
   return backlogMs;
@@ -64,7 +64,7 @@ test('sending on a slow link is paced to its bandwidth, and frames arrive whole 
   const texts = ['€'.repeat(20_000), '€'.repeat(100_000), 'short'].map((value) =>
     deliveryOf('a', 'b', { entries: [value] }),
   );
-  a.stations.get(asNodeId('b'))?.deliver(texts);
+  a.remotes.get(asNodeId('b'))?.deliver(texts);
   await b.until(() => b.received.length >= 2);
   t.true(links.bytes - before < 250_000, `${links.bytes - before} of 360,000 bytes had left`);
   await b.until(() => b.received.length === 4);

@@ -17,7 +17,7 @@ import { heartbeat } from '../actor/messages.js';
 /** One network endpoint, and everything that it has received. */
 export class End {
   readonly network: Network;
-  readonly stations: Map<NodeId, RemoteIncarnation> = new Map<NodeId, RemoteIncarnation>();
+  readonly remotes: Map<NodeId, RemoteIncarnation> = new Map<NodeId, RemoteIncarnation>();
   readonly received: { from: NodeId; incarnation: number; message: unknown }[] = [];
   /** The number of messages in each received frame. */
   readonly together: number[] = [];
@@ -34,8 +34,8 @@ export class End {
     const tell = (): void => this.#waiting.forEach((check) => check());
     const init = { id: asNodeId(id), group: 'g', address: `127.0.0.1:${port}`, store: id, credentials: null };
     this.network = new Network({ ...init, ...more }, members, {
-      onMet: (station) => {
-        this.stations.set(station.id, station);
+      onMet: (remote) => {
+        this.remotes.set(remote.id, remote);
         tell();
       },
       onMessages: ({ id: from, incarnation }, messages) => {

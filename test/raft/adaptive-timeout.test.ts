@@ -57,12 +57,12 @@ function newest(node: TestNode, to: string): AppendEntries {
   return message;
 }
 
-/** Each peer responds to the latest message sent to it. */
+/** Each peer replies to the latest message sent to it. */
 function answer(node: TestNode, peers: readonly string[], told: GapReport = report()): Outcome[] {
-  return peers.map((peer) => node.peer(peer).answersAppend(newest(node, peer), { report: told }));
+  return peers.map((peer) => node.peer(peer).repliesToAppend(newest(node, peer), { report: told }));
 }
 
-/** Runs heartbeat rounds for `forMs`. By default the responses report no gaps. */
+/** Runs heartbeat rounds for `forMs`. By default the replies report no gaps. */
 function beat(node: TestNode, forMs: number, told: (() => GapReport) | null = report): Outcome[] {
   const outcomes: Outcome[] = [];
   const endMs = node.nowMs + forMs;
@@ -82,7 +82,7 @@ test('with a fixed T, the leader sends no T and ignores reported gaps, and a fol
   const node = leader();
   const sent = newest(node, 'n2');
   t.is(sent.electionTimeoutMs, null);
-  node.peer('n2').answersAppend(sent, { report: report({ timeoutMs: 900, heardMs: 80, answeredMs: 80 }) });
+  node.peer('n2').repliesToAppend(sent, { report: report({ timeoutMs: 900, heardMs: 80, answeredMs: 80 }) });
   t.is(node.state.timeoutMs, T);
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), node.nowMs + T);
 
@@ -92,7 +92,7 @@ test('with a fixed T, the leader sends no T and ignores reported gaps, and a fol
   t.is(followerLeaseLeftMs(other.state, other.time), T);
 });
 
-test('a follower adopts the leader’s T, clamped to its own bounds, and echoes it in its response', (t) => {
+test('a follower adopts the leader’s T, clamped to its own bounds, and echoes it in its reply', (t) => {
   const node = followerOf('n2', adaptive);
   for (const [reportedMs, takenMs] of [
     [300, 300],
@@ -167,7 +167,7 @@ test('a follower reports its longest heartbeat gap on the running clock, excludi
   t.deepEqual(heard(), { gapMs: 90, ageMs: 0 });
 });
 
-test('a gap is reported for a limited time, whether or not a response was delivered', (t) => {
+test('a gap is reported for a limited time, whether or not a reply was delivered', (t) => {
   const node = followerOf('n2', adaptive);
   node.advance(80);
   node.peer('n2').appends();
@@ -305,7 +305,7 @@ test('lease: the leader uses the T that a follower echoed, even if it sent a hig
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + maxMs);
 });
 
-test('lease: a reordered older response does not extend the lease', (t) => {
+test('lease: a reordered older reply does not extend the lease', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
   const older = newest(node, 'n2');
@@ -313,7 +313,7 @@ test('lease: a reordered older response does not extend the lease', (t) => {
   const sentMs = node.nowMs;
   answer(node, ['n2', 'n3', 'n4']);
   for (const peer of ['n2', 'n3', 'n4']) {
-    node.peer(peer).answersAppend(older, { report: report({ timeoutMs: 400 }) });
+    node.peer(peer).repliesToAppend(older, { report: report({ timeoutMs: 400 }) });
   }
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + T);
 });
@@ -324,7 +324,9 @@ test('a peer’s last contact never moves backward on either clock', (t) => {
   const sent = newest(node, 'n2');
   answer(node, ['n2']);
   node.advance(5);
-  node.peer('n2').answersAppend({ ...sent, sent: { nowMs: node.nowMs, runningMs: 1 } }, { report: report() });
+  node
+    .peer('n2')
+    .repliesToAppend({ ...sent, sent: { nowMs: node.nowMs, runningMs: 1 } }, { report: report() });
   t.deepEqual(node.state.leadership?.peers[0]?.contact, { ...sent.sent, nowMs: node.nowMs });
 });
 
@@ -343,7 +345,7 @@ test('pitfall 10: with an adaptive T and no quorum contact, a leader loses its l
   t.true(isNear(node.runningMs - sinceMs, T + 2 * toMs));
 });
 
-test('responses that arrive within 3 T keep the leader in place and raise T', (t) => {
+test('replies that arrive within 3 T keep the leader in place and raise T', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
   const sent = newest(node, 'n2');
@@ -356,7 +358,7 @@ test('responses that arrive within 3 T keep the leader in place and raise T', (t
   t.true(node.state.timeoutMs >= bridging(2.5 * T));
 });
 
-test('a leader without a quorum response for T yields to any candidate', (t) => {
+test('a leader without a quorum reply for T yields to any candidate', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
   answer(node, ['n2', 'n3', 'n4', 'n5']);
@@ -466,7 +468,7 @@ test('a deposed leader reports no gap if it would have stepped down anyway', (t)
   t.is(told?.answered.gapMs, 0);
 });
 
-test('responses that arrive after the leader stepped down for lack of them count as delayed, not lost', (t) => {
+test('replies that arrive after the leader stepped down for lack of them count as delayed, not lost', (t) => {
   const node = leader(adaptive);
   answer(node, ['n2', 'n3', 'n4', 'n5']);
   const sinceMs = node.runningMs;
@@ -475,7 +477,7 @@ test('responses that arrive after the leader stepped down for lack of them count
   while (node.state.role === 'leader') node.fire('quorumCheck');
   node.advance(50);
   const late = (peer: string): void =>
-    void node.peer(peer).answersAppend(sent, { term: 2, report: report() });
+    void node.peer(peer).repliesToAppend(sent, { term: 2, report: report() });
   late('n2');
   late('n2');
   const before = node.peer('n5').appends({ term: 9 }).message('appendEntriesReply').report;
@@ -485,17 +487,17 @@ test('responses that arrive after the leader stepped down for lack of them count
   t.is(after?.answered.gapMs, node.runningMs - sinceMs);
 });
 
-test('late responses that are duplicates or from another term report no gap', (t) => {
+test('late replies that are duplicates or from another term report no gap', (t) => {
   const node = leader(adaptive);
   const first = newest(node, 'n2');
   answer(node, ['n2', 'n3', 'n4', 'n5']);
   node.advance(h);
   while (node.state.role === 'leader') node.fire('quorumCheck');
   for (const peer of ['n2', 'n3', 'n4']) {
-    node.peer(peer).answersAppend(first, { report: report() });
+    node.peer(peer).repliesToAppend(first, { report: report() });
     node
       .peer(peer)
-      .answersAppend({ ...first, term: 0 as never, sent: node.time }, { term: 1, report: report() });
+      .repliesToAppend({ ...first, term: 0 as never, sent: node.time }, { term: 1, report: report() });
   }
   t.is(node.peer('n5').appends({ term: 9 }).message('appendEntriesReply').report?.answered.gapMs, 0);
 });
@@ -504,8 +506,8 @@ test('a new leader keeps its current T, sends it immediately, and lowers it if n
   const node = followerOf('n5', adaptive);
   node.peer('n5').appends({ timeoutMs: 400 });
   node.stand();
-  node.peer('n2').answersVote();
-  const outcome = node.peer('n3').answersVote();
+  node.peer('n2').repliesToVote();
+  const outcome = node.peer('n3').repliesToVote();
   t.is(node.state.role, 'leader');
   t.true(outcome.all('appendEntries').every(({ electionTimeoutMs }) => electionTimeoutMs === 400));
   // The leader waits this long for a quorum, but votes grant no lease, so its leader lease uses the minimum T
@@ -528,7 +530,7 @@ test('a re-elected leader starts with a T that covers the gap that deposed it', 
   node.advance(240, 5);
   node.peer('n2').appends({ term: 9 });
   node.stand();
-  for (const peer of ['n2', 'n3']) node.peer(peer).answersVote();
+  for (const peer of ['n2', 'n3']) node.peer(peer).repliesToVote();
   t.is(node.state.role, 'leader');
   t.is(newest(node, 'n2').electionTimeoutMs, bridging(240));
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), node.nowMs + T, 'nobody has promised more yet');
@@ -539,7 +541,7 @@ test('a leader counts gaps that it observed as a follower: two of three are a qu
   node.advance(90);
   node.peer('n2').appends();
   node.stand();
-  node.peer('n3').answersVote();
+  node.peer('n3').repliesToVote();
   t.is(node.state.role, 'leader');
   answer(node, ['n3'], report({ heardMs: 60 }));
   t.is(node.state.timeoutMs, bridging(60));
@@ -567,7 +569,7 @@ test('a state copy shares no gap records, and decayed gaps do not affect state e
   t.is(at(holdMs + 2 * halfLifeMs), bare(holdMs + 2 * halfLifeMs));
 });
 
-test('a leader that gets responses from less than a quorum records no gap', (t) => {
+test('a leader that gets replies from less than a quorum records no gap', (t) => {
   const node = leader(adaptive);
   answer(node, ['n2', 'n3', 'n4', 'n5']);
   for (let beats = 1; beats * h < T; beats += 1) {

@@ -1,6 +1,6 @@
 /**
  * Checks vote counting against an independent definition, for every small configuration and every set of
- * responses.
+ * replies.
  */
 import test from 'ava';
 import { createBallot, isLost, isQuorum, isWon, quorumValue, recordVote } from '../../src/raft/ballot.js';
@@ -64,7 +64,7 @@ test('§5.2 §4.3 the quorum test matches the definition for every subset of eve
   }
 });
 
-test('§5.2 §4.3 for every set of responses, a ballot is won by a quorum of grants and lost once it cannot be won', (t) => {
+test('§5.2 §4.3 for every set of replies, a ballot is won by a quorum of grants and lost once it cannot be won', (t) => {
   for (const configuration of configurations) {
     const universe = universeOf(configuration);
     for (const answers of assignments(universe.length, ['granted', 'refused', 'silent'])) {
@@ -80,7 +80,7 @@ test('§5.2 §4.3 for every set of responses, a ballot is won by a quorum of gra
   }
 });
 
-test('a response from a learner or a non-member does not affect the ballot', (t) => {
+test('a reply from a learner or a non-member does not affect the ballot', (t) => {
   const ballot = createBallot(members(['a', 'b', 'c'], null, ['learner']));
   for (const id of ['learner', 'z', 'y']) t.true(recordVote(ballot, asNodeId(id), true));
   t.false(isWon(ballot));
@@ -89,7 +89,7 @@ test('a response from a learner or a non-member does not affect the ballot', (t)
   t.false(isLost(ballot));
 });
 
-test('only a peer’s first response counts, for every order of two responses', (t) => {
+test('only a peer’s first reply counts, for every order of two replies', (t) => {
   for (const first of [true, false]) {
     for (const second of [true, false]) {
       const ballot = createBallot(members(['a', 'b', 'c']));

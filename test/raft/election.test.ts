@@ -1,5 +1,5 @@
 /**
- * The candidate's side of an election: pre-vote and vote rounds, their responses and outcomes, and the
+ * The candidate's side of an election: pre-vote and vote rounds, their replies and outcomes, and the
  * backoff between them.
  */
 import test from 'ava';
@@ -73,7 +73,7 @@ test('a pre-vote or vote round times out after a fresh random value in [T, T+R],
   }
 });
 
-test('§9.6 pitfall 26: a pre-vote without responses times out, and a new round starts after the backoff', (t) => {
+test('§9.6 pitfall 26: a pre-vote without replies times out, and a new round starts after the backoff', (t) => {
   const node = inPreVote();
   const outcome = node.fire('preVote');
   t.like(outcome.event('roundLost'), { phase: 'preVote', reason: 'timedOut', term: 1 });
@@ -89,31 +89,31 @@ test('§9.6 pitfall 26: a pre-vote without responses times out, and a new round 
 
 test('§9.6 a quorum of pre-votes makes a node candidate: 3 of 5 including its own, not 2', (t) => {
   const node = inPreVote(five);
-  node.peer('n2').answersPreVote();
+  node.peer('n2').repliesToPreVote();
   t.is(node.state.role, 'follower');
-  const outcome = node.peer('n4').answersPreVote();
+  const outcome = node.peer('n4').repliesToPreVote();
   t.is(node.state.role, 'candidate');
   t.deepEqual(outcome.event('roundWon').grants.map(String), ['n1', 'n2', 'n4']);
 });
 
 test('§4.3 pitfall 22: in a joint configuration a pre-vote and a vote need quorums of both halves', (t) => {
   const node = inPreVote({ voters: ['n1', 'n2', 'n3'], oldVoters: ['n4', 'n5', 'n6'] });
-  for (const peer of ['n2', 'n3', 'n4']) node.peer(peer).answersPreVote();
+  for (const peer of ['n2', 'n3', 'n4']) node.peer(peer).repliesToPreVote();
   t.is(node.state.role, 'follower');
-  node.peer('n5').answersPreVote();
+  node.peer('n5').repliesToPreVote();
   t.is(node.state.role, 'candidate');
-  for (const peer of ['n4', 'n5', 'n6']) node.peer(peer).answersVote();
+  for (const peer of ['n4', 'n5', 'n6']) node.peer(peer).repliesToVote();
   t.is(node.state.role, 'candidate');
-  node.peer('n2').answersVote();
+  node.peer('n2').repliesToVote();
   t.is(node.state.role, 'leader');
 });
 
 test('pitfall 17: grants from learners and non-members do not make a node candidate or leader', (t) => {
   const node = inPreVote({ ...five, learners: ['n6'] });
-  for (const peer of ['n6', 'n7', 'n8']) node.peer(peer).answersPreVote();
+  for (const peer of ['n6', 'n7', 'n8']) node.peer(peer).repliesToPreVote();
   t.is(node.state.role, 'follower');
-  for (const peer of ['n2', 'n3']) node.peer(peer).answersPreVote();
-  for (const peer of ['n6', 'n7', 'n8']) node.peer(peer).answersVote();
+  for (const peer of ['n2', 'n3']) node.peer(peer).repliesToPreVote();
+  for (const peer of ['n6', 'n7', 'n8']) node.peer(peer).repliesToVote();
   t.is(node.state.role, 'candidate');
 });
 
@@ -124,7 +124,7 @@ for (const [phase, make] of [
   const name = phase === 'preVote' ? 'pre-vote' : 'vote';
   const won = phase === 'preVote' ? 'candidate' : 'leader';
 
-  test(`a ${name}: only a peer's first response counts`, (t) => {
+  test(`a ${name}: only a peer's first reply counts`, (t) => {
     const node = make(five);
     node.peer('n2').answers(phase, { reason: 'staleLog' });
     const { ballot } = node.state.round ?? {};
@@ -134,7 +134,7 @@ for (const [phase, make] of [
     t.deepEqual(ballot?.refused.map(String), ['n2']);
   });
 
-  test(`pitfall 2: a ${name}: a response from another round, incarnation, term or phase is not counted`, (t) => {
+  test(`pitfall 2: a ${name}: a reply from another round, incarnation, term or phase is not counted`, (t) => {
     const node = make(five);
     const round = { incarnation: 1, counter: node.state.roundCounter };
     for (const wrong of [
@@ -157,7 +157,7 @@ for (const [phase, make] of [
     t.is(node.state.role, won);
   });
 
-  test(`pitfalls 8, 9: a ${name}: a higher term in a response is adopted and persisted, even from a stale round`, (t) => {
+  test(`pitfalls 8, 9: a ${name}: a higher term in a reply is adopted and persisted, even from a stale round`, (t) => {
     for (const round of [undefined, { incarnation: 1, counter: 0 }]) {
       const node = make(five);
       const outcome = node
@@ -175,26 +175,26 @@ for (const [phase, make] of [
     }
   });
 
-  test(`pitfall 8: a ${name} response from a lower term counts`, (t) => {
+  test(`pitfall 8: a ${name} reply from a lower term counts`, (t) => {
     const node = make({ term: 6 });
     const before = node.state.role;
     node.peer('n2').answers(phase, { term: 2 });
     t.not(node.state.role, before);
   });
 
-  test(`a ${name}: a leader, or a follower with no open round, ignores a late response`, (t) => {
+  test(`a ${name}: a leader, or a follower with no open round, ignores a late reply`, (t) => {
     t.deepEqual(followerOf('n2').peer('n3').answers(phase).effects, []);
     t.deepEqual(leader().peer('n3').answers(phase).effects, []);
   });
 
-  test(`pitfall 21: a ${name} among 5 is decided by three responses, without waiting for the other two`, (t) => {
+  test(`pitfall 21: a ${name} among 5 is decided by three replies, without waiting for the other two`, (t) => {
     const node = make(five);
     node.peer('n3').answers(phase);
     node.peer('n5').answers(phase);
     t.is(node.state.role, won);
   });
 
-  test(`a ${name}: each counted response emits an event with its reason`, (t) => {
+  test(`a ${name}: each counted reply emits an event with its reason`, (t) => {
     const node = make(five);
     t.like(node.peer('n2').answers(phase, { reason: 'staleLog' }).event('answered'), {
       from: 'n2',
@@ -204,9 +204,9 @@ for (const [phase, make] of [
   });
 }
 
-test('§9.6 a response with a higher term ends the pre-vote and increases the backoff by one step', (t) => {
+test('§9.6 a reply with a higher term ends the pre-vote and increases the backoff by one step', (t) => {
   const node = inPreVote();
-  node.peer('n2').answersPreVote({ term: 5, reason: 'staleTerm' });
+  node.peer('n2').repliesToPreVote({ term: 5, reason: 'staleTerm' });
   t.true(isWithin(0, r, node.remainingMs('election')));
   t.is(node.state.failedRounds, 1);
 });
@@ -214,9 +214,9 @@ test('§9.6 a response with a higher term ends the pre-vote and increases the ba
 test('§9.6 a pre-vote that can no longer be won ends immediately and starts the backoff', (t) => {
   const node = inPreVote(five);
   for (const peer of ['n2', 'n3']) {
-    t.false(node.peer(peer).answersPreVote({ reason: 'staleLog' }).has('roundLost'));
+    t.false(node.peer(peer).repliesToPreVote({ reason: 'staleLog' }).has('roundLost'));
   }
-  const lost = node.peer('n4').answersPreVote({ reason: 'staleLog' }).event('roundLost');
+  const lost = node.peer('n4').repliesToPreVote({ reason: 'staleLog' }).event('roundLost');
   t.like(lost, { phase: 'preVote', reason: 'quorumImpossible' });
   t.deepEqual(node.armed(), ['election']);
   t.true(isWithin(0, r, node.remainingMs('election')));
@@ -227,8 +227,8 @@ test('a pre-vote rejected because of leases is retried instead of waiting for th
   for (const reason of ['leaseLive', 'staleLog'] as const) {
     const node = followerOf('n2', five);
     node.fire('election');
-    t.false(node.peer('n3').answersPreVote({ reason }).has('roundLost'));
-    t.is(node.peer('n4').answersPreVote({ reason }).has('roundLost'), reason === 'leaseLive');
+    t.false(node.peer('n3').repliesToPreVote({ reason }).has('roundLost'));
+    t.is(node.peer('n4').repliesToPreVote({ reason }).has('roundLost'), reason === 'leaseLive');
     t.deepEqual(node.armed(), [reason === 'leaseLive' ? 'election' : 'preVote']);
   }
 });
@@ -236,10 +236,10 @@ test('a pre-vote rejected because of leases is retried instead of waiting for th
 test('rule earlyLoss off: a lost round, pre-vote or vote, stays open until its timer', (t) => {
   const refusal = { reason: 'staleLog' } as const;
   const preVote = inPreVote({ rules: { earlyLoss: false } });
-  for (const peer of ['n2', 'n3']) t.false(preVote.peer(peer).answersPreVote(refusal).has('roundLost'));
+  for (const peer of ['n2', 'n3']) t.false(preVote.peer(peer).repliesToPreVote(refusal).has('roundLost'));
   t.like(preVote.fire('preVote').event('roundLost'), { reason: 'timedOut' });
   const vote = candidate({ rules: { earlyLoss: false } });
-  for (const peer of ['n2', 'n3']) t.false(vote.peer(peer).answersVote(refusal).has('roundLost'));
+  for (const peer of ['n2', 'n3']) t.false(vote.peer(peer).repliesToVote(refusal).has('roundLost'));
   t.like(vote.fire('vote').event('roundLost'), { reason: 'timedOut' });
 });
 
@@ -248,7 +248,7 @@ test('rule earlyLoss off: a lost round, pre-vote or vote, stays open until its t
 test('backoff: a follower cut off only from its leader is rejected by leases and retries less and less often', (t) => {
   const node = inPreVote();
   const waitsMs = Array.from({ length: 60 }, () => {
-    for (const peer of ['n2', 'n3']) node.peer(peer).answersPreVote({ reason: 'leaseLive' });
+    for (const peer of ['n2', 'n3']) node.peer(peer).repliesToPreVote({ reason: 'leaseLive' });
     const waitMs = node.remainingMs('election');
     node.fire('election');
     return waitMs;
@@ -295,7 +295,7 @@ test('backoff: accepting a leader or becoming leader resets k', (t) => {
   const winner = inPreVote();
   winner.fire('preVote');
   winner.stand();
-  winner.peer('n2').answersVote();
+  winner.peer('n2').repliesToVote();
   t.deepEqual([winner.state.role, winner.state.failedRounds], ['leader', 0]);
 });
 
@@ -322,7 +322,7 @@ test('rule retryWait off: a failed round is followed by a fresh election timeout
 
 test('§5.2 pitfall 5: a candidate persists its term and vote once, in parallel with requesting votes', (t) => {
   const node = inPreVote({ log: [1] });
-  const outcome = node.peer('n3').answersPreVote();
+  const outcome = node.peer('n3').repliesToPreVote();
   t.deepEqual(
     outcome.writes.map(({ hardState, entries }) => [hardState, entries.length]),
     [[{ currentTerm: asTerm(1), votedFor: node.state.id }, 0]],
@@ -339,16 +339,16 @@ test('§5.2 pitfall 5: a candidate persists its term and vote once, in parallel 
 test('rule askWhileWriting off: a candidate requests votes only after persisting its own vote', (t) => {
   const outcome = inPreVote({ rules: { askWhileWriting: false } })
     .peer('n3')
-    .answersPreVote();
+    .repliesToPreVote();
   const order = outcome.effects.flatMap(({ type }) => (type === 'persist' || type === 'send' ? [type] : []));
   t.deepEqual(order, ['persist', 'send', 'send']);
 });
 
 test('§5.2 a candidate of 5 becomes leader with three votes including its own, and reports the voters', (t) => {
   const node = candidate(five);
-  node.peer('n2').answersVote();
+  node.peer('n2').repliesToVote();
   t.is(node.state.role, 'candidate');
-  const outcome = node.peer('n5').answersVote();
+  const outcome = node.peer('n5').repliesToVote();
   t.is(node.state.role, 'leader');
   t.deepEqual(outcome.event('elected').votes.map(String), ['n1', 'n2', 'n5']);
   t.like(outcome.event('roundWon'), { phase: 'vote', term: 1 });
@@ -360,8 +360,8 @@ for (const [how, reason, cause] of [
 ] as const) {
   const end = (node: TestNode): ReturnType<TestNode['fire']> => {
     if (how === 'timed out') return node.fire('vote');
-    node.peer('n2').answersVote({ reason: 'votedForAnother' });
-    return node.peer('n3').answersVote({ reason: 'votedForAnother' });
+    node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
+    return node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
   };
 
   test(`a vote round ${how}: the candidate becomes follower, keeps its term and vote, backs off, then starts a pre-vote`, (t) => {
@@ -395,9 +395,9 @@ for (const [how, reason, cause] of [
 
 test('pitfall 21: on a split vote with two of 5 dead, the candidate starts its backoff without waiting for them', (t) => {
   const node = candidate(five);
-  // n2 and n3 formed the pre-vote quorum. One of them voted for a rival, and n4 and n5 have never responded.
-  node.peer('n2').answersVote();
-  const outcome = node.peer('n3').answersVote({ reason: 'votedForAnother' });
+  // n2 and n3 formed the pre-vote quorum. One of them voted for a rival, and n4 and n5 have never replied.
+  node.peer('n2').repliesToVote();
+  const outcome = node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
   t.deepEqual([node.state.role, node.armed()], ['candidate', ['vote']]);
   t.true(isWithin(0, r, node.remainingMs('vote')));
   t.is(node.state.failedRounds, 1);
@@ -410,30 +410,30 @@ test('pitfall 21: on a split vote with two of 5 dead, the candidate starts its b
   t.deepEqual([node.state.currentTerm, node.state.votedFor], [asTerm(1), node.state.id]);
 });
 
-test('on a split vote among 5, the candidate waits for peers that responded to the pre-vote, but not for silent ones', (t) => {
+test('on a split vote among 5, the candidate waits for peers that replied to the pre-vote, but not for silent ones', (t) => {
   const node = candidate(five);
   const { generation } = node.timer('vote');
-  node.peer('n2').answersVote({ reason: 'votedForAnother' });
+  node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
   t.is(node.timer('vote').generation, generation, 'n3 answered the pre-vote, and may yet answer');
-  node.peer('n3').answersVote();
+  node.peer('n3').repliesToVote();
   t.true(isWithin(0, r, node.remainingMs('vote')));
 });
 
-test('on a split vote among 5 with dead peers, a later response does not restart the backoff', (t) => {
+test('on a split vote among 5 with dead peers, a later reply does not restart the backoff', (t) => {
   for (let seed = 0; seed < 20; seed += 1) {
     const node = candidate({ ...five, seed });
-    node.peer('n2').answersVote();
-    node.peer('n3').answersVote({ reason: 'votedForAnother' });
+    node.peer('n2').repliesToVote();
+    node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
     const { generation } = node.timer('vote');
-    node.peer('n4').answersVote({ reason: 'votedForAnother' });
+    node.peer('n4').repliesToVote({ reason: 'votedForAnother' });
     t.deepEqual([node.timer('vote').generation, node.state.failedRounds], [generation, 1]);
   }
 });
 
 test('on a split vote among 5 with dead peers, the round ends by voteTimeoutMs however long the backoff is', (t) => {
   const node = candidate({ ...five, options: { voteTimeoutMs: 1e-6 } });
-  node.peer('n2').answersVote();
-  node.peer('n3').answersVote({ reason: 'votedForAnother' });
+  node.peer('n2').repliesToVote();
+  node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
   t.true(isNear(node.remainingMs('vote'), 1e-6));
   t.is(node.state.failedRounds, 0);
   t.like(node.fire('vote').event('roundLost'), { phase: 'vote', reason: 'timedOut' });
@@ -441,18 +441,18 @@ test('on a split vote among 5 with dead peers, the round ends by voteTimeoutMs h
 
 test('a candidate of 5 that needs a silent peer’s vote is elected if that vote arrives during the backoff', (t) => {
   const node = candidate(five);
-  node.peer('n2').answersVote();
-  node.peer('n3').answersVote({ reason: 'votedForAnother' });
-  node.peer('n5').answersVote();
+  node.peer('n2').repliesToVote();
+  node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
+  node.peer('n5').repliesToVote();
   t.is(node.state.role, 'leader');
 });
 
 test('a candidate of 5 that loses the vote during its backoff continues that backoff', (t) => {
   const node = candidate(five);
-  node.peer('n2').answersVote({ reason: 'votedForAnother' });
-  node.peer('n3').answersVote({ reason: 'votedForAnother' });
+  node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
+  node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
   const remainingMs = node.remainingMs('vote');
-  const outcome = node.peer('n4').answersVote({ reason: 'votedForAnother' });
+  const outcome = node.peer('n4').repliesToVote({ reason: 'votedForAnother' });
   t.like(outcome.event('roundLost'), { reason: 'quorumImpossible', retryInMs: remainingMs });
   t.deepEqual([node.armed(), node.remainingMs('election')], [['election'], remainingMs]);
   t.is(node.state.failedRounds, 1);
@@ -460,8 +460,8 @@ test('a candidate of 5 that loses the vote during its backoff continues that bac
 
 test('a candidate of 5 that stays candidate campaigns again when the backoff of such a round ends', (t) => {
   const node = candidate({ ...five, rules: { stepDownOnVoteTimeout: false } });
-  node.peer('n2').answersVote();
-  node.peer('n3').answersVote({ reason: 'votedForAnother' });
+  node.peer('n2').repliesToVote();
+  node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
   const next = node.fire('vote');
   t.like(next.event('roundLost'), { reason: 'onlySilentLeft' });
   t.deepEqual([node.state.role, node.state.currentTerm], ['candidate', asTerm(2)]);
@@ -471,8 +471,8 @@ for (const rule of ['earlyLoss', 'retryWait', 'preVote'] as const) {
   test(`rule ${rule} off: a split vote with dead peers waits for them until the vote timer`, (t) => {
     const node = candidate({ ...five, rules: { [rule]: false } });
     const before = node.remainingMs('vote');
-    node.peer('n2').answersVote();
-    node.peer('n3').answersVote({ reason: 'votedForAnother' });
+    node.peer('n2').repliesToVote();
+    node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
     t.true(isNear(node.remainingMs('vote'), before));
   });
 }
@@ -484,16 +484,16 @@ test('rules stepDownOnVoteTimeout and retryWait off: a single timer serves as vo
   t.deepEqual([late.state.role, late.state.currentTerm], ['candidate', asTerm(2)]);
   const early = candidate({ rules });
   const { generation } = early.timer('vote');
-  for (const peer of ['n2', 'n3']) early.peer(peer).answersVote({ reason: 'votedForAnother' });
+  for (const peer of ['n2', 'n3']) early.peer(peer).repliesToVote({ reason: 'votedForAnother' });
   t.deepEqual([early.timer('vote').generation, early.state.round], [generation, null]);
   early.fire('vote');
   t.is(early.state.currentTerm, asTerm(2));
 });
 
-test('a candidate between rounds handles a vote request of a later term and ignores late responses', (t) => {
+test('a candidate between rounds handles a vote request of a later term and ignores late replies', (t) => {
   const node = candidate({ rules: { stepDownOnVoteTimeout: false } });
   node.fire('vote');
-  t.deepEqual(node.peer('n2').answersVote().effects, []);
+  t.deepEqual(node.peer('n2').repliesToVote().effects, []);
   t.true(node.peer('n2').asksVote({ term: 2 }).message('voteReply').granted);
   t.deepEqual(node.armed(), ['election']);
 });
@@ -529,7 +529,7 @@ test('three nodes elect the first to campaign, in one pre-vote and one vote roun
   );
 });
 
-test('pitfall 9: when the longer log has the lower term, responses spread the higher term and the longer log wins', (t) => {
+test('pitfall 9: when the longer log has the lower term, replies spread the higher term and the longer log wins', (t) => {
   const longer = ['n1', 'n2'].map((id) => quietFollower({ ...five, id, term: 2, log: [1, 2] }));
   const later = ['n3', 'n4', 'n5'].map((id) => quietFollower({ ...five, id, term: 7, log: [1] }));
   const nodes = [...longer, ...later];

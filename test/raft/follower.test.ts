@@ -66,7 +66,7 @@ test('§5.2 a candidate that hears from the leader of its term follows it, keeps
     ['follower', node.state.id, node.peer('n2').id],
   );
   t.deepEqual(outcome.writes, []);
-  t.deepEqual(node.peer('n3').answersVote().effects, []);
+  t.deepEqual(node.peer('n3').repliesToVote().effects, []);
 });
 
 test('§5.2 a candidate that followed n2 in the previous term follows n3 in its own term, and reports no second leader', (t) => {
@@ -247,7 +247,7 @@ test('a follower that lacks the acknowledged entry at which a heartbeat starts r
   }
 });
 
-test('§5.3 a follower responds after flushing the entries, and echoes term, position, count and send timestamp', (t) => {
+test('§5.3 a follower replies after flushing the entries, and echoes term, position, count and send timestamp', (t) => {
   const node = followerOf('n2', { term: 2, log: [1] });
   const outcome = node.peer('n2').appends({ prev: at(1, 1), entries: commands([1, 2], 2), sentMs: 77 });
   t.deepEqual(
@@ -268,7 +268,7 @@ test('§5.3 a follower responds after flushing the entries, and echoes term, pos
   t.deepEqual(termsOf(node), [1, 1, 2]);
 });
 
-test('pitfall 5: a later term and its entries are persisted in one write, before the response', (t) => {
+test('pitfall 5: a later term and its entries are persisted in one write, before the reply', (t) => {
   const node = quietFollower({ term: 1, votedFor: 'n3' });
   const outcome = node.peer('n2').appends({ term: 4, entries: [command(4, 1)] });
   t.deepEqual(

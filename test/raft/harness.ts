@@ -167,11 +167,11 @@ export function candidate(setup: Setup = {}): TestNode {
   return node;
 }
 
-/** A leader elected by all other voters, which has received no AppendEntries response yet. */
+/** A leader elected by all other voters, which has received no AppendEntries reply yet. */
 export function leader(setup: Setup = {}): TestNode {
   const node = follower(setup);
   if (node.state.role === 'follower') node.stand();
-  for (const peer of node.otherVoters()) if (node.state.role === 'candidate') node.peer(peer).answersVote();
+  for (const peer of node.otherVoters()) if (node.state.role === 'candidate') node.peer(peer).repliesToVote();
   assert.equal(node.state.role, 'leader');
   return node;
 }
@@ -296,7 +296,7 @@ export class TestNode {
   stand(): Outcome {
     let outcome = this.fire('election');
     for (const peer of this.otherVoters()) {
-      if (this.state.role === 'follower') outcome = this.peer(peer).answersPreVote();
+      if (this.state.role === 'follower') outcome = this.peer(peer).repliesToPreVote();
     }
     assert.equal(this.state.role, 'candidate');
     return outcome;
@@ -473,7 +473,7 @@ export class Peer {
     return this.asks('vote', request);
   }
 
-  /** Responds to the open round. The response is a grant unless it has a rejection reason. */
+  /** Responds to the open round. The reply is a grant unless it has a rejection reason. */
   answers(phase: Phase, answer?: Answer): Outcome {
     return this.#node.receive(phase === 'preVote' ? this.preVoteReply(answer) : this.voteReply(answer));
   }
@@ -483,11 +483,11 @@ export class Peer {
     return this.#node.receive({ type: 'timeoutNow', ...this.#envelope(), term: asTerm(term), counter: 7 });
   }
 
-  answersPreVote(answer?: Answer): Outcome {
+  repliesToPreVote(answer?: Answer): Outcome {
     return this.answers('preVote', answer);
   }
 
-  answersVote(answer?: Answer): Outcome {
+  repliesToVote(answer?: Answer): Outcome {
     return this.answers('vote', answer);
   }
 
@@ -519,7 +519,7 @@ export class Peer {
   }
 
   /** Responds with success, unless a conflict hint or a higher term is given. */
-  answersAppend(
+  repliesToAppend(
     request: AppendEntries,
     { hint = null, term = request.term, report = null }: Reply = {},
   ): Outcome {
@@ -560,7 +560,7 @@ export class Peer {
    * Reports how many bytes of the snapshot at `position` the peer has. `null` means that it has everything
    * the snapshot covers.
    */
-  answersPart(position: LogPosition, receivedBytes: number | null): Outcome {
+  repliesToPart(position: LogPosition, receivedBytes: number | null): Outcome {
     return this.#node.receive({
       type: 'snapshotPartReply',
       ...this.#envelope(),

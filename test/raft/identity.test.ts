@@ -102,7 +102,7 @@ test('rule 2: an acknowledgement from a replaced store commits nothing and does 
     installed: true,
   });
   t.is(leader.commitIndex, commitIndex);
-  // A leader takes responses during a write only while all disks are slow.
+  // A leader takes replies during a write only while all disks are slow.
   const whileWriting = (fromStore: string): unknown => {
     const message = { ...reply, fromStore, entryCount: 0, writeMs: 3 * T };
     return stepWhileWriting(
@@ -125,7 +125,7 @@ test('rule 2: a voter refuses a replaced store whose log is not newer than the r
   t.is(stores.state('b1').currentTerm, asTerm(1));
 });
 
-test('rule 3: every request names the store of the configuration, and every response that of its request', (t) => {
+test('rule 3: every request names the store of the configuration, and every reply that of its request', (t) => {
   const stores = new Stores();
   const seen = new Set<string>();
   const check = ({ type, to, toStore }: Message): boolean => {
@@ -140,7 +140,7 @@ test('rule 3: every request names the store of the configuration, and every resp
   t.is(seen.size, 7);
 });
 
-test('rule 3: the parts of a snapshot and their responses name their stores', (t) => {
+test('rule 3: the parts of a snapshot and their replies name their stores', (t) => {
   const stores = Stores.found(...abc);
   const snapshot = { ...baseAt(stores.state('a1').log, 1), bytes: 1 };
   stores.step('a1', { type: 'snapshotTaken', snapshot });

@@ -44,7 +44,7 @@ function batchTo(node: TestNode, to: string): AppendEntries {
 }
 
 function acknowledge(node: TestNode, ...peers: readonly string[]): Outcome {
-  const outcomes = peers.map((peer) => node.peer(peer).answersAppend(batchTo(node, peer)));
+  const outcomes = peers.map((peer) => node.peer(peer).repliesToAppend(batchTo(node, peer)));
   const last = outcomes.at(-1);
   if (last === undefined) throw new Error('nobody acknowledged');
   return last;
@@ -64,8 +64,8 @@ function index(value: number): LogIndex {
 
 test('pitfall 14: a new leader appends its first entry and sends it to all peers without waiting for a heartbeat interval', (t) => {
   const node = candidate({ ...five, term: 2, log: [1, 2], learners: ['n6'] });
-  node.peer('n2').answersVote();
-  const outcome = node.peer('n3').answersVote();
+  node.peer('n2').repliesToVote();
+  const outcome = node.peer('n3').repliesToVote();
   const sent = outcome.all('appendEntries');
   t.deepEqual(
     sent.map(({ to }) => String(to)),
@@ -81,7 +81,7 @@ test('pitfall 14: a new leader appends its first entry and sends it to all peers
 
 test('§10.2.1 a new leader sends its first entry, then persists it, then commits, and does not persist its term again', (t) => {
   const node = candidate();
-  const outcome = node.peer('n2').answersVote();
+  const outcome = node.peer('n2').repliesToVote();
   const order = outcome.effects.flatMap(({ type }) => (type === 'send' || type === 'persist' ? [type] : []));
   t.deepEqual(order, ['send', 'send', 'persist']);
   t.deepEqual(
@@ -108,13 +108,13 @@ test('§5.3 a new leader starts each peer with next at the end of its own log an
   }
 });
 
-test('established: emitted when a quorum of 5 has responded in this term; mismatches count, learners and duplicates do not', (t) => {
+test('established: emitted when a quorum of 5 has replied in this term; mismatches count, learners and duplicates do not', (t) => {
   const node = leader({ ...five, learners: ['n6'], term: 1, log: [1] });
-  t.false(node.peer('n6').answersAppend(batchTo(node, 'n6')).has('established'));
+  t.false(node.peer('n6').repliesToAppend(batchTo(node, 'n6')).has('established'));
   t.false(
     node
       .peer('n2')
-      .answersAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(1) } })
+      .repliesToAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(1) } })
       .has('established'),
   );
   t.false(acknowledge(node, 'n2').has('established'));
@@ -186,14 +186,14 @@ test('the heartbeat keeps its schedule if it fires less than one interval late, 
   t.true(isNear(node.remainingMs('heartbeat'), h));
 });
 
-test('a heartbeat response counts as contact and moves neither match nor next, even on a mismatch', (t) => {
+test('a heartbeat reply counts as contact and moves neither match nor next, even on a mismatch', (t) => {
   const node = leader({ term: 1, log: [1, 1] });
   acknowledge(node, 'n2', 'n3');
   const beats = node.fire('heartbeat').all('appendEntries');
   for (const hint of [null, { term: null, index: index(1) }]) {
     for (const beat of beats.filter(({ entries }) => entries.length === 0)) {
       const before = { ...progressOf(node, beat.to) };
-      const outcome = node.peer(beat.to).answersAppend(beat, { hint });
+      const outcome = node.peer(beat.to).repliesToAppend(beat, { hint });
       t.deepEqual(outcome.sent, []);
       const { matchIndex, nextIndex, contact, heartbeatsAnswered } = progressOf(node, beat.to);
       t.deepEqual([matchIndex, nextIndex], [before.matchIndex, before.nextIndex]);
@@ -213,7 +213,7 @@ test('entries are resent when a later heartbeat is acknowledged first and they h
     return node.expire('heartbeat', node.timer('heartbeat').generation).message('appendEntries', 'n2');
   });
   const resent = (beat: AppendEntries | undefined): number =>
-    beat === undefined ? Number.NaN : node.peer('n2').answersAppend(beat).sent.length;
+    beat === undefined ? Number.NaN : node.peer('n2').repliesToAppend(beat).sent.length;
   t.is(resent(beats[0]), 0, 'after 16 ms exactly');
   node.advance(1);
   t.is(resent(beats[1]), 1);
@@ -231,17 +231,17 @@ test('a large value on a slow link is not resent just because it takes long', (t
     node.advance(ms);
     return node.expire('heartbeat', node.timer('heartbeat').generation).message('appendEntries', 'n2');
   };
-  t.deepEqual(node.peer('n2').answersAppend(beatAfter(100)).sent, []);
-  t.is(node.peer('n2').answersAppend(beatAfter(3)).sent.length, 1);
+  t.deepEqual(node.peer('n2').repliesToAppend(beatAfter(100)).sent, []);
+  t.is(node.peer('n2').repliesToAppend(beatAfter(3)).sent.length, 1);
 });
 
-test('a duplicate response does not update the response time estimate', (t) => {
+test('a duplicate reply does not update the reply time estimate', (t) => {
   const node = leader();
   const batch = batchTo(node, 'n2');
   node.advance(8);
-  node.peer('n2').answersAppend(batch);
+  node.peer('n2').repliesToAppend(batch);
   node.advance(40);
-  node.peer('n2').answersAppend(batch);
+  node.peer('n2').repliesToAppend(batch);
   t.is(progressOf(node, 'n2').repliedInMs, 8);
 });
 
@@ -250,16 +250,16 @@ test('the first entries are resent only when they take longer than heartbeats, t
   node.advance(0.1);
   const beat = node.expire('heartbeat', node.timer('heartbeat').generation).message('appendEntries', 'n2');
   node.advance(0.1);
-  t.deepEqual(node.peer('n2').answersAppend(beat).sent, []);
+  t.deepEqual(node.peer('n2').repliesToAppend(beat).sent, []);
 });
 
 test('on high-latency links the first entries are not resent while a slow disk persists them', (t) => {
   const node = candidate();
   node.advance(50);
-  node.peer('n3').answersVote();
+  node.peer('n3').repliesToVote();
   const beat = node.fire('heartbeat').message('appendEntries', 'n2');
   node.advance(50);
-  t.deepEqual(node.peer('n2').answersAppend(beat).sent, []);
+  t.deepEqual(node.peer('n2').repliesToAppend(beat).sent, []);
 });
 
 test('a rejection of the first copy is stale once the entries have been resent', (t) => {
@@ -267,27 +267,27 @@ test('a rejection of the first copy is stale once the entries have been resent',
   const first = batchTo(node, 'n2');
   node.advance(8);
   const beat = node.expire('heartbeat', node.timer('heartbeat').generation).message('appendEntries', 'n2');
-  t.is(node.peer('n2').answersAppend(beat).sent.length, 1);
-  t.deepEqual(node.peer('n2').answersAppend(first, { hint: { term: null, index: index(1) } }).sent, []);
+  t.is(node.peer('n2').repliesToAppend(beat).sent.length, 1);
+  t.deepEqual(node.peer('n2').repliesToAppend(first, { hint: { term: null, index: index(1) } }).sent, []);
 });
 
-test('lost entries are resent within two election timeouts, however long the last response took', (t) => {
+test('lost entries are resent within two election timeouts, however long the last reply took', (t) => {
   const node = leader();
   const beat = (): AppendEntries | undefined =>
     node.expire('heartbeat', node.timer('heartbeat').generation).message('appendEntries', 'n2');
   node.advance(20 * T);
   acknowledge(node, 'n2');
-  node.peer('n2').answersAppend(beat() as AppendEntries);
+  node.peer('n2').repliesToAppend(beat() as AppendEntries);
   node.propose('x');
   node.advance(1);
   const later = beat();
   node.advance(2 * T);
-  t.like(node.peer('n2').answersAppend(later as AppendEntries).sent, [{ entries: [at(1, 2)] }]);
+  t.like(node.peer('n2').repliesToAppend(later as AppendEntries).sent, [{ entries: [at(1, 2)] }]);
 });
 
 // Replication.
 
-test('§10.2.2 a new leader pipelines entries before the first response, because peers’ logs usually match', (t) => {
+test('§10.2.2 a new leader pipelines entries before the first reply, because peers’ logs usually match', (t) => {
   const node = leader({ term: 1, log: [1] });
   t.like(batchTo(node, 'n2'), { prevLog: at(1, 1), entries: [at(2, 2)] });
   t.like(node.propose(1).message('appendEntries', 'n2'), { prevLog: at(2, 2), entries: [at(2, 3)] });
@@ -295,7 +295,7 @@ test('§10.2.2 a new leader pipelines entries before the first response, because
 
 test('§10.2.2 one batch is in flight while probing for the match, then several, each of up to maxAppendEntries', (t) => {
   const node = leader({ term: 1, log: [1, 1] });
-  node.peer('n2').answersAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(2) } });
+  node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(2) } });
   for (const value of [1, 2, 3, 4, 5]) node.propose(value, value);
   t.like(batchTo(node, 'n2'), { prevLog: at(1, 1), entries: [at(1, 2), at(2, 3)] });
   const sent = acknowledge(node, 'n2').all('appendEntries');
@@ -319,13 +319,13 @@ test('§10.2.2 with eight batches in flight, new entries accumulate until one is
   t.is(sent.length, 8);
   const [oldest] = sent;
   if (oldest === undefined) return t.fail();
-  const next = node.peer('n2').answersAppend(oldest).all('appendEntries');
+  const next = node.peer('n2').repliesToAppend(oldest).all('appendEntries');
   t.like(next, [{ prevLog: at(1, 9), entries: [at(1, 10), at(1, 11)] }]);
 });
 
 test('a batch holds up to 256 kB of values, or a single larger value', (t) => {
   const node = leader({ term: 1, log: [1, 1] });
-  node.peer('n2').answersAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(2) } });
+  node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(2) } });
   const half = 128 * 1024;
   for (const [requestId, bytes] of [half, half, 9, 500_000, 9, 9].entries())
     node.propose('x'.repeat(bytes - '""'.length), requestId);
@@ -349,13 +349,13 @@ test('at most a megabyte of values is in flight, unless a single value is larger
   t.deepEqual([3_000_000, 9].map(send), [1, 0]);
 });
 
-test('§5.3 duplicate responses to a batch do not resend the next batch', (t) => {
+test('§5.3 duplicate replies to a batch do not resend the next batch', (t) => {
   const node = leader();
   acknowledge(node, 'n2', 'n3');
   node.propose('x');
   const first = batchTo(node, 'n2');
   node.propose('y');
-  for (let copy = 0; copy < 3; copy += 1) t.deepEqual(node.peer('n2').answersAppend(first).sent, []);
+  for (let copy = 0; copy < 3; copy += 1) t.deepEqual(node.peer('n2').repliesToAppend(first).sent, []);
   t.deepEqual(acknowledge(node, 'n2').sent, []);
   t.is(progressOf(node, 'n2').matchIndex, index(3));
 });
@@ -364,7 +364,7 @@ test('§5.3 a mismatch moves next to the hint, resends from there immediately, a
   const node = leader({ term: 4, log: [1, 1, 4, 4] });
   const outcome = node
     .peer('n2')
-    .answersAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(2) } });
+    .repliesToAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(2) } });
   t.like(outcome.message('appendEntries'), { to: 'n2', prevLog: at(1, 1) });
   t.deepEqual(
     batchTo(node, 'n2').entries.map((entry) => Number(entry.index)),
@@ -392,12 +392,12 @@ test('§5.3 figure 7: one rejection finds where the logs diverge, however many u
 
 test('§5.3 a hint never moves next below match + 1, and a hint that is too high still decrements next', (t) => {
   const node = leader({ term: 4, log: [1, 1, 4, 4] });
-  node.peer('n2').answersAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(9) } });
+  node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(9) } });
   t.like(batchTo(node, 'n2'), { prevLog: at(4, 3) });
   const other = leader();
   acknowledge(other, 'n2');
   other.propose('x');
-  other.peer('n2').answersAppend(batchTo(other, 'n2'), { hint: { term: null, index: index(1) } });
+  other.peer('n2').repliesToAppend(batchTo(other, 'n2'), { hint: { term: null, index: index(1) } });
   t.like(batchTo(other, 'n2'), { prevLog: at(1, 1) });
 });
 
@@ -405,9 +405,9 @@ test('§5.3 a stale mismatch of a superseded batch does not move next back again
   const node = leader({ term: 4, log: [1, 1, 4, 4] });
   const first = batchTo(node, 'n2');
   const hint = { term: null, index: index(3) };
-  node.peer('n2').answersAppend(first, { hint });
+  node.peer('n2').repliesToAppend(first, { hint });
   t.like(batchTo(node, 'n2'), { prevLog: at(1, 2) });
-  const outcome = node.peer('n2').answersAppend(first, { hint: { term: null, index: index(1) } });
+  const outcome = node.peer('n2').repliesToAppend(first, { hint: { term: null, index: index(1) } });
   t.deepEqual(outcome.sent, []);
 });
 
@@ -417,7 +417,7 @@ test('§5.3 a mismatch at the match index, which no correct follower sends, trig
   node.propose('x');
   const hint = { term: null, index: index(1) };
   for (let copy = 0; copy < 3; copy += 1) {
-    t.deepEqual(node.peer('n2').answersAppend(batchTo(node, 'n2'), { hint }).sent, []);
+    t.deepEqual(node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { hint }).sent, []);
   }
   t.like(node.fire('heartbeat').message('appendEntries', 'n2'), { prevLog: at(1, 1), entries: [] });
 });
@@ -430,19 +430,19 @@ test('§5.3 match advances only to the end of the acknowledged message, and neve
     return batchTo(node, 'n2');
   });
   if (first === undefined || second === undefined) return t.fail();
-  node.peer('n2').answersAppend(first);
+  node.peer('n2').repliesToAppend(first);
   t.is(progressOf(node, 'n2').matchIndex, index(2));
-  node.peer('n2').answersAppend(second);
+  node.peer('n2').repliesToAppend(second);
   t.is(progressOf(node, 'n2').matchIndex, index(3));
-  node.peer('n2').answersAppend(first);
+  node.peer('n2').repliesToAppend(first);
   t.is(progressOf(node, 'n2').matchIndex, index(3));
   t.is(progressOf(node, 'n2').nextIndex, index(4));
 });
 
-test('§5.1 on a response with a higher term the leader persists it, stops heartbeats and ends proposals as unknown', (t) => {
+test('§5.1 on a reply with a higher term the leader persists it, stops heartbeats and ends proposals as unknown', (t) => {
   const node = leader();
   node.propose('x', 4);
-  const outcome = node.peer('n2').answersAppend(batchTo(node, 'n2'), { term: 8 });
+  const outcome = node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { term: 8 });
   t.like(outcome.event('steppedDown'), { from: 'leader', reason: 'higherTerm' });
   t.deepEqual(outcome.replies, [{ type: 'outcomeUnknown' }]);
   t.deepEqual(
@@ -456,53 +456,53 @@ test('§5.1 on a response with a higher term the leader persists it, stops heart
 
 test('without pre-vote, a leader deposed by a higher term waits a full timeout, so two nodes cannot depose each other forever', (t) => {
   const node = leader({ rules: { preVote: false } });
-  node.peer('n2').answersAppend(batchTo(node, 'n2'), { term: 8 });
+  node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { term: 8 });
   t.true(node.remainingMs('election') >= T);
 });
 
 test('a sole voter deposed by a learner’s higher term campaigns immediately, because no other node can', (t) => {
   for (const rules of [{}, { preVote: false }, { retryWait: false }]) {
     const node = leader({ voters: ['n1'], learners: ['n2'], rules });
-    node.peer('n2').answersAppend(batchTo(node, 'n2'), { term: 8 });
+    node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { term: 8 });
     t.is(node.remainingMs('election'), 0);
     t.is(node.fire('election').event('elected').term, asTerm(9));
   }
 });
 
-test('pitfall 23: a success response to an earlier leadership changes no progress, commit index or contact', (t) => {
+test('pitfall 23: a success reply to an earlier leadership changes no progress, commit index or contact', (t) => {
   const node = leader();
   const old = { ...batchTo(node, 'n2'), entries: commands([1, 1]) };
-  node.peer('n3').answersAppend(batchTo(node, 'n3'), { term: 2 });
+  node.peer('n3').repliesToAppend(batchTo(node, 'n3'), { term: 2 });
   node.stand();
-  node.peer('n3').answersVote();
+  node.peer('n3').repliesToVote();
   t.is(node.state.role, 'leader');
   t.is(node.state.currentTerm, asTerm(3));
-  t.deepEqual(node.peer('n2').answersAppend(old).effects, []);
+  t.deepEqual(node.peer('n2').repliesToAppend(old).effects, []);
   t.is(progressOf(node, 'n2').matchIndex, index(0));
   t.is(progressOf(node, 'n2').contact, null);
 });
 
-test('a response is dropped if it is from a non-member, has a future timestamp, is past the log’s end or reaches a follower', (t) => {
+test('a reply is dropped if it is from a non-member, has a future timestamp, is past the log’s end or reaches a follower', (t) => {
   const node = leader();
   const { contact } = progressOf(node, 'n2');
   node.advance(1);
   const batch = { ...batchTo(node, 'n2'), sent: node.time };
-  t.deepEqual(node.peer('n9').answersAppend(batch).effects, []);
-  t.deepEqual(node.peer('n2').answersAppend({ ...batch, entries: commands([1, 1]) }).effects, []);
+  t.deepEqual(node.peer('n9').repliesToAppend(batch).effects, []);
+  t.deepEqual(node.peer('n2').repliesToAppend({ ...batch, entries: commands([1, 1]) }).effects, []);
   const sent = { nowMs: node.nowMs + 1, runningMs: node.runningMs };
-  t.deepEqual(node.peer('n2').answersAppend({ ...batch, sent }).effects, []);
+  t.deepEqual(node.peer('n2').repliesToAppend({ ...batch, sent }).effects, []);
   t.is(progressOf(node, 'n2').contact, contact);
-  t.deepEqual(follower({ term: 1 }).peer('n2').answersAppend(batch).effects, []);
+  t.deepEqual(follower({ term: 1 }).peer('n2').repliesToAppend(batch).effects, []);
 });
 
-test('a peer’s last contact is the latest send timestamp that it acknowledged, in any response order', (t) => {
+test('a peer’s last contact is the latest send timestamp that it acknowledged, in any reply order', (t) => {
   const node = leader();
   const first = batchTo(node, 'n2');
   const [second] = node.fire('heartbeat').all('appendEntries');
   if (second === undefined) return t.fail();
   node.advance(5);
-  node.peer('n2').answersAppend(second);
-  node.peer('n2').answersAppend(first);
+  node.peer('n2').repliesToAppend(second);
+  node.peer('n2').repliesToAppend(first);
   t.deepEqual(progressOf(node, 'n2').contact, second.sent);
 });
 
@@ -519,10 +519,10 @@ test('§5.3 a leader of 5 commits an entry that three nodes hold, counting itsel
 
 test('§5.4.2 pitfall 15: a leader of 3 commits an earlier term’s entry only through an entry of its own term', (t) => {
   const node = leader({ term: 2, log: [1, 2, 2, 2] });
-  node.peer('n2').answersAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(1) } });
+  node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { hint: { term: null, index: index(1) } });
   const earlier = appendsTo(node, 'n2').find(({ entries }) => entries.length === 3);
   if (earlier === undefined) return t.fail();
-  t.false(node.peer('n2').answersAppend(earlier).has('committed'), 'a quorum holds entry 3 of term 2');
+  t.false(node.peer('n2').repliesToAppend(earlier).has('committed'), 'a quorum holds entry 3 of term 2');
   t.is(progressOf(node, 'n2').matchIndex, index(3));
   t.is(node.state.commitIndex, index(0));
   acknowledge(node, 'n2');
@@ -547,7 +547,7 @@ test('§4.2.1 a learner’s copy never counts', (t) => {
   t.is(node.state.commitIndex, index(0));
 });
 
-test('a sole voter persists, commits and responds in the same step as the proposal', (t) => {
+test('a sole voter persists, commits and replies in the same step as the proposal', (t) => {
   const node = follower({ voters: ['n1'] });
   const outcome = node.propose('x', 3);
   t.deepEqual(outcome.replies, [{ type: 'committed', index: index(2), term: asTerm(1) }]);
@@ -557,7 +557,7 @@ test('a sole voter persists, commits and responds in the same step as the propos
 
 // Quorum check.
 
-test('§6.2 a leader with no quorum response within T of its election steps down, keeping its term and vote', (t) => {
+test('§6.2 a leader with no quorum reply within T of its election steps down, keeping its term and vote', (t) => {
   const node = leader(five);
   acknowledge(node, 'n2');
   const outcome = node.fire('quorumCheck');
@@ -573,7 +573,7 @@ test('§6.2 pitfall 3: the quorum check of a leader of 5 is due T after the quor
   const node = leader(five);
   const beats = node.fire('heartbeat').all('appendEntries');
   for (const beat of beats.filter(({ to }) => to === 'n2' || to === 'n3'))
-    node.peer(beat.to).answersAppend(beat);
+    node.peer(beat.to).repliesToAppend(beat);
   const sentMs = node.runningMs;
   const outcome = node.fire('quorumCheck');
   t.deepEqual(outcome.timers, ['+quorumCheck']);
@@ -581,7 +581,7 @@ test('§6.2 pitfall 3: the quorum check of a leader of 5 is due T after the quor
   t.is(node.state.role, 'leader');
 });
 
-test('§6.2 contact dates from when the request was sent, not from when its response arrived', (t) => {
+test('§6.2 contact dates from when the request was sent, not from when its reply arrived', (t) => {
   const node = leader();
   node.advance(T - 1);
   acknowledge(node, 'n2');
@@ -595,7 +595,7 @@ test('§6.2 the check is on the running clock: a stalled leader is not deposed b
   t.true(isNear(node.remainingMs('quorumCheck'), T - 1));
 });
 
-test('§6.2 with quorumPatience 2 and no quorum response, a leader waits 2 T, but loses its lease and yields after T', (t) => {
+test('§6.2 with quorumPatience 2 and no quorum reply, a leader waits 2 T, but loses its lease and yields after T', (t) => {
   const node = leader({ ...five, options: { quorumPatience: 2 } });
   const sinceMs = node.runningMs;
   t.deepEqual(node.fire('quorumCheck').timers, ['+quorumCheck']);
@@ -609,13 +609,13 @@ test('§6.2 with quorumPatience 2 and no quorum response, a leader waits 2 T, bu
   t.true(isNear(node.runningMs - sinceMs, 2 * T));
 });
 
-test('§6.2 with a higher quorumPatience, a response that arrives after T keeps the leader in place', (t) => {
+test('§6.2 with a higher quorumPatience, a reply that arrives after T keeps the leader in place', (t) => {
   const node = leader({ ...five, options: { quorumPatience: 2 } });
   const beats = node.fire('heartbeat').all('appendEntries');
   const sentMs = node.runningMs;
   node.advance(T + 1);
   for (const beat of beats.filter(({ to }) => to === 'n2' || to === 'n3'))
-    node.peer(beat.to).answersAppend(beat);
+    node.peer(beat.to).repliesToAppend(beat);
   t.false(isLeaderConfirmed(node.state, node.time), 'it was sent too long ago');
   t.deepEqual(node.fire('quorumCheck').timers, ['+quorumCheck']);
   t.true(isNear(node.timer('quorumCheck').deadlineMs, sentMs + 2 * T));
@@ -633,11 +633,11 @@ test('§4.3 pitfall 22: in a joint configuration the quorum check uses the older
   const node = leader({ voters: ['n1', 'n2', 'n3'], oldVoters: ['n4', 'n5', 'n6'] });
   const beats = node.fire('heartbeat').all('appendEntries');
   for (const beat of beats.filter(({ to }) => to !== 'n5' && to !== 'n6'))
-    node.peer(beat.to).answersAppend(beat);
+    node.peer(beat.to).repliesToAppend(beat);
   t.is(node.fire('quorumCheck').event('steppedDown').reason, 'quorumLost');
 });
 
-test('rule quorumCheck off: a leader has no quorum timer and keeps serving without responses from peers', (t) => {
+test('rule quorumCheck off: a leader has no quorum timer and keeps serving without replies from peers', (t) => {
   const node = leader({ rules: { quorumCheck: false } });
   t.deepEqual(node.armed(), ['heartbeat']);
   node.advance(10 * T);
@@ -646,7 +646,7 @@ test('rule quorumCheck off: a leader has no quorum timer and keeps serving witho
 
 // Proposals.
 
-test('a leader replicates and persists each proposal, and responds in order on commit', (t) => {
+test('a leader replicates and persists each proposal, and replies in order on commit', (t) => {
   const node = leader();
   acknowledge(node, 'n2', 'n3');
   const outcome = node.propose({ set: 1 }, 11);
@@ -670,7 +670,7 @@ test('a leader replicates and persists each proposal, and responds in order on c
   t.deepEqual(node.state.leadership?.pending, []);
 });
 
-test('proposals committed by one acknowledgement get their responses in order', (t) => {
+test('proposals committed by one acknowledgement get their replies in order', (t) => {
   const node = leader();
   acknowledge(node, 'n2', 'n3');
   for (const request of [5, 6, 7]) node.propose('x', request);
@@ -686,7 +686,7 @@ test('an acknowledgement of one proposal does not commit the next', (t) => {
   node.propose('x', 5);
   const first = batchTo(node, 'n2');
   node.propose('y', 6);
-  t.like(node.peer('n2').answersAppend(first).replies, [{ type: 'committed', index: 2 }]);
+  t.like(node.peer('n2').repliesToAppend(first).replies, [{ type: 'committed', index: 2 }]);
   t.like(acknowledge(node, 'n2').replies, [{ type: 'committed', index: 3 }]);
 });
 
@@ -699,7 +699,7 @@ test('a non-leader rejects a proposal with `notLeader`, naming the leader if kno
   t.is(outcome.effects.length, 1);
 });
 
-test('pitfall 18: after a stall of T a leader responds `leaderUnconfirmed` until a quorum acknowledges a newer message', (t) => {
+test('pitfall 18: after a stall of T a leader replies `leaderUnconfirmed` until a quorum acknowledges a newer message', (t) => {
   const node = leader();
   acknowledge(node, 'n2', 'n3');
   const [before] = node.fire('heartbeat').all('appendEntries');
@@ -707,16 +707,16 @@ test('pitfall 18: after a stall of T a leader responds `leaderUnconfirmed` until
   node.advance(T, 1);
   t.deepEqual(node.propose('x').replies, [{ type: 'leaderUnconfirmed' }]);
   t.is(node.state.log.entries.length, 1);
-  node.peer('n2').answersAppend(before);
+  node.peer('n2').repliesToAppend(before);
   t.deepEqual(node.propose('x').replies, [{ type: 'leaderUnconfirmed' }], 'sent before the stall');
   const [after] = node.fire('heartbeat').all('appendEntries');
   if (after === undefined) return t.fail();
-  node.peer('n2').answersAppend(after);
+  node.peer('n2').repliesToAppend(after);
   t.deepEqual(node.propose('x').replies, []);
   t.is(node.state.role, 'leader');
 });
 
-test('a deposed leader responds `outcomeUnknown` exactly once to every pending proposal', (t) => {
+test('a deposed leader replies `outcomeUnknown` exactly once to every pending proposal', (t) => {
   const node = leader();
   acknowledge(node, 'n2', 'n3');
   node.propose('x', 1);

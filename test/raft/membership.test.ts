@@ -1,5 +1,5 @@
 /**
- * Membership changes in whole groups: what the leader appends, how peers respond, and which quorums decide.
+ * Membership changes in whole groups: what the leader appends, how peers reply, and which quorums decide.
  */
 import test from 'ava';
 import { asNodeId } from '../../src/raft/brands.js';
@@ -119,7 +119,7 @@ class Group {
     );
   }
 
-  /** The responses to the client that called `change`. */
+  /** The replies to the client that called `change`. */
   answers(): MembershipOutcome[] {
     return this.leader.effects.flatMap((effect) =>
       effect.type === 'reply' && effect.requestId === 1 ? [effect.outcome as MembershipOutcome] : [],
@@ -186,7 +186,7 @@ test('§4.1 c is not removed from a, b and c while b is silent: a could never co
   t.deepEqual(group.answers().at(-1), { type: 'membersChanged' });
 });
 
-test('§4.1 a response from before the change request does not prove that a peer is alive', (t) => {
+test('§4.1 a reply from before the change request does not prove that a peer is alive', (t) => {
   const group = new Group(abc);
   group.silent.add('n2');
   for (const node of group.nodes) node.advance(1);
@@ -195,7 +195,7 @@ test('§4.1 a response from before the change request does not prove that a peer
   t.deepEqual(group.answers(), [{ type: 'newQuorumMissing' }]);
 });
 
-test('§4.2.1 the change fails after 10 T if a new voter never responds; an existing learner remains a learner', (t) => {
+test('§4.2.1 the change fails after 10 T if a new voter never replies; an existing learner remains a learner', (t) => {
   const group = new Group(abc, ['n5'], ['n4']);
   for (const id of ['n4', 'n5']) group.silent.add(id);
   group.change([...abc, 'n4', 'n5']);
@@ -222,7 +222,7 @@ test('§4.2.1 the change fails if a new voter lags by T in all 10 catch-up round
     const group = new Group(abc, ['n4']);
     group.slow.add('n4');
     group.change([...abc, 'n4']);
-    // The new voter's first response only reports an empty log.
+    // The new voter's first reply only reports an empty log.
     group.release();
     for (let round = 1; round <= slowRounds; round += 1) {
       t.deepEqual(group.answers(), [], `round ${round}`);
@@ -337,7 +337,7 @@ test('§4.2.3 an unresponsive removed node is sent messages for 3 T, without a r
   t.deepEqual(group.peers(), ['n2']);
 });
 
-test('§4.3 a new leader completes its predecessor’s change, and responds to the client that retries it', (t) => {
+test('§4.3 a new leader completes its predecessor’s change, and replies to the client that retries it', (t) => {
   const joint = members(['n1', 'n2', 'n4'], abc);
   const node = leader({ entries: [configurationEntry(1, 1, joint)], term: 1 });
   t.deepEqual(
@@ -351,7 +351,7 @@ test('§4.3 a new leader completes its predecessor’s change, and responds to t
         effect.type === 'send' && effect.message.type === 'appendEntries' && effect.message.to === 'n2',
     );
     if (batch?.type !== 'send' || batch.message.type !== 'appendEntries') throw new Error('nothing was sent');
-    return node.peer('n2').answersAppend(batch.message);
+    return node.peer('n2').repliesToAppend(batch.message);
   };
   acknowledge();
   t.deepEqual(configurationInForce(node.state.log).configuration, members(['n1', 'n2', 'n4']));
@@ -366,7 +366,7 @@ test('a leader that steps down during a change redirects the client to the next 
   const group = new Group(abc, ['n4']);
   group.silent.add('n4');
   group.change([...abc, 'n4']);
-  group.leader.peer('n2').answersPreVote({ term: 9 });
+  group.leader.peer('n2').repliesToPreVote({ term: 9 });
   t.deepEqual(group.answers(), [{ type: 'notLeader', leaderId: null }]);
 });
 

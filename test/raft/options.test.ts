@@ -62,8 +62,8 @@ test('§5.2 vanilla: a lost vote waits for its timer, and late grants of it no l
   node.fire('election');
   const late = node.peer('n2').voteReply();
   const { generation } = node.timer('vote');
-  t.false(node.peer('n3').answersVote({ reason: 'votedForAnother' }).has('roundLost'));
-  t.false(node.peer('n2').answersVote({ reason: 'votedForAnother' }).has('roundLost'));
+  t.false(node.peer('n3').repliesToVote({ reason: 'votedForAnother' }).has('roundLost'));
+  t.false(node.peer('n2').repliesToVote({ reason: 'votedForAnother' }).has('roundLost'));
   t.is(node.timer('vote').generation, generation);
   node.fire('vote');
   t.deepEqual(node.receive(late).effects, []);
@@ -89,7 +89,7 @@ function stalledLife(runningClock: boolean): unknown {
   node.peer('n3').asksPreVote();
   node.fire('election');
   node.stand();
-  node.peer('n3').answersVote();
+  node.peer('n3').repliesToVote();
   node.advance(2 * T, 1);
   node.propose('x');
   node.fire('quorumCheck');

@@ -48,7 +48,7 @@ function soFar(node: TestNode): Outcome {
   return new Outcome(node.effects);
 }
 
-/** Delivers the single AppendEntries sent to a node, and returns the response without delivering it. */
+/** Delivers the single AppendEntries sent to a node, and returns the reply without delivering it. */
 function answerOf(node: TestNode, sent: Outcome): Message {
   return node.receive(sent.message('appendEntries', node.state.id)).message('appendEntriesReply');
 }
@@ -199,7 +199,7 @@ test('etcd: a new leader reads at its old commit', (t) => {
   const [n1, n2, n3] = group();
   t.like(n1.receive(answerOf(n2, n1.propose('x'))).replies, [{ type: 'committed', index: 2 }]);
   n2.stand();
-  const elected = n2.peer('n3').answersVote();
+  const elected = n2.peer('n3').repliesToVote();
   t.like(n2.state, { role: 'leader', commitIndex: 1 });
   exchange([n2, n3], [...n2.asksToRead(1).sent, ...elected.sent]);
   t.like(soFar(n2).replies, [{ type: 'readable', index: 3 }]);

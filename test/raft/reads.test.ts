@@ -16,7 +16,7 @@ function readyLeader(voters = ['n1', 'n2', 'n3']): TestNode {
   const node = leader({ voters });
   for (const effect of node.effects.slice()) {
     if (effect.type !== 'send' || effect.message.type !== 'appendEntries') continue;
-    node.peer(effect.message.to).answersAppend(effect.message);
+    node.peer(effect.message.to).repliesToAppend(effect.message);
   }
   node.advance(1);
   return node;
@@ -34,10 +34,10 @@ test('§6.4 a read completes when a quorum acknowledges a heartbeat sent after t
   t.deepEqual(asked.replies, []);
   t.is(heartbeatsIn(asked).length, 2);
   // A heartbeat sent before the read does not confirm current leadership.
-  for (const message of earlier) t.deepEqual(node.peer(message.to).answersAppend(message).replies, []);
+  for (const message of earlier) t.deepEqual(node.peer(message.to).repliesToAppend(message).replies, []);
   const [proof] = heartbeatsIn(asked);
   if (proof === undefined) return t.fail();
-  t.deepEqual(node.peer(proof.to).answersAppend(proof).replies, [
+  t.deepEqual(node.peer(proof.to).repliesToAppend(proof).replies, [
     { type: 'readable', index: at(1, 1).index },
   ]);
 });
@@ -49,7 +49,7 @@ test('§6.4 the read index is the commit index at the time of the request', (t) 
     .propose('later')
     .sent.flatMap((message) => (message.type === 'appendEntries' && message.to === 'n2' ? [message] : []));
   if (batch === undefined) return t.fail();
-  const { replies } = node.peer('n2').answersAppend(batch);
+  const { replies } = node.peer('n2').repliesToAppend(batch);
   t.like(replies, [
     { type: 'committed', index: 2 },
     { type: 'readable', index: 1 },
@@ -66,13 +66,13 @@ test('reads that arrive during a heartbeat round share the next round', (t) => {
   if (proof === undefined) return t.fail();
   node.advance(0.1);
   for (const requestId of [2, 3]) t.deepEqual(node.asksToRead(requestId).effects, []);
-  const answered = node.peer(proof.to).answersAppend(proof);
+  const answered = node.peer(proof.to).repliesToAppend(proof);
   t.is(answered.replies.length, 1);
   const next = heartbeatsIn(answered);
   t.is(next.length, 2);
   const [second] = next;
   if (second === undefined) return t.fail();
-  t.is(node.peer(second.to).answersAppend(second).replies.length, 2);
+  t.is(node.peer(second.to).repliesToAppend(second).replies.length, 2);
 });
 
 test('§6.4 a new leader serves no read until an entry of its own term is committed', (t) => {
@@ -82,7 +82,7 @@ test('§6.4 a new leader serves no read until an entry of its own term is commit
     effect.type === 'send' && effect.message.type === 'appendEntries' ? [effect.message] : [],
   );
   if (batch === undefined) return t.fail();
-  const { replies, sent } = node.peer(batch.to).answersAppend(batch);
+  const { replies, sent } = node.peer(batch.to).repliesToAppend(batch);
   // The batch was sent at the election, at the same instant as the read.
   t.deepEqual(replies, [{ type: 'readable', index: at(2, 3).index }]);
   t.deepEqual(sent, []);
@@ -106,6 +106,6 @@ test('a leader that becomes the sole voter completes the reads that were waiting
   if (joint === undefined) return t.fail();
   node.advance(1);
   t.deepEqual(node.asksToRead(7).replies, []);
-  // This message predates the read, and n2 may never respond again because it is no longer a member.
-  t.like(node.peer('n2').answersAppend(joint).replies, [{ type: 'membersChanged' }, { type: 'readable' }]);
+  // This message predates the read, and n2 may never reply again because it is no longer a member.
+  t.like(node.peer('n2').repliesToAppend(joint).replies, [{ type: 'membersChanged' }, { type: 'readable' }]);
 });

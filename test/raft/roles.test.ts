@@ -52,7 +52,7 @@ test('a sole voter deposed by a later term campaigns again when its timer fires,
 test('pitfall 2: a round id consists of the incarnation and a counter within that incarnation', (t) => {
   const node = follower({ incarnation: 6 });
   t.deepEqual(node.fire('election').message('preVoteRequest', 'n2').round, { incarnation: 6, counter: 1 });
-  t.deepEqual(node.peer('n2').answersPreVote().message('voteRequest', 'n2').round, {
+  t.deepEqual(node.peer('n2').repliesToPreVote().message('voteRequest', 'n2').round, {
     incarnation: 6,
     counter: 2,
   });

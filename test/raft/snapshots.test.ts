@@ -48,7 +48,7 @@ function batchTo({ effects }: TestNode, peer: string): AppendEntries {
 /** A leader of term 2 with `length` committed entries, of which n2 holds all and n3 none. */
 function leaderOf(length: number): TestNode {
   const node = leader({ term: 1, log: Array.from({ length: length - 1 }, () => 1) });
-  node.peer('n2').answersAppend(batchTo(node, 'n2'));
+  node.peer('n2').repliesToAppend(batchTo(node, 'n2'));
   return node;
 }
 
@@ -83,20 +83,20 @@ test('a follower that needs compacted entries is sent the snapshot, one chunk at
   node.takesSnapshot(20);
   const refused = node
     .peer('n3')
-    .answersAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(0, 1).index } });
+    .repliesToAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(0, 1).index } });
   t.like(partsIn(refused), [{ to: 'n3', offset: 0, snapshot: { position: at(2, 20) } }]);
 
   // A chunk is resent only when a later heartbeat is acknowledged first.
   t.deepEqual(partsIn(node.propose('x')), []);
   node.advance(h);
   const beat = node.fire('heartbeat').sent.find(({ to }) => to === 'n3');
-  t.like(partsIn(node.peer('n3').answersAppend(beat as AppendEntries)), [{ offset: 0 }]);
-  t.like(partsIn(node.peer('n3').answersPart(at(2, 20), 40)), [{ offset: 40 }]);
-  // A response that reports no progress triggers nothing.
-  t.deepEqual(partsIn(node.peer('n3').answersPart(at(2, 20), 40)), []);
+  t.like(partsIn(node.peer('n3').repliesToAppend(beat as AppendEntries)), [{ offset: 0 }]);
+  t.like(partsIn(node.peer('n3').repliesToPart(at(2, 20), 40)), [{ offset: 40 }]);
+  // A reply that reports no progress triggers nothing.
+  t.deepEqual(partsIn(node.peer('n3').repliesToPart(at(2, 20), 40)), []);
   t.false(mayTakeSnapshot(node.state, node.time));
 
-  const installed = node.peer('n3').answersPart(at(2, 20), null);
+  const installed = node.peer('n3').repliesToPart(at(2, 20), null);
   t.deepEqual(partsIn(installed), []);
   t.like(installed.sent, [{ type: 'appendEntries', to: 'n3', prevLog: at(2, 20) }]);
 });
@@ -105,20 +105,20 @@ test('resent entries start after a snapshot that has delivered some of them', (t
   const node = leaderOf(20);
   const refused = node
     .peer('n3')
-    .answersAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(1, 19).index } });
+    .repliesToAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(1, 19).index } });
   for (let value = 0; value < 3; value += 1) {
     const [entries] = node.propose(value).sent;
-    node.peer('n2').answersAppend(entries as AppendEntries);
+    node.peer('n2').repliesToAppend(entries as AppendEntries);
   }
-  const [batch] = node.peer('n3').answersAppend(refused.message('appendEntries')).all('appendEntries');
+  const [batch] = node.peer('n3').repliesToAppend(refused.message('appendEntries')).all('appendEntries');
   t.like(batch, { prevLog: at(2, 20), entries: { length: 3 } });
   node.takesSnapshot(20);
   node.takesSnapshot(22);
-  node.peer('n3').answersPart(at(2, 22), null);
+  node.peer('n3').repliesToPart(at(2, 22), null);
   node.advance(h);
   const beat = node.fire('heartbeat').sent.find(({ to }) => to === 'n3');
   node.advance(h);
-  const resent = node.peer('n3').answersAppend(beat as AppendEntries);
+  const resent = node.peer('n3').repliesToAppend(beat as AppendEntries);
   t.deepEqual(partsIn(resent), []);
   t.like(resent.sent, [{ prevLog: at(2, 22), entries: { length: 1 } }]);
 });
@@ -147,26 +147,26 @@ test('a leader may take the next snapshot when the peer that receives one is sil
 test('a leader that replaces a snapshot reports which peer must restart its download, and sends it the new one', (t) => {
   const node = leaderOf(20);
   node.takesSnapshot(20);
-  node.peer('n3').answersAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(0, 1).index } });
-  node.peer('n3').answersPart(at(2, 20), 40);
+  node.peer('n3').repliesToAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(0, 1).index } });
+  node.peer('n3').repliesToPart(at(2, 20), 40);
   for (let value = 0; value < 20; value += 1) {
     const [entries] = node.propose(value).sent;
-    node.peer('n2').answersAppend(entries as AppendEntries);
+    node.peer('n2').repliesToAppend(entries as AppendEntries);
   }
   t.like(node.takesSnapshot(40).event('snapshotReplaced'), { peer: 'n3', index: 40 });
-  t.like(partsIn(node.peer('n3').answersPart(at(2, 20), null)), [
+  t.like(partsIn(node.peer('n3').repliesToPart(at(2, 20), null)), [
     { offset: 0, snapshot: { position: at(2, 40) } },
   ]);
   // The leader does not wait for a silent peer, and emits no event.
   for (let value = 0; value < 20; value += 1) {
     const [entries] = node.propose(value).sent;
-    node.peer('n2').answersAppend(entries as AppendEntries);
+    node.peer('n2').repliesToAppend(entries as AppendEntries);
   }
   node.advance(T);
   t.false(node.takesSnapshot(60).has('snapshotReplaced'));
 });
 
-test('a follower stores chunks in order, and responds to each with the number of bytes received', (t) => {
+test('a follower stores chunks in order, and replies to each with the number of bytes received', (t) => {
   const node = followerOf('n2');
   const snapshot = snapshotAt(1, 9);
   const leading = node.peer('n2');
@@ -216,13 +216,13 @@ test('a snapshot that the log overtakes during installation reverts nothing, and
 test('§5 a peer has caught up from a snapshot when it lacks one batch at most, however busy the leader is', (t) => {
   const node = leaderOf(20);
   node.takesSnapshot(20);
-  node.peer('n3').answersAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(0, 1).index } });
-  node.peer('n3').answersPart(at(2, 20), 40);
+  node.peer('n3').repliesToAppend(batchTo(node, 'n3'), { hint: { term: null, index: at(0, 1).index } });
+  node.peer('n3').repliesToPart(at(2, 20), 40);
   t.false(mayTakeSnapshot(node.state, node.time));
-  // More entries are committed before each response from n3.
+  // More entries are committed before each reply from n3.
   const [first] = node.propose('a').sent;
-  node.peer('n2').answersAppend(first as AppendEntries);
-  node.peer('n3').answersPart(at(2, 20), null);
+  node.peer('n2').repliesToAppend(first as AppendEntries);
+  node.peer('n3').repliesToPart(at(2, 20), null);
   t.true(mayTakeSnapshot(node.state, node.time));
 });
 
@@ -267,8 +267,8 @@ function leaderOfInstaller(voters: readonly string[]): TestNode {
   const { position, inForce } = snapshot;
   const node = leader({ voters, term: 1, base: { position, inForce }, snapshot });
   if (voters.length === 1) node.changeMembers(members([...voters, 'n2']), members(voters));
-  node.peer('n2').answersAppend(batchTo(node, 'n2'), { hint: { term: null, index: at(0, 1).index } });
-  node.peer('n2').answersPart(position, snapshot.bytes);
+  node.peer('n2').repliesToAppend(batchTo(node, 'n2'), { hint: { term: null, index: at(0, 1).index } });
+  node.peer('n2').repliesToPart(position, snapshot.bytes);
   return node;
 }
 
@@ -280,7 +280,7 @@ function beatFor(node: TestNode, times: number, isAnswered: boolean): string | n
   for (let ms = 0; ms < times * T; ms += h) {
     const { sent } = node.fire('heartbeat');
     const toPeer = sent.find(({ to }) => to === 'n2');
-    if (isAnswered && toPeer !== undefined) node.peer('n2').answersAppend(toPeer as AppendEntries);
+    if (isAnswered && toPeer !== undefined) node.peer('n2').repliesToAppend(toPeer as AppendEntries);
     if (node.remainingMs('quorumCheck') > 0) continue;
     const checked = node.fire('quorumCheck');
     if (checked.has('steppedDown')) return checked.event('steppedDown').reason;
@@ -291,12 +291,12 @@ function beatFor(node: TestNode, times: number, isAnswered: boolean): string | n
 test('§5 a leader stays while a follower needed for its quorum installs a snapshot, however long that takes', (t) => {
   const node = leaderOfInstaller(['n1', 'n2', 'n3']);
   t.is(beatFor(node, 30, true), null);
-  t.true(node.peer('n2').answersPart(at(1, 20), null).sent.length > 0);
+  t.true(node.peer('n2').repliesToPart(at(1, 20), null).sent.length > 0);
   // After the installation, the follower must accept entries.
   t.is(beatFor(node, 30, true), 'noProgress');
 });
 
-test('§4.2.1 a new voter that responds while installing a snapshot is not too slow, but a silent one is', (t) => {
+test('§4.2.1 a new voter that replies while installing a snapshot is not too slow, but a silent one is', (t) => {
   for (const isAnswered of [true, false]) {
     const node = leaderOfInstaller(['n1']);
     beatFor(node, 20, isAnswered);
@@ -326,7 +326,7 @@ test('a leader whose snapshot gets other bytes during its transfer steps down, s
   take(1);
   t.false(take(2).has('steppedDown'));
   const hint = { term: null, index: at(0, 1).index };
-  t.like(partsIn(node.peer('n3').answersAppend(batchTo(node, 'n3'), { hint })), [{ snapshot: { sum: 2 } }]);
+  t.like(partsIn(node.peer('n3').repliesToAppend(batchTo(node, 'n3'), { hint })), [{ snapshot: { sum: 2 } }]);
   t.false(take(2).has('steppedDown'));
   t.like(take(3).event('steppedDown'), { reason: 'snapshotRewritten' });
   t.is(node.state.snapshot?.sum, 3);

@@ -58,11 +58,11 @@ test('a message of any type with an impossibly high term is rejected and reporte
   const term = 2 ** 48;
   for (const act of [
     () => peer.appends({ term }),
-    () => peer.answersAppend(peer.appendEntries(), { term }),
+    () => peer.repliesToAppend(peer.appendEntries(), { term }),
     () => peer.asksPreVote({ term }),
-    () => peer.answersPreVote({ term }),
+    () => peer.repliesToPreVote({ term }),
     () => peer.asksVote({ term }),
-    () => peer.answersVote({ term }),
+    () => peer.repliesToVote({ term }),
   ]) {
     const before = node.snapshot();
     const outcome = act();
@@ -90,7 +90,7 @@ test('event ids count up from 1 within an incarnation, and each event names the 
   const effects = [
     ...node.start().effects,
     ...node.fire('election').effects,
-    ...node.peer('n2').answersPreVote().effects,
+    ...node.peer('n2').repliesToPreVote().effects,
   ];
   const observed = effects.flatMap((effect) => (effect.type === 'observe' ? [effect] : []));
   t.deepEqual(
@@ -168,7 +168,7 @@ test('during a log write, a leader sends heartbeats without a commit index, and 
   const node = leader();
   const [first] = new Outcome(node.effects).all('appendEntries');
   if (first === undefined) throw new Error('a new leader announces itself');
-  node.peer(first.to).answersAppend(first);
+  node.peer(first.to).repliesToAppend(first);
   node.advance(node.remainingMs('heartbeat'));
   const { generation } = node.timer('heartbeat');
   const beat = { type: 'timer', id: 99, timer: 'heartbeat', generation, waitingContact: null } as const;
@@ -187,7 +187,7 @@ test('during a log write, a leader sends heartbeats without a commit index, and 
   t.is(sent.timers.length, 1, 'the next heartbeat');
 });
 
-test('during a log write, a follower responds to its leader’s heartbeats, and all other work waits', (t) => {
+test('during a log write, a follower replies to its leader’s heartbeats, and all other work waits', (t) => {
   const node = followerOf('n2', { log: [1] });
   const take = (message: Message): Effect[] | null =>
     stepWhileWriting(node.state, { type: 'message', id: 99, message, arrived: node.time }, node.time, 1);
@@ -204,7 +204,7 @@ test('during a log write, a follower responds to its leader’s heartbeats, and 
   t.is(node.state.followerLeaseUntilMs, node.nowMs + T, 'what is answered is promised');
 });
 
-test('during a log write, a leader does not count a response from before a node was re-added as contact', (t) => {
+test('during a log write, a leader does not count a reply from before a node was re-added as contact', (t) => {
   const n1 = leader();
   const n2 = follower({ id: 'n2' });
   exchange([n1, n2], new Outcome(n1.effects).sent);

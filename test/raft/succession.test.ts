@@ -31,36 +31,36 @@ function ranksIn(outcome: Outcome): string {
     .join(' ');
 }
 
-/** Each peer responds to the latest message sent to it. */
+/** Each peer replies to the latest message sent to it. */
 function answer(node: TestNode, ...peers: readonly string[]): void {
   for (const peer of peers) {
     const request = node.effects
       .flatMap((effect): Message[] => (effect.type === 'send' ? [effect.message] : []))
       .findLast((message) => message.type === 'appendEntries' && message.to === peer);
-    if (request?.type === 'appendEntries') node.peer(peer).answersAppend(request);
+    if (request?.type === 'appendEntries') node.peer(peer).repliesToAppend(request);
   }
 }
 
 test('a new leader of five ranks its successors with its first message, in the order of the configuration', (t) => {
   const node = follower(five);
   node.stand();
-  node.peer('n2').answersVote();
-  t.is(ranksIn(node.peer('n3').answersVote()), '0 1 2 3');
+  node.peer('n2').repliesToVote();
+  t.is(ranksIn(node.peer('n3').repliesToVote()), '0 1 2 3');
 });
 
-test('a new leader of five ranks the peers that responded to its vote request first, and the dead leader last', (t) => {
+test('a new leader of five ranks the peers that replied to its vote request first, and the dead leader last', (t) => {
   const node = follower(five);
   node.stand();
-  node.peer('n5').answersVote();
-  node.peer('n3').answersVote({ reason: 'staleLog' });
-  t.is(ranksIn(node.peer('n4').answersVote()), '3 0 1 2');
+  node.peer('n5').repliesToVote();
+  node.peer('n3').repliesToVote({ reason: 'staleLog' });
+  t.is(ranksIn(node.peer('n4').repliesToVote()), '3 0 1 2');
 });
 
-test('on high-latency links, peers that responded to the vote request rank before silent ones until T after the request', (t) => {
+test('on high-latency links, peers that replied to the vote request rank before silent ones until T after the request', (t) => {
   const node = follower(five);
   node.stand();
-  node.peer('n4').answersVote();
-  node.peer('n5').answersVote();
+  node.peer('n4').repliesToVote();
+  node.peer('n5').repliesToVote();
   t.is(ranksIn(node.fire('heartbeat')), '2 3 0 1');
   answer(node, 'n3');
   t.is(ranksIn(node.fire('heartbeat')), '3 0 1 2');
@@ -68,7 +68,7 @@ test('on high-latency links, peers that responded to the vote request rank befor
   t.is(ranksIn(node.fire('heartbeat')), '1 0 2 3');
 });
 
-test('peers that responded within T rank before silent ones, and a peer counts as silent at exactly T', (t) => {
+test('peers that replied within T rank before silent ones, and a peer counts as silent at exactly T', (t) => {
   const node = leader(five);
   answer(node, 'n4', 'n5');
   t.is(ranksIn(node.fire('heartbeat')), '2 3 0 1');
@@ -164,17 +164,17 @@ test('exit notice: the first successor campaigns immediately, without a pre-vote
   t.is(outcome.all('voteRequest').length, 4);
   t.deepEqual(node.armed(), ['vote']);
   // The candidate does not wait out the leases of peers that have not received the notice yet.
-  for (const peer of ['n3', 'n4', 'n5']) node.peer(peer).answersVote({ reason: 'leaseLive' });
+  for (const peer of ['n3', 'n4', 'n5']) node.peer(peer).repliesToVote({ reason: 'leaseLive' });
   t.true(node.remainingMs('election') < r);
   t.like(node.fire('election').event('roundOpened'), { phase: 'preVote' });
 });
 
-test('exit notice: the first successor waits for responses from all peers that may be alive', (t) => {
+test('exit notice: the first successor waits for replies from all peers that may be alive', (t) => {
   const node = follower(five);
   node.peer('n2').appends({ term: 1, rank: 0 });
   node.exitOf('n2', { term: 1 });
-  node.peer('n3').answersVote();
-  node.peer('n4').answersVote({ reason: 'leaseLive' });
+  node.peer('n3').repliesToVote();
+  node.peer('n4').repliesToVote({ reason: 'leaseLive' });
   t.false(node.state.round?.waitBegun, 'n5 has yet to answer');
 });
 
@@ -236,8 +236,8 @@ test('a new leader estimates round-trip times from its election round, excluding
   ] as const) {
     const node = candidate(five);
     node.advance(5, runningMs);
-    node.peer('n2').answersVote();
-    const waits = node.peer('n3').answersVote().all('appendEntries');
+    node.peer('n2').repliesToVote();
+    const waits = node.peer('n3').repliesToVote().all('appendEntries');
     t.true(isNear(Math.max(...waits.map(({ successorWaitMs }) => successorWaitMs ?? 0)), 3 * slotMs));
   }
 });
@@ -255,7 +255,7 @@ test('the slot is three times the p90 round-trip time that the leader measures, 
     for (let beat = 0; beat < 100; beat += 1) {
       const beats = node.fire('heartbeat').all('appendEntries');
       node.advance(roundTripsMs[beat % roundTripsMs.length] ?? 0);
-      for (const message of beats) node.peer(message.to).answersAppend(message);
+      for (const message of beats) node.peer(message.to).repliesToAppend(message);
     }
   };
   beatsOf(1);

@@ -350,7 +350,7 @@ for (const reason of ['leaseLive', 'leaderActive'] as const)
     const node = followerOf('n2');
     node.exitOf('n2', { term: 1 });
     node.fire('election');
-    const outcome = node.peer('n3').answersPreVote({ reason });
+    const outcome = node.peer('n3').repliesToPreVote({ reason });
     t.like(outcome.event('roundLost'), { phase: 'preVote', retryInMs: 0 });
     t.like(outcome.sent[0], { type: 'voteRequest', term: 2, token: exitToken });
   });
@@ -359,7 +359,7 @@ test('exit notice: a pre-vote that is lost to a stale log is retried without a n
   const node = followerOf('n2');
   node.exitOf('n2', { term: 1 });
   node.fire('election');
-  for (const peer of ['n2', 'n3']) node.peer(peer).answersPreVote({ reason: 'staleLog' });
+  for (const peer of ['n2', 'n3']) node.peer(peer).repliesToPreVote({ reason: 'staleLog' });
   t.like(node.state, { currentTerm: 1 });
   t.true(isWithin(0, r, node.remainingMs('election')));
 });
@@ -367,7 +367,7 @@ test('exit notice: a pre-vote that is lost to a stale log is retried without a n
 test('without an exit notice, a pre-vote that is lost to leases starts no vote', (t) => {
   const node = followerOf('n2');
   node.fire('election');
-  t.deepEqual(node.peer('n3').answersPreVote({ reason: 'leaseLive' }).sent, []);
+  t.deepEqual(node.peer('n3').repliesToPreVote({ reason: 'leaseLive' }).sent, []);
   t.like(node.state, { currentTerm: 1 });
 });
 

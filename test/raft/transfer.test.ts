@@ -46,7 +46,7 @@ function acknowledge(node: TestNode, from: string): Outcome {
       return message.type === 'appendEntries' && message.to === from && message.entries.length > 0;
     });
   if (sent === undefined) throw new Error(`${from} was sent nothing`);
-  return node.peer(from).answersAppend(sent);
+  return node.peer(from).repliesToAppend(sent);
 }
 
 // The leader.
@@ -105,9 +105,9 @@ test('§3.10 if the target has not caught up within T, the leader aborts the tra
   let outcome = node.fire('heartbeat');
   for (; node.runningMs < begunMs + T; outcome = node.fire('heartbeat')) {
     t.false(outcome.has('transferFailed'));
-    // A quorum keeps responding to the leader.
+    // A quorum keeps replying to the leader.
     for (const message of outcome.all('appendEntries')) {
-      if (message.to === 'n3') node.peer('n3').answersAppend(message);
+      if (message.to === 'n3') node.peer('n3').repliesToAppend(message);
     }
   }
   t.true(node.runningMs < begunMs + T + h);
@@ -187,7 +187,7 @@ test('§3.10 a transfer target holds proposals until elected, then writes and se
   const node = followerOf('n1', { id: 'n2' });
   node.peer('n1').handsOver();
   t.deepEqual(node.propose('x', 5).effects, []);
-  const elected = node.peer('n3').answersVote();
+  const elected = node.peer('n3').repliesToVote();
   t.deepEqual(
     elected.writes.map(({ entries }) => entries.length),
     [2],
@@ -252,12 +252,12 @@ test('§3.10 a transfer token is valid for one round: the next starts with a pre
   }
 });
 
-test('§3.10 one rejection does not end the round, because the other voters may still respond', (t) => {
+test('§3.10 one rejection does not end the round, because the other voters may still reply', (t) => {
   const node = followerOf('n1', { id: 'n2', voters: ['n1', 'n2', 'n3', 'n4', 'n5'] });
   node.peer('n1').handsOver();
-  t.deepEqual(node.peer('n3').answersVote({ reason: 'leaseLive' }).timers, []);
-  node.peer('n4').answersVote();
-  t.true(node.peer('n1').answersVote().has('elected'));
+  t.deepEqual(node.peer('n3').repliesToVote({ reason: 'leaseLive' }).timers, []);
+  node.peer('n4').repliesToVote();
+  t.true(node.peer('n1').repliesToVote().has('elected'));
 });
 
 // The voters.
@@ -267,7 +267,7 @@ test('§3.10 a vote request with a transfer token bypasses the old leader’s le
     t.is(voter.peer('n2').asksVote().message('voteReply').reason, 'leaseLive');
     const request = { term: 2, token, lastLog: at(1, 1) };
     t.true(voter.peer('n2').asksVote(request).message('voteReply').granted);
-    // A duplicate of the request gets the same response.
+    // A duplicate of the request gets the same reply.
     t.true(voter.peer('n2').asksVote(request).message('voteReply').granted);
   }
 });
@@ -377,7 +377,7 @@ test('a leader does not transfer leadership to a higher-priority voter that is i
     const isSilent = (beats * h) % (8 * T) < 2 * T;
     for (const message of sent) {
       if (message.type === 'appendEntries' && (message.to === 'n2' || !isSilent)) {
-        node.peer(message.to).answersAppend(message);
+        node.peer(message.to).repliesToAppend(message);
       }
     }
     t.is(node.state.transfer, null);

@@ -44,7 +44,7 @@ function changesNothing(t: ExecutionContext, node: TestNode, act: () => Outcome)
   return outcome;
 }
 
-/** A leader of three in term 1 whose last response from n2 came at its election, `silentMs` ago. */
+/** A leader of three in term 1 whose last reply from n2 came at its election, `silentMs` ago. */
 function leaderAnswered(silentMs: number, setup: Parameters<typeof leader>[0] = {}): TestNode {
   const node = leader(setup);
   const request = node.effects
@@ -53,7 +53,7 @@ function leaderAnswered(silentMs: number, setup: Parameters<typeof leader>[0] = 
     )
     .find(({ to }) => to === 'n2');
   if (request === undefined) throw new Error('n2 was sent nothing');
-  node.peer('n2').answersAppend(request);
+  node.peer('n2').repliesToAppend(request);
   node.advance(silentMs);
   return node;
 }
@@ -203,7 +203,7 @@ for (const phase of ['preVote', 'vote'] as const) {
     t.is(reasonFor(follower().peer('n2').asks(phase)), null);
   });
 
-  test(`§6.2 a leader rejects a ${name} and keeps its term while a quorum has responded within T`, (t) => {
+  test(`§6.2 a leader rejects a ${name} and keeps its term while a quorum has replied within T`, (t) => {
     const node = leaderAnswered(T - 1);
     const { currentTerm } = node.state;
     const outcome = node.peer('n3').asks(phase, { term: 9, lastLog: at(8, 8) });
@@ -214,7 +214,7 @@ for (const phase of ['preVote', 'vote'] as const) {
     t.deepEqual(outcome.timers, []);
   });
 
-  test(`pitfall 28: a leader with no responses yet rejects a ${name} until T after its election`, (t) => {
+  test(`pitfall 28: a leader with no replies yet rejects a ${name} until T after its election`, (t) => {
     // With two voters, all have voted for the leader. With three, not all have.
     for (const voters of [
       ['n1', 'n2'],
@@ -233,16 +233,16 @@ for (const phase of ['preVote', 'vote'] as const) {
     node.advance(T - 1);
     const beat = node.fire('heartbeat').all('appendEntries');
     for (const request of beat)
-      if (request.to === 'n2' || request.to === 'n3') node.peer(request.to).answersAppend(request);
+      if (request.to === 'n2' || request.to === 'n3') node.peer(request.to).repliesToAppend(request);
     node.advance(T - 1);
     t.is(reasonFor(node.peer('n5').asks(phase, { lastLog: at(8, 8) })), 'leaderActive');
   });
 
-  test(`pitfall 22: a leader in a joint configuration rejects a ${name} only while quorums of both halves have responded`, (t) => {
+  test(`pitfall 22: a leader in a joint configuration rejects a ${name} only while quorums of both halves have replied`, (t) => {
     const node = leader({ voters: ['n1', 'n2', 'n3'], oldVoters: ['n1', 'n4', 'n5'] });
     node.advance(T - 1);
     for (const request of node.fire('heartbeat').all('appendEntries')) {
-      if (request.to === 'n2' || request.to === 'n3') node.peer(request.to).answersAppend(request);
+      if (request.to === 'n2' || request.to === 'n3') node.peer(request.to).repliesToAppend(request);
     }
     node.advance(1);
     t.is(reasonFor(node.peer('n5').asks(phase, { lastLog: at(8, 8) })), null);
@@ -300,7 +300,7 @@ for (const phase of ['preVote', 'vote'] as const) {
     );
   });
 
-  test(`rule quorumCheck off, lease on: a leader without responses stays leader on any ${name} that does not raise its term`, (t) => {
+  test(`rule quorumCheck off, lease on: a leader without replies stays leader on any ${name} that does not raise its term`, (t) => {
     const node = leader({ rules: { quorumCheck: false } });
     node.advance(5 * T);
     const { currentTerm } = node.state;
@@ -446,7 +446,7 @@ test('§5.1 vote of an earlier term is refused with the later term, and changes 
   t.like(replyTo(outcome), { reason: 'staleTerm', term: 5, requestTerm: 4 });
 });
 
-test('§5.2 pitfall 5: term and vote are persisted in one write, before the response is sent', (t) => {
+test('§5.2 pitfall 5: term and vote are persisted in one write, before the reply is sent', (t) => {
   const outcome = quietFollower({ term: 2 }).peer('n2').asksVote({ term: 6 });
   t.deepEqual(
     outcome.writes.map(({ hardState }) => hardState),

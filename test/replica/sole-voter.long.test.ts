@@ -36,6 +36,8 @@ test.serial('a detected old copy stays excluded at a later start, even if no pee
   await grown.stop();
   const copy = await group.start('a', { dataDir, electionTimeoutMs: 60_000 });
   await eventually(async () => /old copy/u.test((await copy.status()).waitsFor ?? ''));
+  const introduction = (await (await fetch(`http://${a}/`)).json()) as { oldCopy?: string };
+  t.regex(introduction.oldCopy ?? '', /old copy/u, 'peers refuse to add it without waiting for its restart');
   await Promise.all([copy.stop(), other.stop()]);
   t.regex((await (await group.start('a', { dataDir })).status()).waitsFor ?? '', /old copy/u);
 });

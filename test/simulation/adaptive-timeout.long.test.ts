@@ -198,7 +198,7 @@ test('neither a follower with a blocked event loop nor one with a broken link ch
   t.deepEqual([bed.elections, bed.timeouts], [0, []]);
 });
 
-test('followers that stall together raise T through their late responses, even though the leader stepped down', (t) => {
+test('followers that stall together raise T through their late replies, even though the leader stepped down', (t) => {
   const bed = new Bed(true);
   bed.every(500, 20_000, () => {
     const followers = ids.filter((id) => id !== bed.world.leader()?.id);

@@ -33,7 +33,7 @@ test('a seed determines one election, which satisfies every safety rule', (t) =>
     t.deepEqual(elect(seed), election);
     t.is(election.term, 2);
     // The exit notice, plus one vote round with the voters' writes. The candidate's own write finishes before
-    // they respond.
+    // they reply.
     t.true(Math.abs(election.electedMs - (0.3 + 2 * 0.5 + 1)) < 1e-3);
   }
 });

@@ -11,7 +11,7 @@ export interface Assumptions {
   readonly candidateRearms: boolean;
   /** A server handles no input during a write. Otherwise it handles input and writes concurrently. */
   readonly serialWrites: boolean;
-  /** A server that only adopts a term persists it before responding. */
+  /** A server that only adopts a term persists it before replying. */
   readonly adoptionWrites: boolean;
   /** The candidate's timer starts after its write. Otherwise it starts with the campaign. */
   readonly timerBehindWrite: boolean;

@@ -220,7 +220,7 @@ test('the checker detects a commit index or a term that decreases', (t) => {
   }
 });
 
-test('§6.2 the checker detects a leader that stays without a quorum response within T', (t) => {
+test('§6.2 the checker detects a leader that stays without a quorum reply within T', (t) => {
   const { world, told, leader } = settle(t);
   const { generation } = leader.state.timers.quorumCheck;
   const checkAfter = (ms: number, checked: number): void =>

@@ -14,7 +14,7 @@ interface SlowGroup {
   readonly leader: SimulatedNode;
   /** The times at which the leader has sent entries to any peer since the links became slow. */
   readonly sentMs: number[];
-  /** Runs until the next response to a client and returns its type, or undefined if none arrives. */
+  /** Runs until the next reply to a client and returns its type, or undefined if none arrives. */
   answer(withinMs: number): string | undefined;
 }
 

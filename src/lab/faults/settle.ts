@@ -121,7 +121,7 @@ function describeVoters(voters: readonly NodeId[], statuses: readonly NodeStatus
   return voters
     .map((id) => {
       const status = statuses.find((candidate) => candidate.id === id);
-      if (status === undefined) return `${id} does not respond`;
+      if (status === undefined) return `${id} does not reply`;
       const { role, leaderId, term, lastLogIndex, commitIndex, restartWaitMs } = status;
       const wait = restartWaitMs > 0 ? `, waits ${restartWaitMs.toFixed(0)} ms after a restart` : '';
       return `${id} is ${role} in term ${term}, leader ${leaderId ?? 'unknown'}, ${commitIndex}/${lastLogIndex} committed${wait}`;

@@ -25,7 +25,7 @@ const maxCatchUpMs = 1000;
 
 /**
  * Performs one throughput run.
- * @throws {ElectorateError} `trialTimedOut` if the cluster stops responding. Also throws the signal's reason.
+ * @throws {ElectorateError} `trialTimedOut` if the cluster stops replying. Also throws the signal's reason.
  */
 export async function measureThroughput(
   cell: Cell,

@@ -153,7 +153,7 @@ export class Conditions {
 
 /** Describes a running node's role, term and known leader. Without a status, the node has not replied. */
 export function describeStatus(status: NodeStatus | undefined): string {
-  if (status === undefined) return 'running, but does not respond';
+  if (status === undefined) return 'running, but does not reply';
   const { role, learner, term, leaderId, participating, waitsFor } = status;
   const facts = [
     ...(role === 'leader' ? [] : [leaderId === null ? 'knows no leader' : `follows ${leaderId}`]),

@@ -446,7 +446,7 @@ export function transferFailed(leaderId: NodeId, why: string): ElectorateError {
 const transferFailureReasons: Readonly<Record<TransferFailure, string>> = {
   noSuchVoter: 'no other voter matches the request',
   inProgress: 'another transfer is in progress',
-  notAnswering: 'the target has not responded for an election timeout',
+  notAnswering: 'the target has not replied for an election timeout',
   halted: "the target's state machine has halted or is stuck",
   notCaughtUp: 'the target did not catch up with the log within an election timeout',
 };

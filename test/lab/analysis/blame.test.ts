@@ -160,7 +160,7 @@ test('a host stall is blamed only if it exceeds T − h and was not injected', (
   t.false(isByHost({ waitedMs: { n1: 10 } }));
 });
 
-test('when a leader loses its quorum, the thread that delayed the responses is blamed', (t) => {
+test('when a leader loses its quorum, the thread that delayed the replies is blamed', (t) => {
   const lost = steppedDown(1420, n1, 1);
   const run = runOf([stalled(1400, n2, 140), stalled(1410, n3, 160), lost]);
   const blame = { cause: 'eventLoop', thread: 'n2', forMs: 130 } as const;
@@ -210,7 +210,7 @@ test('a stall from before thread sampling began is not mistaken for a blocked ev
   t.is(blameFor(run, suspicion).cause, 'unknown');
 });
 
-test('the link is blamed for a lost quorum when the leader’s messages or their responses were late', (t) => {
+test('the link is blamed for a lost quorum when the leader’s messages or their replies were late', (t) => {
   const policy = { ...perfectLink, delay: fixedDelay(300) };
   const lost = steppedDown(1420, n1, 1);
   const late = (from: NodeId, to: NodeId): KeptEvent =>
@@ -231,7 +231,7 @@ function threadOf(events: readonly KeptEvent[]): string | null {
   return blameForLostQuorum(runOf(events, { options: { nodes: 5 } }), n1, 1420).thread;
 }
 
-test('of five nodes a leader needs two responses, so the second fastest follower is blamed and not the third', (t) => {
+test('of five nodes a leader needs two replies, so the second fastest follower is blamed and not the third', (t) => {
   const slow = ['n3', 'n4'].map((id) => stalled(1400, asNodeId(id), 140));
   t.is(threadOf(slow), null);
   t.is(threadOf([...slow, stalled(1400, n2, 100)]), 'n2');

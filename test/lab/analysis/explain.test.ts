@@ -13,14 +13,14 @@ const [n1, n2, n3, n4, n5] = nodes as [NodeId, NodeId, NodeId, NodeId, NodeId];
 type Request = TimelineRound['requests'][number];
 type Answer = Request['answer'];
 
-/** Builds a request that takes 0.5 ms each way and gets an immediate response. */
+/** Builds a request that takes 0.5 ms each way and gets an immediate reply. */
 function request(to: NodeId, sentMs: number, answer: Answer, more: Partial<Request> = {}): Request {
   const at = (ms: number): number | null => (answer === null ? null : sentMs + ms);
   const there = { sentMs: at(0), arrivedMs: at(0.5), handledMs: at(0.5), decidedMs: at(0.5) };
   return { to, ...there, answer, leaseMs: null, answerArrivedMs: at(1), answerHandledMs: at(1), ...more };
 }
 
-/** Builds a voting round that every node grants, except for the given responses. */
+/** Builds a voting round that every node grants, except for the given replies. */
 function round(
   node: NodeId,
   openedMs: number,
@@ -313,7 +313,7 @@ test('of many delays, the sentence names the largest, and the report lists all o
   );
 });
 
-test('steps are in time order, with the last heartbeats, every request and its response', (t) => {
+test('steps are in time order, with the last heartbeats, every request and its reply', (t) => {
   const { steps } = explained({});
   t.deepEqual(
     steps,

@@ -8,7 +8,7 @@ const round = { incarnation: 1, counter: 7 };
 const asked = { phase: 'vote', term: 5, round };
 
 /**
- * n2 campaigns at 1160. n3 grants its vote after a write, and the response is counted at 1163. Events of n1 are
+ * n2 campaigns at 1160. n3 grants its vote after a write, and the reply is counted at 1163. Events of n1 are
  * interleaved.
  */
 const events: readonly KeptEvent[] = [

@@ -6,7 +6,7 @@ import { asNodeId } from '../../../src/raft/brands.js';
 
 const n1 = asNodeId('n1');
 
-/** Returns the figures of clients that have sent this many writes without any response. */
+/** Returns the figures of clients that have sent this many writes without any reply. */
 async function sentWithoutAnswer(
   count: number,
   load: ClientLoad,

@@ -14,7 +14,7 @@ const options = resolveClusterOptions({
   heartbeatMs: 2,
 });
 
-/** Builds only the status fields that are read. Each poll shows one more heartbeat response. */
+/** Builds only the status fields that are read. Each poll shows one more heartbeat reply. */
 function status(id: string, looks: number): Partial<NodeStatus> {
   const followers = ['n1', 'n3'].map(asNodeId);
   return {
@@ -66,7 +66,7 @@ async function looksUntilRest(
   return looks;
 }
 
-test('a cluster has settled once the slowest voter has responded to two heartbeats in a stable state', async (t) => {
+test('a cluster has settled once the slowest voter has replied to two heartbeats in a stable state', async (t) => {
   t.is(await looksUntilRest('n1', {}, 0), 3);
 });
 

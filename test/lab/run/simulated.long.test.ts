@@ -80,7 +80,7 @@ test('a silent leader costs one timeout, and a faulty leader that still sends he
   }
   // For one timeout the leader keeps sending heartbeats while it waits for its disk.
   t.true(Math.abs((await meanOf('disk-stall')) - crash - 150) < 3);
-  // The quorum check deposes a leader T after its last response. The followers then wait T from its last heartbeat.
+  // The quorum check deposes a leader T after its last reply. The followers then wait T from its last heartbeat.
   const cutIn = await meanOf('cut-in');
   t.true(cutIn > crash + 150 - 30 && cutIn < crash + 150 + 30, `${cutIn}`);
 });

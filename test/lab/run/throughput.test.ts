@@ -6,7 +6,7 @@ import { after, callAgain, callSteadily } from '../../../src/lab/run/throughput.
 
 const fail = (): Promise<void> => Promise.reject(new ElectorateError('commandFailed', 'no'));
 
-test('each client calls again as soon as it gets a response, and every call is counted', async (t) => {
+test('each client calls again as soon as it gets a reply, and every call is counted', async (t) => {
   const underWay = new Set<number>();
   let calls = 0;
   const { ms, perSecond } = await callAgain(
@@ -25,7 +25,7 @@ test('each client calls again as soon as it gets a response, and every call is c
   t.true(perSecond > 0);
 });
 
-test('at a fixed rate, calls continue without responses, and latency counts from the scheduled time', async (t) => {
+test('at a fixed rate, calls continue without replies, and latency counts from the scheduled time', async (t) => {
   let made = 0;
   const waiting: (() => void)[] = [];
   const call = async (client: number): Promise<void> => {

@@ -11,7 +11,7 @@ import { maxLaneBytes, maxProposalsAtOnce } from '../../../src/base/limits.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import { maxBatchBytes, type Proposal } from '../../../src/raft/log.js';
 
-/** Creates a stub node with scripted responses, and the client connected to it. */
+/** Creates a stub node with scripted replies, and the client connected to it. */
 function connect(
   controlled: object,
   onEvents: () => void = () => undefined,
@@ -63,7 +63,7 @@ test('a rejection by the node reaches the caller as an ElectorateError', async (
   remote.close();
 });
 
-test('the client sends no more proposals than fit in the mailbox, and sends more after a response', async (t) => {
+test('the client sends no more proposals than fit in the mailbox, and sends more after a reply', async (t) => {
   const { node, remote } = connect({
     enqueue: ({ requests }: Proposals) => {
       for (const { requestId } of requests) node.reply(requestId, committed);
@@ -106,13 +106,13 @@ test('concurrent proposals are queued in batches that the core writes and sends 
   remote.close();
 });
 
-test('events emitted before a response are delivered before it, so a retrying client knows the leader', async (t) => {
+test('events emitted before a reply are delivered before it, so a retrying client knows the leader', async (t) => {
   const heard: string[] = [];
   const { node, remote, events } = connect(
     {
       enqueue: ({ requests }: Proposals) => {
         for (const { requestId } of requests) node.reply(requestId, committed);
-        // Responses are sent on the next event loop turn. If both have arrived, the response port is read first.
+        // Responses are sent on the next event loop turn. If both have arrived, the reply port is read first.
         setImmediate(() => {
           events.postMessage([]);
           events.postMessage([]);

@@ -1,4 +1,4 @@
-/** Tests how a session client proposes commands and interprets the responses. */
+/** Tests how a session client proposes commands and interprets the replies. */
 import test from 'ava';
 import { SessionClient } from '../../../src/supervision/client/session-client.js';
 import { ElectorateError, type ErrorCode, type ErrorDetails } from '../../../src/base/errors.js';
