@@ -243,6 +243,13 @@ export const raftReplication: MutantsByFile = {
     ],
   ],
   'raft/snapshots.ts': [
+    ['an older snapshot replaces a newer one', '  if (index < earlierIndex) return;\n', ''],
+    ['a snapshot moves the log base back', '  if (keptIndex <= log.base.index) return;\n', ''],
+    [
+      '§5.1 a higher term in the reply to a chunk is ignored',
+      'if (reply.term > state.currentTerm) {',
+      'if (false) {',
+    ],
     ['everything that a snapshot stands for is forgotten', 'keptShare = 1 / 10', 'keptShare = 0'],
     ['a snapshot is replaced under its receiver', 'receipt !== null && contact !== null', 'false'],
     [

@@ -7,7 +7,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
       ' ',
     ),
-    ...'messages time log progress configuration random ballot replay reads snapshots halt identity starved-replica others-bugs'.split(
+    ...'messages time log progress configuration random ballot replay reads snapshots halt service identity starved-replica others-bugs'.split(
       ' ',
     ),
   ]
@@ -27,7 +27,9 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       .concat('replica/replacement.test.js'),
   base: ['actor/clock.test.js', 'actor/timers.test.js', 'actor/actor.test.js'],
   mandate: ['simulation/replicas.test.js', 'mandate/lease-manager.test.js', 'mandate/mandates.test.js'],
-  machine: ['sessions', 'state-machine-host', 'halt', 'outcomes'].map((name) => `machine/${name}.test.js`),
+  machine: ['sessions', 'state-machine-host', 'halt', 'outcomes', 'machine-thread', 'stuck.long'].map(
+    (name) => `machine/${name}.test.js`,
+  ),
   network: ['network/admission.test.js', 'network/exit-socket.test.js'],
   replica: ['replica/replacement.test.js'],
   storage: [

@@ -85,3 +85,16 @@ test('a leader that falls behind under load stays, because its successor would g
   run(20 * T);
   t.false(new Outcome(n1.effects).has('transferBegun'));
 });
+
+test('a follower that replays its log is ranked last, even with the highest priority', (t) => {
+  const {
+    nodes: [n1, n2],
+    run,
+  } = group({ options: { priorities: { n1: 2, n2: 1 } } });
+  recordApplyLag(n2.state, 500, Infinity);
+  run(h);
+  t.deepEqual(
+    successorsOf(n1.state, n1.time).map(({ id }) => id),
+    ['n3', 'n2'],
+  );
+});

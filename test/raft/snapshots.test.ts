@@ -1,5 +1,6 @@
 /** Snapshots (§5): log compaction, and how a follower receives the state that its leader has compacted. */
 import test from 'ava';
+import { asNodeId } from '../../src/raft/brands.js';
 import type { Effect } from '../../src/raft/effects.js';
 import { configurationInForce, lastIndexOf, type Snapshot } from '../../src/raft/log.js';
 import type { AppendEntries } from '../../src/raft/messages.js';
@@ -330,4 +331,36 @@ test('a leader whose snapshot gets other bytes during its transfer steps down, s
   t.false(take(2).has('steppedDown'));
   t.like(take(3).event('steppedDown'), { reason: 'snapshotRewritten' });
   t.is(node.state.snapshot?.sum, 3);
+});
+
+test('a node’s own snapshot is ignored if a newer one from the leader was installed while it was saved', (t) => {
+  const node = followerOf('n2', { term: 1, log: [1, 1, 1] });
+  node.peer('n2').appends({ prev: at(1, 3), commit: 3 });
+  node.installs(snapshotAt(1, 10));
+  const outcome = node.step({ type: 'snapshotTaken', id: 0, snapshot: snapshotAt(1, 3) });
+  t.deepEqual(outcome.effects, []);
+  t.deepEqual(node.state.snapshot?.position, at(1, 10));
+});
+
+test('a snapshot compacts nothing if the log already starts after the entries that it would keep', (t) => {
+  const { position, inForce } = snapshotAt(1, 19);
+  const node = followerOf('n2', { term: 1, base: { position, inForce }, entries: commands([1], 20) });
+  node.peer('n2').appends({ prev: at(1, 20), commit: 20 });
+  t.false(node.takesSnapshot(20).effects.some(({ type }) => type === 'persist'));
+  t.deepEqual([node.state.log.base, node.state.snapshot?.position], [at(1, 19), at(1, 20)]);
+});
+
+test('§5.1 a leader steps down when the reply to a chunk has a higher term', (t) => {
+  const node = leaderOf(20);
+  const { id, group } = node.state;
+  const { term } = at(3, 0);
+  const envelope = { group, from: asNodeId('n3'), to: id, incarnation: 1, term };
+  node.receive({
+    type: 'snapshotPartReply',
+    ...envelope,
+    position: at(2, 20),
+    receivedBytes: 0,
+    installed: false,
+  });
+  t.like(node.state, { role: 'follower', currentTerm: 3 });
 });

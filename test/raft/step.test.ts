@@ -187,6 +187,15 @@ test('during a log write, a leader sends heartbeats without a commit index, and 
   t.is(sent.timers.length, 1, 'the next heartbeat');
 });
 
+test('a node that has stopped participating replies to no heartbeat during a write', (t) => {
+  const node = followerOf('n2', { log: [1] });
+  const message = node.peer('n2').appendEntries({ prev: at(1, 1) });
+  const input = { type: 'message', id: 99, message, arrived: node.time } as const;
+  t.not(stepWhileWriting(node.state, input, node.time, 1), null);
+  node.storeFails();
+  t.is(stepWhileWriting(node.state, input, node.time, 1), null);
+});
+
 test('during a log write, a follower replies to its leader’s heartbeats, and all other work waits', (t) => {
   const node = followerOf('n2', { log: [1] });
   const take = (message: Message): Effect[] | null =>

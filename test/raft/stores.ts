@@ -87,6 +87,10 @@ export class Stores {
     this.step(store, { type: 'timer', timer, generation, waitingContact: null });
   }
 
+  advance(ms: number): void {
+    this.#nowMs += ms;
+  }
+
   /** Lets all leases expire, and loses the messages in flight. */
   pause(): void {
     this.#nowMs += 10 * T;
