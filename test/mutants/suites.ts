@@ -30,7 +30,9 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   machine: ['sessions', 'state-machine-host', 'halt', 'outcomes', 'machine-thread', 'stuck.long'].map(
     (name) => `machine/${name}.test.js`,
   ),
-  network: ['network/admission.test.js', 'network/exit-socket.test.js'],
+  network: ['liveness', 'peer-connection', 'admission', 'exit-socket'].map(
+    (name) => `network/${name}.test.js`,
+  ),
   replica: ['replica/replacement.test.js'],
   storage: [
     ...'wal/segment wal/log-writer wal/read-log wal/create-log snapshot-file memory-store'.split(' '),
