@@ -36,7 +36,9 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   replica: ['replica/replacement.test.js'],
   storage: [
     ...'wal/segment wal/log-writer wal/read-log wal/create-log snapshot-file memory-store'.split(' '),
-    ...'writer-thread disk-store format-1/level-files format-1/level-records format-1/journal'.split(' '),
+    ...'writer-thread open-here disk-store format-1/level-files format-1/level-records format-1/journal'.split(
+      ' ',
+    ),
   ].map((name) => `storage/${name}.test.js`),
 };
 
