@@ -35,7 +35,7 @@ const waited: Record<keyof typeof waits, Row> = {
   others: [waits.others(), 'None: the check takes at most one election timeout'],
   laterMembers: [
     firstSentence(waits.laterMembers('b', 'a')),
-    `${newestFolder}. Beside an earlier release, it [may be intact](upgrades.md#version-010)`,
+    `${newestFolder}. If a peer runs an earlier release, it [may be intact](upgrades.md#version-010)`,
   ],
 
   newestFolder: [waits.newestFolder('b', 'The `dataDir` of a is an old copy …'), newestFolder],

@@ -22,7 +22,7 @@ const table = {
     type: 'switch',
     default: false,
     flag: '--force',
-    about: 'recover even if a member is still running',
+    about: "recover even if a member's address still accepts connections",
   },
   afterToken: {
     type: 'count',
