@@ -8,7 +8,7 @@ import { invariant } from '../../raft/invariant.js';
 import { configurationInForce } from '../../raft/log.js';
 import { drawBetween, drawUint32, type RandomState } from '../../raft/random.js';
 import type { Delay } from '../../options/delay.js';
-import { streamOf } from './streams.js';
+import { streamOf } from '../../base/random-streams.js';
 import type { World } from '../world.js';
 
 /**

@@ -40,7 +40,7 @@ import { Replicas } from './replicas.js';
 import { SafetyChecker } from './safety.js';
 import { SafetyViolation } from './violation.js';
 import { isSettled, membersOf, livenessProbe } from '../settled.js';
-import { seedOf, streamOf } from './streams.js';
+import { seedOf, streamOf } from '../../base/random-streams.js';
 import { TraceHash } from './trace-hash.js';
 import { joinObservers, type WorldObserver } from '../observer.js';
 import { World } from '../world.js';

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../../src/base/clock.js';
 import { ElectorateError, messageOf } from '../../../src/base/errors.js';
 import { createRandom } from '../../../src/raft/random.js';
-import { streamOf } from '../../../src/simulation/checks/streams.js';
+import { streamOf } from '../../../src/base/random-streams.js';
 import { drawInt, roundMs } from '../../../src/simulation/checks/faults.js';
 import type { Operation } from '../../../src/simulation/checks/linearizability.js';
 import { Clients } from './clients.js';

@@ -9,7 +9,7 @@ import { Scheduler } from '../../../src/simulation/checks/scheduler.js';
 import { planHistory, runHistory } from '../../../src/simulation/checks/history.js';
 import type { SimulatedNode } from '../../../src/simulation/node.js';
 import { RegisterClients } from '../../../src/simulation/checks/register-clients.js';
-import { streamOf } from '../../../src/simulation/checks/streams.js';
+import { streamOf } from '../../../src/base/random-streams.js';
 import { World } from '../../../src/simulation/world.js';
 import type { History } from './history.js';
 

@@ -2,7 +2,7 @@
  * The random streams of one seed. Each has a name, so that two features never share their draws, and a new feature
  * leaves the draws of the others unchanged.
  */
-import { createRandom, drawUint32, type RandomState } from '../../raft/random.js';
+import { createRandom, drawUint32, type RandomState } from '../raft/random.js';
 
 /** Returns the seed of the stream with this name. */
 export function seedOf(seed: number, name: string): number {
@@ -11,6 +11,7 @@ export function seedOf(seed: number, name: string): number {
   return hash >>> 0;
 }
 
+/** Returns a generator for the stream with this name. */
 export function streamOf(seed: number, name: string): RandomState {
   return createRandom(seedOf(seed, name));
 }
