@@ -61,6 +61,16 @@ test("the simulation's engine imports none of its checks, and neither does a ben
   );
 });
 
+test('no random stream is seeded by an offset, because two offsets can be equal unnoticed', (t) => {
+  t.deepEqual(
+    sources
+      .filter(({ path, text }) => path.startsWith('src/') && /\bseed [+-] /u.test(text))
+      .map(({ path }) => path),
+    // This seeds a whole further experiment, not a stream within one.
+    ['src/lab/experiments/advise.ts'],
+  );
+});
+
 test('embedding a cluster loads comlink and no other package', (t) => {
   const loaded = loadedWith('src/index.ts', importsOf);
   t.true(loaded.has('src/cluster/cluster.ts'));

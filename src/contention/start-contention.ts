@@ -1,4 +1,5 @@
 /** Starts the parts of a contention that run inside the cluster's process. */
+import { seedOf } from '../base/random-streams.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Contention } from './contentions.js';
@@ -25,19 +26,19 @@ export async function startContention(
 ): Promise<RunningContention> {
   const running: RunningLoad[] = [];
   try {
-    for (const [at, generator] of generators.entries()) {
+    for (const generator of generators) {
       if (!('begin' in generator)) continue;
       const choice = generator.nodes ?? 'all';
       let moves = 0;
       running.push(
         choice === 'current-leader'
           ? await followLeader(cluster, leader, (id) =>
-              generator.begin({ cluster, nodes: [id], seed: seed + at + moves++ }),
+              generator.begin({ cluster, nodes: [id], seed: seedOf(seed, `${generator.text} ${moves++}`) }),
             )
           : await generator.begin({
               cluster,
               nodes: chosenNodes(choice, leader, cluster.nodeIds),
-              seed: seed + at,
+              seed: seedOf(seed, generator.text),
             }),
       );
     }

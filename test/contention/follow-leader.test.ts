@@ -95,3 +95,22 @@ test('the effect of @current-leader is summed over the leaders', (t) => {
 test('starve refuses @current-leader with the reason', (t) => {
   t.throws(() => readContention('starve:2@current-leader'), { code: 'invalidOption', message: /priority/u });
 });
+
+test('no two loads draw the same random intervals, even after one has followed the leader', async (t) => {
+  const seeds: number[] = [];
+  const { text, generators } = readContention('disk:1/~5@current-leader+main:1/~5');
+  const begin = async ({ seed }: { readonly seed: number }) => {
+    seeds.push(seed);
+    return { end: async () => {} };
+  };
+  const cluster = new StubCluster();
+  const load = await startContention(
+    { text, generators: generators.map((generator) => Object.assign(generator, { begin })) },
+    cluster as unknown as Cluster,
+    { leader: asNodeId('n1'), seed: 1 },
+  );
+  await cluster.emit(elected('n2', 3));
+  await load.end();
+  t.is(new Set(seeds).size, 3);
+  t.false(seeds.includes(1), "the run's own seed times the leader faults");
+});

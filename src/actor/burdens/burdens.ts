@@ -4,7 +4,8 @@
  */
 import { drawGapMs } from '../../options/delay.js';
 import { maxDurationMs, maxKeptMb } from '../../base/limits.js';
-import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
+import { seedOf, streamOf } from '../../base/random-streams.js';
+import { drawBetween, type RandomState } from '../../raft/random.js';
 import type { Burden } from '../burden.js';
 import type { Cancel, EventLoop } from '../../base/event-loop.js';
 import { DiskStall } from './disk-stall.js';
@@ -39,8 +40,7 @@ export class Burdens {
   #allocatedMb = 0;
 
   /**
-   * @param seed The node's seed. The core uses it directly; disk faults use `seed + 1` and load uses `seed +
-   * 2`.
+   * @param seed The node's seed. The core uses it directly, so disk faults and load derive their own.
    * @param spin Blocks the event loop until `untilMs`. Tests replace it, because their virtual time would
    * never advance.
    */
@@ -52,8 +52,8 @@ export class Burdens {
   ) {
     this.#loop = loop;
     this.#flood = flood;
-    this.disk = new DiskStall(loop, seed + 1);
-    this.#random = createRandom(seed + 2);
+    this.disk = new DiskStall(loop, seedOf(seed, 'disk faults'));
+    this.#random = streamOf(seed, 'load');
     this.#spin = spin;
   }
 

@@ -8,6 +8,7 @@ import { rm } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { ownProcessEnvironment } from '../../base/launch.js';
 import { timeLimit } from '../../base/pending-calls.js';
+import { seedOf } from '../../base/random-streams.js';
 import { makeProcessFolder } from '../../supervision/data-dir/process-folder.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
 import type { ExternalLoad } from '../../contention/load-generator.js';
@@ -145,7 +146,7 @@ class RunProcess {
         if (message.type === 'analysed') return message.report;
         if (message.type === 'failed') throw failed(message.reason);
         if (message.type === 'settled') {
-          for (const [at, { held }] of this.#outside.entries()) held.begin(task.seed + at);
+          for (const { text, held } of this.#outside) held.begin(seedOf(task.seed, text));
           this.#send({ type: 'exerted' });
         } else if (message.type === 'measured') {
           const ended = this.#outside.map(async ({ text, held }) => ({ text, ...(await held.end()) }));
