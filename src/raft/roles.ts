@@ -117,7 +117,7 @@ export function becomeLeader(turn: Turn): void {
   state.termLeader = state.id;
   state.leaderStore = state.storeName;
   state.failedRounds = 0;
-  if (state.gaps !== null) state.gaps.unanswered = null;
+  if (state.gaps !== null) state.gaps.openGap = null;
   state.leadership = {
     since: time,
     graceMs: state.timeoutMs,

@@ -107,14 +107,14 @@ export function ageOf(at: Time, time: Time, limitMs: number): Time {
 function normalizeGaps(state: RaftState, gaps: Gaps, time: Time): void {
   const limitMs = longestTimeout(state.options);
   gaps.heard = peakSince(state, gaps.heard, time);
-  gaps.answered = peakSince(state, gaps.answered, time);
-  if (gaps.answered === noPeak) gaps.answeredBy = null;
+  gaps.quorum = peakSince(state, gaps.quorum, time);
+  if (gaps.quorum === noPeak) gaps.quorumSeenBy = null;
   gaps.adoptedMs = Math.max(-limitMs, gaps.adoptedMs - time.nowMs);
-  const { unanswered } = gaps;
-  if (unanswered === null) return;
-  const sinceMs = unanswered.sinceMs - time.runningMs;
+  const { openGap } = gaps;
+  if (openGap === null) return;
+  const sinceMs = openGap.sinceMs - time.runningMs;
   // A gap this long exceeds the maximum election timeout and would be ignored anyway.
-  gaps.unanswered = sinceMs <= -limitMs ? null : { ...unanswered, sinceMs };
+  gaps.openGap = sinceMs <= -limitMs ? null : { ...openGap, sinceMs };
 }
 
 function peakSince(state: RaftState, peak: Peak, time: Time): Peak {

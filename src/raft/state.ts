@@ -167,11 +167,11 @@ export interface Gaps {
   /**
    * The longest time that a leader waited for replies from a quorum, as seen by this node or reported to it.
    */
-  answered: Peak;
-  /** The leader that saw the gap in `answered`. */
-  answeredBy: NodeId | null;
+  quorum: Peak;
+  /** The leader that saw the gap in `quorum`. */
+  quorumSeenBy: NodeId | null;
   /** Set after this node stepped down because no quorum replied, while the replies may still arrive. */
-  unanswered: Unanswered | null;
+  openGap: OpenGap | null;
   /**
    * The send time, on the leader's clock, of the message that the timeout was adopted from. An older,
    * reordered message must not undo it.
@@ -180,11 +180,11 @@ export interface Gaps {
 }
 
 /** A term of leadership that ended because no quorum replied. */
-interface Unanswered {
+interface OpenGap {
   readonly term: Term;
   /** The time of the last contact with a quorum, on the running clock, which excludes this node's stalls. */
   readonly sinceMs: number;
-  readonly answered: readonly NodeId[];
+  readonly replied: readonly NodeId[];
 }
 
 /**
@@ -349,7 +349,7 @@ export function createState(init: StateInit): RaftState {
     gaps:
       init.options.adaptiveTimeout === null
         ? null
-        : { heard: noPeak, answered: noPeak, answeredBy: null, unanswered: null, adoptedMs: 0 },
+        : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, openGap: null, adoptedMs: 0 },
     slowWrites: {},
     followerLeaseUntilMs: Number.NEGATIVE_INFINITY,
     storedLease: { writtenMs: promiseMs, durableMs: 0 },

@@ -24,7 +24,7 @@ async function serve(json: string): Promise<void> {
   await replica.lead(async ({ signal }) => {
     console.log(`${replica.id} works`);
     await once(signal, 'abort');
-    console.log(`${replica.id} winds up`);
+    console.log(`${replica.id} shuts down`);
     await once(input, replica.id);
     console.log(`${replica.id} is done`);
   });

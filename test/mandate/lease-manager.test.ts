@@ -61,11 +61,11 @@ class Scene {
   /** Makes the node leader of term 3, with a reply from a quorum. */
   leads(): void {
     this.lets('appendEntries', 3);
-    this.answers(b, 3, 1_000);
+    this.replies(b, 3, 1_000);
   }
 
   /** A peer acknowledges the message sent to it at `sentMs`. */
-  answers(from: typeof a, term: number, sentMs: number, promiseMs?: unknown, fromStore?: string): void {
+  replies(from: typeof a, term: number, sentMs: number, promiseMs?: unknown, fromStore?: string): void {
     const message = {
       fromStore,
       promiseMs,
@@ -85,19 +85,19 @@ class Scene {
 test('a leader acts from its first quorum reply until the latest quorum’s lease expires', (t) => {
   using scene = new Scene([a, b, c, asNodeId('d'), asNodeId('e')]);
   t.true(scene.lets('appendEntries', 3));
-  scene.answers(b, 3, 1_000);
+  scene.replies(b, 3, 1_000);
   t.deepEqual(scene.begun, []);
   scene.nowMs = 1_010;
-  scene.answers(c, 3, 1_005);
+  scene.replies(c, 3, 1_005);
   t.deepEqual(scene.begun, [3]);
   // The older of the two replies decides, less a margin of one fifth for clock drift.
   t.is(scene.lease.untilMsOf(asTerm(3)), 1_080);
-  scene.answers(b, 3, 1_009);
+  scene.replies(b, 3, 1_009);
   t.is(scene.lease.untilMsOf(asTerm(3)), 1_085);
   t.is(scene.lease.untilMsOf(asTerm(2)), 0);
   // Responses from another term or with a future timestamp do not extend the lease.
-  scene.answers(b, 2, 1_010);
-  scene.answers(c, 3, 9_999);
+  scene.replies(b, 2, 1_010);
+  scene.replies(c, 3, 9_999);
   t.is(scene.lease.untilMsOf(asTerm(3)), 1_089);
 });
 
@@ -125,7 +125,7 @@ test('a resigned service holds back no message, and its node leads until it has 
   scene.manager.confirm(asTerm(3));
   t.deepEqual(scene.told, { will: 'shuttingDown', endedTerm: 3 });
   t.true(scene.lets('appendEntries', 3));
-  scene.answers(b, 3, 1_000);
+  scene.replies(b, 3, 1_000);
   t.deepEqual(scene.begun, [3]);
   t.true(scene.lets('timeoutNow', 3));
   t.deepEqual(scene.ended, []);
@@ -146,24 +146,24 @@ test('a service is notified when its leader lease ends, and acts again only in a
   // The service noticed the expiry first, on its own clock.
   scene.manager.confirm(asTerm(3));
   t.deepEqual(scene.told, { will: 'willing', endedTerm: 3 });
-  scene.answers(b, 3, 1_000);
+  scene.replies(b, 3, 1_000);
   t.deepEqual(scene.begun, [3]);
   t.true(scene.lets('appendEntries', 5));
-  scene.answers(b, 5, 1_000);
+  scene.replies(b, 5, 1_000);
   t.deepEqual(scene.begun, [3, 5]);
 });
 
 /** Lets the lease of term 3 lapse: the next reply arrives after the lease has expired. */
 function lapse(scene: Scene): void {
   scene.nowMs += 200;
-  scene.answers(b, 3, scene.nowMs - 150);
+  scene.replies(b, 3, scene.nowMs - 150);
   scene.manager.confirm(asTerm(3));
 }
 
 function renewFor(scene: Scene, ms: number): void {
   for (const endMs = scene.nowMs + ms; scene.nowMs < endMs;) {
     scene.nowMs += 20;
-    scene.answers(b, 3, scene.nowMs);
+    scene.replies(b, 3, scene.nowMs);
   }
 }
 
@@ -197,7 +197,7 @@ test('a service that hangs loses its leadership, and is unwilling until it runs 
   using scene = new Scene();
   scene.leads();
   scene.nowMs = 11_001;
-  scene.answers(b, 3, 11_000);
+  scene.replies(b, 3, 11_000);
   t.deepEqual(scene.ended, [[asTerm(3), 'hostSilent']]);
   t.deepEqual(scene.told, { will: 'unwilling', endedTerm: 3 });
   // Its log may be the only one that is new enough.
@@ -231,20 +231,20 @@ test('with several voters, being elected is not enough to act as leader', (t) =>
 test('each voter counts with the latest expiry of any of its replies, using the lease duration that it reported', (t) => {
   using scene = new Scene();
   scene.lets('appendEntries', 3);
-  for (const nothing of [0, -1, '500', Number.NaN, 1e300]) scene.answers(b, 3, 1_000, nothing);
+  for (const nothing of [0, -1, '500', Number.NaN, 1e300]) scene.replies(b, 3, 1_000, nothing);
   t.deepEqual(scene.begun, []);
-  scene.answers(b, 3, 1_000, 20);
+  scene.replies(b, 3, 1_000, 20);
   t.like(scene.lease, { untilMs: 1_016, promiseMs: 20 });
-  scene.answers(b, 3, 1_000, 1_000);
+  scene.replies(b, 3, 1_000, 1_000);
   scene.nowMs = 1_010;
-  scene.answers(b, 3, 1_010, 20);
+  scene.replies(b, 3, 1_010, 20);
   t.like(scene.lease, { untilMs: 1_800, promiseMs: 1_000 });
 });
 
 test('a sole voter’s lease gets an expiry when other voters are added, and loses it when they are removed', (t) => {
   using scene = new Scene([a]);
   scene.ready(3);
-  scene.answers(b, 3, 1_000);
+  scene.replies(b, 3, 1_000);
   scene.manager.setConfiguration({ voters: [a, b], oldVoters: [a], learners: [] });
   t.is(scene.lease.untilMs, 1_080);
   scene.manager.setConfiguration({ voters: [a], oldVoters: null, learners: [] });
@@ -265,7 +265,7 @@ test('a late reply does not start the service after its node has transferred lea
     using scene = new Scene();
     scene.lets('appendEntries', 3);
     end(scene);
-    scene.answers(b, 3, 1_000);
+    scene.replies(b, 3, 1_000);
     t.deepEqual(scene.begun, []);
   }
 });
@@ -299,9 +299,9 @@ test('rule 2: a lease counts only from the store that the configuration names', 
   using scene = new Scene();
   scene.manager.setConfiguration(configurationOf(['a1', 'b1', 'c2']));
   scene.lets('appendEntries', 3);
-  scene.answers(c, 3, 1_000, 100, 'c1');
+  scene.replies(c, 3, 1_000, 100, 'c1');
   t.deepEqual(scene.begun, []);
-  scene.answers(c, 3, 1_000, 100, 'c2');
+  scene.replies(c, 3, 1_000, 100, 'c2');
   t.deepEqual(scene.begun, [3]);
 });
 
@@ -309,7 +309,7 @@ test('rule 2: the lease of a replaced learner does not count when its successor 
   using scene = new Scene();
   scene.manager.setConfiguration(configurationOf(['a1', 'b1'], ['c1']));
   scene.lets('appendEntries', 3);
-  scene.answers(c, 3, 1_000, 100, 'c1');
+  scene.replies(c, 3, 1_000, 100, 'c1');
   scene.manager.setConfiguration(configurationOf(['a1', 'b1', 'c2']));
   t.deepEqual(scene.begun, []);
 });

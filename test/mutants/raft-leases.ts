@@ -26,7 +26,7 @@ export const raftLeases: MutantsByFile = {
   ],
   'raft/extensions/service.ts': [
     ['replicas: the end of a mandate is final', 'currentTerm > service.endedTerm', 'true'],
-    ['replicas: a term is given up while the work winds up', "service.will === 'shuttingDown' || ", ''],
+    ['replicas: a term is given up while the work shuts down', "service.will === 'shuttingDown' || ", ''],
     ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
     ['replicas: an unwilling leader leads on', "service.will !== 'unwilling'", 'true'],
     ['replicas: failing work is handed round at the same pace', ' * 2 ** state.unwillingTransfers.times', ''],

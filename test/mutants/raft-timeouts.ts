@@ -53,15 +53,15 @@ export const raftTimeouts: MutantsByFile = {
       "recordOwnQuorumGap(state, time.runningMs - quorumContactMs(state, time, 'runningMs'), time)",
     ],
     ['a leader that was rightly deposed complains', ' || !isLeaderActive(state, time)', ''],
-    ['late replies of another term count', ' || message.requestTerm !== unanswered.term', ''],
+    ['late replies of another term count', ' || message.requestTerm !== openGap.term', ''],
     [
       'late replies to what was acknowledged before count',
-      'message.sent.runningMs <= unanswered.sinceMs || ',
+      'message.sent.runningMs <= openGap.sinceMs || ',
       '',
     ],
     [
       'one late reply is a quorum',
-      'isQuorum(configurationInForce(state.log).configuration, [state.id, ...answered])',
+      'isQuorum(configurationInForce(state.log).configuration, [state.id, ...replied])',
       'true',
     ],
     [
@@ -130,8 +130,8 @@ export const raftTimeouts: MutantsByFile = {
     ['a raise is not told at once', 'return toMs > fromMs;', 'return false;'],
     [
       'the shorter of the two gaps is bridged',
-      'if (heardMs > answeredMs) {',
-      'if (heardMs > 0 && heardMs <= answeredMs) {',
+      'if (heardMs > quorumMs) {',
+      'if (heardMs > 0 && heardMs <= quorumMs) {',
     ],
   ],
   'raft/extensions/failure-detection.ts': [

@@ -41,11 +41,11 @@ const leeway = slot / 8;
  */
 const bridging = (gapMs: number): number => h + 3 * (gapMs - h);
 
-function report({ timeoutMs = T, heardMs = 0, answeredMs = 0, ageMs = 0 } = {}): GapReport {
+function report({ timeoutMs = T, heardMs = 0, quorumMs = 0, ageMs = 0 } = {}): GapReport {
   return {
     electionTimeoutMs: timeoutMs,
     heard: { gapMs: heardMs, ageMs: heardMs === 0 ? 0 : ageMs },
-    answered: { gapMs: answeredMs, ageMs: answeredMs === 0 ? 0 : ageMs },
+    answered: { gapMs: quorumMs, ageMs: quorumMs === 0 ? 0 : ageMs },
   };
 }
 
@@ -58,7 +58,7 @@ function newest(node: TestNode, to: string): AppendEntries {
 }
 
 /** Each peer replies to the latest message sent to it. */
-function answer(node: TestNode, peers: readonly string[], told: GapReport = report()): Outcome[] {
+function receiveReplies(node: TestNode, peers: readonly string[], told: GapReport = report()): Outcome[] {
   return peers.map((peer) => node.peer(peer).repliesToAppend(newest(node, peer), { report: told }));
 }
 
@@ -68,7 +68,7 @@ function beat(node: TestNode, forMs: number, told: (() => GapReport) | null = re
   const endMs = node.nowMs + forMs;
   while (node.nowMs < endMs && node.state.role === 'leader') {
     outcomes.push(node.fire('heartbeat'));
-    if (told !== null) outcomes.push(...answer(node, ['n2', 'n3', 'n4', 'n5'], told()));
+    if (told !== null) outcomes.push(...receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], told()));
   }
   return outcomes;
 }
@@ -82,7 +82,7 @@ test('with a fixed T, the leader sends no T and ignores reported gaps, and a fol
   const node = leader();
   const sent = newest(node, 'n2');
   t.is(sent.electionTimeoutMs, null);
-  node.peer('n2').repliesToAppend(sent, { report: report({ timeoutMs: 900, heardMs: 80, answeredMs: 80 }) });
+  node.peer('n2').repliesToAppend(sent, { report: report({ timeoutMs: 900, heardMs: 80, quorumMs: 80 }) });
   t.is(node.state.timeoutMs, T);
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), node.nowMs + T);
 
@@ -222,9 +222,13 @@ test('a heartbeat that the election timer finds in the mailbox ends a gap like a
 
 test('a gap reported by a quorum of five raises T and triggers a heartbeat; a gap reported by two does not', (t) => {
   const node = leader(adaptive);
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   node.fire('heartbeat');
-  const [first, second, third, fourth] = answer(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 80 }));
+  const [first, second, third, fourth] = receiveReplies(
+    node,
+    ['n2', 'n3', 'n4', 'n5'],
+    report({ heardMs: 80 }),
+  );
   t.deepEqual(changesIn([first, second].flatMap((outcome) => outcome ?? [])), []);
   t.is(node.state.timeoutMs, bridging(80));
   t.like(third?.event('timeoutChanged'), { fromMs: T, toMs: bridging(80), gapMs: 80 });
@@ -246,7 +250,7 @@ test('each node contributes its longest gap, and T covers the shortest of the th
     ['n4', 70],
     ['n5', 50],
   ] as const) {
-    answer(node, [peer], report({ heardMs }));
+    receiveReplies(node, [peer], report({ heardMs }));
   }
   t.is(node.state.timeoutMs, bridging(70));
 });
@@ -254,10 +258,10 @@ test('each node contributes its longest gap, and T covers the shortest of the th
 test('T stays within its bounds and rises by at least a quarter', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n4'], report({ heardMs: 50 }));
+  receiveReplies(node, ['n2', 'n3', 'n4'], report({ heardMs: 50 }));
   t.is(node.state.timeoutMs, T * 1.25, 'more than the 110 that 50 asks for');
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n4'], report({ timeoutMs: T * 1.25, heardMs: 900 }));
+  receiveReplies(node, ['n2', 'n3', 'n4'], report({ timeoutMs: T * 1.25, heardMs: 900 }));
   t.is(node.state.timeoutMs, maxMs);
 });
 
@@ -266,9 +270,9 @@ test('pitfall 22: in a joint configuration a gap needs a quorum of both halves, 
   const { options } = adaptive;
   const node = leader({ options: options ?? {}, entries: [configurationEntry(1, 1, joint)], term: 1 });
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n6'], report({ heardMs: 80 }));
+  receiveReplies(node, ['n2', 'n3', 'n6'], report({ heardMs: 80 }));
   t.is(node.state.timeoutMs, T);
-  answer(node, ['n4', 'n5'], report({ heardMs: 60 }));
+  receiveReplies(node, ['n4', 'n5'], report({ heardMs: 60 }));
   t.is(node.state.timeoutMs, bridging(60));
 });
 
@@ -276,21 +280,21 @@ test('lease: while T rises, the leader lease lasts only as long as a quorum has 
   const node = leader(adaptive);
   node.fire('heartbeat');
   const sentMs = node.nowMs;
-  answer(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 80 }));
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 80 }));
   const toMs = node.state.timeoutMs;
   t.is(toMs, bridging(80));
-  t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + T, 'told, and answered by nobody');
-  answer(node, ['n2'], report({ timeoutMs: toMs, heardMs: 80 }));
+  t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + T, 'sent, without a reply');
+  receiveReplies(node, ['n2'], report({ timeoutMs: toMs, heardMs: 80 }));
   t.is(
     quorumLeaseEndMs(node.state, node.time, 'nowMs'),
     sentMs + T,
-    'answered by two of five, itself included',
+    'replies from two of five, itself included',
   );
   t.true(isLeaderActive(node.state, { nowMs: 0, runningMs: node.runningMs + T - 1 }));
   t.false(isLeaderActive(node.state, { nowMs: 0, runningMs: node.runningMs + T }));
   t.false(isLeaderConfirmed(node.state, { nowMs: node.nowMs + T, runningMs: 0 }));
-  answer(node, ['n3'], report({ timeoutMs: toMs, heardMs: 80 }));
-  t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + toMs, 'answered by a quorum');
+  receiveReplies(node, ['n3'], report({ timeoutMs: toMs, heardMs: 80 }));
+  t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + toMs, 'replies from a quorum');
   t.true(isLeaderActive(node.state, { nowMs: 0, runningMs: node.runningMs + toMs - 1 }));
 });
 
@@ -298,10 +302,10 @@ test('lease: the leader uses the T that a follower echoed, even if it sent a hig
   const node = leader(adaptive);
   node.fire('heartbeat');
   const sentMs = node.nowMs;
-  answer(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 80 }));
-  answer(node, ['n2', 'n3', 'n4'], report({ timeoutMs: 150 }));
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 80 }));
+  receiveReplies(node, ['n2', 'n3', 'n4'], report({ timeoutMs: 150 }));
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + 150);
-  answer(node, ['n2', 'n3', 'n4'], report({ timeoutMs: 1e9 }));
+  receiveReplies(node, ['n2', 'n3', 'n4'], report({ timeoutMs: 1e9 }));
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), sentMs + maxMs);
 });
 
@@ -311,7 +315,7 @@ test('lease: a reordered older reply does not extend the lease', (t) => {
   const older = newest(node, 'n2');
   node.fire('heartbeat');
   const sentMs = node.nowMs;
-  answer(node, ['n2', 'n3', 'n4']);
+  receiveReplies(node, ['n2', 'n3', 'n4']);
   for (const peer of ['n2', 'n3', 'n4']) {
     node.peer(peer).repliesToAppend(older, { report: report({ timeoutMs: 400 }) });
   }
@@ -322,7 +326,7 @@ test('a peer’s last contact never moves backward on either clock', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
   const sent = newest(node, 'n2');
-  answer(node, ['n2']);
+  receiveReplies(node, ['n2']);
   node.advance(5);
   node
     .peer('n2')
@@ -333,7 +337,7 @@ test('a peer’s last contact never moves backward on either clock', (t) => {
 test('pitfall 10: with an adaptive T and no quorum contact, a leader loses its lease after T and steps down after 3 T', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 80 }));
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 80 }));
   const sinceMs = node.runningMs;
   const toMs = node.state.timeoutMs;
   // The heartbeat with the new T and all later ones are lost.
@@ -349,11 +353,11 @@ test('replies that arrive within 3 T keep the leader in place and raise T', (t) 
   const node = leader(adaptive);
   node.fire('heartbeat');
   const sent = newest(node, 'n2');
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   t.true(isNear(node.remainingMs('quorumCheck'), T - h));
   while (node.runningMs < sent.sent.runningMs + 2.5 * T) node.fire('heartbeat');
   t.false(node.fire('quorumCheck').has('steppedDown'));
-  answer(node, ['n2', 'n3']);
+  receiveReplies(node, ['n2', 'n3']);
   t.is(node.state.role, 'leader');
   t.true(node.state.timeoutMs >= bridging(2.5 * T));
 });
@@ -361,7 +365,7 @@ test('replies that arrive within 3 T keep the leader in place and raise T', (t) 
 test('a leader without a quorum reply for T yields to any candidate', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   node.advance(T);
   const outcome = node.peer('n2').asksPreVote();
   t.is(outcome.event('steppedDown').reason, 'quorumLost');
@@ -374,7 +378,7 @@ test('T falls as gaps decay, by at least a quarter or to the minimum, and never 
   let seenMs = node.nowMs;
   const told = (): GapReport =>
     report({ timeoutMs: node.state.timeoutMs, heardMs: 200, ageMs: node.nowMs - seenMs });
-  answer(node, ['n2', 'n3', 'n4', 'n5'], told());
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], told());
   seenMs = node.nowMs;
   const raisedMs = bridging(200);
   t.is(node.state.timeoutMs, raisedMs);
@@ -388,25 +392,25 @@ test('T falls as gaps decay, by at least a quarter or to the minimum, and never 
 test('lease: when T falls, the leader lease follows the latest contact’s T, and the quorum check is due earlier', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 300 }));
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 300 }));
   const raisedMs = node.state.timeoutMs;
   beat(node, halfLifeMs, () => report({ timeoutMs: raisedMs, heardMs: 300 }));
   node.fire('quorumCheck');
   node.fire('heartbeat');
   // A quorum reports that the gap has fully decayed.
-  answer(node, ['n2', 'n3', 'n4', 'n5'], report({ timeoutMs: raisedMs }));
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], report({ timeoutMs: raisedMs }));
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), node.nowMs + raisedMs);
   t.is(node.state.timeoutMs, T);
   t.is(node.remainingMs('quorumCheck'), 3 * T);
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n4', 'n5'], report({ timeoutMs: T }));
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], report({ timeoutMs: T }));
   t.is(quorumLeaseEndMs(node.state, node.time, 'nowMs'), node.nowMs + T);
 });
 
 test('lowering T does not postpone a quorum check that is already due', (t) => {
   const node = leader(adaptive);
   node.fire('heartbeat');
-  answer(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 300 }));
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5'], report({ heardMs: 300 }));
   beat(node, halfLifeMs, () => report({ timeoutMs: node.state.timeoutMs, heardMs: 300 }));
   const { generation } = node.timer('quorumCheck');
   // The leader stalls until every gap has decayed. Its timers may then fire in any order.
@@ -417,43 +421,43 @@ test('lowering T does not postpone a quorum check that is already due', (t) => {
 
 test('a leader measures gaps in quorum contact, not in contact with a single peer', (t) => {
   const node = leader(adaptive);
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   node.fire('heartbeat');
-  answer(node, ['n2']);
+  receiveReplies(node, ['n2']);
   node.advance(90 - h);
-  const [outcome] = answer(node, ['n3']);
+  const [outcome] = receiveReplies(node, ['n3']);
   // The first heartbeat was acknowledged. The previous quorum contact was the election.
   t.like(outcome?.event('timeoutChanged'), { toMs: bridging(90), gapMs: 90, seenBy: node.state.id });
 });
 
 test('a leader’s own stall does not count as a gap in quorum contact', (t) => {
   const node = leader(adaptive);
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   node.fire('heartbeat');
   node.advance(300, 5);
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   t.is(node.state.timeoutMs, T);
 });
 
 test('a leader deposed during a stall reports the gap to the next leader, which weighs it like a quorum’s report', (t) => {
   const old = leader(adaptive);
-  answer(old, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(old, ['n2', 'n3', 'n4', 'n5']);
   old.advance(240, 5);
   const told = old.peer('n2').appends({ term: 9 }).message('appendEntriesReply').report;
   t.deepEqual(told?.answered, { gapMs: 240, ageMs: 0 });
 
   const node = leader(adaptive);
   node.fire('heartbeat');
-  const [outcome] = answer(node, ['n4'], told ?? report());
+  const [outcome] = receiveReplies(node, ['n4'], told ?? report());
   t.like(outcome?.event('timeoutChanged'), { toMs: bridging(240), gapMs: 240, seenBy: 'n4' });
 });
 
 test('a deposed leader’s gap report carries its age, and decays from when the gap was observed', (t) => {
   const node = leader(adaptive);
   const told = (ageMs: number): GapReport =>
-    report({ timeoutMs: node.state.timeoutMs, answeredMs: 240, ageMs });
+    report({ timeoutMs: node.state.timeoutMs, quorumMs: 240, ageMs });
   node.fire('heartbeat');
-  answer(node, ['n4'], told(holdMs));
+  receiveReplies(node, ['n4'], told(holdMs));
   t.is(node.state.timeoutMs, bridging(240));
   const sinceMs = node.nowMs;
   beat(node, 3 * halfLifeMs, () => told(holdMs + node.nowMs - sinceMs));
@@ -462,7 +466,7 @@ test('a deposed leader’s gap report carries its age, and decays from when the 
 
 test('a deposed leader reports no gap if it would have stepped down anyway', (t) => {
   const old = leader(adaptive);
-  answer(old, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(old, ['n2', 'n3', 'n4', 'n5']);
   old.advance(T);
   const told = old.peer('n2').appends({ term: 9 }).message('appendEntriesReply').report;
   t.is(told?.answered.gapMs, 0);
@@ -470,7 +474,7 @@ test('a deposed leader reports no gap if it would have stepped down anyway', (t)
 
 test('replies that arrive after the leader stepped down for lack of them count as delayed, not lost', (t) => {
   const node = leader(adaptive);
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   const sinceMs = node.runningMs;
   node.fire('heartbeat');
   const sent = newest(node, 'n2');
@@ -490,7 +494,7 @@ test('replies that arrive after the leader stepped down for lack of them count a
 test('late replies that are duplicates or from another term report no gap', (t) => {
   const node = leader(adaptive);
   const first = newest(node, 'n2');
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   node.advance(h);
   while (node.state.role === 'leader') node.fire('quorumCheck');
   for (const peer of ['n2', 'n3', 'n4']) {
@@ -526,7 +530,7 @@ test('a new leader keeps its current T, sends it immediately, and lowers it if n
 
 test('a re-elected leader starts with a T that covers the gap that deposed it', (t) => {
   const node = leader(adaptive);
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   node.advance(240, 5);
   node.peer('n2').appends({ term: 9 });
   node.stand();
@@ -543,7 +547,7 @@ test('a leader counts gaps that it observed as a follower: two of three are a qu
   node.stand();
   node.peer('n3').repliesToVote();
   t.is(node.state.role, 'leader');
-  answer(node, ['n3'], report({ heardMs: 60 }));
+  receiveReplies(node, ['n3'], report({ heardMs: 60 }));
   t.is(node.state.timeoutMs, bridging(60));
 });
 
@@ -571,11 +575,11 @@ test('a state copy shares no gap records, and decayed gaps do not affect state e
 
 test('a leader that gets replies from less than a quorum records no gap', (t) => {
   const node = leader(adaptive);
-  answer(node, ['n2', 'n3', 'n4', 'n5']);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
   for (let beats = 1; beats * h < T; beats += 1) {
     node.fire('heartbeat');
-    answer(node, ['n2']);
+    receiveReplies(node, ['n2']);
   }
   t.is(node.state.timeoutMs, T);
-  t.is(node.state.gaps?.answered.gapMs, 0);
+  t.is(node.state.gaps?.quorum.gapMs, 0);
 });

@@ -67,13 +67,13 @@ test('§5.2 §4.3 the quorum test matches the definition for every subset of eve
 test('§5.2 §4.3 for every set of replies, a ballot is won by a quorum of grants and lost once it cannot be won', (t) => {
   for (const configuration of configurations) {
     const universe = universeOf(configuration);
-    for (const answers of assignments(universe.length, ['granted', 'refused', 'silent'])) {
+    for (const replies of assignments(universe.length, ['granted', 'refused', 'silent'])) {
       const ballot = createBallot(configuration);
       for (const [place, id] of universe.entries()) {
-        if (answers[place] !== 'silent') recordVote(ballot, id, answers[place] === 'granted');
+        if (replies[place] !== 'silent') recordVote(ballot, id, replies[place] === 'granted');
       }
       const by = (...kinds: string[]): NodeId[] =>
-        universe.filter((_, place) => kinds.includes(answers[place] ?? ''));
+        universe.filter((_, place) => kinds.includes(replies[place] ?? ''));
       t.is(isWon(ballot), isMajorityOfBoth(configuration, by('granted')));
       t.is(isLost(ballot), !isMajorityOfBoth(configuration, by('granted', 'silent')));
     }

@@ -126,10 +126,10 @@ for (const [phase, make] of [
 
   test(`a ${name}: only a peer's first reply counts`, (t) => {
     const node = make(five);
-    node.peer('n2').answers(phase, { reason: 'staleLog' });
+    node.peer('n2').repliesTo(phase, { reason: 'staleLog' });
     const { ballot } = node.state.round ?? {};
     const granted = [...(ballot?.granted ?? [])];
-    t.false(node.peer('n2').answers(phase).has('answered'));
+    t.false(node.peer('n2').repliesTo(phase).has('answered'));
     t.deepEqual(ballot?.granted, granted);
     t.deepEqual(ballot?.refused.map(String), ['n2']);
   });
@@ -145,14 +145,14 @@ for (const [phase, make] of [
       { requestTerm: 2 },
     ]) {
       for (const peer of ['n2', 'n3', 'n4', 'n5'])
-        t.deepEqual(node.peer(peer).answers(phase, wrong).effects, []);
+        t.deepEqual(node.peer(peer).repliesTo(phase, wrong).effects, []);
     }
     const other = phase === 'vote' ? 'preVote' : 'vote';
     for (const peer of ['n2', 'n3', 'n4', 'n5']) {
-      t.deepEqual(node.peer(peer).answers(other, { round, requestTerm: 1 }).effects, []);
+      t.deepEqual(node.peer(peer).repliesTo(other, { round, requestTerm: 1 }).effects, []);
     }
     for (const peer of ['n2', 'n3', 'n4']) {
-      if (node.state.role !== won) node.peer(peer).answers(phase);
+      if (node.state.role !== won) node.peer(peer).repliesTo(phase);
     }
     t.is(node.state.role, won);
   });
@@ -162,7 +162,7 @@ for (const [phase, make] of [
       const node = make(five);
       const outcome = node
         .peer('n2')
-        .answers(phase, { term: 9, reason: 'staleTerm', ...(round === undefined ? {} : { round }) });
+        .repliesTo(phase, { term: 9, reason: 'staleTerm', ...(round === undefined ? {} : { round }) });
       t.is(node.state.currentTerm, asTerm(9));
       t.is(node.state.role, 'follower');
       t.like(outcome.event('roundLost'), { reason: 'higherTerm' });
@@ -178,25 +178,25 @@ for (const [phase, make] of [
   test(`pitfall 8: a ${name} reply from a lower term counts`, (t) => {
     const node = make({ term: 6 });
     const before = node.state.role;
-    node.peer('n2').answers(phase, { term: 2 });
+    node.peer('n2').repliesTo(phase, { term: 2 });
     t.not(node.state.role, before);
   });
 
   test(`a ${name}: a leader, or a follower with no open round, ignores a late reply`, (t) => {
-    t.deepEqual(followerOf('n2').peer('n3').answers(phase).effects, []);
-    t.deepEqual(leader().peer('n3').answers(phase).effects, []);
+    t.deepEqual(followerOf('n2').peer('n3').repliesTo(phase).effects, []);
+    t.deepEqual(leader().peer('n3').repliesTo(phase).effects, []);
   });
 
   test(`pitfall 21: a ${name} among 5 is decided by three replies, without waiting for the other two`, (t) => {
     const node = make(five);
-    node.peer('n3').answers(phase);
-    node.peer('n5').answers(phase);
+    node.peer('n3').repliesTo(phase);
+    node.peer('n5').repliesTo(phase);
     t.is(node.state.role, won);
   });
 
   test(`a ${name}: each counted reply emits an event with its reason`, (t) => {
     const node = make(five);
-    t.like(node.peer('n2').answers(phase, { reason: 'staleLog' }).event('answered'), {
+    t.like(node.peer('n2').repliesTo(phase, { reason: 'staleLog' }).event('answered'), {
       from: 'n2',
       granted: false,
       reason: 'staleLog',
@@ -414,7 +414,7 @@ test('on a split vote among 5, the candidate waits for peers that replied to the
   const node = candidate(five);
   const { generation } = node.timer('vote');
   node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
-  t.is(node.timer('vote').generation, generation, 'n3 answered the pre-vote, and may yet answer');
+  t.is(node.timer('vote').generation, generation, 'n3 replied to the pre-vote, and may yet reply');
   node.peer('n3').repliesToVote();
   t.true(isWithin(0, r, node.remainingMs('vote')));
 });

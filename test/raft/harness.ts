@@ -474,8 +474,8 @@ export class Peer {
   }
 
   /** Responds to the open round. The reply is a grant unless it has a rejection reason. */
-  answers(phase: Phase, answer?: Answer): Outcome {
-    return this.#node.receive(phase === 'preVote' ? this.preVoteReply(answer) : this.voteReply(answer));
+  repliesTo(phase: Phase, reply?: ReplyFields): Outcome {
+    return this.#node.receive(phase === 'preVote' ? this.preVoteReply(reply) : this.voteReply(reply));
   }
 
   /** Sends the node a leadership transfer request, by default as the leader of its current term. */
@@ -483,20 +483,20 @@ export class Peer {
     return this.#node.receive({ type: 'timeoutNow', ...this.#envelope(), term: asTerm(term), counter: 7 });
   }
 
-  repliesToPreVote(answer?: Answer): Outcome {
-    return this.answers('preVote', answer);
+  repliesToPreVote(reply?: ReplyFields): Outcome {
+    return this.repliesTo('preVote', reply);
   }
 
-  repliesToVote(answer?: Answer): Outcome {
-    return this.answers('vote', answer);
+  repliesToVote(reply?: ReplyFields): Outcome {
+    return this.repliesTo('vote', reply);
   }
 
-  preVoteReply(answer: Answer = {}): PreVoteReply {
-    return { type: 'preVoteReply', ...this.#answer(answer, this.#node.state.currentTerm + 1) };
+  preVoteReply(reply: ReplyFields = {}): PreVoteReply {
+    return { type: 'preVoteReply', ...this.#voteFields(reply, this.#node.state.currentTerm + 1) };
   }
 
-  voteReply(answer: Answer = {}): VoteReply {
-    return { type: 'voteReply', ...this.#answer(answer, this.#node.state.currentTerm) };
+  voteReply(reply: ReplyFields = {}): VoteReply {
+    return { type: 'voteReply', ...this.#voteFields(reply, this.#node.state.currentTerm) };
   }
 
   /** Sends AppendEntries, by default a heartbeat of the node's term. */
@@ -576,7 +576,10 @@ export class Peer {
     return { group, from: this.id, to: id, incarnation: this.#incarnation };
   }
 
-  #answer({ reason = null, term, round, requestTerm }: Answer, openTerm: number): Omit<VoteReply, 'type'> {
+  #voteFields(
+    { reason = null, term, round, requestTerm }: ReplyFields,
+    openTerm: number,
+  ): Omit<VoteReply, 'type'> {
     const { state } = this.#node;
     return {
       ...this.#envelope(),
@@ -597,7 +600,7 @@ export interface Ask {
   readonly token?: TransferToken;
 }
 
-export interface Answer {
+export interface ReplyFields {
   readonly reason?: RefusalReason | null;
   /** The responder's term. */
   readonly term?: number;

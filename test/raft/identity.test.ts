@@ -164,19 +164,19 @@ test('rule 3: a heartbeat for the old store does not make the new one leave the 
   t.like(successor, { participating: true, currentTerm: 0 });
 });
 
-test('rule 3: a heartbeat for the old store is not answered during a write either', (t) => {
+test('rule 3: a heartbeat for the old store gets no reply during a write either', (t) => {
   const stores = afterReplacement();
   stores.fire('a1', 'heartbeat');
   const heartbeat = stores.take('appendEntries', 'a1', 'c');
-  const answer = (message: Message): unknown =>
+  const replyTo = (message: Message): unknown =>
     stepWhileWriting(
       stores.state('c2'),
       { type: 'message', id: 1, message, arrived: stores.time },
       stores.time,
       1,
     );
-  t.not(answer(heartbeat), null);
-  t.is(answer({ ...heartbeat, toStore: 'c1' }), null);
+  t.not(replyTo(heartbeat), null);
+  t.is(replyTo({ ...heartbeat, toStore: 'c1' }), null);
 });
 
 test('rule 4: the old and the new store of a name campaign in one term, and only one is elected', (t) => {

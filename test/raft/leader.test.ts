@@ -383,10 +383,10 @@ test('§5.3 figure 7: one rejection finds where the logs diverge, however many u
     const other = follower({ id: 'n2', term: 4, log });
     exchange([node, other], [batchTo(node, 'n2')]);
     t.deepEqual(other.state.log.entries, node.state.log.entries);
-    const answers = other.effects.flatMap((effect) =>
+    const sentReplies = other.effects.flatMap((effect) =>
       effect.type === 'send' && effect.message.type === 'appendEntriesReply' ? [effect.message] : [],
     );
-    t.is(answers.filter(({ hint }) => hint !== null).length, 1);
+    t.is(sentReplies.filter(({ hint }) => hint !== null).length, 1);
   }
 });
 

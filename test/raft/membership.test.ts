@@ -120,7 +120,7 @@ class Group {
   }
 
   /** The replies to the client that called `change`. */
-  answers(): MembershipOutcome[] {
+  replies(): MembershipOutcome[] {
     return this.leader.effects.flatMap((effect) =>
       effect.type === 'reply' && effect.requestId === 1 ? [effect.outcome as MembershipOutcome] : [],
     );
@@ -141,7 +141,7 @@ test('§4.2.1 §4.3 replacing a node goes through learner, joint and new configu
     members(['n1', 'n2', 'n4'], abc),
     members(['n1', 'n2', 'n4']),
   ]);
-  t.deepEqual(group.answers(), [{ type: 'membersChanged' }]);
+  t.deepEqual(group.replies(), [{ type: 'membersChanged' }]);
   for (const { state } of group.nodes) t.deepEqual(group.inForce(state.id), members(['n1', 'n2', 'n4']));
   t.deepEqual(group.node('n3').armed(), [], 'it does not campaign');
   t.deepEqual(group.node('n4').armed(), ['election']);
@@ -175,15 +175,15 @@ test('§4.1 c is not removed from a, b and c while b is silent: a could never co
   group.silent.add('n2');
   group.wait(1);
   group.change(['n1', 'n2']);
-  t.deepEqual(group.answers(), []);
+  t.deepEqual(group.replies(), []);
   group.wait(1);
-  t.deepEqual(group.answers(), [{ type: 'newQuorumMissing' }]);
+  t.deepEqual(group.replies(), [{ type: 'newQuorumMissing' }]);
   t.deepEqual(group.history(), []);
   group.silent.clear();
   group.beat(2);
   group.change(['n1', 'n2']);
   group.beat();
-  t.deepEqual(group.answers().at(-1), { type: 'membersChanged' });
+  t.deepEqual(group.replies().at(-1), { type: 'membersChanged' });
 });
 
 test('§4.1 a reply from before the change request does not prove that a peer is alive', (t) => {
@@ -192,7 +192,7 @@ test('§4.1 a reply from before the change request does not prove that a peer is
   for (const node of group.nodes) node.advance(1);
   group.change(['n1', 'n2']);
   group.wait(2);
-  t.deepEqual(group.answers(), [{ type: 'newQuorumMissing' }]);
+  t.deepEqual(group.replies(), [{ type: 'newQuorumMissing' }]);
 });
 
 test('§4.2.1 the change fails after 10 T if a new voter never replies; an existing learner remains a learner', (t) => {
@@ -201,9 +201,9 @@ test('§4.2.1 the change fails after 10 T if a new voter never replies; an exist
   group.change([...abc, 'n4', 'n5']);
   t.deepEqual(group.inForce().learners, ['n4', 'n5'].map(asNodeId));
   group.wait(9);
-  t.deepEqual(group.answers(), []);
+  t.deepEqual(group.replies(), []);
   group.wait(1);
-  t.deepEqual(group.answers(), [{ type: 'catchUpFailed', nodes: ['n4', 'n5'].map(asNodeId) }]);
+  t.deepEqual(group.replies(), [{ type: 'catchUpFailed', nodes: ['n4', 'n5'].map(asNodeId) }]);
   t.deepEqual(group.inForce(), members(abc, null, ['n4']));
 });
 
@@ -213,7 +213,7 @@ test('§4.2.1 a failed change also removes learners that an earlier leader added
   group.propose('what n4 lacks');
   group.change([...abc, 'n4'], { known: members(abc) });
   group.wait(10);
-  t.like(group.answers(), [{ type: 'catchUpFailed' }]);
+  t.like(group.replies(), [{ type: 'catchUpFailed' }]);
   t.deepEqual(group.inForce(), members(abc));
 });
 
@@ -225,14 +225,14 @@ test('§4.2.1 the change fails if a new voter lags by T in all 10 catch-up round
     // The new voter's first reply only reports an empty log.
     group.release();
     for (let round = 1; round <= slowRounds; round += 1) {
-      t.deepEqual(group.answers(), [], `round ${round}`);
+      t.deepEqual(group.replies(), [], `round ${round}`);
       group.wait(1);
       group.release(() => group.propose(`in round ${round}`));
     }
     group.slow.clear();
     group.release();
     group.beat(2);
-    t.deepEqual(group.answers(), [
+    t.deepEqual(group.replies(), [
       slowRounds === 10 ? { type: 'catchUpFailed', nodes: [asNodeId('n4')] } : { type: 'membersChanged' },
     ]);
     t.deepEqual(group.inForce(), members(slowRounds === 10 ? abc : [...abc, 'n4']));
@@ -292,7 +292,7 @@ test('§4.3 a sole voter adds a second voter and removes it again', (t) => {
   group.change(['n1']);
   group.beat();
   t.deepEqual(group.inForce('n2'), members(['n1']));
-  t.deepEqual(group.answers(), [{ type: 'membersChanged' }, { type: 'membersChanged' }]);
+  t.deepEqual(group.replies(), [{ type: 'membersChanged' }, { type: 'membersChanged' }]);
 });
 
 test('§4.2.2 a removed leader leads until the others commit its removal, then transfers leadership and stops', (t) => {
@@ -303,7 +303,7 @@ test('§4.2.2 a removed leader leads until the others commit its removal, then t
   t.deepEqual(group.inForce(), members(['n2', 'n3', 'n4']));
   t.is(group.leader.state.role, 'follower');
   t.deepEqual(group.leader.armed(), []);
-  t.deepEqual(group.answers(), [{ type: 'membersChanged' }]);
+  t.deepEqual(group.replies(), [{ type: 'membersChanged' }]);
   const { event } = group.leader.effects.findLast((effect) => effect.type === 'observe') ?? {};
   t.like(event, { type: 'steppedDown', reason: 'handedOver' });
   const order = group.leader.effects.find(
@@ -367,7 +367,7 @@ test('a leader that steps down during a change redirects the client to the next 
   group.silent.add('n4');
   group.change([...abc, 'n4']);
   group.leader.peer('n2').repliesToPreVote({ term: 9 });
-  t.deepEqual(group.answers(), [{ type: 'notLeader', leaderId: null }]);
+  t.deepEqual(group.replies(), [{ type: 'notLeader', leaderId: null }]);
 });
 
 test('an address change alone is applied once, and an aborted change updates no address', (t) => {
@@ -382,5 +382,5 @@ test('an address change alone is applied once, and an aborted change updates no 
   t.is(group.history().length, 2);
   group.silent.add('n4');
   t.is(move([...abc, 'n4'], 'z:1'), 'y:1');
-  t.is(group.answers().at(-1)?.type, 'catchUpFailed');
+  t.is(group.replies().at(-1)?.type, 'catchUpFailed');
 });

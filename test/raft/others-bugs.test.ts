@@ -49,7 +49,7 @@ function soFar(node: TestNode): Outcome {
 }
 
 /** Delivers the single AppendEntries sent to a node, and returns the reply without delivering it. */
-function answerOf(node: TestNode, sent: Outcome): Message {
+function replyOf(node: TestNode, sent: Outcome): Message {
   return node.receive(sent.message('appendEntries', node.state.id)).message('appendEntriesReply');
 }
 
@@ -130,9 +130,9 @@ test('dragonboat: a pre-vote stops a transfer', (t) => {
 test('redpanda: a transfer to a node that lacks the last write', (t) => {
   const [n1, n2, n3] = group();
   const write = n1.propose('x');
-  n1.receive(answerOf(n3, write));
+  n1.receive(replyOf(n3, write));
   exchange([n1, n2, n3], n1.transfer('n2', 2).sent);
-  exchange([n1, n2, n3], [answerOf(n2, write)]);
+  exchange([n1, n2, n3], [replyOf(n2, write)]);
   t.is(n2.state.role, 'leader');
 });
 
@@ -141,7 +141,7 @@ test('hashicorp/raft: writes outrun a transfer', (t) => {
   const before = n1.propose('before');
   n1.transfer('n2', 2);
   exchange([n1, n3], [...before.sent, ...n1.propose('meanwhile', 3).sent]);
-  exchange([n1, n2, n3], [answerOf(n2, before)]);
+  exchange([n1, n2, n3], [replyOf(n2, before)]);
   t.is(n2.state.role, 'leader');
 });
 
@@ -159,7 +159,7 @@ test('redpanda: success for a write that the next leader removes', (t) => {
   const [n1, n2, n3] = group();
   n1.propose('x');
   elect(n2, [n3]);
-  answerOf(n1, soFar(n2));
+  replyOf(n1, soFar(n2));
   t.deepEqual(lastPositionOf(n1.state.log), at(2, 2));
   t.deepEqual(soFar(n1).replies, [{ type: 'outcomeUnknown' }]);
 });
@@ -173,22 +173,22 @@ test('redpanda: the first entries of a log come again', (t) => {
 test('Ratis: a reply to a heartbeat vouches for a diverged log', (t) => {
   const n1 = leader({ term: 2, log: [1, 2] });
   const n2 = follower({ id: 'n2', term: 1, log: [1, 1, 1] });
-  const answered = n1.receive(answerOf(n2, n1.fire('heartbeat')));
+  const replied = n1.receive(replyOf(n2, n1.fire('heartbeat')));
   t.like(n1.state, { commitIndex: 0 });
-  exchange([n1, n2], answered.sent);
+  exchange([n1, n2], replied.sent);
   t.deepEqual(n2.state.log.entries, n1.state.log.entries);
 });
 
 test('MongoDB: progress that was rolled back still counts', (t) => {
   const [n1, n2, n3] = group({ voters: five });
   const [n4, n5] = [follower({ id: 'n4', voters: five }), follower({ id: 'n5', voters: five })];
-  const late = answerOf(n2, n1.proposeAll(['a', 'b', 'c']));
+  const late = replyOf(n2, n1.proposeAll(['a', 'b', 'c']));
   elect(n3, [n4, n5]);
   exchange([n1, n2, n3], n3.fire('heartbeat').sent);
   t.deepEqual(lastPositionOf(n2.state.log), at(2, 2));
   elect(n1, [n4, n5]);
   // Two of five hold the new entry 4. n2 has acknowledged the old one.
-  n1.receive(answerOf(n4, n1.propose('x')));
+  n1.receive(replyOf(n4, n1.propose('x')));
   t.deepEqual(n1.receive(late).replies, []);
   t.like(n1.state, { role: 'leader', commitIndex: 3 });
 });
@@ -197,7 +197,7 @@ test('MongoDB: progress that was rolled back still counts', (t) => {
 
 test('etcd: a new leader reads at its old commit', (t) => {
   const [n1, n2, n3] = group();
-  t.like(n1.receive(answerOf(n2, n1.propose('x'))).replies, [{ type: 'committed', index: 2 }]);
+  t.like(n1.receive(replyOf(n2, n1.propose('x'))).replies, [{ type: 'committed', index: 2 }]);
   n2.stand();
   const elected = n2.peer('n3').repliesToVote();
   t.like(n2.state, { role: 'leader', commitIndex: 1 });
@@ -209,11 +209,11 @@ test('etcd: a late reply proves a repeated read', (t) => {
   const [n1, n2, n3] = group();
   n1.advance(1);
   const first = n1.asksToRead(1);
-  const late = answerOf(n3, first);
-  t.like(n1.receive(answerOf(n2, first)).replies, [{ type: 'readable' }]);
+  const late = replyOf(n3, first);
+  t.like(n1.receive(replyOf(n2, first)).replies, [{ type: 'readable' }]);
   n1.advance(2 * T, 0);
   elect(n2, [n3]);
-  t.like(n2.receive(answerOf(n3, n2.propose('x'))).replies, [{ type: 'committed' }]);
+  t.like(n2.receive(replyOf(n3, n2.propose('x'))).replies, [{ type: 'committed' }]);
   t.deepEqual([...n1.asksToRead(1).replies, ...n1.receive(late).replies], []);
 });
 
@@ -221,8 +221,8 @@ test('openraft: a read with one answer too few', (t) => {
   const [n1, n2, n3] = group({ voters: five });
   n1.advance(1);
   const asked = n1.asksToRead(1);
-  t.deepEqual([...asked.replies, ...n1.receive(answerOf(n2, asked)).replies], []);
-  t.like(n1.receive(answerOf(n3, asked)).replies, [{ type: 'readable' }]);
+  t.deepEqual([...asked.replies, ...n1.receive(replyOf(n2, asked)).replies], []);
+  t.like(n1.receive(replyOf(n3, asked)).replies, [{ type: 'readable' }]);
 });
 
 // Snapshots and restarts
@@ -239,9 +239,9 @@ test('etcd: an empty message builds on a forgotten entry', (t) => {
   const [n1, n2, n3] = group();
   exchange([n1, n2], n1.proposeAll(['a', 'b', 'c']).sent);
   n1.takesSnapshot(4);
-  const answer = answerOf(n3, n1.fire('heartbeat'));
-  t.like(answer, { success: true });
-  t.like(partsIn(n1.receive(answer)), [{ to: 'n3', offset: 0 }]);
+  const reply = replyOf(n3, n1.fire('heartbeat'));
+  t.like(reply, { success: true });
+  t.like(partsIn(n1.receive(reply)), [{ to: 'n3', offset: 0 }]);
 });
 
 test('Ratis: a snapshot that is older than the follower', (t) => {
@@ -322,8 +322,8 @@ function replaceDisk(n1: TestNode, n2: TestNode): TestNode {
 test('openraft: a late reply counts for a node that was added again', (t) => {
   const [n1, n2, n3] = group();
   const write = n1.propose('x');
-  n1.receive(answerOf(n2, write));
-  const late = answerOf(n3, write);
+  n1.receive(replyOf(n2, write));
+  const late = replyOf(n3, write);
   const emptied = replaceDisk(n1, n2);
   n1.receive(late);
   exchange([n1, n2, emptied], n1.fire('heartbeat').sent);

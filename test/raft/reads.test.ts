@@ -66,9 +66,9 @@ test('reads that arrive during a heartbeat round share the next round', (t) => {
   if (proof === undefined) return t.fail();
   node.advance(0.1);
   for (const requestId of [2, 3]) t.deepEqual(node.asksToRead(requestId).effects, []);
-  const answered = node.peer(proof.to).repliesToAppend(proof);
-  t.is(answered.replies.length, 1);
-  const next = heartbeatsIn(answered);
+  const replied = node.peer(proof.to).repliesToAppend(proof);
+  t.is(replied.replies.length, 1);
+  const next = heartbeatsIn(replied);
   t.is(next.length, 2);
   const [second] = next;
   if (second === undefined) return t.fail();

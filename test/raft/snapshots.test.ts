@@ -277,11 +277,11 @@ function leaderOfInstaller(voters: readonly string[]): TestNode {
  * Runs heartbeats for `times` election timeouts. Returns why the leader stepped down, or null if it still
  * leads.
  */
-function beatFor(node: TestNode, times: number, isAnswered: boolean): string | null {
+function beatFor(node: TestNode, times: number, isReplied: boolean): string | null {
   for (let ms = 0; ms < times * T; ms += h) {
     const { sent } = node.fire('heartbeat');
     const toPeer = sent.find(({ to }) => to === 'n2');
-    if (isAnswered && toPeer !== undefined) node.peer('n2').repliesToAppend(toPeer as AppendEntries);
+    if (isReplied && toPeer !== undefined) node.peer('n2').repliesToAppend(toPeer as AppendEntries);
     if (node.remainingMs('quorumCheck') > 0) continue;
     const checked = node.fire('quorumCheck');
     if (checked.has('steppedDown')) return checked.event('steppedDown').reason;
@@ -298,13 +298,13 @@ test('§5 a leader stays while a follower needed for its quorum installs a snaps
 });
 
 test('§4.2.1 a new voter that replies while installing a snapshot is not too slow, but a silent one is', (t) => {
-  for (const isAnswered of [true, false]) {
+  for (const isReplied of [true, false]) {
     const node = leaderOfInstaller(['n1']);
-    beatFor(node, 20, isAnswered);
+    beatFor(node, 20, isReplied);
     const hasFailed = node.effects.some(
       (effect) => effect.type === 'reply' && effect.outcome.type === 'catchUpFailed',
     );
-    t.is(hasFailed, !isAnswered);
+    t.is(hasFailed, !isReplied);
   }
 });
 

@@ -207,28 +207,28 @@ test('during a log write, a follower replies to its leader’s heartbeats, and a
   t.is(take(peer.appendEntries({ prev: at(1, 7) })), null, 'of a log that differs');
   t.is(take(peer.voteReply()), null);
   node.advance(T / 2);
-  const answered = new Outcome(take(peer.appendEntries({ prev: at(1, 1), commit: 1 })) ?? []);
-  t.like(answered.message('appendEntriesReply'), { success: true, term: 1 });
+  const replied = new Outcome(take(peer.appendEntries({ prev: at(1, 1), commit: 1 })) ?? []);
+  t.like(replied.message('appendEntriesReply'), { success: true, term: 1 });
   t.is(Number(node.state.commitIndex), 0, 'a commit is learnt behind the write');
-  t.is(node.state.followerLeaseUntilMs, node.nowMs + T, 'what is answered is promised');
+  t.is(node.state.followerLeaseUntilMs, node.nowMs + T, 'a reply grants a follower lease');
 });
 
 test('during a log write, a leader does not count a reply from before a node was re-added as contact', (t) => {
   const n1 = leader();
   const n2 = follower({ id: 'n2' });
   exchange([n1, n2], new Outcome(n1.effects).sent);
-  const answerOfN3 = (): Message =>
+  const replyOfN3 = (): Message =>
     follower({ id: 'n3' })
       .receive(n1.fire('heartbeat').message('appendEntries', 'n3'))
       .message('appendEntriesReply');
-  const late = answerOfN3();
+  const late = replyOfN3();
   for (const learners of [[], ['n3']]) {
     n1.advance(1);
     const known = configurationInForce(n1.state.log).configuration;
     exchange([n1, n2], n1.changeMembers(members(['n1', 'n2'], null, learners), known).sent);
     exchange([n1, n2], n1.fire('heartbeat').sent);
   }
-  const timely = answerOfN3();
+  const timely = replyOfN3();
   const contactAfter = (message: Message): unknown => {
     stepWhileWriting(n1.state, { type: 'message', id: 99, message, arrived: n1.time }, n1.time, T);
     return n1.state.leadership?.peers.find(({ id }) => id === 'n3')?.contact;

@@ -32,7 +32,7 @@ function ranksIn(outcome: Outcome): string {
 }
 
 /** Each peer replies to the latest message sent to it. */
-function answer(node: TestNode, ...peers: readonly string[]): void {
+function receiveReplies(node: TestNode, ...peers: readonly string[]): void {
   for (const peer of peers) {
     const request = node.effects
       .flatMap((effect): Message[] => (effect.type === 'send' ? [effect.message] : []))
@@ -62,7 +62,7 @@ test('on high-latency links, peers that replied to the vote request rank before 
   node.peer('n4').repliesToVote();
   node.peer('n5').repliesToVote();
   t.is(ranksIn(node.fire('heartbeat')), '2 3 0 1');
-  answer(node, 'n3');
+  receiveReplies(node, 'n3');
   t.is(ranksIn(node.fire('heartbeat')), '3 0 1 2');
   node.advance(T - 2 * h);
   t.is(ranksIn(node.fire('heartbeat')), '1 0 2 3');
@@ -70,9 +70,9 @@ test('on high-latency links, peers that replied to the vote request rank before 
 
 test('peers that replied within T rank before silent ones, and a peer counts as silent at exactly T', (t) => {
   const node = leader(five);
-  answer(node, 'n4', 'n5');
+  receiveReplies(node, 'n4', 'n5');
   t.is(ranksIn(node.fire('heartbeat')), '2 3 0 1');
-  answer(node, 'n5');
+  receiveReplies(node, 'n5');
   node.advance(T - h);
   // n4 last acknowledged the previous heartbeat. It has the longest log of the silent peers.
   t.is(ranksIn(node.fire('heartbeat')), '2 3 1 0');
@@ -80,9 +80,9 @@ test('peers that replied within T rank before silent ones, and a peer counts as 
 
 test('among responsive peers the longer log ranks first, because it can win the election', (t) => {
   const node = leader(five);
-  answer(node, 'n2', 'n3', 'n4', 'n5');
+  receiveReplies(node, 'n2', 'n3', 'n4', 'n5');
   node.propose('x');
-  answer(node, 'n4');
+  receiveReplies(node, 'n4');
   t.is(ranksIn(node.fire('heartbeat')), '1 2 0 3');
 });
 
@@ -175,7 +175,7 @@ test('exit notice: the first successor waits for replies from all peers that may
   node.exitOf('n2', { term: 1 });
   node.peer('n3').repliesToVote();
   node.peer('n4').repliesToVote({ reason: 'leaseLive' });
-  t.false(node.state.round?.waitBegun, 'n5 has yet to answer');
+  t.false(node.state.round?.waitBegun, 'n5 has yet to reply');
 });
 
 test('exit notice: every other successor waits one slot per higher-ranked peer', (t) => {

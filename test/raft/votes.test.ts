@@ -45,7 +45,7 @@ function changesNothing(t: ExecutionContext, node: TestNode, act: () => Outcome)
 }
 
 /** A leader of three in term 1 whose last reply from n2 came at its election, `silentMs` ago. */
-function leaderAnswered(silentMs: number, setup: Parameters<typeof leader>[0] = {}): TestNode {
+function leaderReplied(silentMs: number, setup: Parameters<typeof leader>[0] = {}): TestNode {
   const node = leader(setup);
   const request = node.effects
     .flatMap((effect) =>
@@ -124,7 +124,7 @@ for (const phase of ['preVote', 'vote'] as const) {
     t.deepEqual(outcome.timers, []);
   });
 
-  test(`§4.2.1 a learner asked for its ${name} answers like a follower, and arms no timer`, (t) => {
+  test(`§4.2.1 a learner asked for its ${name} replies like a follower, and arms no timer`, (t) => {
     const setup = { voters: ['n2', 'n3'], learners: ['n1'], log: [1] };
     const outcome = quietFollower({ ...setup, term: 1 })
       .peer('n2')
@@ -204,7 +204,7 @@ for (const phase of ['preVote', 'vote'] as const) {
   });
 
   test(`§6.2 a leader rejects a ${name} and keeps its term while a quorum has replied within T`, (t) => {
-    const node = leaderAnswered(T - 1);
+    const node = leaderReplied(T - 1);
     const { currentTerm } = node.state;
     const outcome = node.peer('n3').asks(phase, { term: 9, lastLog: at(8, 8) });
     t.is(reasonFor(outcome), 'leaderActive');
@@ -250,7 +250,7 @@ for (const phase of ['preVote', 'vote'] as const) {
   });
 
   test(`a leader decides on a ${name} by its running clock, so its own stall does not count as lost contact`, (t) => {
-    const node = leaderAnswered(0);
+    const node = leaderReplied(0);
     node.advance(3 * T, T - 1);
     t.is(reasonFor(node.peer('n3').asks(phase, { lastLog: at(8, 8) })), 'leaderActive');
     node.advance(1);
@@ -367,7 +367,7 @@ test('§6.2 a leader whose quorum check is due at a pre-vote steps down, keeps i
     [at(1, 1), null],
     [at(0, 0), 'staleLog'],
   ] as const) {
-    const node = leaderAnswered(T);
+    const node = leaderReplied(T);
     const outcome = node.peer('n3').asksPreVote({ lastLog });
     t.is(reasonFor(outcome), reason);
     t.like(outcome.event('steppedDown'), { from: 'leader', reason: 'quorumLost', term: 1 });
@@ -381,7 +381,7 @@ test('§6.2 a leader whose quorum check is due at a pre-vote steps down, keeps i
 });
 
 test('a pre-vote for a stale term does not make a leader step down, however old its quorum contact', (t) => {
-  const node = leaderAnswered(2 * T);
+  const node = leaderReplied(2 * T);
   t.is(reasonFor(node.peer('n3').asksPreVote({ term: 1 })), 'staleTerm');
   t.is(node.state.role, 'leader');
 });
@@ -537,7 +537,7 @@ test('§5.4.1 a rejected vote request of a later term ends an open pre-vote and 
 });
 
 test('§6.2 a leader with expired quorum contact steps down on a vote request of a later term, and its proposals end as unknown', (t) => {
-  const node = leaderAnswered(T - 1);
+  const node = leaderReplied(T - 1);
   node.propose('x');
   node.advance(1);
   const outcome = node.peer('n3').asksVote({ lastLog: at(8, 8) });

@@ -32,7 +32,7 @@ async function start(
 async function interrupt(service: ReplicaProcess, signal: NodeJS.Signals): Promise<void> {
   await service.prints('a works');
   service.signal(signal);
-  await service.prints('a winds up');
+  await service.prints('a shuts down');
   service.writeLine('a');
   await service.prints('a is done');
 }
@@ -75,7 +75,7 @@ test.serial('a second Ctrl-C does not wait for the lead callback', async (t) => 
   t.teardown(() => clearInterval(pressing));
   // A further signal may hit the process while it exits.
   t.regex(`${await service.ends()}`, /^(130|SIGINT)$/u);
-  t.deepEqual(service.lines, ['a works', 'a winds up']);
+  t.deepEqual(service.lines, ['a works', 'a shuts down']);
 });
 
 test.serial(

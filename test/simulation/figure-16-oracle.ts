@@ -129,18 +129,18 @@ function elect(
     const adopted = adopt(server, term);
     const isFree = server.votedFor === null || server.votedFor === candidate.rank;
     const granted = term === server.term && isFree && !isOlder(candidate.log, server.log);
-    const answerTerm = server.term;
-    const answer = (): void => send(candidate, () => count(candidate, answerTerm, term, granted));
+    const replyTerm = server.term;
+    const reply = (): void => send(candidate, () => count(candidate, replyTerm, term, granted));
     if (granted) {
       server.votedFor = candidate.rank;
       arm(server);
     }
-    if (granted || (adopted && assumptions.adoptionWrites)) write(server, answer);
-    else answer();
+    if (granted || (adopted && assumptions.adoptionWrites)) write(server, reply);
+    else reply();
   }
 
-  function count(candidate: Server, answerTerm: number, term: number, granted: boolean): void {
-    adopt(candidate, answerTerm);
+  function count(candidate: Server, replyTerm: number, term: number, granted: boolean): void {
+    adopt(candidate, replyTerm);
     if (candidate.role !== 'candidate' || candidate.term !== term || !granted) return;
     candidate.votes += 1;
     if (candidate.votes < quorum) return;
@@ -167,8 +167,8 @@ function elect(
 
   function hear(server: Server, leader: Server, term: number, before: Log | null): void {
     if (term < server.term) {
-      const answerTerm = server.term;
-      send(leader, () => void adopt(leader, answerTerm));
+      const replyTerm = server.term;
+      send(leader, () => void adopt(leader, replyTerm));
       return;
     }
     adopt(server, term);

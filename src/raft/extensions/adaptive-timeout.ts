@@ -106,9 +106,9 @@ function worstGap({ state, time }: Turn): { readonly gapMs: number; readonly see
     return heard === undefined ? 0 : decayedGapMs(state, heard, time);
   };
   const heardMs = quorumValue(configurationInForce(state.log).configuration, heardBy);
-  const answeredMs = state.gaps === null ? 0 : decayedGapMs(state, state.gaps.answered, time);
-  if (heardMs > answeredMs) {
+  const quorumMs = state.gaps === null ? 0 : decayedGapMs(state, state.gaps.quorum, time);
+  if (heardMs > quorumMs) {
     return { gapMs: heardMs, seenBy: peers.find(({ id }) => heardBy(id) === heardMs)?.id ?? state.id };
   }
-  return { gapMs: answeredMs, seenBy: answeredMs === 0 ? null : (state.gaps?.answeredBy ?? null) };
+  return { gapMs: quorumMs, seenBy: quorumMs === 0 ? null : (state.gaps?.quorumSeenBy ?? null) };
 }

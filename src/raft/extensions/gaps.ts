@@ -2,7 +2,7 @@
  * Tracks the heartbeat gaps that the adaptive election timeout must cover. Unused when the timeout is fixed.
  *
  * Two kinds of gap can depose a leader: a follower receives no heartbeat (`heard`), or the leader receives no
- * replies from a quorum (`answered`). Both are measured on the running clock, so nodes that are throttled or
+ * replies from a quorum (`quorum`). Both are measured on the running clock, so nodes that are throttled or
  * suspended together see no gap. A gap is ignored if the minimum timeout already covers it with a margin, or
  * if even the maximum could not, which makes it a real failure.
  */
@@ -61,7 +61,7 @@ export function recordGapOnDeposal(state: RaftState, time: Time): void {
 export function recordQuorumLoss(state: RaftState, time: Time): void {
   if (state.gaps === null) return;
   const sinceMs = quorumContactMs(state, time, 'runningMs');
-  state.gaps.unanswered = { term: state.currentTerm, sinceMs, answered: [] };
+  state.gaps.openGap = { term: state.currentTerm, sinceMs, replied: [] };
 }
 
 /**
@@ -69,13 +69,13 @@ export function recordQuorumLoss(state: RaftState, time: Time): void {
  * should have waited.
  */
 export function recordLateReply(state: RaftState, message: AppendEntriesReply, time: Time): void {
-  const unanswered = state.gaps?.unanswered ?? null;
-  if (state.gaps === null || unanswered === null || message.requestTerm !== unanswered.term) return;
-  if (message.sent.runningMs <= unanswered.sinceMs || unanswered.answered.includes(message.from)) return;
-  const answered = [...unanswered.answered, message.from];
-  const isComplete = isQuorum(configurationInForce(state.log).configuration, [state.id, ...answered]);
-  state.gaps.unanswered = isComplete ? null : { ...unanswered, answered };
-  if (isComplete) recordOwnQuorumGap(state, time.runningMs - unanswered.sinceMs, time);
+  const openGap = state.gaps?.openGap ?? null;
+  if (state.gaps === null || openGap === null || message.requestTerm !== openGap.term) return;
+  if (message.sent.runningMs <= openGap.sinceMs || openGap.replied.includes(message.from)) return;
+  const replied = [...openGap.replied, message.from];
+  const isComplete = isQuorum(configurationInForce(state.log).configuration, [state.id, ...replied]);
+  state.gaps.openGap = isComplete ? null : { ...openGap, replied };
+  if (isComplete) recordOwnQuorumGap(state, time.runningMs - openGap.sinceMs, time);
 }
 
 /**
@@ -86,10 +86,10 @@ export function mergeQuorumGap(state: RaftState, from: NodeId, gap: ReportedGap,
   const { gaps, options } = state;
   if (gaps === null || options.adaptiveTimeout === null || !affectsTimeout(state, gap.gapMs)) return;
   const peak = { gapMs: gap.gapMs, atMs: time.nowMs - gap.ageMs };
-  const higher = higherOf(gaps.answered, peak, time.nowMs, options.adaptiveTimeout);
+  const higher = higherOf(gaps.quorum, peak, time.nowMs, options.adaptiveTimeout);
   if (higher !== peak) return;
-  gaps.answered = peak;
-  gaps.answeredBy = from;
+  gaps.quorum = peak;
+  gaps.quorumSeenBy = from;
 }
 
 /**
@@ -103,7 +103,7 @@ export function reportGaps(state: RaftState, time: Time): GapReport | null {
   return {
     electionTimeoutMs: timeoutMs,
     heard: reported(state, gaps.heard, time),
-    answered: reported(state, gaps.answered, time),
+    answered: reported(state, gaps.quorum, time),
   };
 }
 

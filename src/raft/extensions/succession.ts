@@ -155,7 +155,7 @@ export function firstTimeout({ id, log, options, random }: RaftState): number {
 
 /**
  * Returns how far into its slot a successor campaigns: one eighth. It does not shrink with a short election
- * timeout, because a busy machine then has more false elections (docs/stress.md).
+ * timeout, because a busy machine then has more false elections ("Why these defaults" in docs/measured.md).
  */
 export function leewayMs(successorSlotMs: number): number {
   return successorSlotMs / 8;
