@@ -8,7 +8,7 @@ import type { ClusterEvent } from '../supervision/events.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { isWon, type WonElection } from '../lab/result/election.js';
 import { explain } from '../lab/analysis/explain.js';
-import type { FaultName } from '../lab/faults/faults.js';
+import type { FaultName } from '../lab/faults/names.js';
 import { findLosses, withTimeline, type InjectedLeaderFault } from '../lab/analysis/find-elections.js';
 import { isOfNode, Recorder } from '../lab/analysis/recorder.js';
 import type { CellResult } from '../lab/result/result.js';

@@ -5,7 +5,8 @@
 import type { Delay } from '../options/delay.js';
 import { whyNoLeader } from '../lab/analysis/no-leader.js';
 import { isFaultInduced } from '../lab/result/election.js';
-import { faults, type FaultName } from '../lab/faults/faults.js';
+import { faults } from '../lab/faults/faults.js';
+import type { FaultName } from '../lab/faults/names.js';
 import { listed } from '../text/format.js';
 import { raisedNiceness, type Machine } from '../lab/result/machine.js';
 import type { Cell } from '../lab/result/cell.js';

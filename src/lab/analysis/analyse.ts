@@ -6,7 +6,7 @@ import type { ActorEvent, EventStamp } from '../../actor/protocol.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
 import { toMicrosecond, type Election, type Lateness, type Mark, type Phases } from '../result/election.js';
-import type { FaultName } from '../faults/faults.js';
+import type { FaultName } from '../faults/names.js';
 import { isOfNode, type KeptEvent } from './recorder.js';
 import type { Costs } from '../result/result.js';
 

@@ -9,7 +9,7 @@ import { ElectionAnalysis, type LeaderLoss } from './analyse.js';
 import { blameFor, blameForLostQuorum, type Suspicion } from './blame.js';
 import type { Acknowledged } from '../faults/clients.js';
 import type { Blame, Election } from '../result/election.js';
-import type { FaultName } from '../faults/faults.js';
+import type { FaultName } from '../faults/names.js';
 import { isOfNode, type KeptEvent } from './recorder.js';
 import { timelineOf } from './timeline.js';
 import { lastUntil, type WatchedRun } from './watched-run.js';

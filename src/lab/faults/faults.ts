@@ -13,28 +13,8 @@ import type { NodeId } from '../../raft/brands.js';
 import { configurationInForce } from '../../raft/log.js';
 import type { World } from '../../simulation/world.js';
 import type { InjectedSettings } from './injected-settings.js';
+import type { FaultName } from './names.js';
 import { electionLimitMs } from './waiting.js';
-
-/** The fault names, as used by `--fault`. */
-export const faultNames = [
-  'crash',
-  'kill',
-  'transfer',
-  'shutdown',
-  'remove',
-  'hang',
-  'isolate',
-  'cut-out',
-  'cut-in',
-  'disk-stall',
-  'start',
-] as const;
-
-/**
- * The name of a fault that is injected into the leader. The `fault` option of `CellOptions` describes each
- * one.
- */
-export type FaultName = (typeof faultNames)[number];
 
 /** The fault that is injected if none is specified. */
 export const defaultFault: FaultName = 'crash';

@@ -3,7 +3,7 @@ import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { Delay } from '../../options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { ClientLoad } from '../faults/clients.js';
-import type { FaultName } from '../faults/faults.js';
+import type { FaultName } from '../faults/names.js';
 
 /** The resolved options of one benchmark case, with all defaults filled in. */
 export interface Cell {

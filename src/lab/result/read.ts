@@ -9,7 +9,7 @@ import type { RoundLossReason } from '../../raft/events.js';
 import type { RefusalReason } from '../../raft/messages.js';
 import { isRecord } from '../../base/guards.js';
 import { blameCauses, phaseNames, toMicrosecond, type Election, type Timeline } from './election.js';
-import { faultNames } from '../faults/faults.js';
+import { faultNames } from '../faults/names.js';
 import { readLines } from './long-result.js';
 import type { Cell } from './cell.js';
 import type { Run } from './run.js';

@@ -17,7 +17,8 @@ import {
   type ClusterOptions,
   type ResolvedClusterOptions,
 } from '../../options/cluster-options.js';
-import { faultNames, faults, defaultFault } from '../faults/faults.js';
+import { faults, defaultFault } from '../faults/faults.js';
+import { faultNames } from '../faults/names.js';
 import { preferredLeader } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';
 import { checkDataDir } from './data-folders.js';

@@ -4,7 +4,7 @@
  */
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
-import { faultNames, type FaultName } from '../../../src/lab/faults/faults.js';
+import { faultNames, type FaultName } from '../../../src/lab/faults/names.js';
 import type { Cell } from '../../../src/lab/result/cell.js';
 import { cellOptionTable, resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
 import { createWorld, electionJob } from '../../../src/lab/run/simulated.js';

@@ -1,7 +1,7 @@
 /** One row for each option of a case and of its cluster: a value other than the default, and where it is refused. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { FaultName } from '../../../src/lab/faults/faults.js';
+import type { FaultName } from '../../../src/lab/faults/names.js';
 import type { CellOptions } from '../../../src/lab/run/cell.js';
 import type { ClusterOptions } from '../../../src/options/cluster-options.js';
 import { fixedDelay } from '../../../src/options/delay.js';
