@@ -1,6 +1,5 @@
 /** The examples run unchanged and type-check, and acknowledged writes survive the leader crash in each of them. */
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
+import { ReplicaProcess } from '../bench/support/replica-process.js';
 import { Cluster, ElectorateError, type StateMachine } from '../src/index.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -74,16 +74,21 @@ test.serial(
 test.serial('a value written to one replica of the store is read from another', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'electorate-test-'));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
-  const children = ['a', 'b', 'c'].map((id) =>
-    spawn(process.execPath, ['examples/key-value.js', id, folder], { cwd: root }),
+  const children = await Promise.all(
+    ['a', 'b', 'c'].map(async (id, at) => {
+      const child = new ReplicaProcess([process.execPath, 'examples/key-value.js', id, folder], {
+        cwd: root,
+      });
+      t.teardown(() => child.kill());
+      await child.prints(`${id} is listening on http://localhost:${8000 + at}`);
+      return child;
+    }),
   );
-  const ended = children.map((child) => once(child, 'exit'));
-  await Promise.all(children.map((child) => once(child.stdout, 'data')));
   t.is((await fetch('http://localhost:8000/color', { method: 'PUT', body: 'red' })).status, 200);
   t.is(await (await fetch('http://localhost:8002/color')).text(), 'red\n');
   t.is((await fetch('http://localhost:8001/size')).status, 404);
-  for (const child of children) child.kill();
-  await Promise.all(ended);
+  for (const child of children) child.signal('SIGTERM');
+  await Promise.all(children.map((child) => child.ends()));
 });
 
 test('the examples type-check', async (t) => {
