@@ -2,6 +2,7 @@ import test from 'ava';
 import {
   array,
   assert as check,
+  boolean,
   constant,
   constantFrom,
   integer,
@@ -79,6 +80,11 @@ function someOrderExplains(operations: readonly Operation[], value: string | nul
     const rest = operations.toSpliced(at, 1);
     if (rest.some(({ returnedAt }) => returnedAt !== null && returnedAt < operation.calledAt)) return false;
     if (operation.kind === 'write') return someOrderExplains(rest, operation.value);
+    if (operation.kind === 'cas') {
+      const matches = operation.expected === value;
+      if (operation.returnedAt !== null && operation.done !== matches) return false;
+      return someOrderExplains(rest, matches ? operation.value : value);
+    }
     return operation.value === value && someOrderExplains(rest, value);
   });
 }
@@ -86,10 +92,12 @@ function someOrderExplains(operations: readonly Operation[], value: string | nul
 const anyOperation = record({
   client: constantFrom('a', 'b', 'c'),
   key: constant('x'),
-  kind: constantFrom<'read' | 'write'>('read', 'write'),
+  kind: constantFrom<Operation['kind']>('read', 'write', 'cas'),
+  expected: constantFrom(null, '1', '2'),
+  done: boolean(),
   value: constantFrom('1', '2'),
   calledAt: integer({ min: 0, max: 12 }),
-  lasts: option(integer({ min: 0, max: 6 }), { freq: 6 }),
+  lasts: option(integer({ min: 0, max: 6 }), { freq: 3 }),
 }).map(({ lasts, ...rest }) => ({ ...rest, returnedAt: lasts === null ? null : rest.calledAt + lasts }));
 
 test('agrees with the definition on small random histories', (t) => {
@@ -98,7 +106,7 @@ test('agrees with the definition on small random histories', (t) => {
     property(array(anyOperation, { maxLength: 6 }), (history) => {
       const { linearizable } = checkLinearizability(history);
       verdicts.add(linearizable);
-      const telling = history.filter(({ kind, returnedAt }) => kind === 'write' || returnedAt !== null);
+      const telling = history.filter(({ kind, returnedAt }) => kind !== 'read' || returnedAt !== null);
       return linearizable === someOrderExplains(telling);
     }),
     { numRuns: 3000, seed: 7 },
@@ -131,3 +139,25 @@ test('two hundred concurrent operations are decided at once', (t) => {
   ]).flat();
   t.true(checkLinearizability(history).linearizable);
 });
+
+for (const kind of ['write', 'cas'] as const) {
+  test(`the search does not try every subset of forty lost operations of kind ${kind}`, (t) => {
+    const lost = Array.from({ length: 40 }, (_, at) => ({
+      ...write(`c${at}`, `${at}`, 2 + at, null),
+      kind,
+      expected: 'never',
+    }));
+    const explains = (value: string | null): boolean => {
+      let tries = 0;
+      const last = {
+        ...read('r', value, 50, 51),
+        get value() {
+          if ((tries += 1) > 1000) throw new Error('The search is exponential');
+          return value;
+        },
+      };
+      return checkLinearizability([write('w', 'first', 0, 1), ...lost, last]).linearizable;
+    };
+    t.deepEqual(['first', '7', null].map(explains), [true, kind === 'write', false]);
+  });
+}

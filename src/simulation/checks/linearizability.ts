@@ -62,7 +62,12 @@ interface Branch {
   tried: number;
 }
 
-/** Searches for a valid order of the operations, depth first with backtracking. */
+/**
+ * Searches for a valid order of the operations, depth first with backtracking.
+ *
+ * An order stays valid without an operation that had no reply and either changes nothing or is overwritten at once.
+ * The search skips such orders. Otherwise it would try every subset of the writes that a long outage has lost.
+ */
 function searchOrder(operations: readonly Operation[]): { found: boolean; longestOrder: number[] } {
   const mustReturn = operations.filter(({ returnedAt }) => returnedAt !== null).length;
   const taken = operations.map(() => false);
@@ -87,13 +92,15 @@ function searchOrder(operations: readonly Operation[]): { found: boolean; longes
       continue;
     }
     const value = valueAfter(operation, branch.value);
-    if (value === undefined) continue;
+    const isOptional = operation.returnedAt === null;
+    if (value === undefined || (isOptional && value === branch.value)) continue;
     take(next, true);
     order.push(next);
     if (order.length > longestOrder.length) longestOrder = [...order];
     const open = openOperations(operations, taken);
-    const key = `${open.join(' ')} ${JSON.stringify(value)}`;
-    branches.push({ value, candidates: seen.has(key) ? [] : open, tried: 0 });
+    const key = `${open.join(' ')} ${JSON.stringify(value)} ${isOptional}`;
+    const candidates = isOptional ? open.filter((at) => operations[at]?.kind !== 'write') : open;
+    branches.push({ value, candidates: seen.has(key) ? [] : candidates, tried: 0 });
     seen.add(key);
   }
   return { found: false, longestOrder };
