@@ -100,3 +100,18 @@ test('a sole voter whose election never reached the disk may vote for another le
   // a1 crashes before it has written term 9. After its restart it elects c1, which does not know of its own removal.
   t.is(runHistory(foundPlan('unwritten-election')).violation, null);
 });
+
+test('an unexpected exception fails its history with the stack, and does not end the run', (t) => {
+  const { violation } = runHistory(planHistory(3, quiet), {
+    sent: () => {
+      throw new RangeError('Set maximum size exceeded');
+    },
+  });
+  t.is(violation?.rule, 'no exceptions');
+  t.regex(violation?.detail ?? '', /^RangeError: Set maximum size exceeded\n +at /u);
+});
+
+test('a thread that fails outside a history names its seeds', async (t) => {
+  const options = { ...quiet, nodes: [], firstSeed: 500, seeds: 8, forMs: Infinity, threads: 1 };
+  await t.throwsAsync(runHistories(options), { message: /^Seeds 500 to 503 .*a history has nodes/u });
+});

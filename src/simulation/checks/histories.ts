@@ -80,7 +80,14 @@ export async function runHistories(
     while (next < seeds && elapsed() < forMs) {
       const part = { profile, nodes, firstSeed: firstSeed + next, seeds: Math.min(chunkSeeds, seeds - next) };
       next += part.seeds;
-      const done: Totals = await pool.run(part, signal === undefined ? {} : { signal });
+      const done: Totals = await pool
+        .run(part, signal === undefined ? {} : { signal })
+        .catch((error: unknown) => {
+          // A thread can run out of memory. The first seed may be random, and no report will name it.
+          if (error instanceof Error)
+            error.message = `Seeds ${part.firstSeed} to ${part.firstSeed + part.seeds - 1} did not finish: ${error.message}`;
+          throw error;
+        });
       totals = sumOf([totals, done]);
       onProgress?.(totals, elapsed());
     }

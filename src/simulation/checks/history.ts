@@ -203,9 +203,7 @@ export function runHistory(
     checker.checkAll();
     clients.check();
   } catch (error) {
-    if (!(error instanceof SafetyViolation) && !(error instanceof InvariantError)) throw error;
-    const rule = error instanceof SafetyViolation ? error.rule : 'assertion';
-    violation = { rule, detail: error.message, atMs: world?.nowMs ?? 0 };
+    violation = { ...violationOf(error), atMs: world?.nowMs ?? 0 };
   }
   return {
     nodes: world?.nodes.length ?? 0,
@@ -217,6 +215,13 @@ export function runHistory(
     hash: hash.digest(),
     violation,
   };
+}
+
+/** Any error counts as a violation, so that its seed is reported, shrunk and replayed like the others. */
+function violationOf(error: unknown): { readonly rule: string; readonly detail: string } {
+  if (error instanceof SafetyViolation) return { rule: error.rule, detail: error.message };
+  if (error instanceof InvariantError) return { rule: 'assertion', detail: error.message };
+  return { rule: 'no exceptions', detail: String(error instanceof Error ? error.stack : error) };
 }
 
 /** A world together with the behavior of the fault phase and the recovery phase. */

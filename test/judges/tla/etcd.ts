@@ -54,7 +54,7 @@ const shift = 1;
 export function etcdTrace(plan: HistoryPlan): string {
   const views = new Map<NodeId, View>();
   const lines: string[] = [];
-  runHistory(plan, {
+  const { violation } = runHistory(plan, {
     stepped: ({ id, state }, input, _time, effects) => {
       if (!state.participating) return;
       const before = input.type === 'start' ? undefined : views.get(id);
@@ -63,6 +63,8 @@ export function etcdTrace(plan: HistoryPlan): string {
       views.set(id, viewOf(state));
     },
   });
+  // The trace of a broken rule is worth exporting, but not one that an exception has cut short.
+  if (violation?.rule === 'no exceptions') throw new Error(violation.detail);
   return lines.join('');
 }
 
