@@ -1,6 +1,6 @@
 /**
- * Mutation testing: `npm run mutations [-- WORD]` applies each mutant of `mutants/` to a temporary copy of the project and
- * reports the first test that fails. WORD selects the mutants whose name or file contains it, and `--markdown FILE` writes
+ * Mutation testing: `npm run mutations [-- WORD...]` applies each mutant of `mutants/` to a temporary copy of the project and
+ * reports the first test that fails. A WORD selects the mutants whose name or file contains it, and `--markdown FILE` writes
  * the table to a file. Exits with 1 if a mutant survives, or if its text no longer occurs exactly once in its source file.
  */
 import { spawn } from 'node:child_process';
@@ -27,7 +27,7 @@ const testLimitMs = 90_000;
 /** A function that kills each running batch. Batches have their own process groups, so an interrupt does not reach them. */
 const runningBatches = new Set<() => void>();
 
-async function main(word: string, markdown: string | undefined): Promise<number> {
+async function main(words: readonly string[], markdown: string | undefined): Promise<number> {
   const work = mkdtempSync(join(tmpdir(), 'electorate-mutations-'));
   const clean = (): void => rmSync(work, { recursive: true, force: true });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
@@ -38,7 +38,12 @@ async function main(word: string, markdown: string | undefined): Promise<number>
     });
   }
   try {
-    const broken = compile(work, [word]);
+    const broken = compile(work, words);
+    const unmatched = words.find(
+      (word) => !broken.some(({ file, name }) => `${file} ${name}`.includes(word)),
+    );
+    if (unmatched !== undefined)
+      throw new Error(`Expected a part of a mutant's name or file, got "${unmatched}"`);
     const lanes = Array.from({ length: availableParallelism() }, (_, lane) => createLane(work, lane));
     await checkUnbroken(lanes, broken);
     const verdicts = await runAll(lanes, broken);
@@ -120,7 +125,11 @@ async function runBatch(lane: string, tests: readonly string[]): Promise<string 
   }
   clearTimeout(timer);
   runningBatches.delete(kill);
-  if (hung) return `a test that did not end within ${testLimitMs / 1000} s`;
+  if (hung) {
+    const last = [...output.matchAll(/^ok \d+ - (.*)$/gmu)].at(-1)?.[1];
+    const test = last === undefined ? `the first test of ${tests[0]}` : `the test after "${last}"`;
+    return `${test}, which did not end within ${testLimitMs / 1000} s`;
+  }
   const title = /^not ok \d+ - (?<title>.*)$/mu.exec(output)?.groups?.['title'];
   if (title !== undefined) return title;
   if (!/^# pass [1-9]/mu.test(output) || !/^# fail 0$/mu.test(output))
@@ -181,4 +190,4 @@ const { values, positionals } = parseArgs({
   options: { markdown: { type: 'string' } },
   allowPositionals: true,
 });
-process.exitCode = await main(positionals[0] ?? '', values.markdown);
+process.exitCode = await main(positionals.length > 0 ? positionals : [''], values.markdown);
