@@ -56,9 +56,12 @@ export function failureBlocks(
   { seed, violation, faults, trace }: BrokenHistory,
   { profile, nodes }: { readonly profile: string; readonly nodes: readonly number[] },
 ): Block[] {
+  // Further lines are a timeline or a stack, which wrapping would garble.
+  const [summary = '', ...lines] = violation.detail.split('\n');
   return [
     { type: 'heading', text: `Seed ${seed} violates "${violation.rule}" after ${digits(violation.atMs)} ms` },
-    say(violation.detail),
+    say(summary),
+    ...(lines.length === 0 ? [] : [{ type: 'paste', text: lines.join('\n') } as const]),
     {
       type: 'paste',
       text: `electorate simulate --replay ${seed} --profile ${profile} --nodes ${nodes.join(',')}`,

@@ -1,5 +1,6 @@
 import test from 'ava';
-import { historiesReport, partitionsReport } from '../../src/report/histories.js';
+import { failureBlocks, historiesReport, partitionsReport } from '../../src/report/histories.js';
+import { renderText } from '../../src/report/text.js';
 import { judgeInParts } from '../../src/simulation/verdicts.js';
 
 test('the headline of the partial partitions counts the deadlocks and livelocks in its table', (t) => {
@@ -34,4 +35,14 @@ test('the headline of a simulation with missing seeds says so and is not green',
     text: 'No invariant violations in 5 seeds. Missing seeds: 2 to 3.',
     tone: 'warning',
   });
+});
+
+test('the timeline or stack of a violation is not wrapped like prose', (t) => {
+  const line = `  1 ├────┤${' '.repeat(67)} c0 write 1`;
+  const violation = { rule: 'linearizability', detail: `no order explains this history\n${line}`, atMs: 1 };
+  const blocks = failureBlocks(
+    { seed: 1, violation, faults: [], trace: [] },
+    { profile: 'mixed', nodes: [3] },
+  );
+  t.true(renderText({ blocks }, { columns: 80 }).includes(`\n${line}\n`));
 });

@@ -67,6 +67,7 @@ interface Branch {
  *
  * An order stays valid without an operation that had no reply and either changes nothing or is overwritten at once.
  * The search skips such orders. Otherwise it would try every subset of the writes that a long outage has lost.
+ * Many failed `cas` operations can still make it exponential, because any lost write explains one.
  */
 function searchOrder(operations: readonly Operation[]): { found: boolean; longestOrder: number[] } {
   const mustReturn = operations.filter(({ returnedAt }) => returnedAt !== null).length;

@@ -58,7 +58,8 @@ export function planOf(seed: number, profile: Profile): HistoryPlan {
 export function record(plan: HistoryPlan): { lines: Line[]; result: HistoryResult } {
   const recorder = new Recorder();
   const result = runHistory(plan, recorder);
-  if (result.violation?.rule === 'no exceptions') throw new Error(result.violation.detail);
+  if (result.violation?.rule === 'no exceptions')
+    throw new Error(`Seed ${plan.seed}: ${result.violation.detail}`);
   const { rules } = plan.world.core;
   // A replica starts with the lease recorded on its disk, which the specification does not model.
   const restartWait = rules.restartWait && plan.replicas === null;
