@@ -83,8 +83,8 @@ withGo('the checkers agree on small random histories, with equal times and open 
 });
 
 withGo('checkers that run out of time say Unknown', (t) => {
-  const open = Array.from({ length: 40 }, (_, at) => call('write', `${at}`, 0, { returnedAt: null }));
-  t.deepEqual(checkers().judge([...open, call('read', 'never', 2)], 50), {
+  const concurrent = Array.from({ length: 40 }, (_, at) => call('write', `${at}`, 0));
+  t.deepEqual(checkers().judge([...concurrent, call('read', 'never', 2)], 50), {
     porcupine: 'Unknown',
     own: 'Unknown',
   });
