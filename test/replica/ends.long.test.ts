@@ -79,11 +79,13 @@ testRequiring('linux').serial(
   'setting the wall clock forward or back does not abort the lead callback',
   async (t) => {
     await using processes = await Processes.start(patient);
+    await processes.untilAllWatch('local');
+    const atStart = processes.leaderships.length;
     const { leader } = processes;
     for (const aheadMs of [200, 3_600_000, -3_600_000]) {
       processes.tell(leader, `calendar ${aheadMs}`);
       t.true((await processes.status(leader)).isLeading, `${aheadMs} ms`);
     }
-    t.is(processes.leaderships.length, 1);
+    t.is(processes.leaderships.length, atStart);
   },
 );

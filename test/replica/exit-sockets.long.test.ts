@@ -10,11 +10,13 @@ withProcesses(
   'after SIGKILL the next replica leads without a timeout, and so again after a restart',
   async (t) => {
     await using processes = await Processes.start({ ...endlessLeases, counts: true });
+    await processes.untilAllWatch('local');
+    const atStart = processes.leaderships.length;
     for (let kills = 0; kills < 2; kills += 1) {
       await processes.untilAllWatch('local');
       await processes.failOver();
     }
-    t.is(processes.leaderships.length, 3);
+    t.is(processes.leaderships.length, atStart + 2);
     t.deepEqual(processes.overlaps, []);
     t.deepEqual(await processes.wrongWrites('a'), []);
   },
@@ -69,6 +71,7 @@ withProcesses(
     await using processes = await Processes.start(endlessLeases, Object.fromEntries(places));
     await processes.untilAllWatch('local');
     const { leader, followers } = processes;
+    const atStart = processes.leaderships.length;
     const [restarted = '', other = ''] = followers;
     const exhausted = processes.until((_, [word]) => word === 'exhausted');
     processes.tell(leader, 'exhaust');
@@ -80,7 +83,7 @@ withProcesses(
     processes.tell(leader, 'release');
     await processes.untilAllWatch('local');
     t.deepEqual(processes.noticed, []);
-    t.is(processes.leaderships.length, 1);
+    t.is(processes.leaderships.length, atStart);
   },
 );
 

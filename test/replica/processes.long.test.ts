@@ -114,7 +114,7 @@ test.serial(
     flood.terminate();
     await Promise.all(processes.ids.map((id) => processes.writes(id)));
     t.is((await ask()).node?.term, node.term);
-    t.is(processes.leaderships.length, 1);
+    t.is(processes.leaderships.at(-1)?.term, node.term);
   },
 );
 

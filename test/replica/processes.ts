@@ -54,6 +54,7 @@ export class Processes implements AsyncDisposable {
   static readonly ids: readonly string[] = ['a', 'b', 'c'];
   readonly ids: readonly string[] = Processes.ids;
   readonly path: string;
+  /** A start can add several, because a competing candidate's term may depose the first leader. */
   readonly leaderships: Leadership[] = [];
   /** The replica of each `exitNoticed` event. */
   readonly noticed: string[] = [];
