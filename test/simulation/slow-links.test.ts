@@ -38,7 +38,7 @@ function createSlowGroup(nodes: number): SlowGroup {
     world.run(withinMs, () => replies.length > 0);
     return replies.shift();
   };
-  return { world, leader, sentMs, reply: reply };
+  return { world, leader, sentMs, reply };
 }
 
 /** Drops the leader's connections, with all messages in flight, and reconnects them. */
