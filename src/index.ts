@@ -28,14 +28,9 @@
  */
 export type { Burden, WriteDelay } from './actor/burden.js';
 export type { NodeEvent, NodeStatus } from './actor/protocol.js';
-export {
-  Cluster,
-  type LogOptions,
-  type NodeHandle,
-  type ProposeOptions,
-  type ReadOptions,
-  type StartOptions,
-} from './cluster/cluster.js';
+export { Cluster, type ProposeOptions } from './cluster/cluster.js';
+export type { LogOptions, NodeHandle, ReadOptions } from './cluster/node-handle.js';
+export type { StartOptions } from './cluster/start.js';
 export type { CallOptions } from './supervision/client/call-options.js';
 export type { ClusterEvent, Direction, SupervisorEvent } from './supervision/events.js';
 export type { Leader } from './supervision/leader-view.js';

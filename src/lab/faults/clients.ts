@@ -4,7 +4,8 @@
  */
 import { EventEmitter } from 'node:events';
 import { sharedNowMs } from '../../base/clock.js';
-import type { Cluster, NodeHandle } from '../../cluster/cluster.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { NodeHandle } from '../../cluster/node-handle.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { NodeId } from '../../raft/brands.js';
 import { firstFound } from './waiting.js';

@@ -180,7 +180,13 @@ export class Nodes {
   subscribe(listener: (event: ClusterEvent) => void): () => void {
     this.checkRunning();
     checkListener('listener', listener);
-    return this.#subscribers.add(listener);
+    return this.#subscribers.add(listener, true);
+  }
+
+  /** Like `subscribe`, but does not keep the process alive. */
+  observe(listener: (event: ClusterEvent) => void): () => void {
+    this.checkRunning();
+    return this.#subscribers.add(listener, false);
   }
 
   /** Throws the reason if the cluster has stopped or failed. */

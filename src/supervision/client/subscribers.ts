@@ -19,10 +19,10 @@ export class Subscribers {
   }
 
   /** Adds a listener, and returns a function that removes it. */
-  add(listener: (event: ClusterEvent) => void): () => void {
+  add(listener: (event: ClusterEvent) => void, keepsAlive: boolean): () => void {
     // Wrap the listener, so that the same function can be subscribed twice.
     const subscription = (event: ClusterEvent): void => listener(event);
-    const release = this.#keepAlive.acquire();
+    const release = keepsAlive ? this.#keepAlive.acquire() : () => {};
     this.#listeners.set(subscription, release);
     Atomics.store(this.count, 0, this.#listeners.size);
     return () => {

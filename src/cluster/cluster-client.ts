@@ -1,0 +1,155 @@
+/**
+ * What a `Cluster` keeps in the caller's thread: its supervisor thread, and its view of the nodes, the members and
+ * the injected faults.
+ */
+import type { NodeStatus } from '../actor/protocol.js';
+import { sharedNowMs } from '../base/clock.js';
+import { ElectorateError } from '../base/errors.js';
+import type { ResolvedClusterOptions } from '../options/cluster-options.js';
+import { asNodeId, type NodeId } from '../raft/brands.js';
+import { unreachable } from '../raft/invariant.js';
+import { explainingAbort } from '../supervision/client/aborted-call.js';
+import type { CallOptions } from '../supervision/client/call-options.js';
+import { Conditions } from '../supervision/client/conditions.js';
+import { Nodes } from '../supervision/client/nodes.js';
+import { SupervisorThread, type SupervisorCall } from '../supervision/client/supervisor-thread.js';
+import { createCodeCache, type CodeCache } from '../supervision/code-cache.js';
+import { removeTemporary, type DataDir } from '../supervision/data-dir/data-dir.js';
+import { newGroup } from '../supervision/data-dir/identity.js';
+import { measuresWarmNodes } from '../supervision/measured.js';
+import type { FromSupervisor } from '../supervision/supervised.js';
+import { Membership } from './membership.js';
+import type { ClusterNode, ClusterStatus, SupervisorInit } from './protocol.js';
+import type { Supervisor } from './supervisor/supervisor.js';
+
+/** The settings that are not part of the public API. */
+export interface Internals {
+  /** The URLs of replacement entry points for the threads. Tests use them to make threads fail. */
+  readonly node?: string;
+  readonly supervisor?: string;
+  /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
+  readonly isMeasured?: boolean;
+}
+
+let codeCache: CodeCache | undefined;
+
+export class ClusterClient {
+  readonly options: ResolvedClusterOptions;
+  readonly nodes: Nodes;
+  readonly members: Membership;
+  readonly conditions: Conditions = new Conditions(sharedNowMs);
+  readonly #dataDir: DataDir | null;
+  readonly #thread: SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>;
+  #stopped: Promise<void> | null = null;
+
+  constructor(options: ResolvedClusterOptions, dataDir: DataDir | null, internals: Internals) {
+    this.options = options;
+    this.#dataDir = dataDir;
+    const { group, founded, nodes, removed } = dataDir?.identity ?? {
+      group: newGroup(),
+      founded: false,
+      nodes: [...options.voters, ...options.learners],
+      removed: [],
+    };
+    const nodeIds = Object.freeze(nodes.map(asNodeId));
+    this.#thread = new SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>(
+      {
+        options,
+        group,
+        founded,
+        nodes: nodeIds,
+        removed: removed.map(asNodeId),
+        dataDir: dataDir?.path ?? null,
+        isTemporary: dataDir?.temporary ?? false,
+        starts: dataDir?.identity.starts ?? {},
+        nodeEntry: internals.node ?? null,
+        isMeasured: internals.isMeasured ?? measuresWarmNodes(),
+        codeCache: (codeCache ??= createCodeCache()),
+      },
+      internals.supervisor ?? null,
+      { onMessage: (message) => this.#receive(message), onExited: (error) => this.nodes.end(error) },
+    );
+    this.nodes = new Nodes(options, this.#thread.keepAlive);
+    this.members = new Membership(nodeIds, this.nodes, (invoke) => this.call(invoke));
+  }
+
+  /** Starts the nodes. */
+  async start(): Promise<void> {
+    await this.#thread.call((supervisor) => supervisor.start());
+  }
+
+  /** Calls a method of the supervisor. Rejects early if the cluster stops or the signal aborts. */
+  async call<T>(invoke: SupervisorCall<T, Supervisor>, limit?: CallOptions): Promise<T> {
+    return await this.nodes.race(() => this.#thread.call(invoke), limit);
+  }
+
+  /**
+   * Runs a call within the caller's limits. After an abort, it adds `what`, the leader and the injected faults to the
+   * reason. It asks no node, so it adds no delay.
+   */
+  explained<T>(what: string, options: CallOptions, run: (limit: CallOptions) => Promise<T>): Promise<T> {
+    return explainingAbort(run(options), options.signal, () => this.#describe(what, null));
+  }
+
+  /** Like `explained`, but after a timeout it first asks the running nodes for their state. */
+  diagnosed<T>(what: string, options: CallOptions, run: (limit: CallOptions) => Promise<T>): Promise<T> {
+    return explainingAbort(run(options), options.signal, async (isTimeout) => {
+      const running = this.members.nodeIds.filter((id) => this.conditions.isRunning(id));
+      return this.#describe(what, isTimeout ? await this.nodes.peek(running) : null);
+    });
+  }
+
+  async status(): Promise<ClusterStatus> {
+    const { nodes, ...rest } = await this.call((supervisor) => supervisor.status());
+    // Events reveal a leader, but a node reports a candidacy only if there is a listener.
+    const unsettled = nodes.filter(
+      ({ id, lifecycle, term }) =>
+        lifecycle === 'up' &&
+        (term !== this.nodes.current?.term || this.conditions.cutOff(id, this.members.nodeIds).length > 0),
+    );
+    const statuses = await this.nodes.peek(unsettled.map(({ id }) => id));
+    const withRole = (node: (typeof nodes)[number]): ClusterNode => {
+      const { id, lifecycle, incarnation } = node;
+      const status = statuses.get(id);
+      if (status?.incarnation === incarnation) return { ...node, role: status.role, term: status.term };
+      if (lifecycle !== 'up' && lifecycle !== 'hung') return { ...node, role: null };
+      const led = this.nodes.termLedBy(id, incarnation);
+      return led !== null && led >= node.term
+        ? { ...node, role: 'leader', term: led }
+        : { ...node, role: 'follower' };
+    };
+    return { leader: this.nodes.current, nodes: nodes.map(withRole), ...rest };
+  }
+
+  stop(): Promise<void> {
+    this.#stopped ??= this.#thread.keepAlive.during(this.#stop());
+    return this.#stopped;
+  }
+
+  async #stop(): Promise<void> {
+    this.nodes.end(new ElectorateError('clusterStopped', 'The cluster was stopped'));
+    await this.#thread.stop();
+    this.nodes.close();
+    if (this.#dataDir !== null) await removeTemporary(this.#dataDir);
+  }
+
+  #describe(what: string, statuses: ReadonlyMap<NodeId, NodeStatus> | null): string {
+    const nodeIds = this.members.nodeIds;
+    const voters =
+      [...(statuses?.values() ?? [])].find(({ configuration }) => configuration.voters.length > 0)
+        ?.configuration.voters ?? nodeIds.filter((id) => !this.options.learners.includes(id));
+    return `${what} ${this.conditions.describe({ nodeIds, voters, leader: this.nodes.current, statuses })}`;
+  }
+
+  #receive(message: FromSupervisor): void {
+    switch (message.type) {
+      case 'event':
+        this.conditions.observe(message.event, this.members.nodeIds);
+        return this.nodes.publish([message.event]);
+      case 'incarnation':
+        return this.nodes.add(message, () => this.nodes.endIncarnation(message.node, message.incarnation));
+      default:
+        return unreachable(message);
+    }
+  }
+}

@@ -1,0 +1,358 @@
+/** The methods of `Cluster` that inject and undo faults. They validate values and call the supervisor thread. */
+import { resolveBurden, type Burden } from '../actor/burden.js';
+import { resolveDelay, type Delay } from '../options/delay.js';
+import { checkValue, refuseOption } from '../options/option-table.js';
+import type { NodeId } from '../raft/brands.js';
+import type { CallOptions } from '../supervision/client/call-options.js';
+import type { Direction } from '../supervision/events.js';
+import { resolveLinkPolicy, type LinkPolicy } from '../supervision/link.js';
+import type { ClusterClient } from './cluster-client.js';
+import { tryTransfer } from './transfer.js';
+
+/** The fault injection methods of {@link Cluster}. */
+export abstract class FaultMethods {
+  readonly #client: ClusterClient;
+
+  protected constructor(client: ClusterClient) {
+    this.#client = client;
+  }
+
+  /**
+   * Crashes a node: disconnects it, then terminates its thread or process without any cleanup. The node stays
+   * down until {@link Cluster.restart}.
+   *
+   * @param id The node to crash.
+   * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
+   * @example
+   * ```js
+   * const leader = await cluster.waitForLeader();
+   * await cluster.crash(leader.id);
+   * await cluster.waitForLeader({ afterTerm: leader.term });
+   * await cluster.restart(leader.id);
+   * ```
+   */
+  async crash(id: string): Promise<{
+    /** When the node was disconnected, in ms on the same clock as the `atMs` of events. */
+    readonly atMs: number;
+  }> {
+    const known = this.#client.members.known(id);
+    return await this.#client.call((supervisor) => supervisor.crash(known));
+  }
+
+  /**
+   * Shuts a node down gracefully. A leader first tries to transfer leadership. The node is then disconnected,
+   * finishes its current write and closes its store. Resolves when its thread has exited. The node stays down
+   * until {@link Cluster.restart}. A write that {@link Cluster.stallDisk} blocks is lost.
+   *
+   * @param id The node to shut down.
+   * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
+   */
+  async shutDown(
+    id: string,
+    options: CallOptions = {},
+  ): Promise<{
+    /** When the node was disconnected, in ms on the same clock as the `atMs` of events. */
+    readonly atMs: number;
+  }> {
+    const known = this.#client.members.known(id);
+    const { nodes } = this.#client;
+    const shutDown = async (): Promise<{ readonly atMs: number }> => {
+      if (nodes.current?.id === known) await tryTransfer(nodes, this.#client.options);
+      return await this.#client.call((supervisor) => supervisor.shutDown(known));
+    };
+    return await this.#client.diagnosed(`${known} had not shut down.`, options, (limit) =>
+      nodes.race(shutDown, limit),
+    );
+  }
+
+  /**
+   * Freezes a node's thread or process until {@link Cluster.resume}, like a long garbage collection pause.
+   * The other nodes are not notified and must detect the failure by timeout.
+   *
+   * @param id The node to freeze.
+   * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
+   * @example
+   * ```js
+   * const leader = await cluster.waitForLeader();
+   * await cluster.hang(leader.id);
+   * await cluster.waitForLeader({ afterTerm: leader.term });
+   * await cluster.resume(leader.id);
+   * ```
+   */
+  async hang(id: string): Promise<{
+    /** When the freeze was requested, in ms on the same clock as the `atMs` of events. */
+    readonly atMs: number;
+  }> {
+    const known = this.#client.members.known(id);
+    return await this.#client.call((supervisor) => supervisor.hang(known));
+  }
+
+  /**
+   * Unfreezes a node after {@link Cluster.hang}. Does nothing if the node is running normally. To bring back
+   * a crashed node, use {@link Cluster.restart}.
+   *
+   * @param id The node to unfreeze.
+   * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
+   * @example
+   * ```js
+   * await cluster.hang('n1');
+   * await cluster.resume('n1');
+   * ```
+   */
+  async resume(id: string): Promise<void> {
+    const known = this.#client.members.known(id);
+    await this.#client.call((supervisor) => supervisor.resume(known));
+  }
+
+  /**
+   * Cuts the links between one node and all others, including nodes that are added later. The node keeps
+   * running. Undo it with {@link Cluster.heal}.
+   *
+   * @param id The node to isolate.
+   * @throws {ElectorateError} `unknownNode`; `invalidOption` for an invalid `direction`.
+   * @example
+   * ```js
+   * const leader = await cluster.waitForLeader();
+   * await cluster.isolate(leader.id);
+   * await cluster.waitForLeader({ afterTerm: leader.term });
+   * await cluster.heal();
+   * ```
+   */
+  async isolate(
+    id: string,
+    {
+      direction = 'both',
+    }: {
+      /**
+       * The links to cut: `'in'` drops messages to the node, `'out'` drops messages from it.
+       *
+       * @default 'both'
+       */
+      readonly direction?: Direction;
+    } = {},
+  ): Promise<{
+    /** When the links were cut, in ms on the same clock as the `atMs` of events. */
+    readonly atMs: number;
+  }> {
+    const known = this.#client.members.known(id);
+    if (!['in', 'out', 'both'].includes(direction)) {
+      refuseOption('direction', direction, "to be 'in', 'out' or 'both'");
+    }
+    return await this.#client.call((supervisor) => supervisor.isolate(known, direction));
+  }
+
+  /**
+   * Partitions the network: cuts every link between different groups, and restores every cut link within a
+   * group. Undo it with {@link Cluster.heal}.
+   *
+   * @param groups Lists of node ids. The nodes that are not listed together form one more group, which
+   * also gets the nodes that are added later.
+   * @throws {ElectorateError} `unknownNode`; `invalidOption` if `groups` is not a list of lists or names a
+   * node twice.
+   * @example
+   * ```js
+   * await cluster.partition([['n1', 'n2'], ['n3', 'n4', 'n5']]);
+   * await cluster.heal();
+   * ```
+   */
+  async partition(groups: readonly (readonly string[])[]): Promise<void> {
+    if (!Array.isArray(groups) || !groups.every(Array.isArray)) {
+      refuseOption('groups', groups, 'to be a list of lists of node ids');
+    }
+    const known = groups.map((group) => group.map((id) => this.#client.members.known(id)));
+    const all = known.flat();
+    const twice = all.find((id, index) => all.indexOf(id) !== index);
+    if (twice !== undefined) refuseOption('groups', twice, 'to name each node once');
+    await this.#client.call((supervisor) => supervisor.partition(known));
+  }
+
+  /**
+   * Cuts the link between two nodes. Messages in flight are lost. Undo it with {@link Cluster.heal}, or for
+   * one direction with `setLink(a, b, {})`.
+   *
+   * @param a One node; with `oneWay`, the sender.
+   * @param b The other node; with `oneWay`, the receiver.
+   * @throws {ElectorateError} `unknownNode`; `invalidOption` if `a` and `b` are the same node.
+   * @example
+   * ```js
+   * await cluster.cut('n1', 'n2'); // n1 and n2 cannot reach each other
+   * await cluster.cut('n1', 'n3', { oneWay: true }); // n3 can still send to n1
+   * await cluster.heal();
+   * ```
+   */
+  async cut(
+    a: string,
+    b: string,
+    {
+      oneWay = false,
+    }: {
+      /**
+       * Drops only the messages from `a` to `b`.
+       *
+       * @default false
+       */
+      readonly oneWay?: boolean;
+    } = {},
+  ): Promise<void> {
+    const [from, to] = this.#pair(a, b);
+    checkValue('oneWay', { type: 'switch' }, oneWay);
+    await this.#client.call((supervisor) => supervisor.cut(from, to, oneWay));
+  }
+
+  /**
+   * Removes all injected network faults, disk faults and load. This undoes `isolate`, `partition`, `cut`,
+   * `setLink`, `stallDisk`, `slowDisk` and `burden` for every node.
+   *
+   * It does not bring back hung or crashed nodes: use {@link Cluster.resume} and {@link Cluster.restart}.
+   *
+   * @throws {ElectorateError} `clusterStopped` or `clusterFailed` if the cluster is no longer running.
+   * @example
+   * ```js
+   * const old = await cluster.waitForLeader();
+   * await cluster.isolate(old.id);
+   * await cluster.waitForLeader({ afterTerm: old.term });
+   * await cluster.heal();
+   * await cluster.settle(); // The old leader now follows the new one.
+   * ```
+   */
+  async heal(): Promise<void> {
+    await this.#client.call((supervisor) => supervisor.heal());
+  }
+
+  /**
+   * Injects delay, loss, duplication or reordering into one direction of a link. The policy replaces the
+   * previous one, including a cut, and lasts until the next `setLink` or {@link Cluster.heal}.
+   *
+   * @param from The sending node.
+   * @param to The receiving node.
+   * @param policy The faults to inject. `{}` restores a fault-free link.
+   * @throws {ElectorateError} `unknownNode`; `invalidOption` if the policy is invalid or `from` equals `to`.
+   * @example
+   * ```js
+   * // Delay messages from n1 to n2 by 5 to 20 ms, and drop 10% of them.
+   * await cluster.setLink('n1', 'n2', { delay: { type: 'uniform', minMs: 5, maxMs: 20 }, loss: 0.1 });
+   * await cluster.setLink('n1', 'n2', {});
+   * ```
+   */
+  async setLink(from: string, to: string, policy: LinkPolicy): Promise<void> {
+    const [sender, addressee] = this.#pair(from, to);
+    const resolved = resolveLinkPolicy(policy);
+    await this.#client.call((supervisor) => supervisor.setLink(sender, addressee, resolved));
+  }
+
+  /**
+   * Blocks a node's writes to its store, as if the disk hung. The stall survives restarts of the node, and
+   * ends after `forMs` or at {@link Cluster.heal}. The call resolves at once, not at the end of the stall.
+   *
+   * @param id The node whose disk stalls.
+   * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running; `invalidOption` if
+   * `forMs` is not a positive number.
+   * @example
+   * ```js
+   * await cluster.stallDisk('n1', { forMs: 500 });
+   * ```
+   */
+  async stallDisk(
+    id: string,
+    options: {
+      /** The duration of the stall, in ms. If omitted, the stall lasts until `heal()`. */
+      readonly forMs?: number;
+    } = {},
+  ): Promise<{
+    /** When the stall began, in ms on the same clock as the `atMs` of events. */
+    readonly atMs: number;
+  }> {
+    const known = this.#client.members.known(id);
+    if (typeof options !== 'object')
+      refuseOption('options', options, 'to be an object, such as { forMs: 500 }');
+    const { forMs } = options;
+    if (forMs !== undefined) checkValue('forMs', { type: 'number', above: 0 }, forMs);
+    return await this.#client.call((supervisor) => supervisor.stallDisk(known, forMs ?? null));
+  }
+
+  /**
+   * Adds latency to a node's writes to its store. The fault survives restarts of the node, and lasts until
+   * {@link Cluster.heal}.
+   *
+   * @param id The node whose disk is slowed.
+   * @param delay The distribution from which the extra latency of each write is drawn.
+   * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running; `invalidOption` if
+   * `delay` is invalid.
+   * @example
+   * ```js
+   * await cluster.slowDisk('n1', { type: 'fixed', ms: 20 });
+   * ```
+   */
+  async slowDisk(
+    id: string,
+    delay: Delay,
+    {
+      termsToo = false,
+    }: {
+      /**
+       * Also delays writes that only record a new term, without a vote or log entries.
+       *
+       * @default false
+       */
+      readonly termsToo?: boolean;
+    } = {},
+  ): Promise<void> {
+    const known = this.#client.members.known(id);
+    const resolved = {
+      delay: resolveDelay('delay', delay),
+      termsToo: checkValue('termsToo', { type: 'switch' }, termsToo),
+    };
+    await this.#client.call((supervisor) => supervisor.slowDisk(known, resolved));
+  }
+
+  /**
+   * Injects load on a node's own thread: blocks its event loop, allocates memory, or floods its peers with
+   * messages. The load survives restarts of the node, and lasts until it is replaced, removed with `null`, or
+   * removed by {@link Cluster.heal}.
+   *
+   * @param id The node to load.
+   * @param burden The load. It replaces an earlier one of the same `type`; different types add up. `null`
+   * removes all load from the node.
+   * @throws {ElectorateError} `unknownNode`; `invalidOption` if `burden` is invalid; `nodeDown` if load is
+   * added to a node that is not running.
+   * @example
+   * ```js
+   * // Block the event loop of n1 for 30 ms out of every 100 ms.
+   * await cluster.burden('n1', { type: 'hog', forMs: 30, everyMs: 100, random: false });
+   * await cluster.burden('n1', { type: 'memory', megabytesPerSecond: 200 });
+   * await cluster.burden('n1', null);
+   * ```
+   */
+  async burden(id: string, burden: Burden | null): Promise<void> {
+    const known = this.#client.members.known(id);
+    const resolved = burden === null ? null : resolveBurden(burden);
+    await this.#client.call((supervisor) => supervisor.burden(known, resolved));
+  }
+
+  /**
+   * Starts a new incarnation of a node from its store. A node that is still running is stopped first.
+   * Resolves when the node has opened its store and is running. This ends a hang, but no network fault, disk
+   * fault or load.
+   *
+   * @param id The node to restart.
+   * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is already starting; `storeLost`,
+   * `startFailed` or another error of {@link Cluster.start} if it cannot start.
+   * @example
+   * ```js
+   * await cluster.crash('n1');
+   * await cluster.restart('n1');
+   * ```
+   */
+  async restart(id: string, options: CallOptions = {}): Promise<void> {
+    const known = this.#client.members.known(id);
+    await this.#client.diagnosed(`${known} had not restarted.`, options, (limit) =>
+      this.#client.call((supervisor) => supervisor.restart(known), limit),
+    );
+  }
+
+  #pair(a: string, b: string): [NodeId, NodeId] {
+    const pair: [NodeId, NodeId] = [this.#client.members.known(a), this.#client.members.known(b)];
+    if (a === b) refuseOption('to', b, 'to differ from the node at the other end of the link');
+    return pair;
+  }
+}

@@ -1,0 +1,137 @@
+/** The public handle to one node of a cluster. */
+import type { NodeStatus } from '../actor/protocol.js';
+import { maxLogPage } from '../base/limits.js';
+import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
+import { toJson } from '../options/json.js';
+import { checkValue } from '../options/option-table.js';
+import { asLogIndex, type NodeId } from '../raft/brands.js';
+import type { CallOptions } from '../supervision/client/call-options.js';
+import type { Answered, Applied, LogEntry } from '../supervision/client/remote-node.js';
+import type { ClusterClient } from './cluster-client.js';
+
+/** Options of {@link NodeHandle.log}. */
+export interface LogOptions extends CallOptions {
+  /**
+   * The index of the first entry to return. Log indexes start at 1.
+   *
+   * @default 1
+   */
+  readonly from?: number | undefined;
+  /**
+   * The maximum number of entries to return, from 1 to 1000. A page with large values may have fewer.
+   *
+   * @default 1000
+   */
+  readonly limit?: number | undefined;
+}
+
+/** Options of {@link NodeHandle.read}. */
+export interface ReadOptions extends CallOptions {
+  /**
+   * The consistency of the read.
+   *
+   * - `'linearizable'`: the result reflects every command that was committed before the call. This needs a
+   *   leader.
+   * - `'local'`: the node replies from its current state, which may be stale.
+   *
+   * @default 'linearizable'
+   */
+  readonly consistency?: 'linearizable' | 'local' | undefined;
+}
+
+/**
+ * A handle to one node, returned by {@link Cluster.node}. It stays valid across restarts of the node. While
+ * the node is not running, every method rejects with `nodeDown`.
+ *
+ * @typeParam M The class of the cluster's state machine, if it has one.
+ */
+export interface NodeHandle<M = undefined> {
+  /** The id of the node, such as `'n1'`. */
+  readonly id: NodeId;
+  /**
+   * Returns the node's Raft state: role, term, log indexes and more. State that is still being written to
+   * disk is not included. A hung node replies only after {@link Cluster.resume}.
+   *
+   * @throws {ElectorateError} `nodeDown` if the node is not running.
+   * @example
+   * ```js
+   * const { role, term, commitIndex } = await cluster.node('n1').status();
+   * ```
+   */
+  status(options?: CallOptions): Promise<NodeStatus>;
+  /**
+   * Returns one page of the node's log, oldest entry first. The page is empty if the log ends before `from`.
+   * If a snapshot has replaced the entry at `from`, the page starts at the oldest remaining entry.
+   *
+   * @throws {ElectorateError} `nodeDown` if the node is not running; `invalidOption` for an invalid `from` or
+   * `limit`.
+   * @example
+   * ```js
+   * for (const entry of await cluster.node('n1').log({ from: 1, limit: 10 })) {
+   *   console.log(entry.index, entry.type, entry.committed);
+   * }
+   * ```
+   */
+  log(options?: LogOptions): Promise<readonly LogEntry[]>;
+  /**
+   * Proposes a value to this node only, without retries, and resolves when the value is committed and
+   * applied. Use {@link Cluster.propose} to find the leader automatically.
+   *
+   * @param value A JSON value. With a state machine, a command for its `apply` method.
+   * @throws {ElectorateError} `notLeader` (`details.leaderId` names the leader, if known), `nodeDown`,
+   * `invalidOption`, `valueTooLarge`, `leaderUnconfirmed`, `mailboxFull`, `unknownCommand` or `storeFailed`.
+   * In these cases nothing was replicated.
+   * @throws {ElectorateError} `outcomeUnknown` if the node lost leadership or exited before it replied.
+   * @throws {ElectorateError} `commandFailed` if the value was committed and the state machine threw.
+   */
+  propose<T>(value: CommandOf<M, T>, options?: CallOptions): Promise<Applied<ResultOf<M>>>;
+  /**
+   * Queries the state machine of this node, which need not be the leader. Resolves with the `answer` and the
+   * `index` of the last log entry that it reflects.
+   *
+   * @param query A JSON value for the state machine's `query` method.
+   * @throws {ElectorateError} `nodeDown` if the node is not running; `queryFailed` if the state machine threw
+   * or has no `query` method.
+   * @example
+   * ```js
+   * const { answer, index } = await cluster.node('n2').read(query, { consistency: 'local' });
+   * ```
+   */
+  read(query: QueryOf<M>, options?: ReadOptions): Promise<Answered<AnswerOf<M>>>;
+}
+
+/** Creates the handle to a member. */
+export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHandle<M> {
+  const { nodes } = client;
+  const what = `${id} had not replied.`;
+  return {
+    id,
+    status: async (options = {}) =>
+      await client.explained(what, options, (limit) => nodes.remote(id).status(limit)),
+    log: async (options = {}) => {
+      const { from = 1, limit: count = maxLogPage } = options;
+      checkValue('from', { type: 'count', min: 1 }, from);
+      checkValue('limit', { type: 'count', min: 1, max: maxLogPage }, count);
+      return await client.explained(what, options, (limit) => nodes.remote(id).log(from, count, limit));
+    },
+    propose: async (value, options = {}) => {
+      const json = toJson(value, client.options.maxValueBytes);
+      const applied = await client.explained(what, options, (limit) =>
+        nodes.remote(id).propose({ type: 'command', json }, limit),
+      );
+      return applied as Applied<ResultOf<M>>;
+    },
+    read: async (query, options = {}) => {
+      const { consistency = 'linearizable' } = options;
+      const json = toJson(query, client.options.maxValueBytes);
+      checkValue('consistency', { type: 'choice', of: ['linearizable', 'local'] }, consistency);
+      return await client.explained(what, options, async (limit) => {
+        const index =
+          consistency === 'local'
+            ? asLogIndex(0)
+            : await nodes.ask((leader) => leader.readIndex(limit), limit);
+        return (await nodes.remote(id).query(json, index, limit)) as Answered<AnswerOf<M>>;
+      });
+    },
+  };
+}

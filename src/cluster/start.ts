@@ -1,0 +1,78 @@
+/** Starts a cluster: checks the options and the machine, prepares the data folder, and starts the nodes. */
+import { closeSync, openSync, statSync } from 'node:fs';
+import { onAbort } from '../base/pending-calls.js';
+import {
+  resolveClusterOptions,
+  type ClusterOptions,
+  type ResolvedClusterOptions,
+} from '../options/cluster-options.js';
+import { refuseOption } from '../options/option-table.js';
+import { checkRuntime } from '../supervision/client/check-runtime.js';
+import { checkListener } from '../supervision/client/nodes.js';
+import { makeTemporaryDataDir, openDataDir, type DataDir } from '../supervision/data-dir/data-dir.js';
+import type { ClusterEvent } from '../supervision/events.js';
+import { checkNiceness } from '../supervision/priority.js';
+import { ClusterClient, type Internals } from './cluster-client.js';
+import { overloadWarning } from './overload-warning.js';
+
+/** The second argument of {@link Cluster.start}. */
+export interface StartOptions {
+  /**
+   * An event listener, as for {@link Cluster.subscribe}, that also receives the events of the startup. It
+   * keeps the process alive until the cluster is stopped.
+   */
+  readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
+  /** Cancels the startup. `start()` then rejects with the signal's reason and leaves nothing running. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Resolves when every node is running. After a failure, nothing is left running. */
+export async function startClient(
+  given: ClusterOptions,
+  internals: Internals,
+  { onEvent, signal }: StartOptions = {},
+): Promise<ClusterClient> {
+  signal?.throwIfAborted();
+  if (onEvent !== undefined) checkListener('onEvent', onEvent);
+  const options = resolveClusterOptions(given);
+  checkNiceness(options.niceness);
+  checkVoteLog(options.voteLog);
+  await checkRuntime();
+  const overload = options.hosts === null ? overloadWarning(options) : null;
+  if (overload !== null) process.emitWarning(overload, 'ElectorateWarning');
+  const dataDir = await prepareDataDir(options);
+  const used = Object.freeze({ ...options, dataDir: dataDir?.path ?? null });
+  const client = new ClusterClient(used, dataDir, internals);
+  const removeListener = onAbort(signal, () => void client.stop());
+  try {
+    if (onEvent !== undefined) client.nodes.subscribe(onEvent);
+    await client.start();
+    signal?.throwIfAborted();
+    return client;
+  } catch (error) {
+    await client.stop();
+    throw signal?.aborted === true ? signal.reason : error;
+  } finally {
+    removeListener();
+  }
+}
+
+async function prepareDataDir(options: ResolvedClusterOptions): Promise<DataDir | null> {
+  if (options.store === 'memory') return null;
+  return options.dataDir === null
+    ? await makeTemporaryDataDir(options, options.keep)
+    : await openDataDir(options.dataDir, options);
+}
+
+/** Checks that the vote log is writable before any thread starts, because otherwise every node would fail. */
+function checkVoteLog(path: string | null): void {
+  if (path === null) return;
+  try {
+    closeSync(openSync(path, 'a'));
+    // Windows opens a folder for appending too.
+    if (!statSync(path).isDirectory()) return;
+  } catch {
+    // Refused below.
+  }
+  refuseOption('voteLog', path, 'to be the path of a writable file');
+}

@@ -1,0 +1,42 @@
+/** Leadership transfers of a cluster. */
+import { ElectorateError } from '../base/errors.js';
+import { timeLimit } from '../base/pending-calls.js';
+import type { ResolvedClusterOptions } from '../options/cluster-options.js';
+import type { NodeId } from '../raft/brands.js';
+import { longestTimeout } from '../raft/options.js';
+import type { CallOptions } from '../supervision/client/call-options.js';
+import { mayRetryElsewhere, type Nodes } from '../supervision/client/nodes.js';
+import { transferFailed } from '../supervision/client/remote-node.js';
+import type { Leader } from '../supervision/leader-view.js';
+
+/** Transfers leadership to `wanted`, or with null to the best successor. Resolves with the new leader. */
+export async function transfer(nodes: Nodes, wanted: NodeId | null, options: CallOptions): Promise<Leader> {
+  nodes.checkRunning();
+  const first = await nodes.wait(options);
+  const isWanted = ({ id }: Leader): boolean => (wanted === null ? id !== first.id : id === wanted);
+  for (let leader = first; ; leader = await nodes.wait(options)) {
+    if (isWanted(leader)) return leader;
+    try {
+      const successor = await nodes.remote(leader.id).transfer(wanted, options);
+      const next = await nodes.wait({ ...options, afterTerm: leader.term });
+      if (isWanted(next)) return next;
+      throw transferFailed(next.id, `the chosen successor ${successor} did not win the election`);
+    } catch (error) {
+      if (!(error instanceof ElectorateError) || !mayRetryElsewhere(error, leader)) throw error;
+      nodes.retire(leader);
+    }
+  }
+}
+
+/**
+ * Tries to transfer leadership before a shutdown. Gives up after the time for one transfer and one
+ * election, because a failed transfer must not prevent the shutdown.
+ */
+export async function tryTransfer(nodes: Nodes, options: ResolvedClusterOptions): Promise<void> {
+  const limit = timeLimit(2 * longestTimeout(options));
+  try {
+    await transfer(nodes, null, { signal: limit });
+  } catch (error) {
+    if (!limit.aborted && !(error instanceof ElectorateError)) throw error;
+  }
+}
