@@ -136,6 +136,7 @@ type OrderedEvent =
   | 'isolated'
   | 'linkCut'
   | 'linkSet'
+  | 'nodeHealed'
   | 'partitioned'
   | 'resumed';
 

@@ -44,6 +44,10 @@ export type Burden =
       readonly fill: number;
     };
 
+/** A {@link Burden} as {@link Cluster.burden} accepts it: a hog without `random` blocks periodically. */
+export type BurdenInput =
+  Burden | (Omit<Extract<Burden, { type: 'hog' }>, 'random'> & { readonly random?: boolean | undefined });
+
 /** The extra latency of each write on a slow disk, as set by {@link Cluster.slowDisk}. */
 export interface WriteDelay {
   /** The distribution from which the extra latency is drawn. */
@@ -57,7 +61,7 @@ export interface WriteDelay {
  *
  * @throws {ElectorateError} `invalidOption`
  */
-export function resolveBurden(burden: Burden): Burden {
+export function resolveBurden(burden: BurdenInput): Burden {
   switch (burden?.type) {
     case 'hog': {
       checkNames('burden', burden, ['type', 'forMs', 'everyMs', 'random']);
@@ -67,7 +71,7 @@ export function resolveBurden(burden: Burden): Burden {
       if (forMs >= everyMs) {
         refuseOption('burden.forMs', forMs, `to be less than \`burden.everyMs\` (${everyMs})`);
       }
-      const random = checkValue('burden.random', { type: 'switch' }, burden.random);
+      const random = checkValue('burden.random', { type: 'switch' }, burden.random ?? false);
       return { type: 'hog', forMs, everyMs, random };
     }
     case 'memory': {

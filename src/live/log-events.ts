@@ -105,6 +105,7 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   shutDown: () => 'shut down',
   isolated: () => 'is isolated from all other nodes',
   healed: () => 'all links and disks healed',
+  nodeHealed: () => 'had its links, disk and load healed',
   connected: () => 'is connected',
   disconnected: ({ reason }) => `is unreachable: ${reason}`,
   refused: ({ detail, by }) =>

@@ -23,11 +23,12 @@ export function fixedDelay(ms: number): Delay {
 }
 
 /**
- * Validates a delay that a script has passed.
+ * Validates a delay that a script has passed. A number is a fixed delay in ms.
  *
  * @throws {ElectorateError} `invalidOption`
  */
-export function resolveDelay(option: string, delay: Delay): Delay {
+export function resolveDelay(option: string, delay: Delay | number): Delay {
+  if (typeof delay === 'number') return fixedDelay(checkValue(option, { type: 'number', min: 0 }, delay));
   const time = (name: string, ms: number): number =>
     checkValue(`${option}.${name}`, { type: 'number', min: 0 }, ms);
   switch (delay?.type) {
@@ -59,7 +60,7 @@ export function resolveDelay(option: string, delay: Delay): Delay {
       return refuseOption(
         option,
         delay satisfies never,
-        "to be an object such as { type: 'fixed', ms: 50 }, of type 'fixed', 'uniform', 'lognormal', 'longTailed' or 'sampled'",
+        "to be a number of milliseconds, or an object such as { type: 'fixed', ms: 50 }, of type 'fixed', 'uniform', 'lognormal', 'longTailed' or 'sampled'",
       );
   }
 }

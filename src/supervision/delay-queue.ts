@@ -50,6 +50,11 @@ export class DelayQueue<T> {
     return removed;
   }
 
+  /** Releases the items that are due at `nowMs`, without waiting for the alarm. */
+  releaseOverdue(nowMs: number): void {
+    if ((this.#waiting[0]?.dueMs ?? Infinity) <= nowMs) this.#releaseDue(nowMs);
+  }
+
   /** Discards all items and cancels the alarm. */
   clear(): void {
     this.#waiting.length = 0;

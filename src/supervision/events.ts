@@ -134,7 +134,10 @@ export type SupervisorObservation =
       /** The groups as passed to `partition()`. Unlisted nodes form one more group. */
       readonly groups: readonly (readonly NodeId[])[];
     }
-  /** `setLink()` was called: one direction of a link has a new fault policy. */
+  /**
+   * One direction of a link has a new fault policy: `setLink()` was called, a second `isolate()` has restored the
+   * link, or an added node has inherited the policy. A call with `'*'` emits one event for each link.
+   */
   | {
       readonly type: 'linkSet';
       /** The sending node. */
@@ -156,6 +159,8 @@ export type SupervisorObservation =
     }
   /** `heal()` was called: all network faults, disk faults and injected load are removed. */
   | { readonly type: 'healed' }
+  /** `heal(id)` was called: the faults of the links from and to `node`, its disk faults and its load are removed. */
+  | { readonly type: 'nodeHealed' }
   /** `stallDisk()` was called: the node's writes are blocked. */
   | {
       readonly type: 'diskStalled';

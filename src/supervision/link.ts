@@ -4,12 +4,19 @@
  */
 import { drawDelayNs, resolveDelay, type Delay } from '../options/delay.js';
 import { maxDurationMs } from '../base/limits.js';
-import { resolveOptions, type OptionsOf, type ResolvedOptions } from '../options/option-table.js';
+import {
+  refuseOption,
+  resolveOptions,
+  type OptionsOf,
+  type ResolvedOptions,
+} from '../options/option-table.js';
 import { drawBetween, type RandomState } from '../raft/random.js';
+import { includesKind, resolveKinds, type MessageKind } from './message-kind.js';
 
 const policyTable = {
   /**
-   * Drops every message, including those in flight.
+   * Drops every message, including those in flight. With `messages`, it drops only those kinds, and the
+   * `linkSet` event reports it as `loss: 1`.
    *
    * @default false
    */
@@ -41,8 +48,8 @@ const policyTable = {
     about: 'probability that a message is delivered twice',
   },
   /**
-   * Drops messages that carry log entries, but lets heartbeats and votes through. This imitates a path with a
-   * too small MTU.
+   * Drops messages that carry log entries or part of a snapshot, but lets heartbeats and votes through. This
+   * imitates a path with a too small MTU.
    *
    * @default false
    */
@@ -87,10 +94,32 @@ const policyTable = {
  * });
  * ```
  */
-export interface LinkPolicy extends OptionsOf<typeof policyTable> {}
+export interface LinkPolicy extends OptionsOf<typeof policyTable> {
+  /**
+   * Limits every fault of the policy to these kinds of message, such as `'voteReply'`. Other kinds pass at once,
+   * and overtake delayed messages.
+   *
+   * @default every kind
+   */
+  readonly messages?: MessageKind | readonly MessageKind[] | undefined;
+}
+
+/** A {@link LinkPolicy} as {@link Cluster.setLink} accepts it: `delay` may also be a number. */
+export interface LinkPolicyInput extends Omit<LinkPolicy, 'delay'> {
+  /**
+   * The delay of each message: a number of ms, a distribution, or null for none. Delayed messages keep their
+   * order unless `reordering` is set.
+   *
+   * @default null
+   */
+  readonly delay?: Delay | number | null | undefined;
+}
 
 /** A {@link LinkPolicy} with all defaults filled in. */
-export interface ResolvedLinkPolicy extends ResolvedOptions<typeof policyTable> {}
+export interface ResolvedLinkPolicy extends ResolvedOptions<typeof policyTable> {
+  /** The kinds of message that the faults apply to, or absent for every kind. `cut` always drops every kind. */
+  readonly messages?: readonly MessageKind[];
+}
 
 /** The policy of a link without faults. */
 export const perfectLink: ResolvedLinkPolicy = Object.freeze(resolveOptions(policyTable, {}));
@@ -107,10 +136,35 @@ export function isPerfect(policy: ResolvedLinkPolicy): boolean {
  *
  * @throws {ElectorateError} `invalidOption`
  */
-export function resolveLinkPolicy(given: LinkPolicy): ResolvedLinkPolicy {
-  const policy = resolveOptions(policyTable, given, 'policy');
+export function resolveLinkPolicy(given: LinkPolicyInput): ResolvedLinkPolicy {
+  const table = {
+    ...policyTable,
+    messages: { type: 'custom', default: undefined, about: 'kinds of message' },
+  } as const;
+  const { messages: kinds, ...policy } = resolveOptions(table, given, 'policy');
   const delay = policy.delay === null ? null : resolveDelay('policy.delay', policy.delay);
-  return Object.freeze({ ...policy, delay });
+  if (kinds === undefined) return Object.freeze({ ...policy, delay });
+  const messages = resolveKinds('policy.messages', kinds);
+  if (Object.keys(given).length === 1)
+    refuseOption('policy', given, 'to name a fault for its `messages`, such as `loss: 1`');
+  if (policy.entriesLost && !dataKinds.some((kind) => includesKind(messages, kind)))
+    refuseOption('policy.messages', kinds, "to include 'entries' or 'snapshotPart' if `entriesLost` is set");
+  // Listeners read `cut` as "nothing passes".
+  return Object.freeze({ ...policy, delay, messages, cut: false, loss: policy.cut ? 1 : policy.loss });
+}
+
+/** The kinds of message that `entriesLost` drops. */
+const dataKinds: readonly MessageKind[] = ['entries', 'snapshotPart'];
+
+/** Whether the faults of the policy, apart from `cut`, apply to this kind of message. */
+export function appliesTo({ messages }: ResolvedLinkPolicy, kind: MessageKind): boolean {
+  return messages === undefined || includesKind(messages, kind);
+}
+
+/** Whether no message of this kind can pass the link. */
+export function dropsAll(policy: ResolvedLinkPolicy, kind: MessageKind): boolean {
+  const isLost = policy.loss === 1 || (policy.entriesLost && dataKinds.includes(kind));
+  return policy.cut || (isLost && appliesTo(policy, kind));
 }
 
 /** One copy of a message that is to be delivered. */
@@ -124,7 +178,7 @@ const atOnce: readonly Copy[] = Object.freeze([Object.freeze({ delayMs: 0, reord
 
 /**
  * Decides which copies of a message are delivered: none if it is lost, two if it is duplicated. Advances
- * `random` only for faults that the policy enables. The router handles `cut` and `entriesLost` itself.
+ * `random` only for faults that the policy enables. The router handles `cut`, `entriesLost` and `messages`.
  */
 export function drawCopies(policy: ResolvedLinkPolicy, random: RandomState): readonly Copy[] {
   if (policy === perfectLink) return atOnce;

@@ -1,7 +1,8 @@
 /**
- * Routes messages between nodes and injects link faults. All it knows about Raft is which messages carry log
- * entries, and which have a stale term.
+ * Routes messages between nodes and injects link faults. All it knows about Raft is the kind of each message,
+ * and whether its term is stale.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { TermWatch } from '../actor/send-window.js';
 import type { SharedCounters } from '../actor/shared-counters.js';
 import type { Delivery } from '../actor/protocol.js';
@@ -12,7 +13,8 @@ import type { NodeId } from '../raft/brands.js';
 import type { Message } from '../raft/messages.js';
 import { createRandom, type RandomState } from '../raft/random.js';
 import { DelayQueue, type SetAlarm } from './delay-queue.js';
-import { drawCopies, isPerfect, perfectLink, type ResolvedLinkPolicy } from './link.js';
+import { appliesTo, drawCopies, dropsAll, isPerfect, perfectLink, type ResolvedLinkPolicy } from './link.js';
+import { kindOf } from './message-kind.js';
 import { RouterMeter, type RouterMetrics } from './router-metrics.js';
 import type { RejectionReason } from './events.js';
 import type { Channels, NodeThread } from './node-thread.js';
@@ -49,6 +51,8 @@ type Connected = Pick<NodeThread, 'id' | 'incarnation' | 'deliver'> & {
 interface Routed {
   readonly link: Link;
   readonly delivery: Delivery;
+  /** The policy of the link when the message was sent. */
+  readonly policy: ResolvedLinkPolicy;
 }
 
 /**
@@ -147,46 +151,28 @@ export class Router<
       const link = this.#linkOf(sender, incarnation, message);
       if (link === null) continue;
       const delivery = { message: message as FlatMessage, sentMs };
-      this.#send({ link, delivery }, nowMs, atOnce);
+      this.#send({ link, delivery, policy: link.policy }, nowMs, atOnce);
     }
+    // The alarm may be late, and a message that drew no delay must not overtake those that are due.
+    if (atOnce.length > 0) this.#delayed.releaseOverdue(nowMs);
     this.#deliver(atOnce);
   }
 
-  /** Returns the policy of a link. The ids must be known and different. */
-  linkBetween(from: NodeId, to: NodeId): ResolvedLinkPolicy {
-    return this.#link(from, to)?.policy ?? perfectLink;
-  }
-
   /**
-   * Sets the policy of a link. Delayed messages still arrive in order at their due time, unless the new
-   * policy cuts the link. Messages on a direct channel may overtake them.
+   * Sets the policy of a link. Delayed messages still arrive at their due time, unless the new policy cuts the
+   * link or their kind. If the delay changes, new messages do not wait for them: the old delay would stay in force.
    */
   setLink(from: NodeId, to: NodeId, policy: ResolvedLinkPolicy): void {
     const link = this.#link(from, to);
     if (link === undefined) return;
+    const old = link.policy;
     link.policy = policy;
-    this.#rewirePair(from, to);
-    if (!policy.cut) return;
-    this.#meter.dropped.cut += this.#delayed.remove((routed) => routed.link === link);
-    link.lastDueMs = 0;
-  }
-
-  /** Cuts or restores one direction of a link, and keeps the rest of its policy. */
-  setCut(from: NodeId, to: NodeId, cut: boolean): void {
-    const policy = this.linkBetween(from, to);
-    if (policy.cut !== cut) this.setLink(from, to, Object.freeze({ ...policy, cut }));
-  }
-
-  /**
-   * Removes the faults of every link. Delayed messages still arrive at their due time, and newer ones may
-   * overtake them.
-   */
-  heal(): void {
-    for (const link of this.#everyLink()) {
-      link.policy = perfectLink;
-      link.lastDueMs = 0;
-    }
-    for (const id of this.#links.keys()) this.#rewire(id);
+    if (isPerfect(old) !== isPerfect(policy)) this.#rewirePair(from, to);
+    if (policy.cut || !isDeepStrictEqual(old.delay, policy.delay)) link.lastDueMs = 0;
+    if (!policy.cut && policy.messages === undefined) return;
+    this.#meter.dropped[policy.cut ? 'cut' : 'lost'] += this.#delayed.remove(
+      (routed) => routed.link === link && dropsAll(policy, kindOf(routed.delivery.message)),
+    );
   }
 
   /** Returns the metrics. The lag figures cover the time since the previous call. */
@@ -229,7 +215,12 @@ export class Router<
       this.#meter.dropped.cut += 1;
       return;
     }
-    if (link.policy.entriesLost && carriesEntries(routed.delivery.message)) {
+    const kind = kindOf(routed.delivery.message);
+    if (!appliesTo(link.policy, kind)) {
+      atOnce.push(routed);
+      return;
+    }
+    if (dropsAll(link.policy, kind)) {
       this.#meter.dropped.lost += 1;
       return;
     }
@@ -251,13 +242,11 @@ export class Router<
    */
   #deliver(routed: readonly Routed[]): void {
     const batches = new Map<C, Delivery[]>();
-    for (const { link, delivery } of routed) {
+    for (const { link, delivery, policy } of routed) {
       const to = this.#connected.get(link.to);
       const from = this.#connected.get(link.from);
       const isSenderGone =
-        from === undefined
-          ? link.policy.outlivesSender !== true
-          : from.incarnation !== delivery.message.incarnation;
+        from?.incarnation !== delivery.message.incarnation && policy.outlivesSender !== true;
       if (to === undefined || isSenderGone) {
         this.#meter.dropped.dead += 1;
       } else {
@@ -280,7 +269,7 @@ export class Router<
    */
   #rewirePair(a: NodeId, b: NodeId): void {
     const [first, second] = [this.#connected.get(a), this.#connected.get(b)];
-    const isClear = isPerfect(this.linkBetween(a, b)) && isPerfect(this.linkBetween(b, a));
+    const isClear = isPerfect(this.#policyOf(a, b)) && isPerfect(this.#policyOf(b, a));
     if (first !== undefined && second !== undefined && isClear) this.#channels.open(first, second);
     else
       for (const [from, to] of [
@@ -297,9 +286,13 @@ export class Router<
   #closeChannel(from: NodeId, to: NodeId): void {
     const lost = this.#channels.close(from, to);
     const isDead = !this.#connected.has(from) || !this.#connected.has(to);
-    const { cut } = this.linkBetween(from, to);
+    const { cut } = this.#policyOf(from, to);
     this.#meter.dropped[isDead ? 'dead' : cut ? 'cut' : 'line'] += lost;
     this.#meter.direct -= lost;
+  }
+
+  #policyOf(from: NodeId, to: NodeId): ResolvedLinkPolicy {
+    return this.#link(from, to)?.policy ?? perfectLink;
   }
 
   #everyLink(): Link[] {
@@ -309,11 +302,6 @@ export class Router<
   #link(from: NodeId, to: NodeId): Link | undefined {
     return this.#links.get(from)?.get(to);
   }
-}
-
-/** Whether the message carries log entries. It is not validated yet, so `entries` may have any type. */
-function carriesEntries(message: FlatMessage): boolean {
-  return message.type === 'appendEntries' && Array.isArray(message.entries) && message.entries.length > 0;
 }
 
 /**

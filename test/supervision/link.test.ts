@@ -86,7 +86,7 @@ const refused: readonly [option: string, policy: unknown][] = [
   ['policy.reordering', { reordering: 0.1 }],
   ['policy.reordering.share', { reordering: { share: 2, withinMs: 1 } }],
   ['policy.delay', { delay: { type: 'normal' } }],
-  ['policy.delay', { delay: 5 }],
+  ['policy.delay', { delay: -5 }],
   ['policy.delay.ms', { delay: { type: 'fixed', ms: Number.POSITIVE_INFINITY } }],
   ['policy.delay.minMs', { delay: { type: 'fixed', ms: 1, minMs: 1 } }],
   ['policy.delay.maxMs', { delay: { type: 'uniform', minMs: 2, maxMs: 1 } }],

@@ -65,10 +65,10 @@ test('each pair of running nodes has one channel, and both ends get the peer’s
 
 test('a link policy in either direction closes the channel, and removing the last policy opens a new one', (t) => {
   const bench = connected();
-  bench.router.setCut(a, b, true);
+  bench.router.setLink(a, b, resolveLinkPolicy({ cut: true }));
   bench.router.setLink(b, a, resolveLinkPolicy({ loss: 0.5 }));
   t.is(bench.at(a), 'b:1! c:1');
-  bench.router.setCut(a, b, false);
+  bench.router.setLink(a, b, resolveLinkPolicy({ cut: false }));
   t.is(bench.at(a), 'b:1! c:1', 'the other direction still loses');
   bench.router.setLink(b, a, resolveLinkPolicy({}));
   t.is(bench.at(a), 'b:1! c:1 b:1');
@@ -87,7 +87,7 @@ for (const policy of [
     const bench = connected();
     bench.router.setLink(a, b, resolveLinkPolicy(policy));
     t.is(bench.at(a), 'b:1! c:1');
-    bench.router.heal();
+    bench.router.setLink(a, b, resolveLinkPolicy({}));
     t.is(bench.at(a), 'b:1! c:1 b:1');
   });
 }
@@ -118,13 +118,13 @@ test('messages in flight on a closed channel are counted under the cause of the 
   };
   bench.send(a, b, 2);
   bench.send(b, a, 1);
-  bench.router.setCut(a, b, true);
+  bench.router.setLink(a, b, resolveLinkPolicy({ cut: true }));
   t.like(lost(), { cut: 2, line: 1, dead: 0, direct: 4 });
-  bench.router.setCut(a, b, false);
+  bench.router.setLink(a, b, resolveLinkPolicy({ cut: false }));
   bench.send(b, a, 1);
   bench.router.setLink(b, a, resolveLinkPolicy({ loss: 0.5 }));
   t.like(lost(), { cut: 2, line: 2, dead: 0, direct: 3 });
-  bench.router.heal();
+  bench.router.setLink(b, a, resolveLinkPolicy({}));
   bench.send(a, b, 1);
   bench.send(b, a, 2);
   bench.router.disconnect(b, 1);

@@ -3,7 +3,8 @@ import test from 'ava';
 import { SharedCounters } from '../../src/actor/shared-counters.js';
 import { maxDelayedMessages, maxDelayedStale } from '../../src/base/limits.js';
 import type { SetAlarm } from '../../src/supervision/delay-queue.js';
-import { resolveLinkPolicy, type LinkPolicy } from '../../src/supervision/link.js';
+import { resolveLinkPolicy, type LinkPolicyInput } from '../../src/supervision/link.js';
+import type { MessageKind } from '../../src/supervision/message-kind.js';
 import { Router } from '../../src/supervision/router.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
@@ -72,7 +73,7 @@ class Bench {
     this.router.route(from, incarnation, messages, sentMs);
   }
 
-  link(from: NodeId, to: NodeId, policy: LinkPolicy): void {
+  link(from: NodeId, to: NodeId, policy: LinkPolicyInput): void {
     this.router.setLink(from, to, resolveLinkPolicy(policy));
   }
 
@@ -177,22 +178,20 @@ test('a cut is one-way, drops messages in flight, and is removed by heal', (t) =
   const bench = new Bench();
   bench.link(a, b, { delay: { type: 'fixed', ms: 10 }, loss: 0 });
   bench.send(a, [heartbeat(a, b, 1)]);
-  bench.router.setCut(a, b, true);
+  bench.link(a, b, { cut: true });
   bench.send(a, [heartbeat(a, b, 2)]);
   bench.send(b, [heartbeat(b, a, 3)]);
   bench.clock.advanceTo(1020);
   t.deepEqual([bench.at(a), bench.at(b)], [['b3'], []]);
   t.is(bench.router.metrics().dropped.cut, 2);
 
-  bench.router.setCut(a, b, false);
-  t.deepEqual(bench.router.linkBetween(a, b).delay, { type: 'fixed', ms: 10 });
-  bench.router.heal();
+  bench.link(a, b, {});
   bench.send(a, [heartbeat(a, b, 4)]);
   t.deepEqual(bench.at(b), ['a4']);
 });
 
 test('new messages do not queue behind those delayed before a heal, a cut or a restart of either end', (t) => {
-  const slow: LinkPolicy = { delay: { type: 'fixed', ms: 60_000 } };
+  const slow: LinkPolicyInput = { delay: { type: 'fixed', ms: 60_000 } };
   for (const [event, senderLife] of [
     ['heal', 1],
     ['cut and join', 1],
@@ -203,9 +202,9 @@ test('new messages do not queue behind those delayed before a heal, a cut or a r
     bench.link(a, b, slow);
     bench.send(a, [heartbeat(a, b, 1)]);
     if (event === 'heal') {
-      bench.router.heal();
+      bench.link(a, b, {});
     } else if (event === 'cut and join') {
-      bench.router.setCut(a, b, true);
+      bench.link(a, b, { cut: true });
       bench.link(a, b, {});
     } else {
       const id = event === 'next life of the sender' ? a : b;
@@ -219,32 +218,26 @@ test('new messages do not queue behind those delayed before a heal, a cut or a r
 });
 
 test('a cut drops a message in flight at once, even if the link is restored before the message is due', (t) => {
-  const cuts: ((router: Router) => void)[] = [
-    (router) => router.setCut(a, b, true),
-    (router) => router.setLink(a, b, resolveLinkPolicy({ cut: true })),
-  ];
-  for (const cut of cuts) {
-    const bench = new Bench();
-    bench.link(a, b, { delay: { type: 'fixed', ms: 10 } });
-    bench.link(a, c, { delay: { type: 'fixed', ms: 20 } });
-    bench.send(a, [heartbeat(a, b, 1), heartbeat(a, c, 1)]);
-    cut(bench.router);
-    t.like(bench.router.metrics(), { delayed: 1, dropped: { cut: 1 } });
-    bench.router.setCut(a, b, false);
-    bench.clock.advanceTo(2000);
-    t.deepEqual([bench.at(b), bench.at(c)], [[], ['a1']]);
-    t.is(bench.clock.alarms, 0);
-  }
+  const bench = new Bench();
+  bench.link(a, b, { delay: { type: 'fixed', ms: 10 } });
+  bench.link(a, c, { delay: { type: 'fixed', ms: 20 } });
+  bench.send(a, [heartbeat(a, b, 1), heartbeat(a, c, 1)]);
+  bench.link(a, b, { cut: true });
+  t.like(bench.router.metrics(), { delayed: 1, dropped: { cut: 1 } });
+  bench.link(a, b, { cut: false });
+  bench.clock.advanceTo(2000);
+  t.deepEqual([bench.at(b), bench.at(c)], [[], ['a1']]);
+  t.is(bench.clock.alarms, 0);
 });
 
-test('messages on a slow link keep their order when the delay varies or shrinks', (t) => {
+test('messages on a slow link keep their order when the delay varies or is set again', (t) => {
   const bench = new Bench();
   bench.link(a, b, { delay: { type: 'uniform', minMs: 0, maxMs: 50 } });
   for (let term = 1; term <= 50; term += 1) {
     bench.send(a, [heartbeat(a, b, term)]);
     bench.clock.advanceTo(bench.clock.nowMs + 1);
   }
-  bench.link(a, b, {});
+  bench.link(a, b, { delay: { type: 'uniform', minMs: 0, maxMs: 50 } });
   bench.send(a, [heartbeat(a, b, 51)]);
   t.true(bench.router.metrics().delayed > 0);
   bench.clock.advanceTo(2000);
@@ -265,7 +258,7 @@ test('entriesLost: messages with entries are dropped and counted, and the rest p
   t.deepEqual(bench.at(b), ['a1', 'a3']);
   t.deepEqual(bench.at(c), ['a2']);
   t.is(bench.router.metrics().dropped.lost, 1);
-  bench.router.heal();
+  bench.link(a, b, {});
   bench.send(a, [loaded]);
   t.deepEqual(bench.at(b), ['a1', 'a3', 'a2']);
 });
@@ -327,4 +320,121 @@ test('regression: a late router delivers all overdue messages in one batch', (t)
   bench.clock.nowMs = 1013;
   bench.clock.advanceTo(1013);
   t.deepEqual(bench.posts, [4]);
+});
+
+/** The fields by which the router tells each kind of message. */
+const samples: [MessageKind, object][] = [
+  ['heartbeat', {}],
+  ['entries', { entries: [1, 1, '0', 0, 0, 0] }],
+  ['heartbeatReply', { type: 'appendEntriesReply', entryCount: 0 }],
+  ['entriesReply', { type: 'appendEntriesReply', entryCount: 1 }],
+  ...(
+    [
+      'preVoteRequest',
+      'preVoteReply',
+      'voteRequest',
+      'voteReply',
+      'snapshotPart',
+      'snapshotPartReply',
+      'timeoutNow',
+    ] as const
+  ).map((type): [MessageKind, object] => [type, { type }]),
+];
+
+/** Sends one message of each kind, and returns how many copies of each arrive at once, and how many in all. */
+function copiesUnder(policy: LinkPolicyInput): number[][] {
+  const bench = new Bench();
+  bench.link(a, b, policy);
+  bench.send(
+    a,
+    samples.map(([, fields], term) => Object.assign(heartbeat(a, b, term), fields)),
+  );
+  const atOnce = [...bench.at(b)];
+  bench.clock.advanceTo(2000);
+  return samples.map((_, term) =>
+    [atOnce, bench.at(b)].map((all) => all.filter((text) => text === `a${term}`).length),
+  );
+}
+
+for (const [fault, copies] of [
+  [{ cut: true }, [0, 0]],
+  [{ loss: 1 }, [0, 0]],
+  [{ delay: 20 }, [0, 1]],
+  [{ duplication: 1 }, [2, 2]],
+  [{ reordering: { share: 1, withinMs: 20 } }, [0, 1]],
+] as const) {
+  test(`${Object.keys(fault).join()} hits every kind of message, or only those in \`messages\``, (t) => {
+    const kinds = samples.map(([kind]) => kind);
+    const cases: [LinkPolicyInput['messages'], MessageKind[]][] = [
+      [undefined, kinds],
+      ['appendEntries', ['heartbeat', 'entries']],
+      [
+        ['appendEntriesReply', 'voteReply'],
+        ['heartbeatReply', 'entriesReply', 'voteReply'],
+      ],
+      ...kinds.map((kind): [MessageKind, MessageKind[]] => [kind, [kind]]),
+    ];
+    for (const [messages, hit] of cases)
+      t.deepEqual(
+        copiesUnder({ ...fault, messages }),
+        kinds.map((kind) => (hit.includes(kind) ? copies : [1, 1])),
+        String(messages),
+      );
+  });
+}
+
+test('regression: entriesLost drops the parts of a snapshot too', (t) => {
+  const copies = copiesUnder({ entriesLost: true });
+  t.deepEqual(
+    samples.filter((_, at) => copies[at]?.[1] === 0).map(([kind]) => kind),
+    ['entries', 'snapshotPart'],
+  );
+});
+
+test('a cut of one kind drops only that kind of the messages in flight', (t) => {
+  const bench = new Bench();
+  bench.link(a, b, { delay: 10 });
+  bench.send(a, [heartbeat(a, b, 1), { ...heartbeat(a, b, 2), type: 'voteReply' }]);
+  bench.link(a, b, { messages: 'voteReply', cut: true });
+  bench.clock.advanceTo(2000);
+  t.deepEqual(bench.at(b), ['a1']);
+});
+
+test('regression: a long delay does not outlast the policy that replaces it', (t) => {
+  for (const policy of [{}, { delay: 5 }, { entriesLost: true }]) {
+    const bench = new Bench();
+    bench.link(a, b, { delay: 60_000 });
+    bench.send(a, [heartbeat(a, b, 1)]);
+    bench.link(a, b, policy);
+    bench.send(a, [heartbeat(a, b, 2)]);
+    bench.clock.advanceTo(1005);
+    t.deepEqual(bench.at(b), ['a2']);
+  }
+});
+
+test('regression: a message that draws no delay does not overtake those that a late alarm holds', (t) => {
+  const bench = new Bench();
+  bench.link(a, b, { delay: { type: 'sampled', ms: [0, 5] } });
+  const terms = Array.from({ length: 20 }, (_, term) => term);
+  for (const term of terms) {
+    bench.send(a, [heartbeat(a, b, term)]);
+    bench.clock.nowMs += 10;
+  }
+  bench.clock.advanceTo(2000);
+  t.deepEqual(
+    bench.at(b),
+    terms.map((term) => `a${term}`),
+  );
+});
+
+test('regression: outlivesSender holds if the sender restarts or the link heals meanwhile', (t) => {
+  for (const act of [(bench: Bench) => bench.connect(a, 2), (bench: Bench) => bench.link(a, b, {})]) {
+    const bench = new Bench();
+    bench.link(a, b, { delay: 10, outlivesSender: true });
+    bench.send(a, [heartbeat(a, b, 1)]);
+    bench.router.disconnect(a, 1);
+    act(bench);
+    bench.clock.advanceTo(2000);
+    t.deepEqual(bench.at(b), ['a1']);
+  }
 });

@@ -35,7 +35,7 @@ import type { SupervisorInit, SupervisorStatus } from '../protocol.js';
 import type { FromSupervisor } from '../../supervision/supervised.js';
 import { Router } from '../../supervision/router.js';
 import { deriveSeed } from '../../supervision/seeds.js';
-import { StandingCuts } from './standing-cuts.js';
+import { LinkFaults, type LinkEnd } from './link-faults.js';
 import { StartRecords } from './start-records.js';
 import { StoreLocks } from './store-locks.js';
 
@@ -77,7 +77,7 @@ export class Supervisor {
    * incarnations are numbered on, so that peers do not mistake it for an exited one.
    */
   readonly #removed = new Map<NodeId, NodeSupervisor>();
-  readonly #cuts = new StandingCuts();
+  readonly #links: LinkFaults;
   /** The recorded start marks, or null if the stores are in memory. */
   readonly #records: StartRecords | null;
   /** Null unless the nodes are threads with stores in a temporary folder. */
@@ -103,6 +103,11 @@ export class Supervisor {
       onRejected: (id, reason, detail) => this.#reportRejection(id, reason, detail),
       ...(hosting === null ? {} : { channels: hosting.channels }),
       ...(init.options.routing === 'supervisor' ? { channels: noChannels } : {}),
+    });
+    this.#links = new LinkFaults({
+      router: this.#router,
+      isMember: (id) => this.#nodes.has(id),
+      emit: (observation) => this.#emit(observation),
     });
     for (const id of init.nodes) this.#create(id, init.founded);
   }
@@ -177,41 +182,41 @@ export class Supervisor {
 
   isolate(id: NodeId, direction: Direction): { readonly atMs: number } {
     const atMs = sharedNowMs();
-    this.#cuts.isolate(id, direction);
-    for (const other of this.#linked(id)) {
-      if (direction !== 'in') this.#router.setCut(id, other, true);
-      if (direction !== 'out') this.#router.setCut(other, id, true);
-    }
+    this.#links.isolate(id, direction);
     const { incarnation } = this.#node(id).status;
     this.#emit({ type: 'isolated', direction }, { node: id, incarnation, atMs });
     return { atMs };
   }
 
   partition(groups: readonly (readonly NodeId[])[]): void {
-    this.#cuts.partition(groups);
-    for (const id of this.#router.ids) {
-      for (const other of this.#linked(id)) this.#router.setCut(id, other, this.#cuts.isCut(id, other));
-    }
-    this.#emit({ type: 'partitioned', groups });
+    const atMs = sharedNowMs();
+    this.#links.partition(groups);
+    this.#emit({ type: 'partitioned', groups }, { atMs });
   }
 
-  cut(from: NodeId, to: NodeId, oneWay: boolean): void {
-    if (oneWay) this.#router.setCut(from, to, true);
-    else this.#cutBoth(from, to);
-    this.#emit({ type: 'linkCut', from, to, oneWay });
+  cut(from: LinkEnd, to: LinkEnd, oneWay: boolean): void {
+    this.#links.cut(from, to, oneWay);
   }
 
-  setLink(from: NodeId, to: NodeId, policy: ResolvedLinkPolicy): void {
-    this.#router.setLink(from, to, policy);
-    this.#emit({ type: 'linkSet', from, to, policy });
+  setLink(from: LinkEnd, to: LinkEnd, policy: ResolvedLinkPolicy): void {
+    this.#links.set(from, to, policy);
   }
 
   heal(): void {
     // Emit the event first, so that its timestamp precedes its effects.
     this.#emit({ type: 'healed' });
-    this.#router.heal();
-    this.#cuts.heal();
+    this.#links.heal('*');
     for (const node of [...this.#nodes.values(), ...this.#removed.values()]) node.heal();
+  }
+
+  /** Heals one node, even a removed one. Returns false if the cluster has never had the node. */
+  healNode(id: NodeId): boolean {
+    const node = this.#nodes.get(id) ?? this.#removed.get(id);
+    if (node === undefined) return false;
+    this.#emit({ type: 'nodeHealed' }, { node: id, incarnation: node.status.incarnation });
+    this.#links.heal(id);
+    node.heal();
+    return true;
   }
 
   status(): SupervisorStatus {
@@ -224,8 +229,13 @@ export class Supervisor {
     };
   }
 
-  /** Starts new nodes. They then wait for the leader to add them to the configuration. */
-  async addNodes(ids: readonly NodeId[]): Promise<void> {
+  /**
+   * Starts new nodes. They then wait for the leader to add them to the configuration.
+   *
+   * @param voters The voters before the change. They decide which side of a partition the nodes join.
+   */
+  async addNodes(ids: readonly NodeId[], voters: readonly NodeId[] = [...this.#nodes.keys()]): Promise<void> {
+    for (const id of ids) this.#links.add(id, voters);
     const nodes = ids.map((id) => this.#create(id, this.#init.removed.includes(id)));
     this.#broadcastRoster();
     try {
@@ -236,7 +246,7 @@ export class Supervisor {
       // lost.
       await this.#records?.recordNodes([...this.#nodes.keys()], ids);
       for (const begin of begins) begin();
-      this.#reportCuts(ids);
+      this.#links.report(ids);
     } catch (error) {
       await this.removeNodes(ids);
       throw error;
@@ -285,7 +295,6 @@ export class Supervisor {
         ? { kind: 'memory', journal: createJournal() }
         : { kind: 'disk', path: storePathOf(dataDir, id), founded, isLockedElsewhere: this.#locks !== null });
     this.#stores.set(id, foundedOf(store));
-    this.#addLinks(id);
     const removed = this.#removed.get(id);
     this.#removed.delete(id);
     const node = new NodeSupervisor(id, {
@@ -314,26 +323,6 @@ export class Supervisor {
     if (removed !== undefined) node.inheritFaults(removed);
     this.#nodes.set(id, node);
     return node;
-  }
-
-  /** Links a new node, without bridging an isolation or a partition. A removed node has kept its links. */
-  #addLinks(id: NodeId): void {
-    if (this.#router.ids.includes(id)) return;
-    this.#router.add(id);
-    for (const other of this.#linked(id)) {
-      this.#router.setCut(id, other, this.#cuts.isCut(id, other));
-      this.#router.setCut(other, id, this.#cuts.isCut(other, id));
-    }
-  }
-
-  /** Emits the cut links of added nodes, because listeners know only the links that existed at each fault. */
-  #reportCuts(added: readonly NodeId[]): void {
-    for (const from of this.#nodes.keys()) {
-      for (const to of this.#others(from)) {
-        if ((added.includes(from) || added.includes(to)) && this.#router.linkBetween(from, to).cut)
-          this.#emit({ type: 'linkCut', from, to, oneWay: true });
-      }
-    }
   }
 
   #createIncarnation(settings: NodeSettings, listener: NodeThreadListener): NodeIncarnation {
@@ -385,18 +374,8 @@ export class Supervisor {
     );
   }
 
-  #cutBoth(a: NodeId, b: NodeId): void {
-    this.#router.setCut(a, b, true);
-    this.#router.setCut(b, a, true);
-  }
-
   #others(id: NodeId): NodeId[] {
     return [...this.#nodes.keys()].filter((other) => other !== id);
-  }
-
-  /** The other nodes, including removed ones, which may be added again. */
-  #linked(id: NodeId): NodeId[] {
-    return this.#router.ids.filter((other) => other !== id);
   }
 
   #node(id: NodeId): NodeSupervisor {

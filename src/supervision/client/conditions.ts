@@ -4,7 +4,8 @@ import type { NodeId } from '../../raft/brands.js';
 import { listed, named } from '../../text/format.js';
 import type { SupervisorEvent } from '../events.js';
 import type { Leader } from '../leader-view.js';
-import { isPerfect } from '../link.js';
+import { dropsAll, isPerfect, type ResolvedLinkPolicy } from '../link.js';
+import type { MessageKind } from '../message-kind.js';
 
 /** What the caller knows of the cluster, apart from the supervisor's events. */
 interface Situation {
@@ -15,12 +16,17 @@ interface Situation {
   readonly statuses: ReadonlyMap<NodeId, NodeStatus> | null;
 }
 
+const replicationKinds = {
+  requests: ['heartbeat', 'entries'],
+  replies: ['heartbeatReply', 'entriesReply'],
+} as const;
+
 export class Conditions {
   /** Why each node is not running. */
   readonly #stopped = new Map<NodeId, string>();
   /** The links that are cut, and those with other faults, as `from to`. */
   readonly #cut = new Set<string>();
-  readonly #impaired = new Set<string>();
+  readonly #impaired = new Map<string, ResolvedLinkPolicy>();
   /** When the disk stall of each node ends. */
   readonly #stalls = new Map<NodeId, number>();
   readonly #slowDisks = new Set<NodeId>();
@@ -50,11 +56,7 @@ export class Conditions {
         return;
       case 'linkSet':
         include(this.#cut, `${event.from} ${event.to}`, event.policy.cut);
-        return include(
-          this.#impaired,
-          `${event.from} ${event.to}`,
-          !isPerfect({ ...event.policy, cut: false }),
-        );
+        return this.#impair(`${event.from} ${event.to}`, { ...event.policy, cut: false });
       default:
         if (event.node !== null) this.#observeNode(event.node, event, nodeIds);
     }
@@ -63,6 +65,24 @@ export class Conditions {
   /** Returns the nodes to or from which a link of this node is cut. */
   cutOff(id: NodeId, nodeIds: readonly NodeId[]): NodeId[] {
     return nodeIds.filter((other) => this.#cut.has(`${id} ${other}`) || this.#cut.has(`${other} ${id}`));
+  }
+
+  /**
+   * Whether heartbeats, entries or their replies can never pass from one node to the other.
+   *
+   * @param only Considers only what a leader sends (`'requests'`), or only what a follower sends (`'replies'`).
+   */
+  blocks(from: NodeId, to: NodeId, only?: 'requests' | 'replies'): boolean {
+    return this.#drops(
+      from,
+      to,
+      only === undefined ? Object.values(replicationKinds).flat() : replicationKinds[only],
+    );
+  }
+
+  /** Whether an injected stall blocks the node's writes now. */
+  isStalled(id: NodeId): boolean {
+    return (this.#stalls.get(id) ?? -Infinity) > this.#nowMs();
   }
 
   isRunning(id: NodeId): boolean {
@@ -89,6 +109,11 @@ export class Conditions {
           if (event.direction !== 'in') this.#cut.add(`${node} ${other}`);
           if (event.direction !== 'out') this.#cut.add(`${other} ${node}`);
         }
+        return;
+      case 'nodeHealed':
+        for (const links of [this.#cut, this.#impaired])
+          for (const link of links.keys()) if (link.split(' ').includes(node)) links.delete(link);
+        for (const faults of [this.#stalls, this.#slowDisks, this.#burdened]) faults.delete(node);
         return;
       case 'crashed':
       case 'hung':
@@ -118,33 +143,63 @@ export class Conditions {
   #whyNoLeader(voters: readonly NodeId[]): string {
     const quorum = Math.floor(voters.length / 2) + 1;
     const running = voters.filter((id) => this.isRunning(id));
-    const able = running.filter((id) => !this.#isStalled(id));
+    const able = running.filter((id) => !this.isStalled(id));
     const needs = `There is no leader: a quorum needs ${quorum} of the ${voters.length} voters`;
     if (running.length < quorum)
       return `${needs}, and ${running.length} ${running.length === 1 ? 'is' : 'are'} running.`;
     if (able.length < quorum) return `${needs}, and ${able.length} can write to a disk.`;
-    if (able.some((id) => able.length - this.cutOff(id, able).length >= quorum))
+    if (able.some((id) => able.filter((voter) => this.#mayVote(voter, id)).length >= quorum))
       return 'There is no leader yet, although a quorum of the voters is running and connected.';
+    if (able.some((id) => able.length - this.cutOff(id, able).length >= quorum))
+      return `${needs}, and injected loss keeps every running voter from getting that many votes.`;
     return `${needs}, and cut links keep every running voter from reaching that many.`;
   }
 
-  #isStalled(id: NodeId): boolean {
-    return (this.#stalls.get(id) ?? -Infinity) > this.#nowMs();
+  /** Whether a request for a vote, and its reply, can pass between two nodes. */
+  #mayVote(voter: NodeId, candidate: NodeId): boolean {
+    return (
+      !this.#drops(candidate, voter, ['preVoteRequest', 'voteRequest']) &&
+      !this.#drops(voter, candidate, ['preVoteReply', 'voteReply'])
+    );
+  }
+
+  /** Whether the link drops every message of at least one of these kinds. */
+  #drops(from: NodeId, to: NodeId, kinds: readonly MessageKind[]): boolean {
+    const policy = this.#impaired.get(`${from} ${to}`);
+    return (
+      this.#cut.has(`${from} ${to}`) || (policy !== undefined && kinds.some((kind) => dropsAll(policy, kind)))
+    );
+  }
+
+  #impair(link: string, policy: ResolvedLinkPolicy): void {
+    if (isPerfect(policy)) this.#impaired.delete(link);
+    else this.#impaired.set(link, policy);
+  }
+
+  /** Describes the policies of a node's outgoing links, with one phrase for the peers that share a policy. */
+  #impairmentsOf(id: NodeId, nodeIds: readonly NodeId[]): string[] {
+    const peers = new Map<string, NodeId[]>();
+    for (const to of nodeIds) {
+      const policy = this.#impaired.get(`${id} ${to}`);
+      if (policy === undefined) continue;
+      const faults = describePolicy(policy);
+      peers.set(faults, [...(peers.get(faults) ?? []), to]);
+    }
+    return [...peers].map(([faults, ids]) => `injected ${faults} towards ${named(ids)}`);
   }
 
   #faultsOf(id: NodeId, nodeIds: readonly NodeId[]): string[] {
-    const peers = (links: ReadonlySet<string>): NodeId[] => nodeIds.filter((to) => links.has(`${id} ${to}`));
-    const [outgoing, incoming] = [peers(this.#cut), nodeIds.filter((from) => this.#cut.has(`${from} ${id}`))];
+    const outgoing = nodeIds.filter((to) => this.#cut.has(`${id} ${to}`));
+    const incoming = nodeIds.filter((from) => this.#cut.has(`${from} ${id}`));
     const both = outgoing.filter((other) => incoming.includes(other));
     const unsent = outgoing.filter((other) => !both.includes(other));
     const unheard = incoming.filter((other) => !both.includes(other));
-    const impaired = peers(this.#impaired);
     return [
       ...(both.length === 0 ? [] : [`cut off from ${named(both)}`]),
       ...(unsent.length === 0 ? [] : [`cannot send to ${named(unsent)}`]),
       ...(unheard.length === 0 ? [] : [`cannot receive from ${named(unheard)}`]),
-      ...(impaired.length === 0 ? [] : [`injected delay or loss towards ${named(impaired)}`]),
-      ...(this.#isStalled(id) ? ['disk stalled'] : []),
+      ...this.#impairmentsOf(id, nodeIds),
+      ...(this.isStalled(id) ? ['disk stalled'] : []),
       ...(this.#slowDisks.has(id) ? ['disk slowed'] : []),
       ...(this.#burdened.has(id) ? ['under injected load'] : []),
     ];
@@ -161,6 +216,24 @@ export function describeStatus(status: NodeStatus | undefined): string {
     ...(waitsFor === undefined ? [] : [`waits for ${waitsFor}`]),
   ];
   return `${learner ? 'learner' : role} in term ${term}${facts.length === 0 ? '' : `, ${listed(facts)}`}`;
+}
+
+function describePolicy({
+  delay,
+  loss,
+  duplication,
+  entriesLost,
+  reordering,
+  messages,
+}: ResolvedLinkPolicy): string {
+  const faults = listed([
+    ...(delay === null ? [] : ['delay']),
+    ...(loss === 0 ? [] : [loss === 1 ? 'total loss' : 'loss']),
+    ...(entriesLost ? ['entry loss'] : []),
+    ...(duplication === 0 ? [] : ['duplication']),
+    ...(reordering.share === 0 ? [] : ['reordering']),
+  ]);
+  return messages === undefined ? faults : `${faults} of ${listed(messages)} messages`;
 }
 
 function include<T>(set: Set<T>, item: T, isIncluded: boolean): void {
