@@ -4,7 +4,8 @@ import { unflattenEntries } from '../src/base/flat-entries.js';
 import { runThread } from '../src/base/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
 import { CurrentCall } from '../src/machine/call-watch.js';
-import { lengthOf, packResults } from '../src/machine/large-result.js';
+import { lengthOf, ResultPacker } from '../src/machine/large-result.js';
+import { digestOf } from '../src/machine/outcomes.js';
 import { describe } from '../src/machine/results.js';
 import { StateMachineHost } from '../src/machine/state-machine-host.js';
 import { memoryOf, type FromMachine, type ToMachine } from '../src/machine/machine-thread.js';
@@ -45,16 +46,20 @@ function handlerFor(
   const take = async (
     message: ToMachine,
   ): Promise<readonly [result: unknown, transferred: ArrayBuffer[]]> => {
+    const packer = new ResultPacker();
     switch (message.type) {
       case 'apply': {
-        const results = await host.apply(unflattenEntries(message.entries));
-        return [results, packResults(results)];
+        const [first, last] = message.awaited;
+        const results = await host.apply(unflattenEntries(message.entries), (result, index) =>
+          index >= first && index <= last ? packer.pack(result) : digestOf(index, result),
+        );
+        return [results, packer.buffers];
       }
       case 'query': {
         const room = maxUnreceivedLength - (sentLength - message.receivedLength);
         const results = await host.query(message.queries, room);
         for (const result of results) sentLength += lengthOf(result);
-        return [results, packResults(results)];
+        return [results.map((result) => packer.pack(result)), packer.buffers];
       }
       case 'snapshot': {
         const parts = await host.snapshot();

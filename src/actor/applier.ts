@@ -4,7 +4,14 @@
  */
 import { snapshotPartBytes } from '../base/limits.js';
 import type { Outcomes } from '../machine/outcomes.js';
-import { deferred, isHalt, type Halt, type Machine, type QueryResult } from '../machine/state-machine.js';
+import {
+  deferred,
+  isHalt,
+  type AwaitedRange,
+  type Halt,
+  type Machine,
+  type QueryResult,
+} from '../machine/state-machine.js';
 import { recordApplyLag } from '../raft/extensions/apply-lag.js';
 import { asLogIndex, type LogIndex } from '../raft/brands.js';
 import type { KeepPartEffect, Outcome, SendPartEffect } from '../raft/effects.js';
@@ -254,7 +261,7 @@ export class Applier {
     for (const entry of entries) bytes += bytesOf(entry);
     this.#snapshots.count(entries.length, bytes);
     this.#submittedBytes += bytes;
-    const results = await this.#deps.machine.apply(entries);
+    const results = await this.#deps.machine.apply(entries, this.#awaitedOf(entries));
     this.#submittedBytes -= bytes;
     for (const [at, { index }] of entries.entries()) {
       const result = results[at] ?? null;
@@ -264,6 +271,7 @@ export class Applier {
       const proposal = this.#proposals.get(index);
       if (proposal === undefined) continue;
       this.#proposals.delete(index);
+      invariant(typeof result !== 'number', 'a proposal is known before its entry is submitted');
       const { type, term } = proposal.outcome;
       this.#deps.reply(proposal.requestId, { type, index, term, result });
     }
@@ -272,6 +280,13 @@ export class Applier {
     if (this.#proposals.size === 0) this.#proposals = new Map();
     this.#lag.applied(this.#appliedIndex);
     this.#submitLater();
+  }
+
+  /** The range is empty on a follower and during a replay, so their results never leave the state machine's thread. */
+  #awaitedOf(entries: readonly Entry[]): AwaitedRange {
+    const isAwaited = ({ index }: Entry): boolean => this.#proposals.has(index);
+    const first = entries.find(isAwaited);
+    return first === undefined ? [1, 0] : [first.index, (entries.findLast(isAwaited) ?? first).index];
   }
 
   /** Continues in the next event loop iteration, because without a thread the whole log would run as microtasks. */

@@ -3,31 +3,36 @@
  * bytes, which reach the node without a copy. The node keeps them until the client has fetched them in slices.
  */
 import { sampleOf } from './outcomes.js';
-import type { LargeResult } from './state-machine.js';
+import type { LargeResult, Thrown } from './state-machine.js';
 
 /** One reply of the state machine's thread carries about this many characters as text, and the rest as bytes. */
 const maxTextLength = 512 * 1024;
 /** A shorter result always stays text, because fetching it would cost more than copying it. */
 const minLargeLength = 1024;
 
-/** Turns the results that exceed the room of one reply into bytes, in place. Returns the buffers to transfer. */
-export function packResults(results: unknown[]): ArrayBuffer[] {
-  const buffers: ArrayBuffer[] = [];
-  let room = maxTextLength;
-  for (const [at, text] of results.entries()) {
-    if (typeof text !== 'string') continue;
-    if (text.length <= room || text.length < minLargeLength) {
-      room -= text.length;
-      continue;
+/** Packs the results of one reply. */
+export class ResultPacker {
+  /** The buffers to transfer with the reply. */
+  readonly buffers: ArrayBuffer[] = [];
+  #room = maxTextLength;
+
+  /** Returns the result as bytes if it exceeds the room that is left in the reply, and otherwise unchanged. */
+  pack<T>(result: T): T | LargeResult {
+    if (typeof result !== 'string') return result;
+    if (result.length <= this.#room || result.length < minLargeLength) {
+      this.#room -= result.length;
+      return result;
     }
-    const bytes = new TextEncoder().encode(text);
-    results[at] = { bytes, length: text.length, sample: sampleOf(text) } satisfies LargeResult;
-    buffers.push(bytes.buffer as ArrayBuffer);
+    const bytes = new TextEncoder().encode(result);
+    this.buffers.push(bytes.buffer as ArrayBuffer);
+    return { bytes, length: result.length, sample: sampleOf(result) };
   }
-  return buffers;
 }
 
-/** Returns the number of characters in a result. Errors count as none. */
+/** Returns the number of characters in a result, or in a thrown error. */
 export function lengthOf(result: unknown): number {
-  return (result as { readonly length?: number } | null)?.length ?? 0;
+  if (typeof result === 'string') return result.length;
+  if (typeof result !== 'object' || result === null) return 0;
+  const { length, error = '', fields = '', stack = '' } = result as Partial<LargeResult & Thrown>;
+  return length ?? error.length + fields.length + stack.length;
 }

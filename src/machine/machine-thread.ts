@@ -12,11 +12,11 @@ import { MachineWorker } from './machine-worker.js';
 import {
   deferred,
   isHalt,
+  type AwaitedRange,
+  type CommandResult,
   type Halt,
-  type LargeResult,
   type QueryResult,
   type Machine,
-  type MachineResult,
   type NoSnapshot,
   type StuckListener,
   type Thrown,
@@ -27,7 +27,7 @@ import {
  * `CurrentCall` precedes the first request.
  */
 export type ToMachine =
-  | { readonly type: 'apply'; readonly entries: Flat }
+  | { readonly type: 'apply'; readonly entries: Flat; readonly awaited: AwaitedRange }
   /** `receivedLength` is the length of all query results that the node had received from this thread when it sent these. */
   | { readonly type: 'query'; readonly queries: readonly string[]; receivedLength: number }
   | { readonly type: 'snapshot' }
@@ -81,9 +81,9 @@ export class MachineThread implements Machine {
     this.#worker = this.#start();
   }
 
-  apply(entries: readonly Entry[]): Promise<readonly (MachineResult | LargeResult | Halt)[]> {
+  apply(entries: readonly Entry[], awaited: AwaitedRange = [0, Infinity]): Promise<readonly CommandResult[]> {
     const hasCommand = entries.some(({ payload }) => payload.type === 'command');
-    return this.#call({ type: 'apply', entries: flattenEntries(entries) }, hasCommand);
+    return this.#call({ type: 'apply', entries: flattenEntries(entries), awaited }, hasCommand);
   }
 
   query(json: string): Promise<QueryResult> {

@@ -7,7 +7,7 @@
 import type { NodeId } from '../raft/brands.js';
 import type { Comparison, Message } from '../raft/messages.js';
 import { isExtended } from './results.js';
-import { isLarge, type LargeResult, type MachineResult } from './state-machine.js';
+import { isLarge, type Digest, type LargeResult, type MachineResult } from './state-machine.js';
 
 /**
  * A detected divergence: at least one command from `firstIndex` to `lastIndex` had a different result on
@@ -46,6 +46,8 @@ const keptEntries = 2 ** 17;
  * thread that sends heartbeats.
  */
 const hashedCharacters = 256;
+/** A digest is a signed 32-bit hash, plus this number if the result is extended. */
+const extendedOffset = 2 ** 32;
 
 export class Outcomes {
   /** A ring buffer, by log index, of the cumulative sum of result hashes. */
@@ -64,13 +66,14 @@ export class Outcomes {
    * Records the result of an applied entry. Call this in log order. After a gap, such as a snapshot, the
    * known range restarts.
    */
-  note(index: number, result: MachineResult | LargeResult): void {
+  note(index: number, result: MachineResult | LargeResult | Digest): void {
     this.#firstIndex =
       index === this.#lastIndex + 1 ? Math.max(this.#firstIndex, index - keptEntries + 2) : index;
     this.#lastIndex = index;
-    const extended = isExtended(isLarge(result) ? result.sample : result);
-    add(this.#sums, index, hashOf(index, extended ? { error: '' } : result));
-    add(this.#extendedSums, index, extended ? hashOf(index, result) : 0);
+    const digest = typeof result === 'number' ? result : digestOf(index, result);
+    const extended = digest >= extendedOffset / 2;
+    add(this.#sums, index, extended ? hashOf(index, { error: '' }) : digest);
+    add(this.#extendedSums, index, extended ? digest - extendedOffset : 0);
   }
 
   /**
@@ -119,6 +122,11 @@ export class Outcomes {
     const last = Math.min(lastIndex, this.#lastIndex);
     return first <= last ? [first, last] : null;
   }
+}
+
+/** Reduces the result of the entry at `index` to a number that `Outcomes.note` accepts in its place. */
+export function digestOf(index: number, result: MachineResult | LargeResult): Digest {
+  return hashOf(index, result) + (isExtended(isLarge(result) ? result.sample : result) ? extendedOffset : 0);
 }
 
 function add(sums: Int32Array, index: number, hash: number): void {

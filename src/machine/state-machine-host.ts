@@ -37,13 +37,17 @@ export class StateMachineHost {
     this.#currentCall = currentCall;
   }
 
-  async apply(entries: readonly Entry[]): Promise<(MachineResult | Halt)[]> {
-    const results: (MachineResult | Halt)[] = [];
+  /** @param convert replaces each result before the next entry is applied, so that a batch need not keep them all */
+  async apply<T = never>(
+    entries: readonly Entry[],
+    convert: (result: MachineResult, index: number) => MachineResult | T = (result) => result,
+  ): Promise<(MachineResult | T | Halt)[]> {
+    const results: (MachineResult | T | Halt)[] = [];
     for (const entry of entries) {
-      const pending = this.#halt ?? this.#applyEntry(entry);
+      const pending = this.#halt === null ? this.#applyEntry(entry) : null;
       // Await only a promise, so that a synchronous state machine does not pay for one with every command.
       const result = pending instanceof Promise ? await pending : pending;
-      results.push(this.#halt ?? result);
+      results.push(this.#halt ?? convert(result, entry.index));
     }
     return results;
   }

@@ -88,6 +88,14 @@ export function isLarge(result: MachineResult | LargeResult): result is LargeRes
   return typeof result === 'object' && result !== null && 'bytes' in result;
 }
 
+/** Stands for a result that no client waits for. It holds only what divergence checks compare (`digestOf`). */
+export type Digest = number;
+
+/** The first and last log index of the entries whose results clients wait for. It is empty if `last < first`. */
+export type AwaitedRange = readonly [first: number, last: number];
+
+export type CommandResult = MachineResult | LargeResult | Digest | Halt;
+
 /** Returned for a query that was not run, because the answers before it must reach their clients first. */
 export const deferred: unique symbol = Symbol('deferred');
 
@@ -137,8 +145,8 @@ export type QueryResult = MachineResult | LargeResult | Halt | typeof deferred;
 
 /** A node's interface to its state machine. Calls run in order, concurrently with the Raft core. */
 export interface Machine {
-  /** Applies entries and returns one result for each. */
-  apply(entries: readonly Entry[]): Promise<readonly (MachineResult | LargeResult | Halt)[]>;
+  /** Applies entries and returns one result for each. Outside `awaited`, if given, that may be a digest. */
+  apply(entries: readonly Entry[], awaited?: AwaitedRange): Promise<readonly CommandResult[]>;
   /** Runs a query. If the state machine gets stuck first, the query ends with a `Halt` as well. */
   query(json: string): Promise<QueryResult>;
   /** Returns the whole state in parts, or no parts if the state machine has halted. */

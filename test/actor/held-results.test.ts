@@ -3,9 +3,8 @@ import test from 'ava';
 import { HeldResults } from '../../src/actor/held-results.js';
 import { sliceBytes } from '../../src/actor/protocol.js';
 import { SliceFetcher } from '../../src/supervision/client/slice-fetcher.js';
-import { packResults } from '../../src/machine/large-result.js';
-import { Outcomes } from '../../src/machine/outcomes.js';
-import type { LargeResult } from '../../src/machine/state-machine.js';
+import { ResultPacker } from '../../src/machine/large-result.js';
+import { digestOf, Outcomes } from '../../src/machine/outcomes.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
 import { FakeLoop } from './fake-loop.js';
@@ -84,13 +83,14 @@ test('a result that nobody fetches is dropped', async (t) => {
 
 test('one reply carries a bounded amount of text', (t) => {
   const results: unknown[] = [...Array.from({ length: 100 }, () => 'x'.repeat(50_000)), 'true', null];
-  t.is(packResults(results).length, 90);
-  t.deepEqual(results.slice(-2), ['true', null]);
+  const packer = new ResultPacker();
+  t.deepEqual(results.map((result) => packer.pack(result)).slice(-2), ['true', null]);
+  t.is(packer.buffers.length, 90);
 });
 
-test('a result has the same checksum as bytes and as text, so earlier releases see no divergence', (t) => {
+test('a result has the same checksum as bytes, text and digest, so earlier releases see no divergence', (t) => {
   const heartbeat = { type: 'appendEntries', entries: [], from: 'n1', to: asNodeId('n1'), incarnation: 1 };
-  const checksumOf = (result: string | LargeResult): unknown => {
+  const checksumOf = (result: Parameters<Outcomes['note']>[1]): unknown => {
     const outcomes = new Outcomes();
     outcomes.note(1, result);
     outcomes.compare({ ...heartbeat, outcomes: { asked: [1, 1], told: null } } as unknown as Message);
@@ -98,9 +98,10 @@ test('a result has the same checksum as bytes and as text, so earlier releases s
   };
   const json = JSON.stringify(Array.from({ length: 200_000 }, (_, at) => `é${at}`));
   for (const text of [json, ` ${json}`]) {
-    const results: unknown[] = [text];
-    t.is(packResults(results).length, 1);
-    t.deepEqual(checksumOf(results[0] as LargeResult), checksumOf(text));
+    const packer = new ResultPacker();
+    t.deepEqual(checksumOf(packer.pack(text)), checksumOf(text));
+    t.is(packer.buffers.length, 1);
+    t.deepEqual(checksumOf(digestOf(1, text)), checksumOf(text));
     t.notDeepEqual(checksumOf(text), checksumOf(`${text} `));
   }
 });
