@@ -2,7 +2,8 @@
 import { basename } from 'node:path';
 import { unescape } from 'node:querystring';
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
-import { ElectorateError, isError, messageOf } from '../base/errors.js';
+import { isError, messageOf } from '../base/errors.js';
+import { FailureError, machineFailure } from '../base/failure.js';
 import { ownThreadOptions, userThreadOptions } from '../base/launch.js';
 import { isPnp, isPreload } from '../base/node-flags.js';
 import { userFramesOf } from '../base/stack-text.js';
@@ -67,7 +68,7 @@ export class MachineWorker<M extends object> {
       const error = thrown ?? new Error(`the state machine thread exited with code ${code}`);
       const why = this.#isStopped ? error.message : explain(error, module, options.execArgv);
       const frames = thrown === null ? exitFrames : userFramesOf(thrown);
-      listener.onEnded(new ElectorateError('stateMachineFailed', `${why}${frames}`, { cause: error }));
+      listener.onEnded(new FailureError(machineFailure(error, why, frames), { cause: error }));
     });
   }
 
