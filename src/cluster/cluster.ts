@@ -1,7 +1,7 @@
 /** The public `Cluster` class. Its fault methods are in `fault-methods.ts`. */
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../options/cluster-options.js';
-import { checkNames, checkValue } from '../options/option-table.js';
+import { checkNames, checkValue, refuseOption } from '../options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
 import { explainingAbort, warnOfTimeout } from '../supervision/client/aborted-call.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
@@ -43,9 +43,11 @@ export async function startWith(
   return clusterOf(await startClient(options, internals, start));
 }
 
-/** Like `cluster.subscribe`, but does not keep the process alive. Not part of the public API. */
-export function observe<M>(cluster: Cluster<M>, listener: (event: ClusterEvent) => void): () => void {
-  return (Reflect.get(cluster, clientKey) as ClusterClient).nodes.observe(listener);
+/** Returns what is behind a cluster. Not part of the public API. */
+export function clientOf<M>(cluster: Cluster<M>): ClusterClient {
+  const client: unknown = Reflect.get(Object(cluster), clientKey);
+  if (client === undefined) refuseOption('cluster', cluster, 'to be the awaited result of `Cluster.start`');
+  return client as ClusterClient;
 }
 
 /**
