@@ -5,7 +5,8 @@ import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 import { longestTimeout } from '../raft/options.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
-import { mayRetryElsewhere, type Nodes } from '../supervision/client/nodes.js';
+import { followLeader, transferFrom } from '../supervision/client/follow-leader.js';
+import type { Nodes } from '../supervision/client/nodes.js';
 import { transferFailed } from '../supervision/client/remote-node.js';
 import type { Leader } from '../supervision/leader-view.js';
 
@@ -14,18 +15,18 @@ export async function transfer(nodes: Nodes, wanted: NodeId | null, options: Cal
   nodes.checkRunning();
   const first = await nodes.wait(options);
   const isWanted = ({ id }: Leader): boolean => (wanted === null ? id !== first.id : id === wanted);
-  for (let leader = first; ; leader = await nodes.wait(options)) {
-    if (isWanted(leader)) return leader;
-    try {
-      const successor = await nodes.remote(leader.id).transfer(wanted, options);
-      const next = await nodes.wait({ ...options, afterTerm: leader.term });
-      if (isWanted(next)) return next;
-      throw transferFailed(next.id, `the chosen successor ${successor} did not win the election`);
-    } catch (error) {
-      if (!(error instanceof ElectorateError) || !mayRetryElsewhere(error, leader)) throw error;
-      nodes.retire(leader);
-    }
-  }
+  const { asked, successor } = await followLeader(
+    nodes,
+    async (node, attempt, leader) => ({
+      asked: leader,
+      successor: isWanted(leader) ? null : await node.transfer(wanted, attempt),
+    }),
+    options,
+  );
+  if (successor === null) return asked;
+  const next = await nodes.wait({ ...options, afterTerm: asked.term });
+  if (isWanted(next)) return next;
+  throw transferFailed(next.id, `the chosen successor ${successor} did not win the election`);
 }
 
 /**
@@ -35,7 +36,7 @@ export async function transfer(nodes: Nodes, wanted: NodeId | null, options: Cal
 export async function tryTransfer(nodes: Nodes, options: ResolvedClusterOptions): Promise<void> {
   const limit = timeLimit(2 * longestTimeout(options));
   try {
-    await transfer(nodes, null, { signal: limit });
+    await transferFrom(nodes, await nodes.wait({ signal: limit }), null, { signal: limit });
   } catch (error) {
     if (!limit.aborted && !(error instanceof ElectorateError)) throw error;
   }

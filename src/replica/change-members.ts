@@ -4,6 +4,7 @@
  */
 import { sharedNowMs } from '../base/clock.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
+import { followLeader } from '../supervision/client/follow-leader.js';
 import type { Nodes } from '../supervision/client/nodes.js';
 import type { RemoteNode } from '../supervision/client/remote-node.js';
 import { ElectorateError } from '../base/errors.js';
@@ -49,7 +50,11 @@ export async function changeMembers(
     try {
       // Each attempt starts from scratch, because the leader and the membership may change while a new
       // replica is starting.
-      return await nodes.ask((leader) => askLeader(leader, members, caller, options), options);
+      return await followLeader(
+        nodes,
+        (leader, attempt) => askLeader(leader, members, caller, attempt),
+        options,
+      );
     } catch (error) {
       const isAbsent =
         error instanceof ElectorateError && error.code === 'nodeDown' && 'node' in error.details;
@@ -103,7 +108,7 @@ async function askLeader(
   caller: Caller,
   options: CallOptions,
 ): Promise<void> {
-  const { configuration } = await leader.status(options);
+  const configuration = await leader.configuration(options);
   // Members that are being removed keep their addresses, because the leader must tell them about the removal.
   const known = placesOfMembers(configuration);
   const wanted = await Promise.all(

@@ -32,7 +32,7 @@ type CallOptions = Pick<RaceOptions, 'signal'>;
 export const peekMs = 100;
 
 export class Nodes {
-  readonly #options: ResolvedClusterOptions;
+  readonly options: ResolvedClusterOptions;
   readonly #keepAlive: KeepAlive;
   readonly #localId: NodeId | null;
   /** The calls that must fail when the supervisor thread exits. */
@@ -63,7 +63,7 @@ export class Nodes {
   constructor(options: ResolvedClusterOptions, keepAlive: KeepAlive, localId: NodeId | null = null) {
     this.#localId = localId;
     this.#failures = new Failures(localId);
-    this.#options = options;
+    this.options = options;
     this.#keepAlive = keepAlive;
     this.#subscribers = new Subscribers(keepAlive);
     this.#proposals = this.#admissionOf('proposals', options.mailbox.data);
@@ -239,19 +239,46 @@ export class Nodes {
   }
 
   /**
-   * Sends a request to the leader of the highest known term, and retries at the next leader as long as the
+   * Calls `find` now and after each batch of events, until it returns a value or throws. It does not keep the
+   * process alive.
+   */
+  async until<T>(find: () => T | null, { signal }: CallOptions): Promise<T> {
+    const key = Symbol('waiting');
+    const found = new Promise<T>((resolve, reject) => {
+      const recheck = (): void => {
+        try {
+          const value = find();
+          if (value !== null) resolve(value);
+        } catch (error) {
+          reject(error);
+        }
+      };
+      this.#waiting.set(key, recheck);
+      recheck();
+    });
+    try {
+      return await this.#pending.race(found, { signal });
+    } finally {
+      this.#waiting.delete(key);
+    }
+  }
+
+  /**
+   * Sends a read to the leader of the highest known term, and retries at the next leader as long as the
    * request had no effect.
    */
   async ask<T>(ask: (leader: RemoteNode) => Promise<T>, options: CallOptions): Promise<T> {
     for (;;) {
       options.signal?.throwIfAborted();
-      this.#checkQuorum();
+      this.checkQuorum();
       const leader = this.#view.elected ?? (await this.#find(() => this.#view.elected, options));
       try {
         return await ask(this.remote(leader.id));
       } catch (error) {
         if (!(error instanceof ElectorateError)) throw error;
-        if (error.code === 'leaderUnconfirmed') await this.#nextHeartbeat(options);
+        // An outage abandons the requests of a leader that is still in office, and that must not be forgotten.
+        if (error.code === 'nodeDown') this.checkQuorum();
+        if (error.code === 'leaderUnconfirmed') await this.nextHeartbeat(options);
         else if (mayRetryElsewhere(error, leader)) this.retire(leader);
         else throw error;
       }
@@ -266,7 +293,7 @@ export class Nodes {
    */
   propose(value: unknown, options: CallOptions, retry = true): Promise<Applied<unknown>> {
     if (this.#proposals.isFull) return this.#proposals.refuse(options.signal);
-    const json = toJson(value, this.#options.maxValueBytes);
+    const json = toJson(value, this.options.maxValueBytes);
     return this.#proposals.run(json.length, options.signal, () =>
       retry ? this.#client.propose(json, options) : this.#propose({ type: 'command', json }, options, false),
     );
@@ -275,7 +302,7 @@ export class Nodes {
   /** Runs a linearizable query on the leader's state machine. */
   query(query: unknown, options: CallOptions): Promise<unknown> {
     if (this.#reads.isFull) return this.#reads.refuse(options.signal);
-    const json = toJson(query, this.#options.maxValueBytes);
+    const json = toJson(query, this.options.maxValueBytes);
     return this.#reads.run(
       0,
       options.signal,
@@ -328,7 +355,7 @@ export class Nodes {
     let leaderlessSinceMs: number | null = null;
     for (;;) {
       options.signal?.throwIfAborted();
-      this.#checkQuorum();
+      this.checkQuorum();
       let leader = this.#view.proposedTo;
       if (leader === null) {
         leaderlessSinceMs ??= sharedNowMs();
@@ -346,7 +373,7 @@ export class Nodes {
           throw outcomeUnknown(leader.id, 'the call was cancelled', error);
         if (!(error instanceof ElectorateError)) throw error;
         const isBusy = error.code === 'leaderUnconfirmed' || (isRetry && error.code === 'mailboxFull');
-        if (isBusy) await this.#nextHeartbeat(options);
+        if (isBusy) await this.nextHeartbeat(options);
         else if (mayRetryElsewhere(error, leader)) this.retire(leader);
         else throw error;
       }
@@ -355,7 +382,7 @@ export class Nodes {
 
   /** Waits for a node to propose to. Rejects if there is none within 100 election timeouts of `sinceMs`. */
   async #findInTime({ signal }: CallOptions, sinceMs: number): Promise<Leader> {
-    const withinMs = Math.min(maxDurationMs, 100 * longestTimeout(this.#options));
+    const withinMs = Math.min(maxDurationMs, 100 * longestTimeout(this.options));
     const late = new AbortController();
     const end = (): void => late.abort(signal?.reason);
     const cancel = realTimeout(sinceMs + withinMs - sharedNowMs(), () =>
@@ -381,27 +408,16 @@ export class Nodes {
 
   async #find(check: () => Leader | null, { signal }: CallOptions): Promise<Leader> {
     signal?.throwIfAborted();
-    this.#checkQuorum();
+    this.checkQuorum();
     const known = check();
     if (known !== null) return known;
-    const key = Symbol('waiting');
-    const found = new Promise<Leader>((resolve, reject) => {
-      const recheck = (): void => {
-        const leader = check();
-        if (leader !== null) resolve(leader);
-        // Fail instead of waiting, because no quorum can vote until the cause is gone.
-        else if (this.#outage !== null) reject(this.#outage.error);
-      };
-      this.#waiting.set(key, recheck);
-      recheck();
-    });
-    // After the stop, `race` rejects without waiting for this promise.
-    found.catch(() => {});
-    try {
-      return await this.race(() => found, { signal });
-    } finally {
-      this.#waiting.delete(key);
-    }
+    const find = (): Leader | null => {
+      const leader = check();
+      // Fail instead of waiting, because no quorum can vote until the cause is gone.
+      if (leader === null && this.#outage !== null) throw this.#outage.error;
+      return leader;
+    };
+    return await this.#keepAlive.during(this.until(find, { signal }));
   }
 
   /** Asks the nodes for the membership first, because a failure counts only against the current voters. */
@@ -415,7 +431,7 @@ export class Nodes {
   }
 
   #weighFailures(): void {
-    const { voters, learners } = this.#options;
+    const { voters, learners } = this.options;
     // A cluster's folder may have other nodes than its options, and a replica may not have met its peers.
     const started = this.#localId === null ? [...this.#remotes.keys()] : voters;
     this.#outage = this.#failures.outageOf(
@@ -427,7 +443,7 @@ export class Nodes {
   }
 
   /** Throws if a majority has failed for good, so that even a known leader can commit nothing. */
-  #checkQuorum(): void {
+  checkQuorum(): void {
     if (this.#outage?.isFinal === true) throw this.#outage.error;
   }
 
@@ -435,8 +451,8 @@ export class Nodes {
    * Waits one heartbeat interval. By then an unconfirmed leader has usually heard from a quorum or stepped
    * down.
    */
-  async #nextHeartbeat({ signal }: CallOptions): Promise<void> {
-    await this.race(() => realSleep(this.#options.heartbeatMs), { signal });
+  async nextHeartbeat({ signal }: CallOptions): Promise<void> {
+    await this.race(() => realSleep(this.options.heartbeatMs), { signal });
   }
 }
 

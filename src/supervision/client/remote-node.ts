@@ -100,6 +100,8 @@ export class RemoteNode {
   /** The counters that `peek` has taken from the node, which belong to the next `status`. */
   #strain: Strain | null = null;
   #peek: Promise<NodeStatus> | null = null;
+  /** Resolves when the node has finished the membership changes whose callers have stopped waiting. */
+  #abandonedChanges: Promise<unknown> = Promise.resolve();
 
   constructor(
     origin: {
@@ -225,11 +227,31 @@ export class RemoteNode {
   }
 
   /**
-   * Resolves when the membership equals `target`. Rejects with `nodeDown` if the node exits first; the caller
-   * should then retry at the next leader.
+   * Returns the node's configuration once it has finished every aborted `changeMembers`, because a leader cannot
+   * cancel a change and refuses a second one. It does not keep the process alive.
    */
-  async changeMembers(target: Members, known: Members, options?: RaceOptions): Promise<void> {
-    const reply = await this.#call(async (node) => await node.changeMembers(target, known), options);
+  async configuration(options: CallOptions): Promise<Configuration> {
+    for (;;) {
+      const abandoned = this.#abandonedChanges;
+      const status = await this.#pending.race(
+        abandoned.then(() => this.peek()),
+        options,
+      );
+      if (abandoned === this.#abandonedChanges) return status.configuration;
+    }
+  }
+
+  /**
+   * Resolves when the membership equals `target`. Rejects with `nodeDown` if the node exits first; the caller
+   * should then retry at the next leader. It does not keep the process alive.
+   */
+  async changeMembers(target: Members, known: Members, options: CallOptions = {}): Promise<void> {
+    this.#check(options.signal);
+    const change = this.#calls(async (node) => await node.changeMembers(target, known));
+    const reply = await this.#pending.race(change, options).catch((error: unknown) => {
+      this.#abandonedChanges = this.#abandonedChanges.then(() => change).catch(() => {});
+      throw error;
+    });
     if (reply.type === 'membersChanged') return;
     throw refusalOf(this.#id, reply);
   }

@@ -69,16 +69,17 @@ export class SessionClient {
   async #open(options: CallOptions): Promise<Session> {
     while (this.#session === null) {
       options.signal?.throwIfAborted();
-      const isFirst = this.#opening === null;
       const opening = (this.#opening ??= this.#beginOpening());
       opening.callers += 1;
       try {
         await new PendingCalls().race(opening.done, options);
       } catch (error) {
         options.signal?.throwIfAborted();
+        // This caller has joined an attempt that all earlier callers had abandoned.
+        if (opening.abandon.signal.aborted) continue;
         // After `outcomeUnknown` the session may exist, but its id is unknown, so open another one. Any other
-        // error fails one caller, and the next tries again.
-        if (isFirst && !(error instanceof ElectorateError && error.code === 'outcomeUnknown')) throw error;
+        // error fails all callers, because one attempt for each would take quadratic time.
+        if (!(error instanceof ElectorateError && error.code === 'outcomeUnknown')) throw error;
       } finally {
         opening.callers -= 1;
         if (opening.callers === 0) opening.abandon.abort();

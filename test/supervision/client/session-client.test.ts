@@ -159,3 +159,14 @@ for (const ended of ['session', 'command'] as const) {
     t.is(attempts, 1);
   });
 }
+
+test('regression: one failed attempt to open the session ends all its callers, not one of them', async (t) => {
+  let attempts = 0;
+  const client = new SessionClient(async () => {
+    attempts += 1;
+    throw new ElectorateError('clusterStopped', 'No');
+  });
+  const calls = Array.from({ length: 100 }, () => client.propose('1', {}));
+  await Promise.all(calls.map((call) => t.throwsAsync(call, { code: 'clusterStopped' })));
+  t.is(attempts, 1);
+});
