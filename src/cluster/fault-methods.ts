@@ -1,13 +1,17 @@
 /** The methods of `Cluster` that inject and undo faults. They validate values and call the supervisor thread. */
-import { resolveBurden, type Burden } from '../actor/burden.js';
+import { inspect } from 'node:util';
+import { resolveBurden, type BurdenInput } from '../actor/burden.js';
 import { resolveDelay, type Delay } from '../options/delay.js';
 import { checkValue, refuseOption } from '../options/option-table.js';
-import type { NodeId } from '../raft/brands.js';
+import { asNodeId } from '../raft/brands.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
 import type { Direction } from '../supervision/events.js';
-import { resolveLinkPolicy, type LinkPolicy } from '../supervision/link.js';
+import { resolveLinkPolicy, type LinkPolicyInput } from '../supervision/link.js';
 import type { ClusterClient } from './cluster-client.js';
+import type { LinkEnd } from './supervisor/link-faults.js';
 import { tryTransfer } from './transfer.js';
+
+const directions = new Set<Direction>(['in', 'out', 'both']);
 
 /** The fault injection methods of {@link Cluster}. */
 export abstract class FaultMethods {
@@ -106,9 +110,10 @@ export abstract class FaultMethods {
 
   /**
    * Cuts the links between one node and all others, including nodes that are added later. The node keeps
-   * running. Undo it with {@link Cluster.heal}.
+   * running. The call replaces an earlier isolation of the node. Undo it with {@link Cluster.heal}.
    *
    * @param id The node to isolate.
+   * @param options The direction, as `'out'` or `{ direction: 'out' }`.
    * @throws {ElectorateError} `unknownNode`; `invalidOption` for an invalid `direction`.
    * @example
    * ```js
@@ -120,22 +125,24 @@ export abstract class FaultMethods {
    */
   async isolate(
     id: string,
-    {
-      direction = 'both',
-    }: {
-      /**
-       * The links to cut: `'in'` drops messages to the node, `'out'` drops messages from it.
-       *
-       * @default 'both'
-       */
-      readonly direction?: Direction;
-    } = {},
+    options:
+      | Direction
+      | {
+          /**
+           * The links to cut: `'in'` drops messages to the node, `'out'` drops messages from it.
+           *
+           * @default 'both'
+           */
+          readonly direction?: Direction;
+        } = {},
   ): Promise<{
     /** When the links were cut, in ms on the same clock as the `atMs` of events. */
     readonly atMs: number;
   }> {
     const known = this.#client.members.known(id);
-    if (!['in', 'out', 'both'].includes(direction)) {
+    const { direction = 'both' } =
+      typeof options === 'string' ? { direction: directionOf(options) } : options;
+    if (!directions.has(direction)) {
       refuseOption('direction', direction, "to be 'in', 'out' or 'both'");
     }
     return await this.#client.call((supervisor) => supervisor.isolate(known, direction));
@@ -146,7 +153,8 @@ export abstract class FaultMethods {
    * group. Undo it with {@link Cluster.heal}.
    *
    * @param groups Lists of node ids. The nodes that are not listed together form one more group, which
-   * also gets the nodes that are added later.
+   * also gets the nodes that are added later. If every node is listed, an added node joins the leader's side: the
+   * group with the most voters.
    * @throws {ElectorateError} `unknownNode`; `invalidOption` if `groups` is not a list of lists or names a
    * node twice.
    * @example
@@ -170,8 +178,8 @@ export abstract class FaultMethods {
    * Cuts the link between two nodes. Messages in flight are lost. Undo it with {@link Cluster.heal}, or for
    * one direction with `setLink(a, b, {})`.
    *
-   * @param a One node; with `oneWay`, the sender.
-   * @param b The other node; with `oneWay`, the receiver.
+   * @param a One node; with `oneWay`, the sender. `'*'` is every node, including those added later.
+   * @param b The other node or `'*'`; with `oneWay`, the receiver.
    * @throws {ElectorateError} `unknownNode`; `invalidOption` if `a` and `b` are the same node.
    * @example
    * ```js
@@ -201,10 +209,13 @@ export abstract class FaultMethods {
 
   /**
    * Removes all injected network faults, disk faults and load. This undoes `isolate`, `partition`, `cut`,
-   * `setLink`, `stallDisk`, `slowDisk` and `burden` for every node.
+   * `setLink`, `stallDisk`, `slowDisk` and `burden`, for every node or for one. Delayed messages still arrive at
+   * their due time.
    *
    * It does not bring back hung or crashed nodes: use {@link Cluster.resume} and {@link Cluster.restart}.
    *
+   * @param id Heals only this node: its links in both directions, whichever call has harmed them, its disk and its
+   * load. With a value that is neither a node nor `'*'`, the call emits a warning and heals every node.
    * @throws {ElectorateError} `clusterStopped` or `clusterFailed` if the cluster is no longer running.
    * @example
    * ```js
@@ -215,7 +226,20 @@ export abstract class FaultMethods {
    * await cluster.settle(); // The old leader now follows the new one.
    * ```
    */
-  async heal(): Promise<void> {
+  heal(id?: string): Promise<void>;
+  /** Heals every node. This signature lets the method serve as a callback that receives any value. */
+  heal(): Promise<void>;
+  async heal(id: unknown = '*'): Promise<void> {
+    if (id !== '*') {
+      if (
+        typeof id === 'string' &&
+        (await this.#client.call((supervisor) => supervisor.healNode(asNodeId(id))))
+      )
+        return;
+      const nodes = this.#client.members.nodeIds.join(', ');
+      const shown = inspect(id, { depth: 0, breakLength: Infinity });
+      warn(`heal() heals every node, because ${shown} is not the id of a node (${nodes})`);
+    }
     await this.#client.call((supervisor) => supervisor.heal());
   }
 
@@ -223,28 +247,41 @@ export abstract class FaultMethods {
    * Injects delay, loss, duplication or reordering into one direction of a link. The policy replaces the
    * previous one, including a cut, and lasts until the next `setLink` or {@link Cluster.heal}.
    *
-   * @param from The sending node.
-   * @param to The receiving node.
+   * @param from The sending node, or `'*'` for every node, including those added later.
+   * @param to The receiving node, or `'*'`.
    * @param policy The faults to inject. `{}` restores a fault-free link.
-   * @throws {ElectorateError} `unknownNode`; `invalidOption` if the policy is invalid or `from` equals `to`.
+   * @throws {ElectorateError} `unknownNode`; `invalidOption` if the policy is invalid or both ends are one node.
    * @example
    * ```js
    * // Delay messages from n1 to n2 by 5 to 20 ms, and drop 10% of them.
    * await cluster.setLink('n1', 'n2', { delay: { type: 'uniform', minMs: 5, maxMs: 20 }, loss: 0.1 });
    * await cluster.setLink('n1', 'n2', {});
+   * await cluster.setLink('*', '*', { delay: 20 });
+   * await cluster.setLink('*', 'n1', { messages: 'voteReply', loss: 1 });
    * ```
    */
-  async setLink(from: string, to: string, policy: LinkPolicy): Promise<void> {
+  async setLink(from: string, to: string, policy: LinkPolicyInput): Promise<void> {
     const [sender, addressee] = this.#pair(from, to);
     const resolved = resolveLinkPolicy(policy);
+    const { share, withinMs } = resolved.reordering;
+    if (
+      share > 0
+        ? withinMs === 0 && (resolved.delay?.type ?? 'fixed') === 'fixed'
+        : withinMs > 0 && policy.reordering?.share === undefined
+    )
+      warn(
+        'setLink() reorders no message unless `reordering` has both fields, as in { share: 0.2, withinMs: 30 }',
+      );
     await this.#client.call((supervisor) => supervisor.setLink(sender, addressee, resolved));
   }
 
   /**
    * Blocks a node's writes to its store, as if the disk hung. The stall survives restarts of the node, and
-   * ends after `forMs` or at {@link Cluster.heal}. The call resolves at once, not at the end of the stall.
+   * ends after `forMs` or at {@link Cluster.heal}. The call resolves at once, not at the end of the stall. It
+   * replaces an earlier stall of the node.
    *
    * @param id The node whose disk stalls.
+   * @param options The duration in ms, as `500` or `{ forMs: 500 }`.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running; `invalidOption` if
    * `forMs` is not a positive number.
    * @example
@@ -254,38 +291,41 @@ export abstract class FaultMethods {
    */
   async stallDisk(
     id: string,
-    options: {
-      /** The duration of the stall, in ms. If omitted, the stall lasts until `heal()`. */
-      readonly forMs?: number;
-    } = {},
+    options:
+      | number
+      | {
+          /** The duration of the stall, in ms. If omitted, the stall lasts until `heal()`. */
+          readonly forMs?: number;
+        } = {},
   ): Promise<{
     /** When the stall began, in ms on the same clock as the `atMs` of events. */
     readonly atMs: number;
   }> {
     const known = this.#client.members.known(id);
-    if (typeof options !== 'object')
-      refuseOption('options', options, 'to be an object, such as { forMs: 500 }');
-    const { forMs } = options;
+    const given = typeof options === 'number' ? { forMs: options } : options;
+    if (typeof given !== 'object' || given === null)
+      refuseOption('options', options, 'to be a number of milliseconds, or an object such as { forMs: 500 }');
+    const { forMs } = given;
     if (forMs !== undefined) checkValue('forMs', { type: 'number', above: 0 }, forMs);
     return await this.#client.call((supervisor) => supervisor.stallDisk(known, forMs ?? null));
   }
 
   /**
    * Adds latency to a node's writes to its store. The fault survives restarts of the node, and lasts until
-   * {@link Cluster.heal}.
+   * the next `slowDisk` or {@link Cluster.heal}.
    *
    * @param id The node whose disk is slowed.
-   * @param delay The distribution from which the extra latency of each write is drawn.
+   * @param delay The extra latency of each write: a number of ms, or a distribution.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running; `invalidOption` if
    * `delay` is invalid.
    * @example
    * ```js
-   * await cluster.slowDisk('n1', { type: 'fixed', ms: 20 });
+   * await cluster.slowDisk('n1', 20);
    * ```
    */
   async slowDisk(
     id: string,
-    delay: Delay,
+    delay: Delay | number,
     {
       termsToo = false,
     }: {
@@ -318,12 +358,12 @@ export abstract class FaultMethods {
    * @example
    * ```js
    * // Block the event loop of n1 for 30 ms out of every 100 ms.
-   * await cluster.burden('n1', { type: 'hog', forMs: 30, everyMs: 100, random: false });
+   * await cluster.burden('n1', { type: 'hog', forMs: 30, everyMs: 100 });
    * await cluster.burden('n1', { type: 'memory', megabytesPerSecond: 200 });
    * await cluster.burden('n1', null);
    * ```
    */
-  async burden(id: string, burden: Burden | null): Promise<void> {
+  async burden(id: string, burden: BurdenInput | null): Promise<void> {
     const known = this.#client.members.known(id);
     const resolved = burden === null ? null : resolveBurden(burden);
     await this.#client.call((supervisor) => supervisor.burden(known, resolved));
@@ -350,9 +390,21 @@ export abstract class FaultMethods {
     );
   }
 
-  #pair(a: string, b: string): [NodeId, NodeId] {
-    const pair: [NodeId, NodeId] = [this.#client.members.known(a), this.#client.members.known(b)];
-    if (a === b) refuseOption('to', b, 'to differ from the node at the other end of the link');
+  #pair(a: string, b: string): [LinkEnd, LinkEnd] {
+    const endOf = (id: string): LinkEnd => (id === '*' ? id : this.#client.members.known(id));
+    const pair: [LinkEnd, LinkEnd] = [endOf(a), endOf(b)];
+    if (a === b && a !== '*') refuseOption('to', b, 'to differ from the node at the other end of the link');
     return pair;
   }
+}
+
+/** Releases ignored a string in place of the options of `isolate`, so an unknown one is not refused. */
+function directionOf(word: Direction): Direction {
+  if (directions.has(word)) return word;
+  warn(`isolate() cuts both directions, because ${inspect(word)} is not 'in', 'out' or 'both'`);
+  return 'both';
+}
+
+function warn(message: string): void {
+  process.emitWarning(message, 'ElectorateWarning');
 }

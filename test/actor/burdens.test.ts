@@ -129,10 +129,10 @@ test('each peer is flooded ten times a second, one after the other', (t) => {
   t.true(gaps.every((gapMs) => gapMs > 20 && gapMs < 30));
 });
 
-test('a flood without peers sends nothing', (t) => {
+test('regression: a flood without peers keeps its timer, because a node may be added', (t) => {
   const { loop, burdens } = bench({ peers: 0 });
   burdens.set({ type: 'flood', fill: 2 });
-  t.is(loop.waiting, 0);
+  t.is(loop.waiting, 1);
 });
 
 test('an injected load replaces one of the same kind and keeps other kinds; null removes all', (t) => {

@@ -242,12 +242,13 @@ test.serial(
 );
 
 test.serial(
-  'a number for the options of stallDisk, or a leader for a node id, is refused clearly',
+  'a string for the options of stallDisk, or a leader for a node id, is refused clearly',
   async (t) => {
     const { cluster, leader } = await calm();
-    await t.throwsAsync(cluster.stallDisk(leader.id, 500 as never), {
+    await t.throwsAsync(cluster.stallDisk(leader.id, '500' as never), {
       code: 'invalidOption',
-      message: 'Expected `options` to be an object, such as { forMs: 500 }, got 500',
+      message:
+        "Expected `options` to be a number of milliseconds, or an object such as { forMs: 500 }, got '500'",
     });
     await t.throwsAsync(cluster.isolate(leader as never), {
       code: 'unknownNode',

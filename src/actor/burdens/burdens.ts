@@ -107,10 +107,10 @@ export class Burdens {
         });
       }
       case 'flood': {
-        if (this.#flood.peers === 0) return () => {};
         // Flood one peer at a time, so that each burst blocks the event loop only briefly.
         return this.#repeat(withinMs(floodMs), (dueMs) => {
-          this.#flood.sendNext(burden.fill);
+          // A lone node may get peers later.
+          if (this.#flood.peers > 0) this.#flood.sendNext(burden.fill);
           return Math.max(this.#loop.nowMs(), dueMs + floodMs / Math.max(1, this.#flood.peers));
         });
       }

@@ -29,7 +29,7 @@ export class DiskStall {
     this.#wakeAll();
   }
 
-  /** Delays all writes that start from now on. Null removes the delay and releases a waiting write. */
+  /** Delays all writes that start from now on. A waiting write waits no longer than they do. Null removes the delay. */
   slow(delay: WriteDelay | null): void {
     this.#delay = delay;
     this.#wakeAll();
@@ -47,9 +47,14 @@ export class DiskStall {
    * @param isTermOnly Whether the write only records a new term.
    */
   async waitUntilWritable(isTermOnly: boolean): Promise<void> {
-    const slowUntilMs = this.#drawUntilMs(isTermOnly);
+    let delay = this.#delay;
+    let slowUntilMs = this.#drawUntilMs(isTermOnly);
     for (;;) {
-      const untilMs = this.#delay === null ? this.#untilMs : Math.max(this.#untilMs, slowUntilMs);
+      if (delay !== this.#delay) {
+        delay = this.#delay;
+        slowUntilMs = Math.min(slowUntilMs, this.#drawUntilMs(isTermOnly));
+      }
+      const untilMs = Math.max(this.#untilMs, slowUntilMs);
       if (this.#ended || untilMs <= this.#loop.nowMs()) return;
       await new Promise<void>((resolve) => {
         const wake = (): void => {
