@@ -6,6 +6,7 @@
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { maxApplyLag, turnsPerSlice } from '../base/limits.js';
 import type { NodeId } from '../raft/brands.js';
+import { otherMembers } from '../raft/configuration.js';
 import { recordWriteLatency } from '../raft/extensions/disks.js';
 import type { Effect } from '../raft/effects.js';
 import { unreachable } from '../raft/invariant.js';
@@ -268,11 +269,13 @@ class Actor {
       ...resources,
       loop,
       transport: {
-        send: (messages, sentMs) =>
+        send: (all, sentMs) => {
+          const messages = this.#routable(all);
           resources.transport.send(
             outcomes === null ? messages : messages.map((each) => outcomes.addTo(each)),
             sentMs,
-          ),
+          );
+        },
       },
       beforeWrite,
       timers: this.#timers,
@@ -627,6 +630,17 @@ class Actor {
     // Handle the failure before anything in the mailbox, because a node that cannot write must not reply.
     this.#resources.transport.storeFailed('storeFailed', error);
     return this.#turn({ type: 'storeFailed', error, arrived: now });
+  }
+
+  /**
+   * Leaves out the messages to new members that the supervisor cannot know yet. A leader replicates a configuration
+   * while it writes it, but reports the addresses only afterwards. The next heartbeat reaches those members.
+   */
+  #routable(messages: readonly Message[]): readonly Message[] {
+    const members = configurationInForce(this.#state.log);
+    if (members === this.#reportedMembers || members.configuration.places === undefined) return messages;
+    const unknown = otherMembers(members.configuration, this.#init.id).filter((id) => !this.#peers.has(id));
+    return messages.filter(({ to }) => !unknown.includes(to));
   }
 
   #recordTurn(): void {
