@@ -639,8 +639,8 @@ class Actor {
   #routable(messages: readonly Message[]): readonly Message[] {
     const members = configurationInForce(this.#state.log);
     if (members === this.#reportedMembers || members.configuration.places === undefined) return messages;
-    const unknown = otherMembers(members.configuration, this.#init.id).filter((id) => !this.#peers.has(id));
-    return messages.filter(({ to }) => !unknown.includes(to));
+    const others = new Set(otherMembers(members.configuration, this.#init.id));
+    return messages.filter(({ to }) => this.#peers.has(to) || !others.has(to));
   }
 
   #recordTurn(): void {

@@ -5,12 +5,13 @@
  */
 import type { JsonValue } from '../base/json-value.js';
 import type { Ticket } from '../raft/log.js';
+import { fromCached, release, toCached, type CachedResult } from './cached-result.js';
 import type { MachineResult } from './state-machine.js';
 
 interface Session {
   /** The lowest command number whose result is still cached. */
   unanswered: number;
-  results: Map<number, MachineResult>;
+  results: Map<number, CachedResult>;
 }
 
 export class Sessions {
@@ -31,7 +32,7 @@ export class Sessions {
     return [...this.#sessions].map(([id, { unanswered, results }]) => [
       id,
       unanswered,
-      [...results].map(([number, result]) => [number, withoutStack(result)]),
+      [...results].map(([number, result]) => [number, withoutStack(fromCached(result))]),
     ]);
   }
 
@@ -67,9 +68,10 @@ export class Sessions {
       session.unanswered = unanswered;
       // Iterate over the cached results rather than the numbers, which a client may skip. The results are
       // almost in ascending order.
-      for (const answered of session.results.keys()) {
+      for (const [answered, cached] of session.results) {
         if (answered >= unanswered) break;
         session.results.delete(answered);
+        release(cached);
       }
       // Replace the empty map: a long-lived one leaves its garbage in V8's old generation, which is expensive
       // to collect.
@@ -79,11 +81,12 @@ export class Sessions {
     // discarded.
     if (number < session.unanswered) return { expired: true };
     const known = session.results.get(number);
-    if (known !== undefined) return known;
+    if (known !== undefined) return fromCached(known);
     const result = apply();
     const pending: MachineResult | Promise<MachineResult> = result;
-    if (pending instanceof Promise) void pending.then((settled) => session.results.set(number, settled));
-    else session.results.set(number, pending);
+    if (pending instanceof Promise)
+      void pending.then((settled) => session.results.set(number, toCached(settled)));
+    else session.results.set(number, toCached(pending));
     return result;
   }
 }

@@ -17,10 +17,12 @@ function applierOf(
 ): {
   readonly applier: Applier;
   readonly taken: Snapshot[];
+  readonly awaited: unknown[];
   readonly replies: (readonly [requestId: number, type: Reply['type']])[];
   advance(): Promise<void>;
 } {
   const taken: Snapshot[] = [];
+  const awaited: unknown[] = [];
   const replies: [number, Reply['type']][] = [];
   const applier = new Applier({
     outcomes: null,
@@ -30,7 +32,10 @@ function applierOf(
     report: () => {},
     hasSuccessor: () => false,
     machine: {
-      apply: async () => [],
+      apply: async (_entries, range) => {
+        awaited.push(range);
+        return [];
+      },
       query: async () => null,
       snapshot: async () => [],
       restore: async () => {},
@@ -52,6 +57,7 @@ function applierOf(
   return {
     applier,
     taken,
+    awaited,
     replies,
     async advance() {
       applier.advance(state, time);
@@ -306,4 +312,19 @@ test('regression: a long log reaches the state machine in bounded batches, and c
   state.commitIndex = at(1, 20_001).index;
   applier.advance(state, time);
   t.deepEqual([unappliedAfter(state.timeoutMs), unappliedAfter(state.timeoutMs + 1)], [0, 1]);
+});
+
+test('a node asks its state machine only for the results that its own clients wait for', async (t) => {
+  const node = leader();
+  const { applier, awaited, advance } = applierOf(node);
+  commitLong(node, 1);
+  await advance();
+  const index = node.state.commitIndex;
+  for (let count = 0; count < 4; count += 1) commitLong(node, 1);
+  for (const id of [2, 3]) applier.reply(id, { type: 'committed', ...at(1, index + id) });
+  await advance();
+  t.deepEqual(awaited, [
+    [1, 0],
+    [index + 2, index + 3],
+  ]);
 });

@@ -1,8 +1,9 @@
-/** A state machine whose results have the length that the caller asks for. */
+/** A state machine whose results have the length that the caller asks for. A negative length asks for an error. */
 export default class LargeResults {
   #queries = 0;
 
   apply(length: number): string {
+    if (length < 0) throw new Error('x'.repeat(-length));
     return 'é'.repeat(length);
   }
 

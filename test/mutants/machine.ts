@@ -3,7 +3,7 @@ import type { MutantsByFile } from './mutant.js';
 
 export const machine: MutantsByFile = {
   'machine/sessions.ts': [
-    ['§6.3 a command is applied again', 'if (known !== undefined) return known;', ''],
+    ['§6.3 a command is applied again', 'if (known !== undefined) return fromCached(known);', ''],
     [
       '§6.3 a command is applied again when its result is gone',
       'if (number < session.unanswered) return { expired: true };',

@@ -7,12 +7,15 @@ import type { ElectorateError } from '../../base/errors.js';
 import { maxLaneBytes } from '../../base/limits.js';
 import { onAbort } from '../../base/pending-calls.js';
 import { realImmediate } from '../../base/real-timers.js';
+import type { ResultWindow } from './result-window.js';
 
 interface AdmissionLimits {
   /** The most calls that run at a time. */
   readonly maxRunning: number;
   /** The most calls that run or wait. Only a burst may exceed it. At least twice `maxRunning`. */
   readonly maxPending: number;
+  /** Lets fewer calls run while their results are large, or of unknown size. */
+  readonly window?: ResultWindow | undefined;
 }
 
 /** A call in the queue, which is a doubly linked list so that an aborted call can leave it. */
@@ -78,7 +81,19 @@ export class Admission {
     if (signal?.aborted === true || this.isFull || this.#bytes + bytes > maxLaneBytes)
       return this.refuse(signal);
     this.#bytes += bytes;
-    return this.#hasRoom ? this.#start(bytes, call) : this.#wait(bytes, signal, call);
+    if (this.#running === 0) this.#limits.window?.restartIfUnused();
+    return this.#waiting === 0 && this.#hasRoom ? this.#start(bytes, call) : this.#wait(bytes, signal, call);
+  }
+
+  /** Records that a running call has received a result of this many characters. */
+  recordResult(length: number): void {
+    this.#limits.window?.record(length, this.#running + this.#waiting);
+  }
+
+  /** Starts the calls that wait only for the results of earlier ones, because those may never arrive. */
+  liftWindow(): void {
+    this.#limits.window?.lift();
+    this.#startWaiting();
   }
 
   /**
@@ -96,7 +111,10 @@ export class Admission {
   }
 
   get #hasRoom(): boolean {
-    return this.#running < this.#limits.maxRunning && this.#runningBytes < maxRunningBytes;
+    const { maxRunning, window } = this.#limits;
+    return (
+      this.#running < Math.min(maxRunning, window?.size ?? Infinity) && this.#runningBytes < maxRunningBytes
+    );
   }
 
   #start<T>(bytes: number, call: () => Promise<T>): Promise<T> {
@@ -109,13 +127,17 @@ export class Admission {
       this.#runningBytes -= bytes;
       this.#bytes -= bytes;
       if (this.#running < this.#limits.maxRunning / 2) this.#isOverloaded = false;
-      for (let next; this.#hasRoom && (next = this.#first) !== null;) {
-        this.#remove(next);
-        this.#start(next.bytes, next.call).then(next.resolve, next.reject);
-      }
+      this.#startWaiting();
     };
     result.then(finish, finish);
     return result;
+  }
+
+  #startWaiting(): void {
+    for (let next; (next = this.#first) !== null && this.#hasRoom;) {
+      this.#remove(next);
+      this.#start(next.bytes, next.call).then(next.resolve, next.reject);
+    }
   }
 
   #wait<T>(bytes: number, signal: AbortSignal | undefined, call: () => Promise<T>): Promise<T> {

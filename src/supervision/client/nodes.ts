@@ -16,6 +16,7 @@ import type { Configuration } from '../../raft/configuration.js';
 import type { Proposal } from '../../raft/log.js';
 import { longestTimeout } from '../../raft/options.js';
 import { Admission } from './admission.js';
+import { ResultWindow } from './result-window.js';
 import { SessionClient } from './session-client.js';
 import type { ClusterEvent, SupervisorEvent } from '../events.js';
 import type { KeepAlive } from './keep-alive.js';
@@ -90,6 +91,7 @@ export class Nodes {
     ports.eventPort.postMessage(this.#subscribers.count);
     const remote = new RemoteNode(ports, this.#keepAlive, {
       onEvents: (events) => this.publish(events),
+      onResult: (length) => this.#proposals.recordResult(length),
       onClosed: () => onClosed(remote, this.#remotes.get(node) === remote),
     });
     if (this.#pending.ended !== null) remote.end(this.#pending.ended);
@@ -128,6 +130,8 @@ export class Nodes {
       this.#observeFailure(event);
       if (event.type === 'crashed' || event.type === 'exited') this.#endIncarnation(event);
       else if (event.type === 'configurationInForce') this.#members = event.configuration;
+      // Further proposals must reach the leader, which refuses them if every state machine is stuck.
+      else if (event.type === 'machineStuck') this.#proposals.liftWindow();
       else if (event.type === 'roundOpened' && event.phase === 'vote' && event.node === this.#localId)
         this.#proposeToCandidate({ id: event.node, term: event.term });
     }
@@ -313,7 +317,9 @@ export class Nodes {
   #admissionOf(kind: keyof typeof maxWaitingCalls, laneSize: number): Admission {
     // Proposals and reads each get half of the leader's data lane. Even a smaller lane takes one whole batch.
     const maxRunning = Math.max(maxProposalsAtOnce, Math.floor(laneSize / 2));
-    return new Admission({ maxRunning, maxPending: laneSize + maxWaitingCalls[kind] }, () => {
+    const hasResults = kind === 'proposals' && this.options.stateMachine !== null;
+    const window = hasResults ? new ResultWindow(sharedNowMs) : undefined;
+    return new Admission({ maxRunning, maxPending: laneSize + maxWaitingCalls[kind], window }, () => {
       const why = `The request was rejected because too many ${kind} are pending (see the \`mailbox.data\` option). Retry when earlier requests have completed`;
       const leader = this.#view.elected;
       return new ElectorateError('mailboxFull', why, { details: leader === null ? {} : { node: leader.id } });

@@ -6,6 +6,7 @@ import { callsTo } from '../../actor/remote-calls.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { JsonValue } from '../../base/json-value.js';
 import { isRefusedResult, readResult, readThrown } from '../../machine/results.js';
+import { lengthOf } from '../../machine/large-result.js';
 import type { MachineResult } from '../../machine/state-machine.js';
 import type { LogIndex, NodeId, Term } from '../../raft/brands.js';
 import type { Configuration, Members } from '../../raft/configuration.js';
@@ -97,6 +98,7 @@ export class RemoteNode {
   readonly #keepAlive: KeepAlive;
   readonly #requests: Requests;
   readonly #slices: SliceFetcher;
+  readonly #onResult: ((length: number) => void) | undefined;
   /** The counters that `peek` has taken from the node, which belong to the next `status`. */
   #strain: Strain | null = null;
   #peek: Promise<NodeStatus> | null = null;
@@ -114,6 +116,8 @@ export class RemoteNode {
     keepAlive: KeepAlive,
     listener: {
       onEvents(events: readonly NodeEvent[]): void;
+      /** A command's result or error of this many characters has arrived. */
+      onResult?(length: number): void;
       /**
        * The node's thread has exited. Pending calls wait for `end`. Events that the node had already posted
        * may still arrive.
@@ -125,6 +129,7 @@ export class RemoteNode {
     this.#id = node;
     this.incarnation = incarnation;
     this.#keepAlive = keepAlive;
+    this.#onResult = listener.onResult;
     this.#ports = [controlPort, requestPort, eventPort];
     eventPort.on('message', (events: readonly NodeEvent[]) => listener.onEvents(events));
     this.#calls = callsTo<NodeControl>(controlPort);
@@ -180,6 +185,7 @@ export class RemoteNode {
       reply = (await this.#fetch(reply, reply.result, true, signal)) ?? { type: 'outcomeUnknown' };
     if (reply.type === 'done') {
       const { index, term } = reply;
+      if (proposal.type === 'command') this.#onResult?.(lengthOf(reply.result));
       const { value: result, lost } = resultOf(this.#id, 'commandFailed', reply.result as MachineResult);
       return lost === undefined ? { index, term, result } : { index, term, result, resultLost: lost };
     }
