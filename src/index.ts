@@ -30,6 +30,8 @@ export type { Burden, WriteDelay } from './actor/burden.js';
 export type { NodeEvent, NodeStatus } from './actor/protocol.js';
 export { Cluster, type ProposeOptions } from './cluster/cluster.js';
 export type { LogOptions, NodeHandle, ReadOptions } from './cluster/node-handle.js';
+export type { CampaignResult } from './cluster/campaign.js';
+export type { EventOf, WaitForOptions } from './cluster/wait-for.js';
 export type { StartOptions } from './cluster/start.js';
 export type { CallOptions } from './supervision/client/call-options.js';
 export type { ClusterEvent, Direction, SupervisorEvent } from './supervision/events.js';

@@ -116,6 +116,7 @@ export const ordinaryEvents = [
   'stabilized',
   'started',
   'takingOver',
+  'campaignRequested',
   'termAdopted',
   'timeoutChanged',
   'timerFired',

@@ -26,7 +26,7 @@ import {
 import { serveCalls } from './remote-calls.js';
 
 /** A client request as it enters the mailbox, without its arrival time. */
-type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 'transfer'> =
+type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 'transfer' | 'campaign'> =
   Type extends Type ? Omit<Extract<Mail, { readonly type: Type }>, 'arrived'> : never;
 
 interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
@@ -68,6 +68,7 @@ export class Control {
       status: controlled.status,
       log: controlled.log,
       transfer: (to) => this.#call((requestId) => ({ type: 'transfer', requestId, to })),
+      campaign: () => this.#call((requestId) => ({ type: 'campaign', requestId })),
       changeMembers: (target, known) =>
         this.#call((requestId) => ({ type: 'changeMembers', requestId, target, known })),
     };

@@ -34,6 +34,7 @@ export type Mail = { readonly arrived: Time } & (
       readonly snapshot: Snapshot;
     }
   | { readonly type: 'transfer'; readonly requestId: number; readonly to: NodeId | null }
+  | { readonly type: 'campaign'; readonly requestId: number }
   | { readonly type: 'service'; readonly service: Service }
   | { readonly type: 'halted' | 'resumed' }
   | { readonly type: 'storeFailed'; readonly error: string }

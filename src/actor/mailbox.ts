@@ -157,6 +157,8 @@ export class Mailbox {
         return { type: mail.type, id, snapshot: mail.snapshot };
       case 'transfer':
         return { type: 'transfer', id, requestId: mail.requestId, to: mail.to };
+      case 'campaign':
+        return { type: 'campaign', id, requestId: mail.requestId };
       case 'service':
         return { type: 'service', id, service: mail.service };
       case 'halted':

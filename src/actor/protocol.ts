@@ -4,7 +4,7 @@ import type { ErrorCode } from '../base/errors.js';
 import type { Flat, FlatMessage } from '../base/flat-entries.js';
 import type { LogIndex, NodeId, Term } from '../raft/brands.js';
 import type { Configuration, Members } from '../raft/configuration.js';
-import type { MembershipOutcome, Outcome, TransferOutcome } from '../raft/effects.js';
+import type { CampaignOutcome, MembershipOutcome, Outcome, TransferOutcome } from '../raft/effects.js';
 import type { CoreEvent, Role } from '../raft/events.js';
 import type { Input, Service, TimerName } from '../raft/inputs.js';
 import type { ConfigurationInForce, Entry } from '../raft/log.js';
@@ -537,4 +537,6 @@ export interface NodeControl {
   changeMembers(target: Members, known: Members): Promise<MembershipOutcome | Dropped>;
   /** Transfers leadership to the node `to`, or to the best successor if `to` is null. */
   transfer(to: NodeId | null): Promise<TransferOutcome>;
+  /** Starts an election, as if the election timer had fired. */
+  campaign(): Promise<CampaignOutcome>;
 }

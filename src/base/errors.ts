@@ -109,6 +109,11 @@ export type ErrorCode =
   /** A node (`details.node`) failed to start. Nothing is left running. */
   | 'startFailed'
   /**
+   * The call had not finished after its `timeoutMs`. The message says what the nodes were doing. Work that had
+   * started is not undone.
+   */
+  | 'timedOut'
+  /**
    * The cluster under test did not stabilize or elect a leader in time. Check the machine's load and the
    * timeouts.
    */

@@ -5,10 +5,11 @@
 import type { NodeStatus } from '../actor/protocol.js';
 import { sharedNowMs } from '../base/clock.js';
 import { ElectorateError } from '../base/errors.js';
+import { PendingCalls } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
-import { explainingAbort } from '../supervision/client/aborted-call.js';
+import { limitedCall, type LimitedWork } from '../supervision/client/limited-call.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
 import { Conditions } from '../supervision/client/conditions.js';
 import { Nodes } from '../supervision/client/nodes.js';
@@ -40,6 +41,7 @@ export class ClusterClient {
   readonly conditions: Conditions = new Conditions(sharedNowMs);
   readonly #dataDir: DataDir | null;
   readonly #thread: SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>;
+  readonly #waits = new PendingCalls();
   #stopped: Promise<void> | null = null;
 
   constructor(options: ResolvedClusterOptions, dataDir: DataDir | null, internals: Internals) {
@@ -67,7 +69,7 @@ export class ClusterClient {
         codeCache: (codeCache ??= createCodeCache()),
       },
       internals.supervisor ?? null,
-      { onMessage: (message) => this.#receive(message), onExited: (error) => this.nodes.end(error) },
+      { onMessage: (message) => this.#receive(message), onExited: (error) => this.#end(error) },
     );
     this.nodes = new Nodes(options, this.#thread.keepAlive);
     this.members = new Membership(nodeIds, this.nodes, (invoke) => this.call(invoke));
@@ -83,19 +85,27 @@ export class ClusterClient {
     return await this.nodes.race(() => this.#thread.call(invoke), limit);
   }
 
+  /** Settles as `work` does, unless the cluster ends or the signal aborts. It does not keep the process alive. */
+  whileRunning<T>(work: Promise<T>, limit: CallOptions): Promise<T> {
+    return this.#waits.race(work, limit);
+  }
+
   /**
    * Runs a call within the caller's limits. After an abort, it adds `what`, the leader and the injected faults to the
    * reason. It asks no node, so it adds no delay.
    */
-  explained<T>(what: string, options: CallOptions, run: (limit: CallOptions) => Promise<T>): Promise<T> {
-    return explainingAbort(run(options), options.signal, () => this.#describe(what, null));
+  explained<T>(what: string, options: CallOptions, run: LimitedWork<T>): Promise<T> {
+    return limitedCall(options, run, () => this.#describe(what, null));
   }
 
   /** Like `explained`, but after a timeout it first asks the running nodes for their state. */
-  diagnosed<T>(what: string, options: CallOptions, run: (limit: CallOptions) => Promise<T>): Promise<T> {
-    return explainingAbort(run(options), options.signal, async (isTimeout) => {
+  diagnosed<T>(what: string | (() => string), options: CallOptions, run: LimitedWork<T>): Promise<T> {
+    return limitedCall(options, run, async (isTimeout) => {
       const running = this.members.nodeIds.filter((id) => this.conditions.isRunning(id));
-      return this.#describe(what, isTimeout ? await this.nodes.peek(running) : null);
+      return this.#describe(
+        typeof what === 'string' ? what : what(),
+        isTimeout ? await this.nodes.peek(running) : null,
+      );
     });
   }
 
@@ -127,10 +137,15 @@ export class ClusterClient {
   }
 
   async #stop(): Promise<void> {
-    this.nodes.end(new ElectorateError('clusterStopped', 'The cluster was stopped'));
+    this.#end(new ElectorateError('clusterStopped', 'The cluster was stopped'));
     await this.#thread.stop();
     this.nodes.close();
     if (this.#dataDir !== null) await removeTemporary(this.#dataDir);
+  }
+
+  #end(error: ElectorateError): void {
+    this.nodes.end(error);
+    this.#waits.end(error);
   }
 
   #describe(what: string, statuses: ReadonlyMap<NodeId, NodeStatus> | null): string {

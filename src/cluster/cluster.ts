@@ -1,19 +1,24 @@
 /** The public `Cluster` class. Its fault methods are in `fault-methods.ts`. */
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
+import { checkMethods, isSignal, isTimeoutMs } from '../options/arguments.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../options/cluster-options.js';
 import { checkNames, checkValue, refuseOption } from '../options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
-import { explainingAbort, warnOfTimeout } from '../supervision/client/aborted-call.js';
+import { limitedCall } from '../supervision/client/limited-call.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
 import type { Applied } from '../supervision/client/remote-node.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import type { Leader } from '../supervision/leader-view.js';
+import { campaign, type CampaignResult } from './campaign.js';
 import type { ClusterClient, Internals } from './cluster-client.js';
 import { FaultMethods } from './fault-methods.js';
 import { createNodeHandle, type NodeHandle } from './node-handle.js';
 import type { ClusterStatus } from './protocol.js';
+import { clusterSignatures } from './signatures.js';
 import { startClient, type StartOptions } from './start.js';
 import { transfer } from './transfer.js';
+import { waitFor, type EventOf, type WaitForOptions } from './wait-for.js';
+import { settle, sleep, withDefaultTimeout } from './waits.js';
 
 /** Options of {@link Cluster.propose}. */
 export interface ProposeOptions extends CallOptions {
@@ -88,6 +93,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   readonly options: ResolvedClusterOptions;
 
   readonly #client: ClusterClient;
+  /** Scripts call `node(id)` in loops, and checked methods take microseconds to create. */
+  readonly #handles = new Map<NodeId, unknown>();
 
   private constructor(client: ClusterClient) {
     super(client);
@@ -98,6 +105,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
 
   static {
     clusterOf = (client) => new Cluster(client);
+    checkMethods('Cluster', this, { start: { parameters: ['options', 'start'] } });
+    checkMethods('cluster', this.prototype, clusterSignatures);
   }
 
   /**
@@ -119,11 +128,17 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     options: ClusterOptions = {},
     start: StartOptions = {},
   ): Promise<Cluster<M>> {
-    checkNames('', start, ['onEvent', 'signal']);
-    const started = startClient(options, {}, start);
-    return new Cluster<M>(
-      await explainingAbort(started, start.signal, () => 'The cluster had not finished starting.'),
+    checkNames('', start, ['onEvent', 'timeoutMs', 'signal']);
+    const { onEvent, timeoutMs = Infinity, signal = null } = start;
+    if (!isTimeoutMs(timeoutMs))
+      refuseOption('timeoutMs', timeoutMs, 'to be a number of milliseconds, at least 0');
+    if (signal !== null && !isSignal(signal)) refuseOption('signal', signal, 'to be an AbortSignal');
+    const client = await limitedCall(
+      start,
+      (limit) => startClient(options, {}, { onEvent, ...limit }),
+      () => 'The cluster had not finished starting.',
     );
+    return new Cluster<M>(client);
   }
 
   /**
@@ -151,12 +166,15 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * ```
    */
   node(id: string): NodeHandle<M> {
-    return createNodeHandle(this.#client, this.#client.members.known(id));
+    const known = this.#client.members.known(id);
+    const handle = this.#handles.get(known) ?? createNodeHandle<M>(this.#client, known);
+    this.#handles.set(known, handle);
+    return { ...(handle as NodeHandle<M>) };
   }
 
   /**
    * Resolves with the leader of the highest known term, once that leader is running and has committed an
-   * entry of its own term. There is no timeout: pass a `signal` to set one. The error of a timeout says what
+   * entry of its own term. Without `timeoutMs` there is no time limit. The error of a timeout says what
    * each node was doing.
    *
    * An isolated leader still counts until it steps down or another node is elected. After `isolate` or
@@ -167,7 +185,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * ```js
    * const leader = await cluster.waitForLeader();
    * await cluster.isolate(leader.id);
-   * const next = await cluster.waitForLeader({ afterTerm: leader.term, signal: AbortSignal.timeout(5000) });
+   * const next = await cluster.waitForLeader({ afterTerm: leader.term, timeoutMs: 5000 });
    * ```
    */
   async waitForLeader(
@@ -181,12 +199,99 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     } = {},
   ): Promise<Leader> {
     this.#client.nodes.checkRunning();
-    warnOfTimeout(options);
     const { afterTerm = 0 } = options;
     checkValue('afterTerm', { type: 'count', min: 0 }, afterTerm);
     const what = `No leader${afterTerm === 0 ? '' : ` of a term after ${afterTerm}`} was found in time.`;
     return await this.#client.diagnosed(what, options, (limit) =>
       this.#client.nodes.wait({ ...limit, afterTerm }),
+    );
+  }
+
+  /**
+   * Resolves with the next event of the given type, or the next one for which a function returns true. Earlier events
+   * do not count, so start the wait before the call that causes the event. The wait keeps the process alive only once
+   * it is awaited.
+   *
+   * @throws {ElectorateError} `timedOut`; `invalidOption` for an unknown event type. If a function of the caller
+   * throws, the wait rejects with that error.
+   * @example
+   * ```js
+   * const lost = cluster.waitFor('roundLost', { node: 'n2', where: ({ phase }) => phase === 'preVote' });
+   * await cluster.isolate('n2');
+   * console.log((await lost).reason);
+   * ```
+   */
+  waitFor<
+    Type extends ClusterEvent['type'] = ClusterEvent['type'],
+    Event extends ClusterEvent = EventOf<Type>,
+  >(
+    match: Type | ((event: ClusterEvent) => event is Event) | ((event: ClusterEvent) => boolean),
+    options: WaitForOptions<Event> = {},
+  ): Promise<Event> {
+    return waitFor(this.#client, match, options as WaitForOptions) as Promise<Event>;
+  }
+
+  /**
+   * Resolves with the leader once a quorum has acknowledged it, and every reachable member follows it and has applied
+   * all that is committed. A member is reachable unless it is down, hung, or cut off from the leader. A leader that has
+   * just been isolated never counts. Writes that are proposed during the call need not be applied yet.
+   *
+   * @throws {ElectorateError} `timedOut`, which names the nodes that are behind.
+   * @example
+   * ```js
+   * const old = await cluster.settle();
+   * await cluster.isolate(old.id);
+   * const next = await cluster.settle();
+   * await cluster.heal();
+   * await cluster.settle(); // The old leader has caught up.
+   * ```
+   */
+  async settle(options: CallOptions = {}): Promise<Leader> {
+    return await settle(this.#client, options);
+  }
+
+  /**
+   * Lets the cluster run for `ms` on its own clock, which is that of the events' `atMs`. Fake timers do not affect it.
+   *
+   * @throws {ElectorateError} `invalidOption` if `ms` is negative or not a finite number.
+   * @example
+   * ```js
+   * await cluster.hang('n1');
+   * await cluster.sleep(100);
+   * await cluster.resume('n1');
+   * ```
+   */
+  async sleep(ms: number, options: CallOptions = {}): Promise<void> {
+    checkValue('ms', { type: 'number', min: 0 }, ms);
+    await this.#client.explained(`The sleep of ${ms} ms had not ended.`, options, (limit) =>
+      sleep(this.#client, ms, limit),
+    );
+  }
+
+  /**
+   * Makes a voter campaign as if its election timer had fired, and resolves when that round is won or lost. A round
+   * that the node has already opened times out first. After a loss, the node retries by itself as usual.
+   *
+   * The other voters keep their rules, so they refuse while they hear a leader. To replace a healthy leader, call
+   * {@link Cluster.transferLeadership}.
+   *
+   * @param id The node that campaigns.
+   * @throws {ElectorateError} `unknownNode`; `invalidOption` for a learner; `nodeDown` if the node is not running or
+   * exits during the round; `storeFailed`; `timedOut`, for example if the node hangs.
+   * @example
+   * ```js
+   * // With these options, no node campaigns by itself for a minute.
+   * const cluster = await Cluster.start({ electionTimeoutMs: 60_000, rules: { promptStart: false } });
+   * const { outcome, granted } = await cluster.campaign('n2'); // 'won'
+   * ```
+   */
+  async campaign(id: string, options: CallOptions = {}): Promise<CampaignResult> {
+    const client = this.#client;
+    const known = client.members.known(id);
+    return await client.diagnosed(
+      `The round of ${known} had not ended.`,
+      withDefaultTimeout(options),
+      (limit) => campaign(client, known, limit),
     );
   }
 
@@ -373,8 +478,10 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * console.log(leader?.id, router.dropped.cut);
    * ```
    */
-  async status(): Promise<ClusterStatus> {
-    return await this.#client.status();
+  async status(options: CallOptions = {}): Promise<ClusterStatus> {
+    return await this.#client.explained('The status had not arrived.', options, (limit) =>
+      this.#client.nodes.race(() => this.#client.status(), limit),
+    );
   }
 
   /**

@@ -2,10 +2,11 @@
 import type { NodeStatus } from '../actor/protocol.js';
 import { maxLogPage } from '../base/limits.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
+import { checkMethods } from '../options/arguments.js';
 import { toJson } from '../options/json.js';
 import { checkValue } from '../options/option-table.js';
 import { asLogIndex, type NodeId } from '../raft/brands.js';
-import type { CallOptions } from '../supervision/client/call-options.js';
+import { limits, type CallOptions } from '../supervision/client/call-options.js';
 import type { Answered, Applied, LogEntry } from '../supervision/client/remote-node.js';
 import type { ClusterClient } from './cluster-client.js';
 
@@ -100,11 +101,18 @@ export interface NodeHandle<M = undefined> {
   read(query: QueryOf<M>, options?: ReadOptions): Promise<Answered<AnswerOf<M>>>;
 }
 
+const signatures = {
+  status: { parameters: [limits] },
+  log: { parameters: [['from', 'limit', ...limits]] },
+  propose: { parameters: ['value', limits], hints: { retry: 'only `cluster.propose` retries' } },
+  read: { parameters: ['query', ['consistency', ...limits]] },
+};
+
 /** Creates the handle to a member. */
 export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHandle<M> {
   const { nodes } = client;
   const what = `${id} had not replied.`;
-  return {
+  const handle: NodeHandle<M> = {
     id,
     status: async (options = {}) =>
       await client.explained(what, options, (limit) => nodes.remote(id).status(limit)),
@@ -134,4 +142,5 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
       });
     },
   };
+  return checkMethods('cluster.node(id)', handle, signatures, client);
 }

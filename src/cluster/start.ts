@@ -24,6 +24,8 @@ export interface StartOptions {
   readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
   /** Cancels the startup. `start()` then rejects with the signal's reason and leaves nothing running. */
   readonly signal?: AbortSignal | undefined;
+  /** Cancels the startup after this time, in ms. `start()` then rejects with `timedOut` and leaves nothing running. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** Resolves when every node is running. After a failure, nothing is left running. */

@@ -40,7 +40,11 @@ export async function burnInThreads(count: number, nice: number): Promise<Runnin
     const refusal = replies.find((reply) => reply !== null);
     if (refusal !== undefined)
       throw notStarted(`Cannot run CPU burner threads at priority ${nice}: ${refusal}`);
-    for (const thread of threads) thread.port.postMessage('burn');
+    for (const { port, worker } of threads) {
+      port.postMessage('burn');
+      // Load must not keep a script running that has failed before it could end the load.
+      worker.unref();
+    }
     return { end };
   } catch (error) {
     await end();
@@ -105,7 +109,7 @@ let burning: Promise<RunningLoad | null> = Promise.resolve(null);
 
 /**
  * Sets the number of busy-looping threads in this process, replacing those of an earlier call. They compete
- * for CPU time with every cluster in the process. `burn(0)` stops them.
+ * for CPU time with every cluster in the process. `burn(0)` stops them. They do not keep the process alive.
  *
  * @param threads The number of threads, from 0 to 1024.
  * @throws {ElectorateError} `invalidOption` if `threads` is out of range.

@@ -183,10 +183,15 @@ export function checkOption(option: string, value: unknown, holds: boolean, rule
  * @throws {ElectorateError} `invalidOption`, always, such as ``Expected `nodes` to be at least 1, got 0``.
  */
 export function refuseOption(option: string, value: unknown, rule: string): never {
+  throw invalidOption(option, value, rule);
+}
+
+/** Creates the error that {@link refuseOption} throws. */
+export function invalidOption(option: string, value: unknown, rule: string): ElectorateError {
   const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
   // `inspect` prints a date without its type, so it would look like a valid string.
   const shown = types.isDate(value) ? `the Date ${text}` : text;
-  throw new ElectorateError('invalidOption', `Expected \`${option}\` ${rule}, got ${shown}`, {
+  return new ElectorateError('invalidOption', `Expected \`${option}\` ${rule}, got ${shown}`, {
     details: { option, rule, value: shown },
   });
 }
@@ -240,13 +245,18 @@ function brokenRule(spec: PlainSpec, value: unknown): string | null {
 }
 
 function unknownName(name: string, known: readonly string[]): string {
+  const nearest = nearestName(name, known);
+  return `to be the name of an option${nearest === undefined ? '' : ` (did you mean \`${nearest}\`?)`}`;
+}
+
+/** Returns the known name of which `name` is probably a misspelling. */
+export function nearestName(name: string, known: readonly string[]): string | undefined {
   const [nearest] = known
     .map((other) => ({ other, edits: editDistance(name.toLowerCase(), other.toLowerCase()) }))
     // A name that differs in more than a third of its letters is unlikely to be a typo.
     .filter(({ other, edits }) => edits <= Math.max(2, other.length / 3))
     .toSorted((a, b) => a.edits - b.edits);
-  const hint = nearest === undefined ? '' : ` (did you mean \`${nearest.other}\`?)`;
-  return `to be the name of an option${hint}`;
+  return nearest?.other;
 }
 
 /** The Levenshtein distance between two strings. */

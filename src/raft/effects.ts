@@ -6,7 +6,7 @@ import type { LogIndex, NodeId, Term } from './brands.js';
 import type { CoreEvent } from './events.js';
 import type { TimerName } from './inputs.js';
 import type { Entry, LogBase, Snapshot } from './log.js';
-import type { Message, SnapshotPart } from './messages.js';
+import type { Message, SnapshotPart, Round } from './messages.js';
 
 /** The current term and vote, which are always persisted together as one record. */
 export interface HardState {
@@ -156,8 +156,15 @@ export type TransferFailure =
   /** The target did not catch up with the log within one election timeout. */
   | 'notCaughtUp';
 
+/** The reply to a script that makes a node campaign. The node's events tell how the round ends. */
+export type CampaignOutcome =
+  | { readonly type: 'campaigning'; readonly round: Round }
+  | { readonly type: 'alreadyLeader'; readonly term: Term }
+  | { readonly type: 'notVoter' }
+  | { readonly type: 'storeFailed' };
+
 /** The result of a client request. */
-export type Outcome = ProposalOutcome | ReadOutcome | MembershipOutcome | TransferOutcome;
+export type Outcome = ProposalOutcome | ReadOutcome | MembershipOutcome | TransferOutcome | CampaignOutcome;
 
 interface ReplyEffect {
   readonly type: 'reply';

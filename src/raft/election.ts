@@ -30,7 +30,15 @@ import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
 import { firstTimeout } from './extensions/succession.js';
 import { laterOf, type Time } from './time.js';
-import { armElectionTimer, armTimer, drawRetryWait, isVotingMember, observe, type Turn } from './turn.js';
+import {
+  armElectionTimer,
+  armTimer,
+  drawRetryWait,
+  isVotingMember,
+  observe,
+  reply,
+  type Turn,
+} from './turn.js';
 
 /** Starts the node as a follower that honors any lease granted before the restart. */
 export function handleStart(turn: Turn): void {
@@ -98,6 +106,25 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
     state.leaderId = null;
   }
   campaign(turn);
+}
+
+/**
+ * Starts an election for a script, as if this node's timers had run out: its lease and its open round end. The voters
+ * keep their leases.
+ */
+export function handleCampaign(turn: Turn, requestId: number): void {
+  const { state } = turn;
+  const { role, currentTerm: term, leaderId, incarnation } = state;
+  if (role === 'leader') return reply(turn, requestId, { type: 'alreadyLeader', term });
+  // A replica must never drop its lease early, because the leader's service relies on it.
+  if (state.isReplica || !isVotingMember(state)) return reply(turn, requestId, { type: 'notVoter' });
+  if (state.round !== null) reportLoss(turn, closeRound(turn), 'timedOut', 0);
+  becomeFollower(turn, 'voteTimedOut', 'callerArms');
+  observe(turn, { type: 'campaignRequested', term, leaderId });
+  state.leaderId = null;
+  dropFollowerLease(turn.state);
+  reply(turn, requestId, { type: 'campaigning', round: { incarnation, counter: state.roundCounter + 1 } });
+  return campaign(turn);
 }
 
 /** Handles the pre-vote timer: the round ends without a quorum, and the node backs off before it retries. */

@@ -99,6 +99,8 @@ export type CoreEvent =
     }
   /** The supervisor reported that the leader's thread or process ended, so the follower dropped its lease. */
   | { readonly type: 'exitNoticed'; readonly term: Term; readonly leaderId: NodeId }
+  /** A script called `campaign()`, so the node campaigns without a timeout. `leaderId` is the leader that it followed. */
+  | { readonly type: 'campaignRequested'; readonly term: Term; readonly leaderId: NodeId | null }
   /** The leader started a leadership transfer. It holds back new proposals until `to` has the whole log. */
   | {
       readonly type: 'transferBegun';

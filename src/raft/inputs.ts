@@ -66,6 +66,8 @@ export type Input =
   | { readonly type: 'snapshotDiscarded'; readonly id: number; readonly snapshot: Snapshot }
   /** Transfers leadership to `to`, or to the best successor if `to` is null. A `reply` effect follows. */
   | { readonly type: 'transfer'; readonly id: number; readonly requestId: number; readonly to: NodeId | null }
+  /** Clusters only: starts an election as if the election timer had fired. A `reply` effect follows. */
+  | { readonly type: 'campaign'; readonly id: number; readonly requestId: number }
   /** Replicas only: the state of the service changed. */
   | { readonly type: 'service'; readonly id: number; readonly service: Service }
   /** The state machine has halted at an unknown command, or is stuck in a call. */

@@ -32,6 +32,7 @@ import { isSameStore } from './configuration.js';
 import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './extensions/disks.js';
 import type { Effect } from './effects.js';
 import {
+  handleCampaign,
   handleElectionTimeout,
   handlePeerExited,
   handlePreVoteReply,
@@ -96,7 +97,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
     releaseProposals(turn);
   } else if (input.type === 'propose') {
     for (const { requestId } of input.requests) reply(turn, requestId, { type: 'storeFailed' });
-  } else if (input.type === 'transfer') {
+  } else if (input.type === 'transfer' || input.type === 'campaign') {
     reply(turn, input.requestId, { type: 'storeFailed' });
   } else if (input.type === 'read') {
     for (const requestId of input.requestIds) reply(turn, requestId, { type: 'notLeader', leaderId: null });
@@ -164,6 +165,8 @@ function dispatchInput(turn: Turn, input: Input): void {
       return mustHold(state) ? holdProposals(turn, input.requests) : handlePropose(turn, input.requests);
     case 'transfer':
       return handleTransfer(turn, input);
+    case 'campaign':
+      return handleCampaign(turn, input.requestId);
     case 'read':
       return handleRead(turn, input);
     case 'changeMembers':

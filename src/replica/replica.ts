@@ -4,11 +4,12 @@
 import { callerEventLoop } from '../base/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import type { NodeStatus } from '../actor/protocol.js';
-import type { CallOptions } from '../supervision/client/call-options.js';
+import { checkMethods } from '../options/arguments.js';
+import { limits, type CallOptions } from '../supervision/client/call-options.js';
 import { openDataDir } from '../supervision/data-dir/data-dir.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import type { Leader } from '../supervision/leader-view.js';
-import { explainingAbort } from '../supervision/client/aborted-call.js';
+import { limitedCall, type LimitedWork } from '../supervision/client/limited-call.js';
 import { describeStatus } from '../supervision/client/conditions.js';
 import { checkListener, Nodes, peekMs } from '../supervision/client/nodes.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
@@ -116,6 +117,25 @@ export class Replica<M = undefined> implements AsyncDisposable {
   #renewal: CertificateRenewal | null = null;
   #stopped: Promise<void> | null = null;
 
+  static {
+    checkMethods('Replica', this, { start: { parameters: ['options', limits] } });
+    checkMethods('replica', this.prototype, {
+      lead: {
+        parameters: ['work'],
+        hints: { signal: 'call `replica.stop()`, or use `replica.leadership({ signal })`' },
+      },
+      leadership: { parameters: [limits] },
+      transferLeadership: { parameters: ['to', limits] },
+      waitForLeader: { parameters: [['afterTerm', ...limits]] },
+      propose: { parameters: ['value', limits] },
+      read: { parameters: ['query', limits] },
+      changeMembers: { parameters: ['members', limits] },
+      status: { parameters: [limits] },
+      subscribe: { parameters: ['listener'] },
+      stop: { parameters: [] },
+    });
+  }
+
   private constructor(options: ResolvedReplicaOptions, store: string) {
     this.options = options;
     this.#store = store;
@@ -158,12 +178,12 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * @throws {ElectorateError} `invalidOption` before anything is written. `dataDirUnusable`, `storeForeign`,
    * `storeLocked`, `storeLost` or `startFailed` if the start fails; nothing is left running.
    */
-  static async start<M = undefined>(
-    given: ReplicaOptions,
-    { signal }: CallOptions = {},
-  ): Promise<Replica<M>> {
-    const started = Replica.#start<M>(given, signal);
-    return await explainingAbort(started, signal, () => 'The replica had not finished starting.');
+  static async start<M = undefined>(given: ReplicaOptions, start: CallOptions = {}): Promise<Replica<M>> {
+    return await limitedCall(
+      start,
+      ({ signal }) => Replica.#start<M>(given, signal),
+      () => 'The replica had not finished starting.',
+    );
   }
 
   static async #start<M>(given: ReplicaOptions, signal: AbortSignal | undefined): Promise<Replica<M>> {
@@ -233,17 +253,18 @@ export class Replica<M = undefined> implements AsyncDisposable {
   /**
    * Yields one {@link Mandate} for each term in which this replica is the leader, and ends when the replica
    * is stopped. Unlike with {@link Replica.lead}, a graceful shutdown does not wait for the body of the loop.
+   * `timeoutMs` limits the wait for each term.
    *
    * @example
    * ```js
    * for await (const { term, signal } of replica.leadership()) startJobs(term, signal);
    * ```
    */
-  leadership({ signal }: CallOptions = {}): AsyncGenerator<Mandate, void, undefined> {
+  leadership(options: CallOptions = {}): AsyncGenerator<Mandate, void, undefined> {
     // Only a `for await` loop keeps the process alive during a term. A script that waits for one term with
     // `next()` can exit.
     let isLoop = false;
-    const terms = this.#terms(signal, () => isLoop);
+    const terms = this.#terms(options, () => isLoop);
     terms[Symbol.asyncIterator] = () => {
       isLoop = true;
       return terms;
@@ -251,15 +272,12 @@ export class Replica<M = undefined> implements AsyncDisposable {
     return terms;
   }
 
-  async *#terms(
-    signal: AbortSignal | undefined,
-    isLoop: () => boolean,
-  ): AsyncGenerator<Mandate, void, undefined> {
+  async *#terms(options: CallOptions, isLoop: () => boolean): AsyncGenerator<Mandate, void, undefined> {
     this.#work.ask();
     for (let term = 0; ;) {
       const next = this.#diagnosed(
-        this.#nodes.untilHopeless((over) => this.#work.after(term, over), { signal }),
-        signal,
+        (limit) => this.#nodes.untilHopeless((over) => this.#work.after(term, over), limit),
+        options,
         `${this.id} had not become the leader.`,
       );
       const mandate = await this.#thread.keepAlive.during(next);
@@ -285,12 +303,15 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * voter is connected, or if a different replica is elected.
    */
   async transferLeadership(to?: string, options: CallOptions = {}): Promise<Leader> {
-    const transfer = this.#transfer(to, options);
-    return await this.#diagnosed(transfer, options.signal, 'The leadership transfer had not finished.');
+    return await this.#diagnosed(
+      (limit) => this.#transfer(to, limit),
+      options,
+      'The leadership transfer had not finished.',
+    );
   }
 
   async #transfer(to: string | undefined, options: CallOptions): Promise<Leader> {
-    const { node, links } = await this.status();
+    const { node, links } = await this.#nodes.race(() => this.#status(), options);
     if (node?.role !== 'leader') throw notLeader(this.id, node?.leaderId ?? null);
     const successors = node.peers.filter(
       ({ id, mayTakeOver }) => mayTakeOver && links.some((link) => link.id === id && link.connected),
@@ -310,13 +331,26 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Resolves with the leader of the latest known term, which may be this replica. Waits until there is one,
-   * or until `options.signal` aborts.
+   * or until `timeoutMs` or `signal` ends the call.
    *
    * @throws {ElectorateError} `clusterStopped` if the replica was stopped.
    */
-  async waitForLeader(options: CallOptions = {}): Promise<Leader> {
+  async waitForLeader(
+    options: CallOptions & {
+      /**
+       * Waits for a leader whose term is higher than this one.
+       *
+       * @default 0
+       */
+      readonly afterTerm?: number;
+    } = {},
+  ): Promise<Leader> {
     this.#nodes.checkRunning();
-    return await this.#diagnosed(this.#nodes.wait(options), options.signal, 'No leader was found in time.');
+    return await this.#diagnosed(
+      (limit) => this.#nodes.wait({ ...options, ...limit }),
+      options,
+      'No leader was found in time.',
+    );
   }
 
   /**
@@ -327,8 +361,11 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * state machine's `apply` throws. `outcomeUnknown` if the value may or may not be committed.
    */
   async propose<T>(value: CommandOf<M, T>, options: CallOptions = {}): Promise<Applied<ResultOf<M>>> {
-    const applied = this.#nodes.propose(value, options) as Promise<Applied<ResultOf<M>>>;
-    return explainingAbort(applied, options.signal, () => this.#describe('The proposal had no result yet.'));
+    return limitedCall(
+      options,
+      (limit) => this.#nodes.propose(value, limit) as Promise<Applied<ResultOf<M>>>,
+      () => this.#describe('The proposal had no result yet.'),
+    );
   }
 
   /**
@@ -339,14 +376,17 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
-    const answer = this.#nodes.query(query, options) as Promise<AnswerOf<M>>;
-    return explainingAbort(answer, options.signal, () => this.#describe('The read had no result yet.'));
+    return limitedCall(
+      options,
+      (limit) => this.#nodes.query(query, limit) as Promise<AnswerOf<M>>,
+      () => this.#describe('The read had no result yet.'),
+    );
   }
 
   /**
    * Changes the membership to exactly `members`, which maps each id to its `host:port`. This adds, removes
-   * and moves members. Start a new replica first: the call tries to reach it until `options.signal` aborts,
-   * or for 10 s without a signal.
+   * and moves members. Start a new replica first: the call tries to reach it until `timeoutMs` or
+   * `signal` ends it, or for 10 s without either.
    *
    * @throws {ElectorateError} `nodeDown`, `changeInProgress`, `catchUpFailed`, `newQuorumMissing` or
    * `configurationChanged` if the change did not happen. `storeForeign` or `storeLost` if the data folder of
@@ -355,18 +395,28 @@ export class Replica<M = undefined> implements AsyncDisposable {
    */
   async changeMembers(members: Readonly<Record<string, string>>, options: CallOptions = {}): Promise<void> {
     warnOfLoopback(checkMembers(members, this.options.credentials !== null));
-    const identify = (id: NodeId, address: string): Promise<Applicant> =>
-      this.#nodes.race(() => this.#thread.call((supervisor) => supervisor.identify(id, address)), options);
-    const caller = { id: this.id, store: this.#store, members: this.options.members, identify };
-    const change = changeMembers(members, this.#nodes, caller, options);
-    await this.#diagnosed(change, options.signal, 'The membership change had not finished.');
+    const change: LimitedWork<void> = (limit) => {
+      const identify = (id: NodeId, address: string): Promise<Applicant> =>
+        this.#nodes.race(() => this.#thread.call((supervisor) => supervisor.identify(id, address)), limit);
+      const caller = { id: this.id, store: this.#store, members: this.options.members, identify };
+      return changeMembers(members, this.#nodes, caller, limit);
+    };
+    await this.#diagnosed(change, options, 'The membership change had not finished.');
   }
 
   /**
    * Returns the current state of this replica: the leader, its Raft node, its connections and any problem. It
    * does not contact the peers.
    */
-  async status(): Promise<ReplicaStatus> {
+  async status(options: CallOptions = {}): Promise<ReplicaStatus> {
+    return await limitedCall(
+      options,
+      (limit) => this.#nodes.race(() => this.#status(), limit),
+      () => this.#describe('The status had not arrived.'),
+    );
+  }
+
+  async #status(): Promise<ReplicaStatus> {
     const { node: supervised, ...process } = await this.#call((supervisor) => supervisor.status());
     const node = await this.#nodeStatus();
     const { current: leader } = this.#nodes;
@@ -448,8 +498,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   /** Adds the known leader to the reason of an abort and, after a timeout, the state of the node and its links. */
-  #diagnosed<T>(call: Promise<T>, signal: AbortSignal | undefined, what: string): Promise<T> {
-    return explainingAbort(call, signal, async (isTimeout) => {
+  #diagnosed<T>(run: LimitedWork<T>, options: CallOptions, what: string): Promise<T> {
+    return limitedCall(options, run, async (isTimeout) => {
       if (!isTimeout) return this.#describe(what);
       const [statuses, supervised] = await Promise.all([
         this.#nodes.peek([this.id]),

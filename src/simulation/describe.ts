@@ -24,6 +24,8 @@ export function describeEvent(event: CoreEvent): string {
       return `transfers leadership to ${event.to}`;
     case 'transferFailed':
       return `aborts the leadership transfer: ${event.to} did not catch up in time`;
+    case 'campaignRequested':
+      return 'is told to campaign';
     case 'takingOver':
       return `takes over from ${event.leaderId}`;
     case 'roundOpened':
@@ -160,6 +162,9 @@ export function describeOutcome(outcome: Outcome): string {
       return `transfer failed: ${outcome.reason}`;
     case 'catchUpFailed':
       return `catchUpFailed: ${outcome.nodes.join(' ')}`;
+    case 'campaigning':
+    case 'alreadyLeader':
+    case 'notVoter':
     case 'membersChanged':
     case 'changeInProgress':
     case 'configurationChanged':

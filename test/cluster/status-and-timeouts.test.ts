@@ -2,7 +2,6 @@ import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { once } from 'node:events';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { eventually, quick, temporaryFolder } from './support.js';
@@ -115,12 +114,4 @@ test.serial('node --test prints what each node was doing when waitForLeader time
   });
   t.regex(printed, /No leader of a term after 99 was found in time/u);
   t.regex(printed, /n2: (?:\w+ in term \d+|running).*cut off from n1 and n3/u);
-});
-
-test.serial('waitForLeader warns of a timeout that it would ignore', async (t) => {
-  await using cluster = await Cluster.start({ nodes: 1, store: 'memory' });
-  for (const given of [500, { timeout: 500 }]) {
-    const [[warning]] = await Promise.all([once(process, 'warning'), cluster.waitForLeader(given as object)]);
-    t.regex((warning as Error).message, /AbortSignal\.timeout/u);
-  }
 });

@@ -20,6 +20,7 @@ const kinds: Readonly<Record<Input['type'], number>> = {
   halted: 12,
   resumed: 13,
   snapshotDiscarded: 14,
+  campaign: 15,
 };
 const roles: Readonly<Record<Role, number>> = { follower: 0, candidate: 1, leader: 2 };
 

@@ -1,4 +1,4 @@
-/** Options of a call that can be cancelled. */
+/** The limits of a call that waits. */
 export interface CallOptions {
   /**
    * Cancels the call, which then rejects with the signal's reason. Work that has already started is not
@@ -9,4 +9,14 @@ export interface CallOptions {
    * NodeHandle.propose}.
    */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Cancels the call after this time, in ms on the cluster's clock. The call then rejects with `timedOut`, and the
+   * message says what the nodes were doing. A proposal may reject with `outcomeUnknown`, as after a `signal`.
+   *
+   * @default 30000 for `waitFor`, `settle` and `campaign`; otherwise Infinity
+   */
+  readonly timeoutMs?: number | undefined;
 }
+
+/** The names of the {@link CallOptions}. */
+export const limits: readonly (keyof CallOptions)[] = ['timeoutMs', 'signal'];

@@ -10,7 +10,7 @@ import { lengthOf } from '../../machine/large-result.js';
 import type { MachineResult } from '../../machine/state-machine.js';
 import type { LogIndex, NodeId, Term } from '../../raft/brands.js';
 import type { Configuration, Members } from '../../raft/configuration.js';
-import type { MembershipOutcome, TransferFailure } from '../../raft/effects.js';
+import type { CampaignOutcome, MembershipOutcome, TransferFailure } from '../../raft/effects.js';
 import { unreachable } from '../../raft/invariant.js';
 import type { Entry, Proposal, Ticket } from '../../raft/log.js';
 import { drain } from '../drain.js';
@@ -166,6 +166,11 @@ export class RemoteNode {
       return status;
     };
     return (this.#peek ??= this.#pending.race(this.#calls(ask)).finally(() => (this.#peek = null)));
+  }
+
+  /** Starts an election. Resolves when the node has opened the round. */
+  campaign(options?: RaceOptions): Promise<CampaignOutcome> {
+    return this.#call(async (node) => await node.campaign(), options);
   }
 
   async log(from: number, limit: number, options?: RaceOptions): Promise<readonly LogEntry[]> {

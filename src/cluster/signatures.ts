@@ -1,0 +1,46 @@
+/** The arguments that the methods of a cluster accept. */
+import type { Signature } from '../options/arguments.js';
+import { limits } from '../supervision/client/call-options.js';
+
+const undoneBy = (call: string): Record<string, string> => ({
+  forMs: `call \`cluster.sleep(ms)\` and then \`cluster.${call}\``,
+});
+
+export const clusterSignatures: Readonly<Record<string, Signature>> = {
+  node: { parameters: ['id'] },
+  status: { parameters: [limits] },
+  subscribe: { parameters: ['listener'] },
+  stop: { parameters: [] },
+
+  waitForLeader: { parameters: [['afterTerm', ...limits]] },
+  waitFor: { parameters: ['match', ['node', 'where', ...limits]], refusal: 'rejects' },
+  settle: { parameters: [limits], refusal: 'rejects' },
+  sleep: { parameters: ['ms', limits], refusal: 'rejects' },
+
+  propose: { parameters: ['value', ['retry', ...limits]] },
+  read: {
+    parameters: ['query', limits],
+    hints: { consistency: 'for a local read, call `cluster.node(id).read`' },
+  },
+
+  campaign: { parameters: ['id', limits], refusal: 'rejects' },
+  transferLeadership: { parameters: ['to', limits] },
+  changeMembers: { parameters: [['voters', 'learners'], limits] },
+  addNode: { parameters: ['id', ['learner', ...limits]] },
+  removeNode: { parameters: ['id', limits] },
+  replaceNode: { parameters: ['id', 'by', limits] },
+
+  crash: { parameters: ['id'], hints: undoneBy('restart(id)') },
+  shutDown: { parameters: ['id', limits], hints: undoneBy('restart(id)') },
+  restart: { parameters: ['id', limits] },
+  hang: { parameters: ['id'], hints: undoneBy('resume(id)') },
+  resume: { parameters: ['id'] },
+  isolate: { parameters: ['id', ['direction']], shorthand: 'string', hints: undoneBy('heal(id)') },
+  partition: { parameters: ['groups'], hints: undoneBy('heal()') },
+  cut: { parameters: ['a', 'b', ['oneWay']], hints: undoneBy('heal()') },
+  setLink: { parameters: ['from', 'to', 'policy'], hints: undoneBy('heal()') },
+  stallDisk: { parameters: ['id', ['forMs']], shorthand: 'number' },
+  slowDisk: { parameters: ['id', 'delay', ['termsToo']], hints: undoneBy('heal(id)') },
+  burden: { parameters: ['id', 'burden'] },
+  heal: { parameters: ['id'] },
+};

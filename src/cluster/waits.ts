@@ -1,0 +1,92 @@
+/** The waits of a script for a time and for a settled cluster. */
+import type { NodeStatus } from '../actor/protocol.js';
+import { ElectorateError } from '../base/errors.js';
+import type { NodeId } from '../raft/brands.js';
+import { otherMembers } from '../raft/configuration.js';
+import type { CallOptions } from '../supervision/client/call-options.js';
+import { setDeadline } from '../supervision/client/deadlines.js';
+import type { Leader } from '../supervision/leader-view.js';
+import { listed } from '../text/format.js';
+import type { ClusterClient } from './cluster-client.js';
+
+/** The longest pause between two looks at a cluster that has not settled, in ms. */
+const maxPauseMs = 32;
+
+/** Resolves after `ms`, unless the cluster stops or the signal aborts first. */
+export async function sleep({ nodes }: ClusterClient, ms: number, limit: CallOptions): Promise<void> {
+  let cancel: (() => void) | undefined;
+  try {
+    await nodes.race(() => new Promise<void>((resolve) => (cancel = setDeadline(ms, resolve))), limit);
+  } finally {
+    cancel?.();
+  }
+}
+
+/**
+ * Resolves with the leader once every node that it reaches follows it and has applied its log. Under continuous
+ * writes the end of the log keeps moving, so the target is the end at the moment when all of them first follow.
+ */
+export async function settle(client: ClusterClient, options: CallOptions): Promise<Leader> {
+  let missing = '';
+  const what = (): string => `The cluster had not settled: ${missing}.`;
+  return await client.diagnosed(what, withDefaultTimeout(options), async (limit) => {
+    let target = null as NodeStatus | null;
+    missing = 'no leader had reached a quorum';
+    for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, maxPauseMs)) {
+      const leader = await confirmedLeader(client, limit);
+      if (leader !== null) {
+        const ids = reachedBy(client, leader);
+        const statuses = await client.nodes.race(() => client.nodes.peek(ids), limit);
+        const strays = ids.filter(
+          (id) => statuses.get(id)?.leaderId !== leader.id || statuses.get(id)?.term !== leader.term,
+        );
+        if (strays.length > 0 || target?.term !== leader.term) target = leader;
+        const index = target.lastLogIndex;
+        const behind = ids.filter((id) => (statuses.get(id)?.appliedIndex ?? 0) < index);
+        if (strays.length > 0) missing = `${listed(strays)} did not follow ${leader.id}`;
+        else if (behind.length > 0) missing = `${listed(behind)} had not applied index ${index}`;
+        else return { id: leader.id, term: leader.term };
+      }
+      await sleep(client, pauseMs, limit);
+    }
+  });
+}
+
+/** Fills in the time limit of the waits that no release has let run for ever. */
+export function withDefaultTimeout({ signal, timeoutMs }: CallOptions): CallOptions {
+  return { signal, timeoutMs: timeoutMs ?? 30_000 };
+}
+
+/**
+ * Returns the status of a leader that a quorum has acknowledged during this call, or null if it is too busy to say.
+ * A leader that was just cut off still believes that it leads, and so do its followers.
+ */
+async function confirmedLeader({ nodes }: ClusterClient, limit: CallOptions): Promise<NodeStatus | null> {
+  try {
+    const status = await nodes.ask(async (leader) => {
+      await leader.readIndex(limit);
+      const id = nodes.current?.id;
+      if (id === undefined || nodes.remote(id) !== leader) return undefined;
+      return (await nodes.race(() => nodes.peek([id]), limit)).get(id);
+    }, limit);
+    return status?.role === 'leader' ? status : null;
+  } catch (error) {
+    if (error instanceof ElectorateError && error.code === 'mailboxFull') return null;
+    throw error;
+  }
+}
+
+/** Returns the leader, and the running members that no injected fault separates from it. */
+function reachedBy(
+  { conditions, members }: ClusterClient,
+  { id: leaderId, configuration }: NodeStatus,
+): NodeId[] {
+  const reached = otherMembers(configuration, leaderId).filter(
+    (id) =>
+      members.nodeIds.includes(id) &&
+      conditions.isRunning(id) &&
+      !conditions.blocks(leaderId, id, 'requests') &&
+      !conditions.blocks(id, leaderId, 'replies'),
+  );
+  return [leaderId, ...reached];
+}
