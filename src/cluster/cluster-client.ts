@@ -73,6 +73,7 @@ export class ClusterClient {
     );
     this.nodes = new Nodes(options, this.#thread.keepAlive);
     this.members = new Membership(nodeIds, this.nodes, (invoke) => this.call(invoke));
+    if (founded) this.members.recover(removed.map(asNodeId));
   }
 
   /** Starts the nodes. */

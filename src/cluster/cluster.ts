@@ -340,7 +340,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
 
   /**
    * Transfers leadership to another voter, and resolves with the new leader. Calls of `propose` wait during
-   * the transfer, usually for a few milliseconds.
+   * the transfer, usually for a few milliseconds. If the leader is replaced meanwhile, the call asks the next one.
    *
    * @param to The id of the new leader. If omitted, the current leader picks the best successor.
    * @throws {ElectorateError} `unknownNode` if the cluster has no such node.
@@ -362,7 +362,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * Changes the membership to exactly the given nodes. New nodes are started. Nodes that are not listed are
    * shut down, and their folders are kept. Resolves when the new configuration is committed.
    *
-   * If `signal` aborts the call, the change may still complete. Repeat the call to be sure.
+   * The call follows the leader through failovers. If it is cancelled, or the cluster stops, the change may still
+   * complete, or leave a new voter as a learner. Repeat the call to finish the change.
    *
    * @throws {ElectorateError} `invalidOption`, `changeInProgress`, `catchUpFailed`, `newQuorumMissing` or
    * `configurationChanged`. In these cases the call has not changed the membership.
@@ -403,7 +404,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     id: string,
     options: CallOptions & {
       /**
-       * Adds the node as a non-voting member.
+       * Adds the node as a non-voting member, or demotes a voter.
        *
        * @default false
        */

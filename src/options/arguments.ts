@@ -4,7 +4,6 @@
  * function validates its values itself.
  */
 import { ElectorateError } from '../base/errors.js';
-import { isRecord } from '../base/guards.js';
 import { invalidOption, nearestName } from './option-table.js';
 
 /** The name of a parameter, or the names of the options that it may hold. */
@@ -84,7 +83,7 @@ export function isTimeoutMs(value: unknown): value is number {
 
 /** Whether the value can serve as `signal`. It may come from another realm, as under Jest. */
 export function isSignal(value: unknown): value is AbortSignal {
-  return isRecord(value) && typeof value['aborted'] === 'boolean';
+  return typeof (value as Partial<AbortSignal> | null | undefined)?.aborted === 'boolean';
 }
 
 function mistakesIn(values: readonly unknown[], signature: Signature): Mistake[] {
@@ -109,7 +108,13 @@ function mistakesIn(values: readonly unknown[], signature: Signature): Mistake[]
 }
 
 function isOptions(value: unknown): value is Readonly<Record<string, unknown>> {
-  return isRecord(value) && !Array.isArray(value) && !isSignal(value) && typeof value['then'] !== 'function';
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !Array.isArray(value) &&
+    !isSignal(value) &&
+    !('then' in value)
+  );
 }
 
 /** Returns the rule that one option breaks, or null if it breaks none. */
@@ -120,6 +125,8 @@ function brokenRule(
   signature: Signature,
 ): string | null {
   if (known.includes(option)) {
+    // Earlier releases ignored these options in some calls, so a wrong value must not be refused there.
+    if (option === 'learner' && typeof value !== 'boolean') return 'to be true or false';
     if (option === 'timeoutMs' && !isTimeoutMs(value)) return 'to be a number of milliseconds, at least 0';
     return option === 'signal' && !isSignal(value) ? 'to be an AbortSignal' : null;
   }
@@ -133,7 +140,7 @@ function brokenRule(
 /** Returns the rule for a surplus argument, or for a bare value in the place of the `known` options. */
 function placeRule(value: unknown, known: readonly string[] | undefined, signature: Signature): string {
   if (known === undefined)
-    return `to be omitted${hintFor(isRecord(value) ? Object.keys(value) : [], signature) ?? ''}`;
+    return `to be omitted${hintFor(isOptions(value) ? Object.keys(value) : [], signature) ?? ''}`;
   const fitting = known.filter((name) => {
     if (isSignal(value) || name === 'signal') return isSignal(value) && name === 'signal';
     return typeof value === 'number' || !name.endsWith('Ms');

@@ -11,6 +11,7 @@ import type { ClusterEvent } from '../supervision/events.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { limitedCall, type LimitedWork } from '../supervision/client/limited-call.js';
 import { describeStatus } from '../supervision/client/conditions.js';
+import { transferFrom } from '../supervision/client/follow-leader.js';
 import { checkListener, Nodes, peekMs } from '../supervision/client/nodes.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
 import { nodeDown, notLeader, transferFailed, type Applied } from '../supervision/client/remote-node.js';
@@ -386,7 +387,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   /**
    * Changes the membership to exactly `members`, which maps each id to its `host:port`. This adds, removes
    * and moves members. Start a new replica first: the call tries to reach it until `timeoutMs` or
-   * `signal` ends it, or for 10 s without either.
+   * `signal` ends it, or for 10 s without either. An aborted call may still complete, and can be repeated.
    *
    * @throws {ElectorateError} `nodeDown`, `changeInProgress`, `catchUpFailed`, `newQuorumMissing` or
    * `configurationChanged` if the change did not happen. `storeForeign` or `storeLost` if the data folder of
@@ -476,9 +477,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
       const term = this.#resign();
       if (term === null) return;
       const signal = limitMs === undefined ? undefined : timeLimit(limitMs);
-      await this.#nodes.remote(this.id).transfer(to, { signal });
       // The group may need this replica's vote and log until the next leader is elected.
-      await this.#nodes.wait({ afterTerm: term, signal });
+      await transferFrom(this.#nodes, { id: this.id, term }, to, { signal });
     });
     // Resign only after `end` has told the node about the graceful shutdown. Otherwise the node would step
     // down at once.

@@ -92,6 +92,8 @@ export const raftElections: MutantsByFile = {
     ['pitfall 13: without a rank no jitter', '? drawElectionTimeout(state)', '? timeoutMs'],
   ],
   'raft/election.ts': [
+    ['a script makes a replica break its lease', 'state.isReplica || !isVotingMember', '!isVotingMember'],
+    ['a requested campaign keeps the lease', 'dropFollowerLease(turn.state);', ''],
     // Start.
     ['pitfall 4: a restart forgets the lease', 'rules.lease && rules.restartWait', 'false'],
     ['rule restartWait is not read', ' && rules.restartWait', ''],

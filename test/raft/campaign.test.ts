@@ -1,5 +1,6 @@
 /** A script makes a node campaign. */
 import test from 'ava';
+import { step } from '../../src/raft/step.js';
 import {
   candidate,
   follower,
@@ -34,19 +35,23 @@ test('campaign: an open pre-vote or vote times out, and a new round starts', (t)
   }
 });
 
-test('campaign: a leader, a non-voter, a replica and a failed node reply and do nothing else', (t) => {
+test('campaign: a leader, a non-voter and a failed node reply and do nothing else', (t) => {
   const failed = follower();
   failed.storeFails();
-  const replica = followerOf('n2');
-  Object.assign(replica.state, { isReplica: true });
   for (const [node, type] of [
     [leader(), 'alreadyLeader'],
     [follower({ voters: ['n2', 'n3'], learners: ['n1'] }), 'notVoter'],
-    [replica, 'notVoter'],
     [failed, 'storeFailed'],
   ] as const) {
     const outcome = campaign(node);
     t.like(outcome.replies, [{ type }]);
     t.deepEqual([outcome.sent, outcome.events], [[], []]);
   }
+});
+
+test('campaign: a replica keeps its lease', (t) => {
+  const node = followerOf('n2');
+  const state = { ...node.state, isReplica: true };
+  step(state, { type: 'campaign', id: 1000, requestId: 7 }, node.time);
+  t.like(state, { round: null, followerLeaseUntilMs: node.state.followerLeaseUntilMs });
 });
