@@ -80,6 +80,15 @@ test('embedding a cluster loads comlink and no other package', (t) => {
   );
 });
 
+test('the lab loads the code of pages only when a recording is saved', (t) => {
+  const atOnce = loadedWith('src/lab/index.ts', (code) => importsOf(code.replaceAll('import(', '')));
+  t.true(atOnce.has('src/live/record.ts'));
+  t.deepEqual(
+    [...atOnce].filter((file) => file.startsWith('src/report/')),
+    ['src/report/words.ts'],
+  );
+});
+
 test('a node loads the load injection code lazily', (t) => {
   const burdens = 'src/actor/burdens/burdens.ts';
   t.true(loadedWith('src/actor/actor.ts', importsOf).has(burdens));
@@ -188,6 +197,7 @@ function reach(layer: string): Set<string> {
 
 function layerOf(path: string): string {
   const [folder = '', file = ''] = path.split('/');
+  if (path === 'src/lab/index.ts') return 'lab/index.ts';
   return folder === 'src' ? file : folder;
 }
 

@@ -16,12 +16,12 @@ import {
   type Stats,
 } from 'node:fs';
 import { dirname, join, parse, resolve } from 'node:path';
-import { ElectorateError, messageOf } from '../base/errors.js';
 import { makeFolder, putFile } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
 import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
 import { isResultCsv } from '../report/csv.js';
 import { signature } from '../report/signature.js';
+import { unwritable } from '../lab/result/shape.js';
 import { attempt, destinationOf, identityOf } from './destination.js';
 import { isWritableDescriptor, writeStream } from './stream-output.js';
 
@@ -128,12 +128,6 @@ export async function writeDocument(
   } catch (error) {
     throw unwritable(file, error);
   }
-}
-
-/** Returns the error for an output that could not be written. */
-export function unwritable(file: string, cause: unknown): ElectorateError {
-  const message = `Cannot write ${file === '-' ? 'to stdout' : file}: ${messageOf(cause)}`;
-  return new ElectorateError('resultUnwritable', message, { details: { file }, cause });
 }
 
 /**

@@ -17,7 +17,8 @@ import { unusedName, actions } from '../live/browser/actions.js';
 import { renderText, wrap } from '../report/text.js';
 import { callCluster } from '../live/calls.js';
 import { Interrupted } from './exit.js';
-import { logEvents, timeWidth } from '../live/log-events.js';
+import { timeWidth } from '../live/event-text.js';
+import { logEvents } from '../live/log-events.js';
 
 /** The minimum time between redraws. Without events, the view is refreshed every `idleMs`. */
 const frameMs = 50;
@@ -99,6 +100,7 @@ export async function showLive(
       if (node !== null) used.add(node);
       if (type === 'isolated' && node !== null) isolated.add(node);
       if (type === 'healed') isolated.clear();
+      if (type === 'nodeHealed' && node !== null) isolated.delete(node);
     }),
   ];
   emitKeypressEvents(stdin);

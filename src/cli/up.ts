@@ -10,14 +10,15 @@ import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { clusterOptionTable, type ClusterOptions } from '../options/cluster-options.js';
 import { livePage } from '../live/page.js';
 import { methodsOf } from '../live/calls.js';
+import { unwritable } from '../lab/result/shape.js';
 import type { CommandSpec } from './command.js';
 import { destinationOf, reserveStreams } from './destination.js';
 import { Interrupted, untilInterrupted } from './exit.js';
 import { logEvents } from '../live/log-events.js';
 import { openBrowser } from '../live/open-browser.js';
-import { checkOutput, outputPath, outputTable, unwritable } from './output.js';
+import { checkOutput, outputPath, outputTable } from './output.js';
 import { writeStream } from './stream-output.js';
-import { record } from '../live/recording.js';
+import { recordFeed } from '../live/recording.js';
 import { servePage } from '../live/server.js';
 import { SimulatedCluster } from '../live/simulated-cluster.js';
 import { startFeed, type EventFeed } from '../live/feed.js';
@@ -139,7 +140,7 @@ async function recordDuring(
 ): Promise<void> {
   const destination = destinationOf(file);
   if (destination.type === 'file') {
-    using _ = record(feed, file, html);
+    using _ = recordFeed(feed, file, html);
     return await show(signal);
   }
   // The queue keeps a slow reader from blocking this thread. The size limit of a recording bounds it.
@@ -151,7 +152,7 @@ async function recordDuring(
   const stop = (): void => ended.abort(new Interrupted('SIGPIPE'));
   sent.then(stop, stop);
   try {
-    using _ = record(feed, file, html, (text) => void queue.write(text));
+    using _ = recordFeed(feed, file, html, (text) => void queue.write(text));
     await show(AbortSignal.any([signal, ended.signal]));
   } finally {
     queue.end();

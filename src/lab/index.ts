@@ -27,3 +27,5 @@ export { measureDynatune, measureWideArea } from './experiments/long-links.js';
 export { readResult } from './result/read.js';
 export type { CellResult, Result } from './result/result.js';
 export { stress } from './experiments/stress.js';
+export { record, type Recording } from '../live/record.js';
+export type { RecordedElection } from './analysis/election-history.js';

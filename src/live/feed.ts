@@ -1,49 +1,18 @@
-/**
- * Turns a cluster's events and polled node statuses into timeline events for the live page and for
- * recordings.
- */
-import type { NodeStatus, Strain } from '../actor/protocol.js';
-import type { ClusterEvent } from '../supervision/events.js';
-import { breaksLink, isLinkEvent } from '../lab/analysis/broken-links.js';
-import { isOfNode } from '../lab/analysis/recorder.js';
-import type { NodeId } from '../raft/brands.js';
-import { initialNodeView, type TimelineEvent, type NodeView } from './browser/timeline.js';
+/** Streams the timeline events of a running cluster, for the live page and for `up --record`. */
+import type { WatchedElection } from '../lab/analysis/election-history.js';
 import { explanationMarkup } from '../report/page.js';
-import { logEvents, timeWidth } from './log-events.js';
-import { nowOf, type WatchedCluster, type WatchedElection } from './watch-elections.js';
+import type { TimelineEvent } from './browser/timeline.js';
+import type { LogLine } from './condensed-log.js';
+import { timeWidth } from './event-text.js';
+import { logEvents } from './log-events.js';
+import { followNodes, pollMs, timeSince, type PolledCluster } from './node-changes.js';
+import { nowOf, type WatchedCluster } from './watch-elections.js';
 
-/** Rounds to 0.01 ms, which is enough to order two replies that arrive almost together. */
-const toHundredth = (ms: number): number => Math.round(100 * ms) / 100;
-/**
- * The interval for polling nodes and delivering events. Batching keeps the work during an election to a few
- * array pushes.
- */
-const tickMs = 200;
-/** Two heartbeat timestamps within this distance are treated as the same heartbeat. */
-const toleranceMs = 5;
-/**
- * For this long after an event changes a node's role, the role in polled statuses is ignored. A status
- * reflects the node's last completed turn, so it can lag behind events, especially while the turn waits for a
- * slow disk.
- */
-const roleEventPriorityMs = 1000;
 /** The delay between polling and delivering a batch. Only a busy node takes longer to reply. */
 const statusWaitMs = 15;
 
 /** The part of the cluster API that the feed needs. */
-export interface FeedCluster extends WatchedCluster {
-  node(id: NodeId): { status(): Promise<FeedStatus> };
-}
-
-interface FeedStatus extends Pick<
-  NodeStatus,
-  'role' | 'term' | 'leaderId' | 'electionTimeoutMs' | 'lastContactMs'
-> {
-  readonly lastLogIndex: number;
-  readonly commitIndex: number;
-  readonly snapshotIndex: number;
-  readonly strain: Pick<Strain, 'heartbeatGaps'>;
-}
+export interface FeedCluster extends WatchedCluster, PolledCluster {}
 
 /** A running stream of timeline events. Dispose of it to stop polling the cluster. */
 export interface EventFeed extends Disposable {
@@ -69,156 +38,27 @@ export function startFeed(
   listeners: EventFeed['listeners'] = new Set(),
   startMs: number = nowOf(cluster),
 ): EventFeed {
-  // Events from before the feed started can still arrive. Their timestamps are clamped to this time.
-  const beginMs = Math.max(startMs, nowOf(cluster));
-  const since = (atMs: number): number => toHundredth(Math.max(beginMs, atMs) - startMs);
+  const since = timeSince(startMs, Math.max(startMs, nowOf(cluster)));
   const nowMs = (): number => since(nowOf(cluster));
-  let pending: TimelineEvent[] = cluster.nodeIds.map((node) => ({
-    atMs: since(beginMs),
-    node,
-    change: initialNodeView,
-  }));
-  const broken = new Set<string>();
-  const polling = new Set<NodeId>();
-  const shown = new Set<NodeId>();
-  const lastCauses = new Map<string | null, number>();
-  const lastHeardMs = new Map<NodeId, number>();
-  const quietUntilMs = new Map<string, number>();
-  /**
-   * The last status emitted for each node, used to emit only changes. An event that changes the node clears
-   * its entry.
-   */
-  const lastViews = new Map<string, Partial<NodeView>>();
-  /** The time at which an event last changed each node's role. */
-  const roleChangedMs = new Map<string, number>();
-
-  /** Returns the heartbeat times of this node that have not been emitted yet. */
-  const newHeartbeats = (node: NodeId, heardMs: readonly number[]): number[] => {
-    const known = lastHeardMs.get(node) ?? 0;
-    const later = heardMs.filter((ms) => ms > known + toleranceMs);
-    lastHeardMs.set(node, Math.max(known, ...later));
-    return later.map(since);
-  };
-  const onEvent = (event: ClusterEvent): void => {
-    const { node, atMs } = event;
-    // Poll on every supervisor event, such as a crash. A later poll could not separate the old leader's
-    // heartbeats from the new leader's.
-    if (!isOfNode(event)) pollAll();
-    if (isLinkEvent(event)) {
-      for (const from of cluster.nodeIds)
-        for (const to of cluster.nodeIds) {
-          // A slow or lossy link still delivers messages, so it is not drawn as broken.
-          const isDegraded = event.type === 'linkSet' && !event.policy.cut;
-          const breaks = from === to ? null : breaksLink(event, from, to) && !isDegraded;
-          if (breaks === true) broken.add(`${from}>${to}`);
-          if (breaks === false) broken.delete(`${from}>${to}`);
-        }
-      pending.push({ atMs: since(atMs), broken: [...broken] });
-    }
-    if (node === null) return;
-    // Under load these events occur thousands of times per second. One per type and node in each tenth of a
-    // tick is enough to draw.
-    if (event.type === 'committed' || (event.type === 'written' && !event.hardState)) {
-      const kind = `${event.type} ${node}`;
-      if (atMs < (quietUntilMs.get(kind) ?? 0)) return;
-      quietUntilMs.set(kind, atMs + tickMs / 10);
-    }
-    const change = changeOf(event);
-    if (change?.role !== undefined) roleChangedMs.set(node, atMs);
-    // A commit need not clear the cached status: the commit index only grows, so the next status is at least
-    // as new.
-    if (change !== null && change.committed === undefined) lastViews.delete(node);
-    const message = isOfNode(event) && event.cause.id !== lastCauses.get(node) ? messageOf(event) : null;
-    if (isOfNode(event)) lastCauses.set(node, event.cause.id);
-    const wroteMs = event.type === 'written' ? toHundredth(event.durationMs) : null;
-    if (change === null && message === null && wroteMs === null) return;
-    pending.push({
-      atMs: since(atMs),
-      node,
-      ...(change === null ? {} : { change }),
-      ...(wroteMs === null ? {} : { wroteMs }),
-      ...(message === null
-        ? {}
-        : { message: { ...message, sentMs: since(message.sentMs), arrivedMs: since(message.arrivedMs) } }),
-      ...(event.type === 'leaderKnown'
-        ? { heardMs: newHeartbeats(event.node, [event.cause.handledMs]) }
-        : {}),
-      ...(event.type === 'suspected'
-        ? { heardMs: newHeartbeats(event.node, [atMs - event.sharedSilentMs]) }
-        : {}),
-    });
-  };
-
-  /**
-   * Polls one node and emits what changed. A hung node replies once it resumes. A crashed node never
-   * replies, but its crash was already emitted.
-   */
-  const pollStatus = async (id: NodeId): Promise<void> => {
-    if (polling.has(id)) return;
-    polling.add(id);
-    try {
-      const requestedMs = nowOf(cluster);
-      const status = await cluster.node(id).status();
-      const atMs = nowOf(cluster);
-      const { role, term, leader, ...log } = viewOf(status);
-      const isOld = requestedMs < (roleChangedMs.get(id) ?? Number.NEGATIVE_INFINITY) + roleEventPriorityMs;
-      const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
-      const last = lastViews.get(id) ?? {};
-      lastViews.set(id, { ...last, ...view });
-      const isNew = ([name, value]: [string, unknown]): boolean => last[name as keyof NodeView] !== value;
-      const change = Object.entries(view).filter(isNew);
-      const heardMs = newHeartbeats(
-        id,
-        heartbeatTimesOf(status, requestedMs, atMs, lastHeardMs.get(id) ?? 0),
-      );
-      if (change.length === 0 && heardMs.length === 0) return;
-      pending.push({
-        atMs: since(atMs),
-        node: id,
-        ...(change.length === 0 ? {} : { change: Object.fromEntries(change) }),
-        // Always set, even if empty: this field distinguishes a status from replication events, which may be
-        // dropped.
-        heardMs,
-      });
-    } catch {
-      // The next tick polls the node again.
-    } finally {
-      polling.delete(id);
-    }
-  };
-  const pollAll = (): void => {
-    for (const id of cluster.nodeIds) {
-      shown.add(id);
-      void pollStatus(id);
-    }
-  };
+  let pending: TimelineEvent[] = [];
+  const nodes = followNodes(cluster, since, (event) => pending.push(event));
   const flush = (): void => {
     const batch = pending;
     pending = [];
     if (batch.length > 0) for (const read of listeners) read(batch);
   };
   const tick = (): void => {
-    for (const id of shown) {
-      if (cluster.nodeIds.includes(id)) continue;
-      shown.delete(id);
-      lastViews.delete(id);
-      pending.push({ atMs: nowMs(), node: id, change: null });
-    }
-    pollAll();
+    nodes.poll();
     flushTimer = setTimeout(flush, statusWaitMs);
   };
 
   let flushTimer: NodeJS.Timeout | null = null;
-  const timer = setInterval(tick, tickMs);
+  const timer = setInterval(tick, pollMs);
   const stops = [
-    cluster.subscribe(onEvent),
+    cluster.subscribe(nodes.see),
     logEvents(cluster, (line, atMs, election) => {
       const text = line.slice(timeWidth);
-      pending.push({
-        atMs: since(atMs),
-        text,
-        ...(election === null ? {} : { election: electionSummary(election, since) }),
-      });
+      pending.push(lineEvent({ atMs, text, ...(election === null ? {} : { election }) }, since));
     }),
   ];
   tick();
@@ -235,6 +75,15 @@ export function startFeed(
   };
 }
 
+/** Converts a log line to the event that shows it on the page. */
+export function lineEvent({ atMs, text, election }: LogLine, since: (atMs: number) => number): TimelineEvent {
+  return {
+    atMs: since(atMs),
+    text,
+    ...(election === undefined ? {} : { election: electionSummary(election, since) }),
+  };
+}
+
 function electionSummary(
   { election, costs, lostAtMs }: WatchedElection,
   since: (atMs: number) => number,
@@ -242,100 +91,10 @@ function electionSummary(
   return {
     lostMs: since(lostAtMs),
     readyMs: since(lostAtMs + election.readyMs),
-    title: `Failover from ${election.leader} to ${election.winner}`,
+    title:
+      election.leader === null
+        ? `Election of ${election.winner}`
+        : `Failover from ${election.leader} to ${election.winner}`,
     body: explanationMarkup(election, { costs }),
   };
-}
-
-/** Returns how the event changes the displayed state of its node, or null if nothing visible changes. */
-function changeOf(event: ClusterEvent): Partial<NodeView> | null {
-  switch (event.type) {
-    case 'nodeStarted':
-    case 'restarted':
-      // Leave the role alone: the node may already be leader by the time the supervisor reports its start.
-      return { state: 'up' };
-    case 'crashed':
-    case 'shutDown':
-    case 'exited':
-    case 'failed':
-      return { state: 'down', role: 'follower', leader: null };
-    case 'hung':
-      return { state: 'hung' };
-    case 'resumed':
-      return { state: 'up' };
-    case 'suspected':
-      return { leader: null };
-    case 'roundOpened':
-      return { role: 'candidate', leader: null, ...(event.phase === 'vote' ? { term: event.term } : {}) };
-    case 'roundLost':
-      return { role: 'follower' };
-    case 'elected':
-      return { role: 'leader', term: event.term, leader: event.node };
-    case 'leaderKnown':
-      return { role: 'follower', term: event.term, leader: event.leaderId };
-    case 'steppedDown':
-      return { role: 'follower', leader: null };
-    case 'ready':
-    case 'committed':
-      return { committed: event.index };
-    default:
-      return null;
-  }
-}
-
-function viewOf(status: FeedStatus): Omit<NodeView, 'state'> {
-  return {
-    role: status.role,
-    term: status.term,
-    leader: status.leaderId,
-    last: status.lastLogIndex,
-    committed: status.commitIndex,
-    snapshot: status.snapshotIndex,
-    timeoutMs: status.electionTimeoutMs,
-  };
-}
-
-/** Returns the message that caused an event, or null if a timer or an API call caused it. */
-function messageOf(event: ClusterEvent): NonNullable<TimelineEvent['message']> | null {
-  if (!isOfNode(event)) return null;
-  const { kind, from, sentMs, arrivedMs } = event.cause;
-  if (from === null || sentMs === null || arrivedMs === null) return null;
-  const times = { from, sentMs, arrivedMs };
-  switch (kind) {
-    case 'preVoteRequest':
-    case 'voteRequest':
-      return { kind: 'request', ...times };
-    case 'preVoteReply':
-    case 'voteReply':
-      // Draw a vote reply only for its `answered` event. Other events with the same cause can be delayed
-      // by a disk write until after the next reply.
-      if (event.type !== 'answered') return null;
-      return { kind: event.granted ? 'granted' : 'refused', ...times };
-    case 'appendEntriesReply':
-    case 'snapshotPartReply':
-      return { kind: 'answer', ...times };
-    default:
-      return { kind: 'entries', ...times };
-  }
-}
-
-/**
- * Estimates when a follower received heartbeats since the previous poll. The status was taken at some point
- * between the request and the reply, which can be far apart on a busy machine. Adding the reported gaps to
- * the last known heartbeat time narrows it down.
- */
-function heartbeatTimesOf(
-  { lastContactMs, electionTimeoutMs, strain }: FeedStatus,
-  requestedMs: number,
-  answeredMs: number,
-  knownMs: number,
-): number[] {
-  if (lastContactMs === null) return [];
-  const gaps = strain.heartbeatGaps.map((share) => share * electionTimeoutMs);
-  const expectedMs = gaps.reduce((sum, gap) => sum + gap, knownMs);
-  let heardMs = Math.min(answeredMs - lastContactMs, Math.max(requestedMs - lastContactMs, expectedMs));
-  return gaps
-    .toReversed()
-    .map((gap) => (heardMs -= gap) + gap)
-    .toReversed();
 }

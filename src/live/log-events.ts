@@ -1,14 +1,12 @@
-/** Formats the notable events of a cluster as human-readable log lines. */
-import type { ClusterEvent } from '../supervision/events.js';
+/** Logs the notable events of a running cluster as they happen. */
+import type { WatchedElection } from '../lab/analysis/election-history.js';
 import type { Leader } from '../supervision/leader-view.js';
-import { faults } from '../lab/faults/faults.js';
-import { inMs } from '../text/format.js';
-import { counted } from '../report/words.js';
-import { describeConfiguration, describeEvent } from '../simulation/describe.js';
-import { nowOf, watchElections, type WatchedCluster, type WatchedElection } from './watch-elections.js';
+import { describeLatency, eventDescriber, timeColumn } from './event-text.js';
+import { describeLinks, isLinkChange, type LinkChange } from './link-text.js';
+import { nowOf, watchElections, type WatchedCluster } from './watch-elections.js';
 
-/** The width of the timestamp column at the start of each line, in characters. */
-export const timeWidth = 11;
+/** How long a link change waits for others that can share its line, in ms. */
+const linkWaitMs = 30;
 
 /**
  * Emits one line per notable event, prefixed with the seconds since the first event. After each election,
@@ -23,14 +21,16 @@ export function logEvents(
   onLine: (line: string, atMs: number, election: WatchedElection | null) => void,
 ): () => void {
   let startMs: number | null = null;
-  const attempts = new Set<string>();
-  /** The log index of the latest configuration that was logged. */
-  let membersAt = 0;
   const emitLine = (atMs: number, text: string, election: WatchedElection | null = null): void => {
     startMs ??= atMs;
-    // Events from different threads can arrive out of order, so clamp the time to zero.
-    const seconds = Math.max(0, atMs - startMs) / 1000;
-    onLine(`${seconds.toFixed(3).padStart(timeWidth - 2)}  ${text}`, atMs, election);
+    onLine(timeColumn(atMs - startMs) + text, atMs, election);
+  };
+  const describe = eventDescriber();
+  const links: LinkChange[] = [];
+  let linkTimer: NodeJS.Timeout | undefined;
+  const logLinks = (): void => {
+    clearTimeout(linkTimer);
+    for (const { atMs, text } of describeLinks(links.splice(0))) emitLine(atMs, text);
   };
   let newestTerm = 0;
   let isOver = false;
@@ -42,100 +42,17 @@ export function logEvents(
   const stops = [
     cluster.subscribe((event) => {
       if (event.type === 'elected') newestTerm = Math.max(newestTerm, event.term);
-      const text =
-        (formatters[event.type] as ((event: ClusterEvent) => string | null) | undefined)?.(event) ?? null;
+      if (isLinkChange(event) && links.push(event) === 1) linkTimer = setTimeout(logLinks, linkWaitMs);
+      const text = describe(event);
       if (text === null) return;
-      if (event.type === 'configurationInForce') {
-        // Every node reports a configuration change. Log it only once.
-        if (event.index <= membersAt) return;
-        membersAt = event.index;
-        emitLine(event.atMs, text);
-        return;
-      }
-      const line = event.node === null ? text : `${event.node} ${text}`;
-      // An isolated node campaigns repeatedly. Log each distinct line once until the next leader is elected.
-      if (event.type === 'elected') attempts.clear();
-      if (event.type === 'roundOpened' || event.type === 'roundLost' || event.type === 'voteRefused') {
-        if (attempts.has(line)) return;
-        attempts.add(line);
-      }
-      emitLine(event.atMs, line);
+      logLinks();
+      emitLine(event.atMs, text);
     }),
-    watchElections(cluster, (electedMs, sentence, election) => {
-      emitLine(
-        nowOf(cluster),
-        `Election latency ${inMs(electedMs)}: ${sentence}${describeExitNotice(election)}`,
-        election,
-      );
-    }),
+    watchElections(cluster, (election) => emitLine(nowOf(cluster), describeLatency(election), election)),
   ];
   return () => {
     isOver = true;
+    logLinks();
     for (const end of stops) end();
   };
 }
-
-/**
- * Returns a sentence on whether the followers were notified of the leader's exit, which saves them a whole
- * election timeout. Returns an empty string if the leader's thread did not exit.
- */
-function describeExitNotice({ election: { fault, leader, timeline } }: WatchedElection): string {
-  if (fault === null || faults[fault].leader !== 'ended') return '';
-  const notified = (timeline?.notices.length ?? 0) > 0 ? 'were notified' : 'were not notified';
-  return ` The followers ${notified} that ${leader}'s thread had exited.`;
-}
-
-type EventOf<K extends ClusterEvent['type']> = Extract<ClusterEvent, { type: K }>;
-
-/**
- * The text for each event type, printed after the node id if the event has one. Omitted types are too
- * frequent, matter only to measurements, or cannot be triggered from the command line.
- */
-const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) => string | null } = {
-  nodeStarted: () => 'started',
-  restarted: () => 'restarted',
-  crashed: () => 'crashed',
-  exited: ({ planned, reason }) => (planned ? null : `exited unexpectedly: ${reason}`),
-  restarting: ({ delayMs }) => `will be restarted in ${inMs(delayMs)}`,
-  failed: ({ reason }) => `failed and will not be restarted: ${reason}`,
-  crashLooping: () => 'is in a crash loop',
-  stabilized: () => 'is no longer in a crash loop',
-  hung: () => 'hangs',
-  resumed: () => 'resumed',
-  shutDown: () => 'shut down',
-  isolated: () => 'is isolated from all other nodes',
-  healed: () => 'all links and disks healed',
-  nodeHealed: () => 'had its links, disk and load healed',
-  connected: () => 'is connected',
-  disconnected: ({ reason }) => `is unreachable: ${reason}`,
-  refused: ({ detail, by }) =>
-    by === null ? `rejected a connection: ${detail}` : `rejected this process's connection: ${detail}`,
-  clusterFailed: ({ reason }) => `the cluster has failed: ${reason}`,
-  mailboxFull: ({ dropped }) => `dropped ${counted(dropped, 'message')}: its mailbox is full`,
-  machineHalted: ({ waitsFor }) => `paused its state machine, waiting for ${waitsFor}`,
-  machineStuck: ({ waitsFor }) => `waits for ${waitsFor}`,
-  machineResumed: () => 'resumed: its state machine is no longer stuck',
-  snapshotFailed: ({ reason }) => `could not take a snapshot: ${reason}`,
-  snapshotDamaged: ({ reason }) => `found a damaged snapshot: ${reason}`,
-  tailDropped: ({ file, bytes }) => `dropped ${counted(bytes, 'byte')} of an incomplete write from ${file}`,
-  outcomesDiffer: ({ peer, firstIndex, lastIndex }) =>
-    `diverged from ${peer}: a command between index ${firstIndex} and ${lastIndex} had a different result`,
-  suspected: describeEvent,
-  exitNoticed: describeEvent,
-  handedOver: describeEvent,
-  transferFailed: describeEvent,
-  roundOpened: describeEvent,
-  roundLost: describeEvent,
-  voteRefused: describeEvent,
-  elected: describeEvent,
-  // A candidate steps down when it loses its round, which `roundLost` already logs.
-  steppedDown: (event) => (event.from === 'leader' ? describeEvent(event) : null),
-  heartbeatNearMiss: describeEvent,
-  timeoutChanged: describeEvent,
-  storeFailed: describeEvent,
-  storeLost: describeEvent,
-  invariantViolated: describeEvent,
-  configurationInForce: ({ configuration }) => describeConfiguration(configuration),
-  snapshotInstalled: describeEvent,
-  snapshotReplaced: describeEvent,
-};

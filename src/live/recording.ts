@@ -33,6 +33,9 @@ const [samplePeriodMs, sampleMs] = [200, 20];
  */
 const electionWindowMs = 1000;
 
+/** The text that follows the last event of a recording. */
+export const pageEnd: string = `</script>\n${signature}\n`;
+
 /**
  * Writes the page to a file and appends the feed's events until disposed. The file stays playable if the
  * process is killed at any point.
@@ -40,7 +43,7 @@ const electionWindowMs = 1000;
  * @param page The HTML returned by `livePage`.
  * @param send Takes the text instead of the file, if `file` names a pipe or the like.
  */
-export function record(
+export function recordFeed(
   feed: EventFeed,
   file: string,
   page: string,
@@ -85,7 +88,7 @@ export function record(
     try {
       // Remove any partial line left by a full disk.
       if (last !== '' && send === undefined) truncateSync(file, bytes);
-      append(`${last}</script>\n${signature}\n`);
+      append(last + pageEnd);
     } catch {
       // The recording is playable without its closing lines.
     }

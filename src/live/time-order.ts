@@ -1,5 +1,5 @@
 /** Puts log lines in time order. The events of different threads arrive in any order. */
-import { timeWidth } from './log-events.js';
+import { timeWidth } from './event-text.js';
 
 /** How long a line waits for earlier ones, in ms. Nodes hold their events back for a few ms at most. */
 const holdMs = 100;

@@ -3,7 +3,7 @@
  * a compile error.
  */
 import type { BlameCause, Election, Lateness, Mark, Phases } from '../lab/result/election.js';
-import { faults } from '../lab/faults/faults.js';
+import { losses } from '../lab/faults/losses.js';
 import type { Difference } from '../lab/result/difference.js';
 import { inMs } from '../text/format.js';
 
@@ -64,7 +64,7 @@ export const latenessWords: Readonly<Record<Lateness, string>> = {
 export function describeElection(election: Election): string {
   const { fault, leader, blame, outcome, winner, electedMs } = election;
   const lost =
-    leader === null ? 'no leader' : `${leader} ${fault === null ? 'is suspected' : faults[fault].verb}`;
+    leader === null ? 'no leader' : `${leader} ${fault === null ? 'is suspected' : losses[fault].verb}`;
   const why = blame === null || blame.cause === 'fault' ? '' : ` (${causeWords[blame.cause][1]})`;
   const end = electedMs === null ? outcomeWords[outcome] : `${winner} is elected after ${inMs(electedMs)}`;
   return `${lost}${why}: ${end}`;

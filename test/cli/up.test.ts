@@ -80,7 +80,7 @@ function piped(): {
     return () => {};
   };
   const [stdout, ended] = [new PassThrough(), new AbortController()];
-  const printing = printEvents({ subscribe } as unknown as Cluster, ended.signal, stdout);
+  const printing = printEvents({ subscribe, nodeIds: [] } as unknown as Cluster, ended.signal, stdout);
   return {
     emit: (node, atMs) => listeners.forEach((listener) => listener({ type: 'crashed', node, atMs })),
     stdout,

@@ -22,6 +22,7 @@ async function storyOf(
   const moments: TimelineEvent[] = [];
   let nowMs = 100;
   using told = startFeed({
+    options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
     nodeIds: [asNodeId('n1')],
     nowMs: () => (nowMs += 1),
     subscribe: (listener) => {
@@ -87,7 +88,7 @@ test('neither a status from before an election nor a late start event unseats th
 
 test('only the changes in a status are emitted, and never as an event that recordings omit', async (t) => {
   const status = { role: 'leader', term: 2, leaderId: 'n1', lastLogIndex: 7, commitIndex: 6 };
-  const slowed = { type: 'diskSlowed' };
+  const slowed = { type: 'diskStalled', untilMs: null };
   const givenUp = { type: 'suspected', leaderId: 'n1', sharedSilentMs: 0 };
   const newer = { ...status, commitIndex: 7 };
   const moments = await storyOf([], status, [slowed, status], [slowed, newer], [givenUp, newer]);

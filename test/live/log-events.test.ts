@@ -6,6 +6,8 @@ import { logEvents } from '../../src/live/log-events.js';
 function linesOf(events: readonly object[]): string[] {
   const lines: string[] = [];
   const cluster = {
+    nodeIds: [],
+    options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
     subscribe: (listener: (event: object) => void) => {
       events.forEach((event) => listener(event));
       return () => {};

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ExecutionContext } from 'ava';
 import type { Page } from 'playwright-core';
-import { record } from '../../src/live/recording.js';
+import { recordFeed } from '../../src/live/recording.js';
 import { methodsOf } from '../../src/live/calls.js';
 import { servePage } from '../../src/live/server.js';
 import { SimulatedCluster } from '../../src/live/simulated-cluster.js';
@@ -166,7 +166,7 @@ inBrowser.serial(
     await using cluster = await Cluster.start(calm);
     using told = startFeed(cluster);
     // The recording is never closed, as if the process were killed.
-    record(told, file, html);
+    recordFeed(told, file, html);
     const first = await cluster.waitForLeader();
     await cluster.crash(first.id);
     await new Promise<void>((resolve) => {
@@ -230,7 +230,7 @@ inBrowser.serial('a recording shows all its contents, from its first event', asy
   const file = join(folder, 'cluster.html');
   const listeners: EventFeed['listeners'] = new Set();
   const told = { listeners, nowMs: () => 0, emit: () => {}, flush: () => {}, [Symbol.dispose]: () => {} };
-  const recording = record(told, file, html);
+  const recording = recordFeed(told, file, html);
   const minutes = 210;
   for (let minute = 0; minute < minutes; minute += 1) {
     const moments = minuteOf(5, minute);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { checkOutput } from '../../src/cli/output.js';
-import { record } from '../../src/live/recording.js';
+import { recordFeed } from '../../src/live/recording.js';
 import { SimulatedCluster } from '../../src/live/simulated-cluster.js';
 import { startFeed, type EventFeed } from '../../src/live/feed.js';
 import { resolveCell } from '../../src/lab/run/cell.js';
@@ -62,7 +62,7 @@ test.serial('a recording omits most log appends, and still shows the state of ea
   using told = startFeed(cluster);
   let ofLogs = 0;
   told.listeners.add((moments) => void (ofLogs += moments.filter(isReplicationEvent).length));
-  using recorded = record(told, file, '');
+  using recorded = recordFeed(told, file, '');
   const write = async (values: number): Promise<void> => {
     for (let left = values; left > 0; left -= 1) {
       await eventually(() =>
@@ -123,7 +123,7 @@ for (const [cause, end] of [
     const { write } = process.stdout;
     t.teardown(() => (process.stdout.write = write));
     process.stdout.write = (text) => printed.push(String(text)) > 0;
-    const recorded = record(told, file, '<!doctype html>');
+    const recorded = recordFeed(told, file, '<!doctype html>');
     const text = cause === 'it is too long' ? 'x'.repeat(0.6 * maxRecordingBytes) : 'n1 is elected';
     for (const read of listeners) read([{ atMs: 1, text }]);
     if (cause === 'its folder is gone') await rm(folder.path, { recursive: true });

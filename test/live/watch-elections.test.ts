@@ -28,6 +28,7 @@ async function toldOf(
   const told: [number, string][] = [];
   await new Promise<void>((resolve) => {
     const cluster = {
+      options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
       nodeIds: ['n1', 'n2', 'n3'],
       ...(first === undefined ? {} : { waitForLeader: () => Promise.resolve(first) }),
       subscribe: (listener: (event: object) => void) => {
@@ -35,8 +36,8 @@ async function toldOf(
         return () => {};
       },
     } as unknown as Cluster;
-    const stop = watchElections(cluster, (electedMs, sentence) => {
-      told.push([electedMs, sentence]);
+    const stop = watchElections(cluster, ({ election: { electedMs, explanation } }) => {
+      told.push([electedMs, explanation]);
       if (told.length < elections) return;
       stop();
       resolve();
@@ -108,7 +109,7 @@ const losses: readonly (readonly [title: string, events: readonly object[], elec
     'a transfer that has failed is not the beginning of a later loss',
     [
       event(500, 'n2', 'handedOver', { to: 'n1', term: 1 }),
-      event(650, 'n2', 'transferFailed'),
+      event(650, 'n2', 'transferFailed', { term: 1 }),
       givesUp(1140),
     ],
     12,
@@ -116,8 +117,8 @@ const losses: readonly (readonly [title: string, events: readonly object[], elec
   [
     'a node whose links are set again is cut off no more',
     [
-      event(500, 'n3', 'isolated'),
-      event(510, null, 'linkSet', { from: 'n3', to: 'n1', policy: { cut: false } }),
+      event(500, 'n3', 'isolated', { direction: 'both' }),
+      event(510, null, 'linkSet', { from: 'n2', to: 'n3', policy: { cut: false } }),
       givesUp(1140),
     ],
     12,

@@ -6,13 +6,13 @@ import type { ActorEvent, EventStamp } from '../../actor/protocol.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { CoreEvent } from '../../raft/events.js';
 import { toMicrosecond, type Election, type Lateness, type Mark, type Phases } from '../result/election.js';
-import type { FaultName } from '../faults/names.js';
+import type { LossName } from '../faults/names.js';
 import { isOfNode, type KeptEvent } from './recorder.js';
 import type { Costs } from '../result/result.js';
 
 /** The start of an election: which leader was lost, when and how. */
 export interface LeaderLoss {
-  readonly fault: FaultName | null;
+  readonly fault: LossName | null;
   readonly leader: NodeId | null;
   /** The term of the lost leader. */
   readonly term: Term;

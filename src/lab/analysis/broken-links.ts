@@ -8,7 +8,7 @@ import type { Span } from './spans.js';
 import { eventsOf, type WatchedRun } from './watched-run.js';
 
 /** The events that change a link. */
-const linkTypes = ['linkSet', 'linkCut', 'isolated', 'partitioned', 'healed'] as const;
+const linkTypes = ['linkSet', 'linkCut', 'isolated', 'partitioned', 'healed', 'nodeHealed'] as const;
 
 export type LinkEvent = Extract<KeptEvent, { type: (typeof linkTypes)[number] }>;
 
@@ -44,6 +44,8 @@ export function breaksLink(event: LinkEvent, from: NodeId, to: NodeId): boolean 
   switch (event.type) {
     case 'healed':
       return false;
+    case 'nodeHealed':
+      return event.node === from || event.node === to ? false : null;
     case 'isolated':
       return (event.node === from && event.direction !== 'in') ||
         (event.node === to && event.direction !== 'out')

@@ -1,7 +1,7 @@
 /** Explains in words why an election began and why it took as long as it did. No side effects. */
 import type { RefusalReason } from '../../raft/messages.js';
 import { countOrNull, isWon, type Election, type Timeline, type WonElection } from '../result/election.js';
-import { faults } from '../faults/faults.js';
+import { losses } from '../faults/losses.js';
 import { electionDelays, slowFirstEntry } from './election-delays.js';
 import { lostCampaigns, victoryOf, type Finding } from './lost-campaigns.js';
 import type { CellResult } from '../result/result.js';
@@ -82,8 +82,8 @@ function outcomeOf({ outcome, winner, leader, fault, electedMs }: Election): str
   if (outcome === 'saved') return `the pre-vote failed, so ${leader} remained leader`;
   const elected = `${winner} was elected${outcome === 'returned' ? ' again' : ''}`;
   const time = inMs(electedMs ?? 0);
-  if (fault === null || faults[fault].leader === 'givesWay') return `${elected} in ${time}`;
-  return `${elected} ${time} after the ${faults[fault].leader === 'none' ? 'start' : 'fault'}`;
+  if (fault === null || losses[fault].leader === 'givesWay') return `${elected} in ${time}`;
+  return `${elected} ${time} after the ${losses[fault].leader === 'none' ? 'start' : 'fault'}`;
 }
 
 /** Describes the trigger, if it was recorded: a leadership transfer, an exit notice or a timeout. */

@@ -70,11 +70,10 @@ export function findElections(
 }
 
 /**
- * Determines when a leader was lost, and whether it was replaced or kept its position. Both measurements and
- * live views use it.
+ * Determines when a leader was lost, and whether it was replaced or kept its position.
  * @param firstLeader The leader before the first event, or null to take it from the events.
  */
-export function findLosses(
+function findLosses(
   run: Pick<WatchedRun, 'events' | 'measured'>,
   voters: readonly NodeId[],
   firstLeader: Leader | null,

@@ -1,7 +1,7 @@
 /** Picks the one cause that the first sentence of an explanation names. No side effects. */
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../text/format.js';
-import { faults } from '../faults/faults.js';
+import { losses } from '../faults/losses.js';
 import { countOrNull, type Blame, type Election, type Phases } from '../result/election.js';
 import type { ElectionDelays } from './election-delays.js';
 import type { Finding } from './lost-campaigns.js';
@@ -81,7 +81,7 @@ function part(name: string, ms: number, details: readonly string[]): string[] {
 }
 
 function detectionName({ fault }: Election): string {
-  const leader = fault === null ? 'givesWay' : faults[fault].leader;
+  const leader = fault === null ? 'givesWay' : losses[fault].leader;
   if (leader === 'none') return 'the first timeout';
   return leader === 'givesWay' ? 'the handover' : 'failure detection';
 }

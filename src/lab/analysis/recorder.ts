@@ -41,6 +41,7 @@ const keptTypes = {
   isolated: 'always',
   partitioned: 'always',
   healed: 'always',
+  nodeHealed: 'always',
   written: 'a while',
   stalled: 'a while',
 } as const;
@@ -136,7 +137,8 @@ export function isOfNode<E extends ClusterEvent>(event: E): event is E & NodeEve
   return typeof event.cause === 'object' && event.cause !== null;
 }
 
-function isKept(event: ClusterEvent): event is KeptEvent {
+/** Whether the analysis of elections uses events of this type. */
+export function isKept(event: ClusterEvent): event is KeptEvent {
   return Object.hasOwn(keptTypes, event.type);
 }
 

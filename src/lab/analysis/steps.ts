@@ -1,7 +1,7 @@
 /** Converts a timeline into readable lines, one per event. No side effects. */
 import type { NodeId } from '../../raft/brands.js';
 import type { Election, Timeline, TimelineRound } from '../result/election.js';
-import { faults } from '../faults/faults.js';
+import { losses } from '../faults/losses.js';
 import { inMs, named, refusalClause, describeSilence } from '../../text/format.js';
 
 /** One event of an election, as a readable line. */
@@ -23,7 +23,7 @@ export function stepsOf({ fault, leader }: Election, timeline: Timeline): Step[]
     ...heard.map((contact) => step(contact, `last hears from ${leader}`)),
     ...(fault === null || leader === null
       ? []
-      : [step({ node: leader, atMs: 0 }, faults[fault].verb, 'bad')]),
+      : [step({ node: leader, atMs: 0 }, losses[fault].verb, 'bad')]),
     ...notices.map((notice) => step(notice, `is notified that ${leader} has exited`, 'good')),
     ...takeovers.map((takeover) => step(takeover, `receives a leadership transfer from ${leader}`, 'good')),
     ...suspicions.map((suspicion) => {

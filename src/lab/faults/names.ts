@@ -20,3 +20,6 @@ export const faultNames = [
  * one.
  */
 export type FaultName = (typeof faultNames)[number];
+
+/** The fault that cost a leader its leadership. The names beyond {@link FaultName} occur only in recordings. */
+export type LossName = FaultName | 'restart' | 'partition' | 'links' | 'slow-disk' | 'burden' | 'followers';

@@ -6,7 +6,7 @@ import type { NodeId, Term } from '../../raft/brands.js';
 import type { Phase, RoundLossReason } from '../../raft/events.js';
 import type { TimerName } from '../../raft/inputs.js';
 import type { RefusalReason } from '../../raft/messages.js';
-import type { FaultName } from '../faults/names.js';
+import type { LossName } from '../faults/names.js';
 
 /**
  * The consecutive phases of an election. They add up to the time from the loss of the leader to the next
@@ -55,7 +55,7 @@ export interface Election {
    */
   readonly atMs: number;
   /** The fault that was injected into the leader. Null for a false election. */
-  readonly fault: FaultName | null;
+  readonly fault: LossName | null;
   /** The previous leader, or null in a new cluster. */
   readonly leader: NodeId | null;
   /**

@@ -211,3 +211,9 @@ function plainData(levels: number): Shape<unknown> {
       : plainParts(Object.entries(value), levels - 1);
   };
 }
+
+/** Returns the error for an output that could not be written. */
+export function unwritable(file: string, cause: unknown): ElectorateError {
+  const message = `Cannot write ${file === '-' ? 'to stdout' : file}: ${messageOf(cause)}`;
+  return new ElectorateError('resultUnwritable', message, { details: { file }, cause });
+}

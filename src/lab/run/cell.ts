@@ -168,7 +168,7 @@ const table = {
    */
   linkDelay: {
     type: 'custom',
-    default: null as Delay | null,
+    default: null as Delay | number | null,
     defaultText: 'none; 0.1 in a simulation',
     flag: '--link-delay <delay>',
     about: 'one-way network delay between nodes in ms, e.g. 5 or uniform:30:40',
@@ -221,7 +221,7 @@ const table = {
    */
   storeDelay: {
     type: 'custom',
-    default: null as Delay | null,
+    default: null as Delay | number | null,
     defaultText: 'none; 0.2 in a simulation',
     flag: '--store-delay <delay>',
     about: 'delay added to each disk write, in ms',

@@ -3,7 +3,7 @@ import { isRecord } from '../../base/guards.js';
 import { maxNodes } from '../../base/limits.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { isNodeId } from '../../options/members.js';
-import { fixedDelay, resolveDelay, type Delay } from '../../options/delay.js';
+import { resolveDelay, type Delay } from '../../options/delay.js';
 import { checkValue, refuseOption } from '../../options/option-table.js';
 import type { NodeId } from '../../raft/brands.js';
 import { pairsOf } from '../faults/network.js';
@@ -94,7 +94,7 @@ function placeNodes(regions: unknown, members: readonly NodeId[]): NonNullable<C
 
 function resolveRegionDelay(given: unknown, regions: readonly string[]): NonNullable<Cell['regionDelay']> {
   if (given === null) refuseOption('regionDelay', undefined, 'to be set with `regions`, for example to 40');
-  if (!isRecord(given) || 'type' in given) return delayFrom('regionDelay', given);
+  if (!isRecord(given) || 'type' in given) return resolveDelay('regionDelay', given as Delay);
   const pairs = pairsOf(regions);
   const names = pairs.map((pair) => pair.join('-'));
   for (const name of Object.keys(given)) {
@@ -112,12 +112,6 @@ function resolveRegionDelay(given: unknown, regions: readonly string[]): NonNull
   if (missing !== undefined)
     refuseOption('regionDelay', Object.keys(given), `to have a delay for ${missing.join('-')} too`);
   return Object.fromEntries(
-    Object.entries(given).map(([pair, delay]) => [pair, delayFrom(`regionDelay.${pair}`, delay)]),
+    Object.entries(given).map(([pair, delay]) => [pair, resolveDelay(`regionDelay.${pair}`, delay as Delay)]),
   );
-}
-
-function delayFrom(option: string, delay: unknown): Delay {
-  return typeof delay === 'number'
-    ? fixedDelay(checkValue(option, { type: 'number', min: 0 }, delay))
-    : resolveDelay(option, delay as Delay);
 }

@@ -1,0 +1,16 @@
+/** The ways to lose a leader: the faults that a benchmark injects, and those that only a script can. */
+import { faults } from './faults.js';
+import type { FaultName, LossName } from './names.js';
+
+type Loss = Pick<(typeof faults)[FaultName], 'verb' | 'leader'>;
+
+/** The wording of each loss, and what it does to the leader. */
+export const losses: Readonly<Record<LossName, Loss>> = {
+  ...faults,
+  restart: { verb: 'is restarted', leader: 'ended' },
+  partition: { verb: 'is partitioned from the majority', leader: 'silent' },
+  links: { verb: 'loses its quorum to faulty links', leader: 'silent' },
+  'slow-disk': { verb: 'gets a slow disk', leader: 'heard' },
+  burden: { verb: 'is put under load', leader: 'silent' },
+  followers: { verb: 'loses its quorum to faulty followers', leader: 'heard' },
+};

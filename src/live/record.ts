@@ -1,0 +1,154 @@
+/** `record(cluster)`: the elections, the log and the replayable page of a script's own run. */
+import { sharedNowMs } from '../base/clock.js';
+import { clientOf, type Cluster } from '../cluster/cluster.js';
+import { ElectionHistory, type RecordedElection } from '../lab/analysis/election-history.js';
+import { refuseOption } from '../options/option-table.js';
+import type { ClusterEvent } from '../supervision/events.js';
+import { ClusterTimeline } from './browser/timeline.js';
+import { condensedLog, isLogged, type LogLine } from './condensed-log.js';
+import { timeColumn, timeWidth } from './event-text.js';
+import { followNodes, pollMs, timeSince } from './node-changes.js';
+
+/** A recording of a cluster. It can be read at any time, also after it or its cluster has stopped. */
+export interface Recording extends AsyncDisposable {
+  /**
+   * Returns the elections whose winner has committed an entry, oldest first. The latency of each counts from the
+   * fault that cost the previous leader its leadership.
+   */
+  elections(): Promise<RecordedElection[]>;
+  /** Returns the faults and elections as text of at most 80 columns, with the seconds since the recording began. */
+  log(): Promise<string>;
+  /**
+   * Writes a self-contained HTML page that replays the run. An existing file is replaced.
+   *
+   * @param file The path or `file:` URL of the page.
+   * @throws {ElectorateError} `resultUnwritable` if the file cannot be written.
+   */
+  save(file: string | URL): Promise<void>;
+  /** Stops recording. The cluster keeps running. */
+  stop(): Promise<void>;
+}
+
+const columns = 80;
+const maxLogged = 20_000;
+const maxPageEvents = 50_000;
+/** How often a read asks the nodes, while some have not yet heard from the new leader. */
+const maxPolls = 5;
+
+/**
+ * Records a cluster from now on. The recording never keeps the process alive, and its memory is bounded.
+ *
+ * @param cluster A running cluster. Faults that were injected earlier are unknown to the recording.
+ * @throws {ElectorateError} `clusterStopped` if the cluster has stopped.
+ * @example
+ * ```js
+ * import { Cluster } from 'electorate';
+ * import { record } from 'electorate/lab';
+ *
+ * const cluster = await Cluster.start();
+ * const { id, term } = await cluster.waitForLeader();
+ * const recording = record(cluster);
+ * await cluster.partition([[id]]);
+ * await cluster.waitForLeader({ afterTerm: term });
+ * console.log(await recording.log());
+ * await cluster.stop();
+ * ```
+ */
+export function record<M>(cluster: Cluster<M>): Recording {
+  const { nodes, conditions } = clientOf(cluster);
+  nodes.checkRunning();
+  const startMs = sharedNowMs();
+  const since = timeSince(startMs);
+  const history = new ElectionHistory(cluster, startMs);
+  const first = nodes.current;
+  if (first !== null) history.assumeLeader(first);
+  let opening = first === null ? 'there is no leader' : `${first.id} is the leader of term ${first.term}`;
+  const logged: ClusterEvent[] = [];
+  const timeline = new ClusterTimeline(maxPageEvents);
+  let hasDropped = false;
+  let hasWarned = false;
+  let isRecording = true;
+
+  const scene = followNodes(
+    {
+      get nodeIds() {
+        return cluster.nodeIds;
+      },
+      // Unlike `status`, this leaves the counters to the script and does not keep the process alive.
+      node: (id) => ({ status: () => nodes.remote(id).peek() }),
+    },
+    since,
+    (event) => isRecording && timeline.add(event),
+  );
+  for (const node of cluster.nodeIds)
+    if (!conditions.isRunning(node)) timeline.add({ atMs: 0, node, change: { state: 'down' } });
+  // A fault may strike before the leader has replied to the first poll.
+  if (first !== null)
+    timeline.add({ atMs: 0, node: first.id, change: { role: 'leader', term: first.term, leader: first.id } });
+  scene.poll();
+
+  let polledMs = startMs;
+  const unsubscribe = nodes.observe((event) => {
+    history.see(event);
+    scene.see(event);
+    if (isLogged(event) && logged.push(event) > maxLogged) {
+      logged.splice(0, maxLogged / 2);
+      opening = 'earlier lines were dropped to bound memory';
+      hasDropped = true;
+    }
+    // Events drive the polls, so that a recording needs no timer.
+    if (event.type !== 'ready' && event.atMs < polledMs + pollMs) return;
+    polledMs = event.atMs;
+    scene.poll();
+  });
+
+  /** Waits for events that are on their way: the winner's arrive before those of its voters. */
+  const catchUp = async (): Promise<void> => {
+    for (let polls = 1; polls <= maxPolls; polls += 1) {
+      if (!isRecording) break;
+      scene.poll();
+      await nodes.peek(cluster.nodeIds.filter((id) => conditions.isRunning(id)));
+      // A node can reply to the first poll before it posts the events of the same turn.
+      if (polls > 1 && history.elections(nodes.current?.term).at(-1)?.election.knownMs !== null) break;
+    }
+    if (hasWarned || !(hasDropped || history.isIncomplete)) return;
+    hasWarned = true;
+    process.emitWarning(
+      'The recording has dropped its oldest events to bound its memory',
+      'ElectorateWarning',
+    );
+  };
+  const lines = (): LogLine[] => [
+    { atMs: startMs, text: opening },
+    ...condensedLog(logged, history.elections()),
+  ];
+  const stop = async (): Promise<void> => {
+    await catchUp();
+    isRecording = false;
+    unsubscribe();
+  };
+
+  return {
+    async elections() {
+      await catchUp();
+      return history.elections().map(({ election }) => election);
+    },
+    async log() {
+      const { wrap } = await import('../report/text.js');
+      await catchUp();
+      const indent = `\n${' '.repeat(timeWidth)}`;
+      return lines()
+        .map(({ atMs, text }) => timeColumn(atMs - startMs) + wrap(text, columns - timeWidth).join(indent))
+        .join('\n');
+    },
+    async save(file) {
+      if (file instanceof URL ? file.protocol !== 'file:' : typeof file !== 'string' || file === '')
+        refuseOption('file', file, 'to be a path or a `file:` URL');
+      const { savePage } = await import('./save-page.js');
+      await catchUp();
+      await savePage(file, timeline, lines(), since);
+    },
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}

@@ -1,0 +1,75 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { Cluster } from '../../src/cluster/cluster.js';
+import { record } from '../../src/lab/index.js';
+import { ClusterTimeline } from '../../src/live/browser/timeline.js';
+import { readRecording } from '../../src/live/recording.js';
+import { quick, temporaryFolder } from '../cluster/support.js';
+
+test.serial(
+  'a recording has the election, a short log and the page after its cluster has stopped',
+  async (t) => {
+    await using folder = await temporaryFolder();
+    await using cluster = await Cluster.start(quick);
+    const recording = record(cluster);
+    const { id, term } = await cluster.waitForLeader();
+    await cluster.setLink('*', '*', { delay: 1 });
+    await cluster.partition([[id]]);
+    const next = await cluster.waitForLeader({ afterTerm: term });
+    await cluster.stop();
+
+    const election = (await recording.elections()).at(-1);
+    t.like(election, {
+      fault: 'partition',
+      leader: id,
+      winner: next.id,
+      faultEvent: { type: 'partitioned' },
+    });
+    t.true((election?.phases.detect ?? 0) > 200);
+    const log = await recording.log();
+    t.regex(log, /links among n1, n2 and n3: delayed by 1/u);
+    t.true(
+      log.split('\n').every((line) => line.length <= 80),
+      log,
+    );
+
+    const file = join(folder.path, 'run.html');
+    await recording.save(file);
+    const timeline = new ClusterTimeline();
+    for (const event of await readRecording(file)) timeline.add(event);
+    const { lostMs = 0, readyMs = 0 } = timeline.events.findLast((event) => event.election)?.election ?? {};
+    t.deepEqual([timeline.viewAt(lostMs).leader, timeline.viewAt(readyMs).leader], [id, next.id]);
+
+    await t.throwsAsync(recording.save(folder.path), { code: 'resultUnwritable' });
+    await t.throwsAsync(recording.save(1 as never), { code: 'invalidOption' });
+    t.throws(() => record(cluster), { code: 'clusterStopped' });
+  },
+);
+
+test.serial('a recording has only the elections between its start and its stop', async (t) => {
+  await using cluster = await Cluster.start(quick);
+  await cluster.waitForLeader();
+  const recording = record(cluster);
+  const leaders = [await cluster.transferLeadership(), await cluster.transferLeadership()];
+  await recording.stop();
+  await cluster.transferLeadership();
+  t.deepEqual(
+    (await recording.elections()).map(({ fault, winner }) => [fault, winner]),
+    leaders.map(({ id }) => ['transfer', id]),
+  );
+});
+
+test.serial('a recording with a hung node does not keep the process alive', async (t) => {
+  const script = `(async () => {
+    const { Cluster } = await import(${JSON.stringify(new URL('../../src/index.js', import.meta.url))});
+    const { record } = await import(${JSON.stringify(new URL('../../src/lab/index.js', import.meta.url))});
+    const cluster = await Cluster.start(${JSON.stringify(quick)});
+    const recording = record(cluster);
+    await cluster.hang('n1');
+    console.log(await recording.log());
+  })()`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['-e', script], { timeout: 30_000 });
+  t.regex(stdout, /n1 hangs/u);
+});
