@@ -1,6 +1,7 @@
 /** Entry point of the thread that runs a user's state machine. `workerData` is a `MachineInit`. */
 import { workerData } from 'node:worker_threads';
 import { unflattenEntries } from '../src/base/flat-entries.js';
+import { machineFailure } from '../src/base/failure.js';
 import { runThread } from '../src/base/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
 import { CurrentCall } from '../src/machine/call-watch.js';
@@ -77,7 +78,7 @@ function handlerFor(
       [result, transferred] = await take(message);
       reply = { result };
     } catch (error) {
-      reply = { error: `${describe(error)}${userFramesOf(error)}` };
+      reply = { failure: machineFailure(error, describe(error), userFramesOf(error)) };
     }
     currentCall.set(null);
     init.port.postMessage(reply, transferred);

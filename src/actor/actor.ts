@@ -3,7 +3,8 @@
  * and executes the resulting effects, before it takes the next input. While a turn waits for a write, the
  * event loop stays free: messages are timestamped and queued, timers expire, and status calls are served.
  */
-import { ElectorateError, messageOf } from '../base/errors.js';
+import { ElectorateError } from '../base/errors.js';
+import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';
 import { maxApplyLag, turnsPerSlice } from '../base/limits.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
@@ -78,7 +79,7 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
   try {
     const opened = await open(init, runtime);
     if (opened instanceof ElectorateError) {
-      transport.openFailed(opened.code, opened.message);
+      transport.openFailed(failureOf('store', opened));
     } else {
       const actor = new Actor(init, runtime, { ...opened, transport, reporter });
       // A replica must know the membership in its log before it contacts any other process.
@@ -133,8 +134,10 @@ async function openMachine(
   } catch (error) {
     await machine.close();
     const what = stateMachine === null ? 'The snapshot' : `The state machine ${stateMachine}`;
-    const why = `${what} failed to load: ${messageOf(error)}`;
-    throw new ElectorateError('stateMachineFailed', why, { details: { node: id }, cause: error });
+    // An error of the state machine names its own source. Any other comes from reading the snapshot.
+    throw new FailureError(
+      inContext(`${what} failed to load`, failureOf('store', error), 'stateMachineFailed'),
+    );
   }
 }
 
@@ -417,7 +420,7 @@ class Actor {
   /** Treats files that were deleted under the node as a failed write, because an idle node may not write for long. */
   #storeLost(error: string): void {
     if (this.#stopping || !this.#state.participating) return;
-    this.#resources.transport.storeFailed('storeFailed', error);
+    this.#resources.transport.storeFailed(failureOf('store', error));
     this.#offer({ type: 'storeFailed', error, arrived: this.#clock.read() });
     this.#run();
   }
@@ -614,22 +617,23 @@ class Actor {
     const effects = this.#runtime.step(this.#state, input, time);
     this.#gaps.observe(this.#state);
     const writing = this.#interpreter.execute(effects, cause, time.nowMs, timerFired(mail));
-    if (writing !== null) return writing.then((error) => this.#finishWrite(effects, error));
+    if (writing !== null) return writing.then((failure) => this.#finishWrite(effects, failure));
     this.#recordTurn();
     this.#applier.advance(this.#state, time);
     return null;
   }
 
-  #finishWrite(effects: readonly Effect[], error: string | null): Promise<unknown> | null {
+  #finishWrite(effects: readonly Effect[], failure: Failure | null): Promise<unknown> | null {
     recordWriteLatency(this.#state, this.#state.id, this.#interpreter.lastWriteMs);
     const now = this.#clock.read();
     this.#recordTurn();
-    if (error === null) this.#applier.advance(this.#state, now);
-    if (effects.some(isLoss)) this.#resources.transport.storeFailed('storeLost', lossText);
-    if (error === null) return null;
+    if (failure === null) this.#applier.advance(this.#state, now);
+    if (effects.some(isLoss))
+      this.#resources.transport.storeFailed({ ...failureOf('store', lossText), code: 'storeLost' });
+    if (failure === null) return null;
     // Handle the failure before anything in the mailbox, because a node that cannot write must not reply.
-    this.#resources.transport.storeFailed('storeFailed', error);
-    return this.#turn({ type: 'storeFailed', error, arrived: now });
+    this.#resources.transport.storeFailed({ ...failure, code: 'storeFailed' });
+    return this.#turn({ type: 'storeFailed', error: failure.reason, arrived: now });
   }
 
   /**

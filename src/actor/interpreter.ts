@@ -2,7 +2,7 @@
  * Executes the effects of a turn in order. Effects after a `persist` wait until that write is flushed. The
  * messages between two writes are sent first, in one batch.
  */
-import { messageOf } from '../base/errors.js';
+import { failureOf, type Failure } from '../base/failure.js';
 import { writesTerm, type Effect, type Outcome, type PersistEffect } from '../raft/effects.js';
 import { unreachable } from '../raft/invariant.js';
 import {
@@ -79,7 +79,7 @@ export class Interpreter {
 
   /**
    * Executes a turn's effects. Returns null if they include no write. Otherwise returns a promise for null on
-   * success, or for the error message if the write failed. After a failed write, the remaining messages and
+   * success, or for the failure of the write. After a failed write, the remaining messages and
    * events are dropped, and replies become `outcomeUnknown`.
    *
    * @param first An event to emit before those of the core, or null.
@@ -89,7 +89,7 @@ export class Interpreter {
     cause: Cause,
     atMs: number,
     first: ActorEvent | null = null,
-  ): Promise<string | null> | null {
+  ): Promise<Failure | null> | null {
     const to = nextPersist(effects);
     // Start the sends and the write first, so that peers and the disk work while this thread does the rest.
     this.#send(effects.slice(0, to));
@@ -141,7 +141,7 @@ export class Interpreter {
   }
 
   /** Performs the write, then executes the effects that follow it. */
-  async #flush(write: PersistEffect, remaining: readonly Effect[], cause: Cause): Promise<string | null> {
+  async #flush(write: PersistEffect, remaining: readonly Effect[], cause: Cause): Promise<Failure | null> {
     const { loop, reporter, store, voteLog, beforeWrite } = this.#deps;
     const { hardState, entries } = write;
     const startMs = loop.nowMs();
@@ -156,7 +156,7 @@ export class Interpreter {
       await store.write(write);
     } catch (error) {
       for (const effect of remaining) this.#executeLocal(effect, cause, startMs, true);
-      return messageOf(error);
+      return failureOf('store', error);
     } finally {
       this.#write = null;
     }

@@ -1,6 +1,6 @@
 /** The plain data that passes through the ports of a node's thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ErrorCode } from '../base/errors.js';
+import type { Failure } from '../base/failure.js';
 import type { Flat, FlatMessage } from '../base/flat-entries.js';
 import type { LogIndex, NodeId, Term } from '../raft/brands.js';
 import type { Configuration, Members } from '../raft/configuration.js';
@@ -117,12 +117,12 @@ export interface Delivery {
 /** A message from a node to the supervisor. */
 export type FromNode =
   | { readonly type: 'opened'; readonly threadId: number | null; readonly term: Term }
-  | { readonly type: 'openFailed'; readonly code: ErrorCode; readonly error: string }
+  | { readonly type: 'openFailed'; readonly failure: Failure }
   /**
    * The node has stopped participating: until a restart if a write failed, or permanently if its store lost
    * entries.
    */
-  | { readonly type: 'storeFailed'; readonly code: ErrorCode; readonly error: string }
+  | { readonly type: 'storeFailed'; readonly failure: Failure }
   /** The current members and their addresses. Only nodes of a networked group send this. */
   | { readonly type: 'members'; readonly members: ConfigurationInForce }
   /** The outgoing messages of one turn, in order. */

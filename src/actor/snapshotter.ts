@@ -4,6 +4,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { messageOf } from '../base/errors.js';
+import { errnoOf, isShortage } from '../base/errno.js';
 import { entryBytes, maxKeptBytes, snapshotBytes, snapshotPartBytes } from '../base/limits.js';
 import type { Machine } from '../machine/state-machine.js';
 import type { LogIndex } from '../raft/brands.js';
@@ -106,7 +107,7 @@ export class Snapshotter {
         : send({ ...message, data });
     store
       .readSnapshot(snapshot, offset, snapshotPartBytes)
-      .then(read, (error: unknown) => this.#repair(snapshot, messageOf(error)))
+      .then(read, (error: unknown) => this.#repair(snapshot, messageOf(error), errnoOf(error)))
       .catch(failed);
   }
 
@@ -133,12 +134,11 @@ export class Snapshotter {
   }
 
   /** Has the stored snapshot replaced by a new one from the running state machine. */
-  #repair({ position: { index }, sum }: Snapshot, reason: string): void {
+  #repair({ position: { index }, sum }: Snapshot, reason: string, errno: string | null = null): void {
     const stored = this.#stored;
     const isStored = stored.snapshot?.position.index === index && stored.snapshot.sum === sum;
     // A lack of descriptors or memory says nothing about the file, and the leader sends the part again.
-    if (!isStored || this.#isClosed || this.#saving !== null || /\b(?:EMFILE|ENFILE|ENOMEM)\b/u.test(reason))
-      return;
+    if (!isStored || this.#isClosed || this.#saving !== null || isShortage(errno)) return;
     if (!stored.isDamaged) this.#deps.report({ type: 'snapshotDamaged', index, reason });
     stored.isDamaged = true;
     const nowMs = this.#deps.loop.nowMs();

@@ -3,7 +3,7 @@
  * supervisor. Either way, a send window drops what the receiver has no room for.
  */
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { ErrorCode } from '../base/errors.js';
+import type { Failure } from '../base/failure.js';
 import { flattenMessage } from '../base/flat-entries.js';
 import { maxDrainedBatches } from '../base/limits.js';
 import type { NodeId, Term } from '../raft/brands.js';
@@ -104,16 +104,16 @@ export class Transport {
     this.#post({ type: 'opened', threadId, term });
   }
 
-  openFailed(code: ErrorCode, error: string): void {
-    this.#post({ type: 'openFailed', code, error });
+  openFailed(failure: Failure): void {
+    this.#post({ type: 'openFailed', failure });
   }
 
   /**
    * Reports that the node has stopped participating: until a restart if a write failed, or permanently if its
    * store lost entries.
    */
-  storeFailed(code: ErrorCode, error: string): void {
-    this.#post({ type: 'storeFailed', code, error });
+  storeFailed(failure: Failure): void {
+    this.#post({ type: 'storeFailed', failure });
   }
 
   /** Reports the current members and their addresses. Only nodes of a networked group do this. */

@@ -1,6 +1,5 @@
 /** Finds the system's error behind a thrown value. */
 import { constants } from 'node:os';
-import { isRecord } from './guards.js';
 
 /** LevelDB and `dlopen` report the system's error only as its description, at the end of their message. */
 const descriptions: Readonly<Record<string, RegExp>> = {
@@ -23,13 +22,12 @@ const maxCauses = 8;
 
 /** Returns the name of the system's error in a thrown value or its causes, such as `'ENOSPC'`, or null. */
 export function errnoOf(thrown: unknown): string | null {
-  for (
-    let error = thrown, depth = 0;
-    isRecord(error) && depth < maxCauses;
-    error = error['cause'], depth += 1
-  ) {
-    const name = ownErrno(error);
+  let error = thrown;
+  for (let depth = 0; error !== undefined && depth < maxCauses; depth += 1) {
+    const fields = Object(error) as Readonly<Record<string, unknown>>;
+    const name = ownErrno(fields);
     if (name !== undefined) return name;
+    error = fields['cause'];
   }
   return null;
 }

@@ -1,7 +1,6 @@
 /** Describes why a node has failed as plain data, which keeps its meaning across threads, processes and hosts. */
 import { errnoOf } from './errno.js';
 import { ElectorateError, messageOf, type ErrorCode, type ErrorDetails } from './errors.js';
-import { isRecord } from './guards.js';
 
 /** The part of a node that has failed: your state machine, the store, or the node's own thread or process. */
 export type FailureSource = 'stateMachine' | 'store' | 'node';
@@ -39,14 +38,15 @@ export function isFailureSource(value: unknown): value is FailureSource {
  */
 export function failureOf(source: FailureSource, thrown: unknown, stack = ''): Failure {
   // The `error` event of a `Worker` keeps the fields of an error, but not its class.
-  if (isRecord(thrown) && isRecord(thrown['failure'])) return thrown['failure'] as unknown as Failure;
+  const { failure } = Object(thrown) as Partial<FailureError>;
+  if (failure !== undefined) return failure;
   const code = thrown instanceof ElectorateError ? thrown.code : defaultCodes[source];
   return { source, code, errno: errnoOf(thrown), reason: messageOf(thrown), stack };
 }
 
 /** Describes what a state machine's thread has thrown. No field of the user's error can blame the store. */
 export function machineFailure(thrown: unknown, reason: string, stack: string): Failure {
-  const hasNoThread = isRecord(thrown) && thrown['code'] === 'ERR_WORKER_INIT_FAILED';
+  const hasNoThread = (Object(thrown) as NodeJS.ErrnoException).code === 'ERR_WORKER_INIT_FAILED';
   const source = hasNoThread ? 'node' : 'stateMachine';
   return { source, code: 'stateMachineFailed', errno: errnoOf(thrown), reason, stack };
 }

@@ -2,9 +2,8 @@
  * The node's handle on the worker thread that runs the user's state machine. With a separate thread, neither
  * a slow command nor a large heap delays the node's heartbeats.
  */
-import { ElectorateError } from '../base/errors.js';
+import { FailureError, failureOf, type Failure } from '../base/failure.js';
 import { flattenEntries, type Flat } from '../base/flat-entries.js';
-import { splitStack } from '../base/stack-text.js';
 import type { Entry } from '../raft/log.js';
 import { CallWatch, CurrentCall } from './call-watch.js';
 import { lengthOf } from './large-result.js';
@@ -33,8 +32,8 @@ export type ToMachine =
   | { readonly type: 'snapshot' }
   | { readonly type: 'restore'; readonly parts: readonly Uint8Array[] };
 
-/** A reply from the state machine thread. `error` is the message of a fatal error. */
-export type FromMachine = { readonly result: unknown } | { readonly error: string };
+/** A reply from the state machine thread. A `failure` is fatal. */
+export type FromMachine = { readonly result: unknown } | { readonly failure: Failure };
 
 interface Waiting<T> {
   resolve(result: T): void;
@@ -189,7 +188,7 @@ export class MachineThread implements Machine {
 
   #receive(reply: FromMachine): void {
     const request = this.#sent.shift();
-    if ('error' in reply) request?.reject(new ElectorateError('stateMachineFailed', reply.error));
+    if ('failure' in reply) request?.reject(new FailureError(reply.failure));
     else {
       const { result } = reply;
       // A halted instance is never replaced, because the new one would forget the halt.
@@ -225,7 +224,11 @@ export class MachineThread implements Machine {
   /** Handles an exit of the thread that the node has not asked for. */
   #die(error: Error): void {
     this.#instance = 'ending';
-    this.#failRunningQuery({ error: splitStack(error.message).reason, stack: error.message, isFatal: true });
+    this.#failRunningQuery({
+      error: failureOf('stateMachine', error).reason,
+      stack: error.message,
+      isFatal: true,
+    });
     setTimeout(() => this.#end(error), lastRepliesMs);
   }
 

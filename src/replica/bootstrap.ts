@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { fullDiskRetryMs } from '../base/limits.js';
-import { splitStack } from '../base/stack-text.js';
+import { failureOf } from '../base/failure.js';
 import type { Network } from '../network/network.js';
 import { asLogIndex, asTerm } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
@@ -83,7 +83,7 @@ export class Bootstrap {
   inBackground(task: Promise<void>): void {
     const { options, events, signal } = this.#deps;
     task.catch((error: unknown) => {
-      this.#waitsFor = splitStack(messageOf(error)).reason;
+      this.#waitsFor = failureOf('store', error).reason;
       if (!signal.aborted)
         events.warn(`Replica ${options.id} cannot take part in its group. ${messageOf(error)}`);
     });
@@ -142,14 +142,14 @@ export class Bootstrap {
       try {
         return await step();
       } catch (error) {
-        const { reason } = splitStack(messageOf(error));
-        const code = error instanceof ElectorateError ? error.code : null;
+        const failure = failureOf('store', error);
+        const { reason } = failure;
         // The node's supervisor has already judged the failure of a launch.
         const isLaunch = error instanceof ElectorateError && error.details['node'] === options.id;
         const isFinal = node.status.lifecycle === 'failed' || oldCopy.isRefused;
-        if (isFinal || !(isLaunch || isPassing(reason, code))) throw error;
+        if (isFinal || !(isLaunch || isPassing(failure))) throw error;
         signal.throwIfAborted();
-        this.#waitsFor = isDiskFull(reason) ? waits.room(reason) : waits.passing(reason);
+        this.#waitsFor = isDiskFull(failure) ? waits.room(reason) : waits.passing(reason);
         if (isFirst) events.warn(`Replica ${options.id} waits for ${this.#waitsFor}`);
       }
       await sleep(fullDiskRetryMs, undefined, { signal });

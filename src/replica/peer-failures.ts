@@ -4,6 +4,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../base/guards.js';
+import { isFailureSource } from '../base/failure.js';
+import { failureFromText } from '../supervision/failure-text.js';
 import type { NodeFailure } from '../supervision/client/failures.js';
 import type { NodeId } from '../raft/brands.js';
 import { plainText } from '../text/plain-text.js';
@@ -69,10 +71,13 @@ export class PeerFailures {
 /** Parses the `failure` of a health report. Older versions omit it. */
 function readFailure(value: unknown): NodeFailure | null {
   if (!isRecord(value)) return null;
-  const { code, reason, state } = value;
+  const { source, code, reason, state } = value;
   if (typeof reason !== 'string' || (state !== 'failed' && state !== 'looping' && state !== 'stopped'))
     return null;
   return {
+    source: isFailureSource(source)
+      ? source
+      : failureFromText('nodeDown', reason.slice(0, maxReasonLength)).source,
     // Other codes would tell the caller to repair its own replica.
     code: code === 'storeFailed' || code === 'stateMachineFailed' ? code : 'nodeDown',
     reason: plainText(reason.slice(0, maxReasonLength)),

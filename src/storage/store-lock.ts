@@ -6,6 +6,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import { errnoOf } from '../base/errno.js';
 import { flushFolder, hasCode, removePath } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
 import { checkLevelFiles, hasNoRecords, isLevelDamage } from './format-1/level-files.js';
@@ -60,7 +61,8 @@ async function openLevel(path: string, founded: boolean): Promise<ClassicLevel> 
     if (hasLog(path) && readdirSync(path).some(isTable)) await level.keys().all();
   } catch (error) {
     await level.close();
-    const isUnreadable = hasLog(path) && messageOf(reasonOf(error)).endsWith('Input/output error');
+    const isUnreadable =
+      hasLog(path) && hasCode(reasonOf(error), ['LEVEL_IO_ERROR']) && errnoOf(error) === 'EIO';
     if (!isUnreadable && !isLevelDamage(reasonOf(error))) throw error;
     // A corrupt database is replaced if it holds no data: beside a write-ahead log, or after a power loss during
     // its creation. The file `LOCK` stays, because another process may have locked it by now.
@@ -96,7 +98,7 @@ function openError(path: string, error: unknown): ElectorateError {
   if (!hasCode(reason, ['LEVEL_LOCKED']))
     return openFailure(isLevelDamage(reason) ? 'storeLost' : 'dataDirUnusable', path, why, error);
   // LevelDB uses that code for every failure of the lock.
-  if (/(?:No locks available|not supported|not implemented)$/u.test(why)) {
+  if (['ENOLCK', 'ENOTSUP', 'ENOSYS'].includes(errnoOf(reason) ?? '')) {
     const remedy = 'Use a folder on a local disk';
     return openFailure('dataDirUnusable', path, `its file system has no locks (${why}). ${remedy}`, error);
   }

@@ -1,6 +1,6 @@
 /** The node's handle to its store's writer thread. */
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
-import { messageOf } from '../base/errors.js';
+import { failureOf, inContext, type Failure } from '../base/failure.js';
 import { ownThreadOptions } from '../base/launch.js';
 import type { LossNotice, WriterReply, WriterRequest } from './writer.js';
 
@@ -11,7 +11,7 @@ export class WriterThread {
   readonly #waiting: ((reply: WriterReply) => void)[] = [];
   readonly #exited: Promise<void>;
   /** Why no more requests are accepted, or null. */
-  #ended: string | null = null;
+  #ended: Failure | null = null;
   #loss: string | null = null;
   #onLoss: (loss: string) => void = () => {};
 
@@ -26,11 +26,11 @@ export class WriterThread {
     });
     port1.on('message', (message: WriterReply | LossNotice) => this.#receive(message));
     this.#worker.on('error', (error) => {
-      this.#ended ??= `its writer thread failed: ${messageOf(error)}`;
+      this.#ended ??= inContext('its writer thread failed', failureOf('store', error));
     });
     this.#exited = new Promise((resolve) => {
       this.#worker.once('exit', () => {
-        this.#ended ??= 'its writer thread exited';
+        this.#ended ??= failureOf('store', 'its writer thread exited');
         for (let next; (next = receiveMessageOnPort(port1)) !== undefined;)
           this.#receive(next.message as WriterReply | LossNotice);
         port1.close();
@@ -56,24 +56,26 @@ export class WriterThread {
 
   /** Resolves with the bytes that were read, if any. Rejects with the reason if the request failed. */
   request(request: WriterRequest): Promise<Uint8Array | null> {
-    if (this.#ended !== null) return Promise.reject(new Error(this.#ended));
+    if (this.#ended !== null) return Promise.reject(systemError(this.#ended));
     this.#port.postMessage(request);
     if (this.#waiting.length === 0) this.#worker.ref();
     return new Promise((resolve, reject) => {
-      this.#waiting.push((reply) => (typeof reply === 'string' ? reject(new Error(reply)) : resolve(reply)));
+      this.#waiting.push((reply) =>
+        reply !== null && 'reason' in reply ? reject(systemError(reply)) : resolve(reply),
+      );
     });
   }
 
   /** Resolves when the thread has served all earlier requests, closed its files and exited. */
   async close(): Promise<void> {
     if (this.#ended === null) this.#port.postMessage({ type: 'close' } satisfies WriterRequest);
-    this.#ended ??= 'the store is closed';
+    this.#ended ??= failureOf('store', 'the store is closed');
     this.#worker.ref();
     await this.#exited;
   }
 
   #receive(message: WriterReply | LossNotice): void {
-    if (message === null || typeof message === 'string' || !('loss' in message)) return this.#settle(message);
+    if (message === null || !('loss' in message)) return this.#settle(message);
     this.#loss = message.loss;
     this.#onLoss(message.loss);
   }
@@ -82,4 +84,9 @@ export class WriterThread {
     this.#waiting.shift()?.(reply);
     if (this.#waiting.length === 0 && this.#ended === null) this.#worker.unref();
   }
+}
+
+/** Rebuilds the file system's error, so that the store treats it like one of its own thread. */
+function systemError({ reason, errno }: Failure): Error {
+  return Object.assign(new Error(reason), errno === null ? {} : { code: errno });
 }

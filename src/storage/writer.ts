@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
-import { messageOf } from '../base/errors.js';
+import { failureOf, type Failure } from '../base/failure.js';
 import { segmentBytes } from '../base/limits.js';
 import type { Snapshot } from '../raft/log.js';
 import { SnapshotFile } from './snapshot-file.js';
@@ -35,8 +35,8 @@ export type WriterRequest =
     }
   | { readonly type: 'close' };
 
-/** Each request gets one reply, in order: an error message, the bytes that were read, or null. */
-export type WriterReply = string | Uint8Array | null;
+/** Each request gets one reply, in order: a failure, the bytes that were read, or null. */
+export type WriterReply = Failure | Uint8Array | null;
 
 /** Sent without a request, at most once, when the log's open segment was deleted or replaced. */
 export interface LossNotice {
@@ -65,9 +65,9 @@ export function runWriter(port: MessagePort): void {
     try {
       if (request.type === 'open') files = openFiles(request);
       else if (files !== null) reply = serve(files, request);
-      else if (request.type !== 'close') reply = 'the store is not open';
+      else if (request.type !== 'close') reply = failureOf('store', 'the store is not open');
     } catch (error) {
-      reply = messageOf(error);
+      reply = failureOf('store', error);
     }
     port.postMessage(reply);
     if (request.type === 'close') port.close();

@@ -68,6 +68,10 @@ export type SupervisorObservation =
       readonly reason: string;
       /** The frames of the stack of the error that ended the node, if it has one. */
       readonly stack?: string;
+      /** The part of the node that has failed, if one has. */
+      readonly source?: 'stateMachine' | 'store' | 'node';
+      /** The name of the system's error behind the failure, such as `'ENOSPC'`, if there is one. */
+      readonly errno?: string;
       /** When the supervisor saw the node's port close, in ms on the same clock as `atMs`. */
       readonly closedAtMs: number;
       /** Whether the other nodes were notified of the exit (see the `exitNotice` rule). */
@@ -102,6 +106,10 @@ export type SupervisorObservation =
       readonly reason: string;
       /** The frames of the stack of the error that ended the node, if it has one. */
       readonly stack?: string;
+      /** The part of the node that has failed, if one has. */
+      readonly source?: 'stateMachine' | 'store' | 'node';
+      /** The name of the system's error behind the failure, such as `'ENOSPC'`, if there is one. */
+      readonly errno?: string;
     }
   /**
    * The node has exited at least three times in a row over at least 5 s, and is still being restarted. Until
@@ -115,6 +123,10 @@ export type SupervisorObservation =
       readonly reason: string;
       /** The frames of the stack of the error that ended the node, if it has one. */
       readonly stack?: string;
+      /** The part of the node that has failed, if one has. */
+      readonly source?: 'stateMachine' | 'store' | 'node';
+      /** The name of the system's error behind the failure, such as `'ENOSPC'`, if there is one. */
+      readonly errno?: string;
     }
   /** A crash loop is over: the node keeps running, or `restart()` was called. */
   | { readonly type: 'stabilized' }

@@ -1,24 +1,27 @@
 /**
- * Supervises one node across its incarnations: starts it, injects faults, and restarts it after an unplanned
- * exit.
+ * Moves one node through the states of `node-state.ts`: starts it, injects faults, and restarts it after an unplanned
+ * exit. All time comes from its event loop, and all threads from `createIncarnation`.
  */
-import { sharedNowMs } from '../base/clock.js';
 import type { Burden, WriteDelay } from '../actor/burden.js';
-import { ElectorateError, messageOf, toWire, type ErrorCode } from '../base/errors.js';
-import { fullDiskRetryMs, maxDurationMs } from '../base/limits.js';
-import { splitStack } from '../base/stack-text.js';
+import { nodeEventLoop } from '../base/clock.js';
+import { ElectorateError } from '../base/errors.js';
+import type { Cancel, EventLoop } from '../base/event-loop.js';
+import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';
+import { fullDiskRetryMs } from '../base/limits.js';
 import type { RestartLimits } from '../options/cluster-options.js';
 import { asTerm, type NodeId, type Term } from '../raft/brands.js';
+import { invariant } from '../raft/invariant.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { noOlderCopy } from '../storage/store.js';
 import type { NodeFailure } from './client/failures.js';
 import type { SupervisorObservation } from './events.js';
+import { NodeFaults } from './node-faults.js';
+import { eventFields, NodeHealth } from './node-health.js';
+import type { CurrentIncarnation, Exit, NodeState } from './node-state.js';
 import type { NodeIncarnation, NodeSettings, NodeThreadListener } from './node-thread.js';
-import type { SupervisedNode } from './supervised.js';
-import { CrashLoop } from './crash-loop.js';
-import { isDiskFull, isPassing, isVerdictOnStore } from './passing-failure.js';
-import { restartDelayMs } from './restart-policy.js';
+import { RestartPlanner, type Plan } from './restart-planner.js';
 import type { Router } from './router.js';
+import type { SupervisedNode } from './supervised.js';
 
 /** The services that a cluster's or a replica's supervisor provides to this class. */
 interface NodeSupervisorDeps {
@@ -52,103 +55,53 @@ interface NodeSupervisorDeps {
   notifyExit(incarnation: number, term: Term): void;
 }
 
-/** The state of the incarnation that has not exited yet. */
-interface CurrentIncarnation {
-  readonly thread: NodeIncarnation;
-  /** Whether the node has been told to participate. */
-  begun: boolean;
-  readonly launchedMs: number;
-  /** Whether the supervisor has stopped this incarnation because its write failed. */
-  isReplaced: boolean;
-  /**
-   * Set if a call such as `crash` or `stop` ended this incarnation. `cause` is the id of that call's event.
-   */
-  planned: { readonly cause: number | null } | null;
-  /** The term that the incarnation read from its store. */
-  firstTerm: Term;
-  /**
-   * The highest term that the incarnation had stored at startup or sent when it was disconnected. It is null
-   * until then.
-   */
-  lastTerm: Term | null;
-  /** When the incarnation's port closed, and whether the other nodes were notified. */
-  closed: { readonly atMs: number; readonly noticed: boolean } | null;
-}
-
 /** The supervisor of one node. Its fault methods throw `nodeDown` if the node is not running. */
 export class NodeSupervisor {
   readonly id: NodeId;
   readonly #deps: NodeSupervisorDeps;
-  #lifecycle: SupervisedNode['lifecycle'] = 'down';
+  readonly #loop: EventLoop;
+  readonly #planner: RestartPlanner;
+  readonly #health: NodeHealth;
+  #faults = new NodeFaults();
+  #state: NodeState = { name: 'down' };
   #incarnation: number;
-  #current: CurrentIncarnation | null = null;
   /** The term of the last incarnation that has exited. */
   #endedTerm = 0;
-  #threadId: number | null = null;
-  #failure: ElectorateError | null = null;
-  /**
-   * When the injected disk stall ends, on the shared clock, or null if there is none. The stall survives
-   * restarts.
-   */
-  #stalledUntilMs: number | null = null;
-  /** The injected write latency, or null if there is none. It survives restarts. */
-  #writeDelay: WriteDelay | null = null;
-  /** The injected load, by type. It is reapplied to each new incarnation until it is removed. */
-  readonly #burdens = new Map<Burden['type'], Burden>();
-  /** The times of unplanned exits since the last `restart` call. */
-  readonly #exitsMs: number[] = [];
-  #backOff: NodeJS.Timeout | undefined;
-  readonly #loop = new CrashLoop();
-  /** True between the events `crashLooping` and `stabilized`. */
-  #isLooping = false;
-  #needsProbation = false;
-  #probation: NodeJS.Timeout | undefined;
-  /** The stack of the latest unplanned exit, as a part of an event. */
-  #stack: { readonly stack?: string } = {};
-  /** Whether the latest failure since the node last began was one that may pass. */
-  #wasPassing = false;
-  #stateMachineTimeoutMs = 0;
-  /**
-   * Whether any incarnation has participated. Until then, `launch` reports a failure to its caller, even one
-   * that may pass, instead of retrying.
-   */
-  #hasBegun = false;
-  #isLaunchRetried = false;
-  #stopping = false;
+  /** Cancels the pending restart or replacement. */
+  #cancelTimer: Cancel | null = null;
 
-  constructor(id: NodeId, deps: NodeSupervisorDeps) {
+  constructor(id: NodeId, deps: NodeSupervisorDeps, loop: EventLoop = nodeEventLoop) {
     this.id = id;
     this.#deps = deps;
+    this.#loop = loop;
     this.#incarnation = deps.previousIncarnations;
+    this.#planner = new RestartPlanner(id, deps.restart);
+    this.#health = new NodeHealth(loop, (observation, cause) => this.#emit(observation, { cause }));
   }
 
   /** The highest term that the latest incarnation has started with or sent. */
   get term(): Term {
-    const current = this.#current;
+    const { current } = this.#state;
     const sent = current?.thread.counters.highestSentTerm ?? 0;
-    return asTerm(Math.max(this.#endedTerm, current?.firstTerm ?? 0, sent));
+    return asTerm(Math.max(this.#endedTerm, current?.begun?.term ?? 0, sent));
   }
 
   get status(): SupervisedNode {
+    const { name, current } = this.#state;
+    const { failure } = this.#health;
     return {
       id: this.id,
-      lifecycle: this.#lifecycle,
+      lifecycle: name === 'exiting' ? 'down' : name,
       incarnation: this.#incarnation,
       restarts: Math.max(0, this.#incarnation - 1),
-      threadId: this.#threadId,
-      failure: this.#failure === null ? null : toWire(this.#failure),
+      threadId: current?.begun?.threadId ?? null,
+      failure: failure && { code: failure.code, message: failure.reason, details: { node: this.id } },
     };
   }
 
   /** Why the peers should not count on this node, or null if it runs or is about to run again. */
   get outage(): NodeFailure | null {
-    if (this.#failure === null) return null;
-    const { code, message: reason } = this.#failure;
-    if (this.#lifecycle === 'failed' || code === 'storeLost') return { code, reason, state: 'failed' };
-    const isRunning = this.#lifecycle === 'up' || this.#lifecycle === 'hung';
-    if (this.#isLooping)
-      return { code, reason, state: 'looping', isRunning: isRunning && code !== 'storeFailed' };
-    return code === 'storeFailed' ? { code, reason, state: 'stopped' } : null;
+    return this.#health.outage(this.status.lifecycle);
   }
 
   /**
@@ -159,7 +112,7 @@ export class NodeSupervisor {
    * failed.
    */
   async launch(isRetried = false): Promise<() => void> {
-    this.#isLaunchRetried = isRetried;
+    this.#planner.enter(isRetried ? 'retriedStart' : 'firstStart');
     return await this.#launch(null);
   }
 
@@ -170,10 +123,9 @@ export class NodeSupervisor {
   crash(): { readonly atMs: number } {
     const current = this.#running();
     this.#disconnect(current);
-    const atMs = sharedNowMs();
+    const atMs = this.#loop.nowMs();
     void current.thread.terminate('crash() was called');
-    this.#lifecycle = 'down';
-    current.planned = { cause: this.#emit({ type: 'crashed' }, { atMs }) };
+    this.#planExit(current, this.#emit({ type: 'crashed' }, { atMs }));
     return { atMs };
   }
 
@@ -185,45 +137,44 @@ export class NodeSupervisor {
   async shutDown(): Promise<{ readonly atMs: number }> {
     const current = this.#running();
     this.#disconnect(current);
-    const atMs = sharedNowMs();
-    this.#lifecycle = 'down';
-    current.planned = { cause: this.#emit({ type: 'shutDown' }, { atMs }) };
+    const atMs = this.#loop.nowMs();
+    this.#planExit(current, this.#emit({ type: 'shutDown' }, { atMs }));
     await this.#end(current, 'it was shut down');
     return { atMs };
   }
 
   /** Freezes the node, and returns the time of the request. Does nothing else if the node is already hung. */
   hang(): { readonly atMs: number } {
-    const { thread } = this.#running();
-    const atMs = sharedNowMs();
-    if (this.#lifecycle === 'hung') return { atMs };
-    thread.hang();
-    this.#lifecycle = 'hung';
+    const current = this.#running();
+    const atMs = this.#loop.nowMs();
+    if (this.#state.name === 'hung') return { atMs };
+    current.thread.hang();
+    this.#state = { name: 'hung', current };
     this.#emit({ type: 'hung' }, { atMs });
     return { atMs };
   }
 
   resume(): void {
-    const { thread } = this.#running();
-    if (this.#lifecycle !== 'hung') return;
-    this.#lifecycle = 'up';
+    const current = this.#running();
+    if (this.#state.name !== 'hung') return;
+    this.#state = { name: 'up', current };
     this.#emit({ type: 'resumed' });
-    thread.resume();
+    current.thread.resume();
   }
 
   /** Blocks the node's writes until `untilMs` on the shared clock, or until `heal` if that is null. */
   stallDisk(untilMs: number | null): { readonly atMs: number } {
     const { thread } = this.#running();
-    const atMs = sharedNowMs();
-    this.#stalledUntilMs = untilMs ?? Number.POSITIVE_INFINITY;
-    thread.stallDisk(this.#stalledUntilMs);
+    const atMs = this.#loop.nowMs();
+    this.#faults.stalledUntilMs = untilMs ?? Number.POSITIVE_INFINITY;
+    thread.stallDisk(this.#faults.stalledUntilMs);
     this.#emit({ type: 'diskStalled', untilMs }, { atMs });
     return { atMs };
   }
 
   slowDisk(delay: WriteDelay): void {
     const { thread } = this.#running();
-    this.#writeDelay = delay;
+    this.#faults.writeDelay = delay;
     thread.slowDisk(delay);
     this.#emit({ type: 'diskSlowed', delay });
   }
@@ -231,11 +182,11 @@ export class NodeSupervisor {
   /** Replaces the injected load of the same type. Null removes all load, even if the node is down. */
   burden(burden: Burden | null): void {
     if (burden === null) {
-      this.#burdens.clear();
-      this.#current?.thread.burden(null);
+      this.#faults.burdens.clear();
+      this.#state.current?.thread.burden(null);
     } else {
       const { thread } = this.#running();
-      this.#burdens.set(burden.type, burden);
+      this.#faults.burdens.set(burden.type, burden);
       thread.burden(burden);
     }
     this.#emit({ type: 'burdened', burden });
@@ -243,28 +194,25 @@ export class NodeSupervisor {
 
   /** Takes over the disk faults and the load that a node with this id had when it was removed. */
   inheritFaults(removed: NodeSupervisor): void {
-    this.#stalledUntilMs = removed.#stalledUntilMs;
-    this.#writeDelay = removed.#writeDelay;
-    for (const [type, burden] of removed.#burdens) this.#burdens.set(type, burden);
+    this.#faults = removed.#faults;
   }
 
   /** Removes the disk faults and all injected load. */
   heal(): void {
-    this.#burdens.clear();
-    this.#stalledUntilMs = null;
-    this.#writeDelay = null;
-    this.#current?.thread.burden(null);
-    this.#current?.thread.stallDisk(null);
-    this.#current?.thread.slowDisk(null);
+    this.#faults = new NodeFaults();
+    this.#state.current?.thread.burden(null);
+    this.#state.current?.thread.stallDisk(null);
+    this.#state.current?.thread.slowDisk(null);
   }
 
   tellRoster(roster: readonly NodeId[]): void {
-    this.#current?.thread.tellRoster(roster);
+    this.#state.current?.thread.tellRoster(roster);
   }
 
   /** Notifies this node that a peer has exited, provided that this node is participating. */
   peerExited(node: NodeId, incarnation: number, term: Term, fromStore?: string): void {
-    if (this.#current?.begun === true) this.#current.thread.peerExited(node, incarnation, term, fromStore);
+    const { current } = this.#state;
+    if (current?.begun) current.thread.peerExited(node, incarnation, term, fromStore);
   }
 
   /**
@@ -272,14 +220,13 @@ export class NodeSupervisor {
    * node is tried again.
    */
   async restart(): Promise<void> {
-    if (this.#lifecycle === 'starting') throw this.#down('it is being started already');
-    this.#exitsMs.length = 0;
-    this.#needsProbation = false;
-    this.#forgetExits();
-    const current = this.#current;
-    if (current !== null) {
-      this.#lifecycle = 'down';
-      if (current.closed === null) current.planned ??= { cause: null };
+    const { name, current } = this.#state;
+    if (name === 'starting') throw this.#down('it is being started already');
+    this.#planner.forgetExits();
+    this.#health.forgetExits();
+    if (current !== undefined) {
+      // A node that has just died is still reported as such.
+      if (current.closed === null) this.#planExit(current, null);
       this.#disconnect(current);
       await this.#end(current, 'it was restarted');
     }
@@ -291,26 +238,38 @@ export class NodeSupervisor {
    * leader.
    */
   async retire(): Promise<void> {
-    if (this.#lifecycle === 'up' || this.#lifecycle === 'hung') await this.shutDown();
+    if (this.#state.name === 'up' || this.#state.name === 'hung') await this.shutDown();
     // A node that is added under the same id must not count as looping.
-    this.#forgetExits();
+    this.#health.forgetExits();
     await this.stop();
   }
 
   /** Stops the node permanently, without notifying its peers. Resolves when the thread has exited. */
   async stop(): Promise<void> {
-    this.#stopping = true;
-    clearTimeout(this.#backOff);
-    clearTimeout(this.#probation);
-    if (this.#current === null) return;
-    this.#current.planned ??= { cause: null };
-    await this.#current.thread.stop('the cluster was stopped');
+    this.#planner.enter('stopped');
+    this.#cancelTimer?.();
+    this.#health.cancelProbation();
+    const { current } = this.#state;
+    if (current === undefined) return;
+    this.#planExit(current, null);
+    await current.thread.stop('the cluster was stopped');
+  }
+
+  /** Marks the coming exit as planned. The first call that has planned it remains its cause. */
+  #planExit(current: CurrentIncarnation, cause: number | null): void {
+    if (this.#state.name === 'exiting' && this.#state.exit.type === 'planned') return;
+    this.#beginExit(current, { type: 'planned', cause });
+  }
+
+  #beginExit(current: CurrentIncarnation, exit: Exit): void {
+    this.#cancelTimer?.();
+    this.#health.cancelProbation();
+    this.#state = { name: 'exiting', current, exit };
   }
 
   /** Stops an incarnation gracefully, unless its disk is stalled: it would then finish the blocked write. */
   #end({ thread }: CurrentIncarnation, reason: string): Promise<void> {
-    const isStalled = this.#stalledUntilMs !== null && this.#stalledUntilMs > sharedNowMs();
-    return isStalled ? thread.terminate(reason) : thread.stop(reason);
+    return this.#faults.isStalledAt(this.#loop.nowMs()) ? thread.terminate(reason) : thread.stop(reason);
   }
 
   /**
@@ -318,14 +277,13 @@ export class NodeSupervisor {
    * waits for the failure to pass.
    */
   async #relaunch(cause: number | null): Promise<void> {
-    if (this.#stopping) throw this.#down('the cluster is being stopped');
-    if (this.#current !== null) throw this.#down('it is being started already');
-    clearTimeout(this.#backOff);
+    if (this.#planner.phase === 'stopped') throw this.#down('the cluster is being stopped');
+    if (this.#state.current !== undefined) throw this.#down('it is being started already');
+    this.#cancelTimer?.();
     if (this.#deps.isStoreLost()) {
       const why = `The store of ${this.id} is missing. ${noOlderCopy}`;
       const lost = new ElectorateError('storeLost', why, { details: { node: this.id } });
-      this.#stack = {};
-      this.#fail(lost, cause);
+      this.#follow({ next: 'failed', failure: failureOf('store', lost) }, cause);
       throw lost;
     }
     const begin = await this.#launch(cause);
@@ -333,51 +291,35 @@ export class NodeSupervisor {
     begin();
   }
 
-  /**
-   * Records the restart. If that fails, the node is stopped and retried as after an unplanned exit.
-   */
+  /** Records the restart. If that fails, the node is stopped and retried as after an unplanned exit. */
   async #recordRestart(): Promise<void> {
-    const current = this.#current;
+    const { current } = this.#state;
     try {
       await this.#deps.recordRestart?.();
     } catch (error) {
-      await current?.thread.stop(messageOf(error));
+      if (this.#state.name === 'starting' && this.#state.current === current) {
+        const failure = failureOf('store', error);
+        await this.#replace(current, failure, this.#planAfter(failure, null));
+      }
       throw error;
     }
   }
 
   async #launch(cause: number | null): Promise<() => void> {
-    this.#lifecycle = 'starting';
     this.#incarnation += 1;
-    // The failure remains until an incarnation runs, so that health checks do not pass during each attempt.
     const incarnation = this.#incarnation;
-    const thread = this.#createThread(cause, {
+    const current: CurrentIncarnation = this.#createIncarnation(cause, {
       onOutgoing: (messages, sentMs) => this.#deps.router.route(this.id, incarnation, messages, sentMs),
       onMembers: (members) => this.#deps.learnMembers?.(members),
-      onStoreFailed: (code, error) => {
-        const what = `Node ${this.id} has stopped participating: ${error}`;
-        this.#failure = new ElectorateError(code, what, { details: { node: this.id } });
-        clearTimeout(this.#probation);
-        if (this.#mayPass(error, code)) this.#replaceLater(current, error);
-      },
+      onStoreFailed: (failure) => this.#storeFailed(current, failure),
       onClosed: () => this.#closed(current),
-      onExited: (reason, refused) => this.#exited(current, reason, refused),
+      onExited: (failure, refused) => this.#exited(current, failure, refused),
     });
-    const current: CurrentIncarnation = {
-      thread,
-      begun: false,
-      launchedMs: sharedNowMs(),
-      isReplaced: false,
-      firstTerm: asTerm(0),
-      planned: null,
-      lastTerm: null,
-      closed: null,
-    };
-    this.#current = current;
-    this.#deps.publishPorts(thread);
-    const opened = await thread.opened.catch(async (error: unknown) => {
+    this.#state = { name: 'starting', current };
+    this.#deps.publishPorts(current.thread);
+    const opened = await current.thread.opened.catch(async (error: unknown) => {
       // Wait for the exit, so that the caller can call `restart` again immediately.
-      await thread.exited;
+      await current.thread.exited;
       throw error;
     });
     return () => this.#begin(current, opened, cause);
@@ -389,23 +331,24 @@ export class NodeSupervisor {
    * @throws {ElectorateError} `startFailed` if the system cannot create it, or the disk is too full to record
    * the incarnation.
    */
-  #createThread(cause: number | null, listener: NodeThreadListener): NodeIncarnation {
+  #createIncarnation(cause: number | null, listener: NodeThreadListener): CurrentIncarnation {
+    const launchedMs = this.#loop.nowMs();
     try {
       const settings = this.#deps.settingsOf(this.#incarnation);
-      this.#stateMachineTimeoutMs = settings.stateMachineTimeoutMs;
-      return this.#deps.createIncarnation(settings, listener);
+      const thread = this.#deps.createIncarnation(settings, listener);
+      const { stateMachineTimeoutMs } = settings;
+      return { thread, launchedMs, stateMachineTimeoutMs, begun: null, lastTerm: asTerm(0), closed: null };
     } catch (error) {
-      const why = `Cannot create the thread of node ${this.id}: ${messageOf(error)}`;
-      const refused = new ElectorateError('startFailed', why, { details: { node: this.id }, cause: error });
-      this.#stack = {};
-      if (this.#mayPass(why, refused.code)) {
+      const failure = failureOf('node', error);
+      const refused = inContext(`Cannot create the thread of node ${this.id}`, failure, 'startFailed');
+      const plan = this.#planAfter(failure, refused);
+      if (plan.next !== 'failed') {
         // The incarnation never started, so its number can be reused.
         this.#incarnation -= 1;
-        this.#needsProbation = false;
-        this.#loop.recordExit(sharedNowMs(), sharedNowMs(), 0);
-        this.#retryLater(messageOf(error), cause);
-      } else this.#fail(refused, cause);
-      throw refused;
+        this.#health.recordExit('start', launchedMs, 0);
+      }
+      this.#follow(plan, cause);
+      throw new FailureError(refused, { details: { node: this.id }, cause: error });
     }
   }
 
@@ -414,186 +357,121 @@ export class NodeSupervisor {
     opened: Awaited<NodeIncarnation['opened']>,
     cause: number | null,
   ): void {
-    if (current.planned !== null || current.closed !== null)
-      throw this.#down(
-        `it exited during startup${this.#failure === null ? '' : `. ${this.#failure.message}`}`,
-      );
+    if (this.#state.name !== 'starting' || this.#state.current !== current) {
+      const { failure } = this.#health;
+      throw this.#down(`it exited during startup${failure === null ? '' : `. ${failure.reason}`}`);
+    }
     const { thread } = current;
-    this.#lifecycle = 'up';
-    this.#threadId = opened.threadId;
-    current.begun = true;
-    this.#hasBegun = true;
-    this.#wasPassing = false;
-    current.firstTerm = opened.term;
+    this.#state = { name: 'up', current };
+    current.begun = opened;
+    this.#planner.enter('supervised');
     this.#deps.router.connect(thread, opened.term);
     const restarts = thread.incarnation - 1;
     this.#emit(
       restarts === 0 ? { type: 'nodeStarted', ...opened } : { type: 'restarted', ...opened, restarts },
       { cause },
     );
-    this.#beginProbation();
-    if (this.#stalledUntilMs !== null) thread.stallDisk(this.#stalledUntilMs);
-    if (this.#writeDelay !== null) thread.slowDisk(this.#writeDelay);
-    for (const burden of this.#burdens.values()) thread.burden(burden);
+    this.#health.recordStart();
+    this.#faults.applyTo(thread);
     thread.begin();
   }
 
-  #closed(current: CurrentIncarnation): void {
-    if (current.closed !== null) return;
-    const atMs = sharedNowMs();
-    clearTimeout(this.#probation);
+  /**
+   * Replaces an incarnation whose failed write may pass, after a delay in which it can reply to its clients. Only a
+   * new incarnation can find out what the store contains.
+   */
+  #storeFailed(current: CurrentIncarnation, failure: Failure): void {
+    // The last message of a process can arrive after its exit.
+    if (this.#state.current !== current) return;
+    this.#health.setFailure(inContext(`Node ${this.id} has stopped participating`, failure));
+    const plan = this.#planner.afterPassing(failure);
+    if (plan === null || this.#state.name === 'exiting') return;
+    const replace = (): void => {
+      // The next incarnation would run, although nobody has called `resume`.
+      if (this.#state.name === 'hung') this.#schedule(fullDiskRetryMs, replace);
+      else void this.#replace(current, failure, plan);
+    };
+    this.#schedule(fullDiskRetryMs, replace);
+  }
+
+  #replace(current: CurrentIncarnation, failure: Failure, plan: Plan): Promise<void> {
+    this.#beginExit(current, { type: 'replaced', failure, plan });
+    return current.thread.stop(failure.reason);
+  }
+
+  #closed(current: CurrentIncarnation): NonNullable<CurrentIncarnation['closed']> {
+    if (current.closed !== null) return current.closed;
+    const noticed = current.begun !== null && this.#deps.exitNotice && this.#planner.phase !== 'stopped';
+    current.closed = { atMs: this.#loop.nowMs(), noticed };
     this.#disconnect(current);
-    if (this.#current === current) this.#lifecycle = 'down';
-    const noticed = current.begun && this.#deps.exitNotice && !this.#stopping;
-    current.closed = { atMs, noticed };
+    if (this.#state.name !== 'exiting') this.#beginExit(current, { type: 'died' });
     // Notify the peers before any restart, so that they know that this incarnation can no longer reply.
-    if (noticed) this.#deps.notifyExit(current.thread.incarnation, current.lastTerm ?? asTerm(0));
+    if (noticed) this.#deps.notifyExit(current.thread.incarnation, current.lastTerm);
+    return current.closed;
   }
 
-  #exited(current: CurrentIncarnation, text: string, refused: ElectorateError | null): void {
-    this.#closed(current);
-    const { closed, planned, lastTerm } = current;
+  #exited(current: CurrentIncarnation, failure: Failure, refused: Failure | null): void {
+    const { atMs: closedAtMs, noticed } = this.#closed(current);
+    invariant(this.#state.name === 'exiting', 'an incarnation whose port has closed is exiting');
+    const { exit } = this.#state;
     this.#endedTerm = this.term;
-    this.#current = null;
-    this.#threadId = null;
-    const { reason, ...stack } = splitStack(text);
-    const exit = this.#emit(
-      {
-        type: 'exited',
-        planned: planned !== null,
-        reason,
-        ...stack,
-        closedAtMs: closed?.atMs ?? sharedNowMs(),
-        noticed: closed?.noticed ?? false,
-        term: lastTerm ?? asTerm(0),
-      },
-      { cause: planned?.cause ?? null },
-    );
-    if (planned !== null || this.#stopping) return;
-    this.#stack = stack;
-    // A start that succeeds proves that a failed start or write is over, but not that a crash will not recur.
-    this.#needsProbation = current.begun && !current.isReplaced;
-    this.#loop.recordExit(current.launchedMs, sharedNowMs(), this.#stateMachineTimeoutMs);
-    if (current.isReplaced || this.#mayPass(reason, refused?.code ?? null)) this.#retryLater(reason, exit);
-    else if (refused !== null) this.#fail(refused, exit);
-    else this.#restartOrFail(reason, exit);
-  }
-
-  #restartOrFail(reason: string, exit: number): void {
-    const { restart } = this.#deps;
-    this.#exitsMs.push(sharedNowMs());
-    const delayMs = restart === null || !this.#hasBegun ? null : restartDelayMs(this.#exitsMs, restart);
-    if (delayMs === null) {
-      this.#fail(this.#down(`unplanned exit number ${this.#exitsMs.length}: ${reason}`), exit);
+    this.#state = { name: 'down' };
+    const event = { type: 'exited', closedAtMs, noticed, term: current.lastTerm } as const;
+    if (exit.type === 'planned') {
+      const { source: _source, ...fields } = eventFields(failure);
+      this.#emit({ ...event, planned: true, ...fields }, { cause: exit.cause });
       return;
     }
-    const what = `Node ${this.id} exited unexpectedly: ${reason}`;
-    this.#relaunchAfter(delayMs, new ElectorateError('nodeDown', what, { details: { node: this.id } }), exit);
+    const isReplaced = exit.type === 'replaced';
+    const id = this.#emit({ ...event, planned: false, ...eventFields(isReplaced ? exit.failure : failure) });
+    const proof = isReplaced || current.begun === null ? 'start' : 'probation';
+    this.#health.recordExit(proof, current.launchedMs, current.stateMachineTimeoutMs);
+    this.#follow(isReplaced ? exit.plan : this.#planAfter(failure, refused), id);
   }
 
-  /** Whether the failure that has just happened is retried without a limit. */
-  #mayPass(reason: string, code: ErrorCode | null): boolean {
-    if (this.#stopping || this.#deps.restart === null || !(this.#hasBegun || this.#isLaunchRetried))
-      return false;
-    // A shortage that ends during a start can leave an error that does not name it, so one more attempt follows.
-    const followsPassing = this.#wasPassing && !isVerdictOnStore(code);
-    this.#wasPassing = isPassing(reason, code);
-    return this.#wasPassing || followsPassing;
+  #planAfter(failure: Failure, refused: Failure | null): Plan {
+    const retry = this.#planner.afterPassing(failure);
+    if (retry !== null) return retry;
+    return refused === null
+      ? this.#planner.afterCrash(failure, this.#loop.nowMs())
+      : { next: 'failed', failure: refused };
   }
 
-  /**
-   * Stops an incarnation whose write failed, after a delay in which it can reply to its clients. Only a new
-   * incarnation can find out what the store contains.
-   */
-  #replaceLater(current: CurrentIncarnation, reason: string): void {
-    clearTimeout(this.#backOff);
-    this.#backOff = setTimeout(() => {
-      if (current.planned !== null || current.closed !== null) return;
-      // The next incarnation would run, although nobody has called `resume`.
-      if (this.#lifecycle === 'hung') return this.#replaceLater(current, reason);
-      this.#lifecycle = 'down';
-      current.isReplaced = true;
-      void current.thread.stop(reason);
-    }, fullDiskRetryMs);
-  }
-
-  /**
-   * Schedules a restart, which is the only way to find out whether the failure has passed. Until then, the
-   * status shows the reason. The caller of `launch` decides whether a first start is tried again.
-   */
-  #retryLater(reason: string, exit: number | null): void {
-    const what = isDiskFull(reason)
-      ? 'is waiting for free disk space'
-      : 'is retrying after a failure that may pass';
-    const failure = new ElectorateError('storeFailed', `Node ${this.id} ${what}: ${reason}`, {
-      details: { node: this.id },
-    });
-    if (this.#hasBegun) return this.#relaunchAfter(fullDiskRetryMs, failure, exit);
-    this.#lifecycle = 'down';
-    this.#failure = failure;
-  }
-
-  /** Clears the failure once the new incarnation has run long enough to prove that the exits are over. */
-  #beginProbation(): void {
-    const probationMs = this.#needsProbation ? this.#loop.probationMs : 0;
-    if (probationMs > 0) {
-      this.#probation = setTimeout(() => this.#stabilize(), Math.min(maxDurationMs, probationMs));
-    } else if (this.#needsProbation && !this.#isLooping) this.#failure = null;
-    else this.#stabilize();
-  }
-
-  #stabilize(): void {
-    this.#failure = null;
-    this.#forgetExits();
-  }
-
-  #forgetExits(): void {
-    clearTimeout(this.#probation);
-    this.#loop.reset();
-    if (this.#isLooping) this.#emit({ type: 'stabilized' });
-    this.#isLooping = false;
-  }
-
-  #relaunchAfter(delayMs: number, failure: ElectorateError, exit: number | null): void {
-    clearTimeout(this.#backOff);
-    this.#lifecycle = 'restarting';
-    this.#failure = failure;
-    if (!this.#isLooping && this.#loop.isLasting) {
-      this.#isLooping = true;
-      const { code, message: reason } = failure;
-      this.#emit({ type: 'crashLooping', code, reason, ...this.#stack }, { cause: exit });
+  /** Enters the state that follows a failure. `exit` is the id of the event that has led to it. */
+  #follow(plan: Plan, exit: number | null): void {
+    const { failure } = plan;
+    this.#state = { name: plan.next };
+    if (plan.next !== 'restarting') {
+      this.#health.setFailure(failure);
+      if (plan.next === 'failed')
+        this.#emit({ type: 'failed', code: failure.code, ...eventFields(failure) }, { cause: exit });
+      return;
     }
+    this.#health.recordRetry(failure, exit);
+    const { delayMs } = plan;
     const cause = this.#emit({ type: 'restarting', delayMs, restarts: this.#incarnation }, { cause: exit });
-    this.#backOff = setTimeout(() => {
-      // Ignore a failed start. It has already been reported, and has led to another restart or to the
-      // `failed` state.
+    this.#schedule(delayMs, () => {
+      // A failed start has already been reported, and has led to another restart or to the `failed` state.
       this.#relaunch(cause).catch((error: unknown) => {
         if (!(error instanceof ElectorateError)) throw error;
       });
-    }, delayMs);
+    });
   }
 
-  #fail(error: ElectorateError, cause: number | null): void {
-    clearTimeout(this.#backOff);
-    this.#lifecycle = 'failed';
-    const { code, details } = error;
-    const { reason } = splitStack(error.message);
-    this.#failure = new ElectorateError(code, reason, { details });
-    this.#emit({ type: 'failed', code, reason, ...this.#stack }, { cause });
+  #schedule(delayMs: number, run: () => void): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#loop.after(delayMs, run);
   }
 
   #disconnect(current: CurrentIncarnation): void {
     const { counters, incarnation } = current.thread;
     if (!this.#deps.router.disconnect(this.id, incarnation)) return;
-    current.lastTerm = asTerm(Math.max(current.firstTerm, counters.highestSentTerm));
+    current.lastTerm = asTerm(Math.max(current.begun?.term ?? 0, counters.highestSentTerm));
   }
 
   #running(): CurrentIncarnation {
-    const current = this.#current;
-    if (current === null || (this.#lifecycle !== 'up' && this.#lifecycle !== 'hung')) {
-      throw this.#down(`it is ${this.#lifecycle}`);
-    }
-    return current;
+    if (this.#state.name === 'up' || this.#state.name === 'hung') return this.#state.current;
+    throw this.#down(`it is ${this.status.lifecycle}`);
   }
 
   #down(why: string): ElectorateError {

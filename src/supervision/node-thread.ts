@@ -4,14 +4,15 @@ import type { Burden, WriteDelay } from '../actor/burden.js';
 import { SendWindow } from '../actor/send-window.js';
 import { SharedCounters } from '../actor/shared-counters.js';
 import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from '../actor/protocol.js';
-import { ElectorateError, messageOf, type ErrorCode } from '../base/errors.js';
+import type { ErrorCode } from '../base/errors.js';
+import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';
 import { oldGenerationMb, startTimeoutMs, stopGraceMs, youngGenerationMb } from '../base/limits.js';
 import { framesOf } from '../base/stack-text.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { unreachable } from '../raft/invariant.js';
-import { heapRemedy, machineDied, slowStart } from '../text/exit-reasons.js';
+import { heapRemedy, slowStart } from '../text/exit-reasons.js';
 import type { CodeCache } from './code-cache.js';
 import { drain } from './drain.js';
 import { lowerPriority } from './priority.js';
@@ -31,7 +32,7 @@ export interface NodeThreadListener {
    * The node has stopped participating: until a restart if a write failed, or permanently if its store lost
    * entries.
    */
-  onStoreFailed(code: ErrorCode, error: string): void;
+  onStoreFailed(failure: Failure): void;
   /**
    * The thread's end of the Raft port has closed, so the thread has exited or is about to. Not called after
    * `stop()`.
@@ -40,10 +41,10 @@ export interface NodeThreadListener {
   /**
    * Called last, when the thread has exited and released its resources.
    *
-   * @param refused The error if the store could not be opened, in which case a restart at once would
-   * fail too; otherwise null. It and `reason` may contain the frames of a stack.
+   * @param refused The failure of the start if the store could not be opened, in which case a restart at once would
+   * fail too; otherwise null.
    */
-  onExited(reason: string, refused: ElectorateError | null): void;
+  onExited(failure: Failure, refused: Failure | null): void;
 }
 
 /** One incarnation of a node, whether it runs on a thread or in a process. */
@@ -89,7 +90,8 @@ export class NodeThread {
   /** Holds 1 while the thread must hang, and 0 otherwise. */
   readonly #gate = new Int32Array(new SharedArrayBuffer(4));
   #threadId: number | null = null;
-  #reason: string | null = null;
+  /** The first known cause of the exit. */
+  #failure: Failure | null = null;
   #stopTimer: NodeJS.Timeout | undefined;
   /**
    * True once the supervisor has closed the Raft port itself, so that `close` does not mean that the thread
@@ -217,7 +219,7 @@ export class NodeThread {
 
   /** Terminates the thread immediately, without cleanup. */
   terminate(reason: string): Promise<void> {
-    this.#reason ??= reason;
+    this.#failure ??= failureOf('node', reason);
     void this.#worker.terminate();
     return this.exited;
   }
@@ -227,7 +229,7 @@ export class NodeThread {
    * takes too long.
    */
   stop(reason: string): Promise<void> {
-    this.#reason ??= reason;
+    this.#failure ??= failureOf('node', reason);
     this.resume();
     this.#closing = true;
     this.#raftPort.close();
@@ -248,11 +250,11 @@ export class NodeThread {
 
   #listen(listener: NodeThreadListener, limitMs: number): NodeThread['opened'] {
     return new Promise((resolve, reject) => {
-      let refused: ElectorateError | null = null;
+      let refused: FailureError | null = null;
       const openTimer = setTimeout(() => {
         const why = slowStart(limitMs);
         // Treat the timeout as permanent, because a restart would take just as long.
-        refused = this.#startError('startFailed', why);
+        refused = startError(this.id, failureOf('node', why));
         void this.terminate(why);
       }, limitMs);
       const receive = (message: FromNode): void => {
@@ -263,15 +265,15 @@ export class NodeThread {
           case 'members':
             return listener.onMembers(message.members);
           case 'storeFailed':
-            return listener.onStoreFailed(message.code, message.error);
+            return listener.onStoreFailed(message.failure);
           case 'opened':
             clearTimeout(openTimer);
             this.#threadId = message.threadId;
             return resolve({ threadId: message.threadId, term: message.term });
           case 'openFailed':
             clearTimeout(openTimer);
-            this.#reason ??= message.error;
-            refused = this.#startError(message.code, message.error);
+            this.#failure ??= message.failure;
+            refused = startError(this.id, message.failure, message.failure.code);
             return reject(refused);
           default:
             return unreachable(message);
@@ -288,7 +290,7 @@ export class NodeThread {
       });
       // An `error` event without a listener would crash the whole process.
       this.#worker.on('error', (error) => {
-        this.#reason ??= reasonOf(error);
+        this.#failure ??= uncaughtFailure(error);
       });
       this.#worker.once('exit', (exitCode) => {
         clearTimeout(openTimer);
@@ -297,15 +299,12 @@ export class NodeThread {
         drain(this.#raftPort, receive);
         this.#closing = true;
         this.#raftPort.close();
-        const reason = this.#reason ?? `its thread exited unexpectedly with code ${exitCode}`;
-        reject(this.#startError('startFailed', reason));
-        listener.onExited(reason, refused);
+        const failure =
+          this.#failure ?? failureOf('node', `its thread exited unexpectedly with code ${exitCode}`);
+        reject(startError(this.id, failure));
+        listener.onExited(failure, refused?.failure ?? null);
       });
     });
-  }
-
-  #startError(code: ErrorCode, why: string): ElectorateError {
-    return new ElectorateError(code, `Node ${this.id} did not start: ${why}`, { details: { node: this.id } });
   }
 
   #post(message: ToNode): void {
@@ -313,11 +312,16 @@ export class NodeThread {
   }
 }
 
-/** Describes the error that has ended a node's thread, with the frames of its stack. */
-function reasonOf(error: unknown): string {
-  const { code } = Object(error) as { readonly code?: unknown };
-  // The message of such an error already has the frames of the user's code.
-  if (code === 'stateMachineFailed') return `${machineDied}: ${messageOf(error)}`;
-  if (code === 'ERR_WORKER_OUT_OF_MEMORY') return `it threw: ${messageOf(error)}. ${heapRemedy}`;
-  return `it threw: ${messageOf(error)}${framesOf(error)}`;
+/** Creates the error with which `opened` rejects. */
+export function startError(node: NodeId, failure: Failure, code: ErrorCode = 'startFailed'): FailureError {
+  return new FailureError(inContext(`Node ${node} did not start`, failure, code), { details: { node } });
+}
+
+/** Describes the error that has ended a node's thread. */
+function uncaughtFailure(error: unknown): Failure {
+  const failure = failureOf('node', error, framesOf(error));
+  if (failure.source === 'stateMachine') return inContext('its state machine died', failure);
+  if ((Object(error) as NodeJS.ErrnoException).code !== 'ERR_WORKER_OUT_OF_MEMORY')
+    return inContext('it threw', failure);
+  return failureOf('node', `it threw: ${failure.reason}. ${heapRemedy}`);
 }

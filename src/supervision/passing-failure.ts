@@ -1,41 +1,43 @@
 /**
  * Recognizes failures that end without a change to the node: a full disk, a lack of descriptors, memory or threads, an
  * I/O error, or a lock that another process holds. They do not count against the restart limit.
- *
- * Messages are matched, because LevelDB and `Worker` give no system error code, and a reason arrives as text.
  */
 import { closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
-import type { ErrorCode } from '../base/errors.js';
-import { machineDied } from '../text/exit-reasons.js';
+import { isShortage } from '../base/errno.js';
+import type { Failure } from '../base/failure.js';
 
-const passingCodes = /\b(?:EMFILE|ENFILE|ENOMEM|ENOBUFS|EAGAIN|EIO|EBUSY|EINTR|ENOLCK|ESTALE|ETIMEDOUT)\b/u;
-const passingTexts =
-  /too many open files|cannot allocate memory|resource temporarily unavailable|input\/output error|resource busy|no locks available|stale file handle/iu;
+const passingErrnos = new Set<string | null>([
+  'ENOBUFS',
+  'EAGAIN',
+  'EIO',
+  'EBUSY',
+  'EINTR',
+  'ENOLCK',
+  'ESTALE',
+  'ETIMEDOUT',
+]);
 
 /** More descriptors than the three threads of a node need to start. */
 const neededDescriptors = 48;
 
 /** Whether a failure was caused by a full disk or an exhausted quota. */
-export function isDiskFull(reason: string): boolean {
-  return /\b(?:ENOSPC|EDQUOT)\b|no space left on device|quota exceeded|not enough space on the disk|system error -122\b/iu.test(
-    reason,
-  );
+export function isDiskFull({ source, errno }: Failure): boolean {
+  return source !== 'stateMachine' && (errno === 'ENOSPC' || errno === 'EDQUOT');
 }
 
 /** Whether another attempt may succeed later. Call it right after the failure. */
-export function isPassing(reason: string, code: ErrorCode | null = null): boolean {
-  // The rest of that reason is the user's error, whose codes say nothing about the node's own files.
-  if (reason.includes(machineDied))
-    return /\b(?:EMFILE|ENFILE|ENOMEM)\b|failure: EAGAIN/u.test(reason) || lacksDescriptors();
-  if (code === 'storeLocked' || isDiskFull(reason)) return true;
-  if (passingCodes.test(reason) || passingTexts.test(reason)) return true;
+export function isPassing(failure: Failure): boolean {
+  const { source, code, errno } = failure;
+  if (code === 'storeLocked' || isShortage(errno) || isDiskFull(failure)) return true;
+  // A state machine shares descriptors and memory with its node, but its files and sockets are its own.
+  if (source !== 'stateMachine' && passingErrnos.has(errno)) return true;
   // Module loaders hide the error of a file that they cannot open, and report a missing addon or a syntax error.
-  return !isVerdictOnStore(code) && lacksDescriptors();
+  return !isVerdictOnStore(failure) && lacksDescriptors();
 }
 
 /** Whether the store was read and refused, which no further attempt can change. */
-export function isVerdictOnStore(code: ErrorCode | null): boolean {
+export function isVerdictOnStore({ code }: Failure): boolean {
   return code === 'storeLost' || code === 'storeForeign';
 }
 

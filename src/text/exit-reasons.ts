@@ -1,8 +1,5 @@
 /** The texts that say why a node's thread has exited or did not start. */
 
-/** Begins the reason of a node whose state machine has ended its thread, or has thrown where it must not. */
-export const machineDied = 'its state machine died';
-
 /** Follows the error of a thread that has run out of heap. */
 export const heapRemedy = 'To allow more, set `--max-old-space-size` in `NODE_OPTIONS`';
 

@@ -74,7 +74,7 @@ test.serial(
     const init = diskStore(t);
     await startThread(t, init);
     const second = await startThread(t, init);
-    t.like(second.received[0], { type: 'openFailed', code: 'storeLocked' });
+    t.like(second.received[0], { type: 'openFailed', failure: { code: 'storeLocked' } });
     t.deepEqual(await second.exited, { code: 0, error: null });
   },
 );

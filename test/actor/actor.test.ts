@@ -711,7 +711,8 @@ test.serial('a refused store is reported with its error code, and the node exits
     { openStore: () => Promise.reject(new ElectorateError('storeLocked', 'in use')) },
   );
   await t.notThrowsAsync(node.done);
-  t.deepEqual(node.received, [{ type: 'openFailed', code: 'storeLocked', error: 'in use' }]);
+  const failure = { source: 'store', code: 'storeLocked', errno: null, reason: 'in use', stack: '' };
+  t.deepEqual(node.received, [{ type: 'openFailed', failure }]);
 });
 
 test.serial('the vote log has a line for each vote given, written before it is sent', async (t) => {

@@ -62,7 +62,7 @@ test('after a failed write nothing is sent or emitted, but timers still follow t
   );
   await disk.begun;
   disk.fail('full');
-  t.is(await turn, 'full');
+  t.is((await turn)?.reason, 'full');
   t.deepEqual(log, ['send n2', 'set election', 'reply 7 outcomeUnknown']);
 });
 

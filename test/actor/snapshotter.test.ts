@@ -12,7 +12,7 @@ import { FakeLoop } from './fake-loop.js';
 const data = new TextEncoder().encode('balance 1000');
 
 function fail(reason: string | undefined): void {
-  if (reason !== undefined) throw new Error(reason);
+  if (reason !== undefined) throw Object.assign(new Error(reason), { code: reason });
 }
 
 function snapshotterOf({ maxDeferredBytes = 0, stateBytes = data.length } = {}) {
@@ -119,7 +119,7 @@ test('regression: a damaged snapshot is not sent, but replaced, with a backoff w
 
 test('a lack of descriptors is not taken for damage', async (t) => {
   const { faults, settle, sendPart } = snapshotterOf();
-  faults.read = 'EMFILE: too many open files';
+  faults.read = 'EMFILE';
   sendPart();
   t.deepEqual(await settle(), []);
   faults.read = undefined;

@@ -126,16 +126,16 @@ export const actor: MutantsByFile = {
     ],
     [
       'writes on after a failed write',
-      'return messageOf(error);',
-      "for (const effect of remaining) if (effect.type === 'persist') void store.write(effect);\n return messageOf(error);",
+      "return failureOf('store', error);",
+      "for (const effect of remaining) if (effect.type === 'persist') void store.write(effect);\n return failureOf('store', error);",
     ],
     ['what was truncated stays in the log that is shown', '    applyLogWrite(this.#flushed, write);\n', ''],
     ['pitfall 5: nothing waits for a flush', 'await store.write(write);', 'void store.write(write);'],
     ['pitfall 5: sends before the flush', '#send(effects.slice(0, to))', '#send(effects)'],
     [
       'pitfall 5: sends behind a failed write',
-      'return messageOf(error);',
-      'this.#send(remaining);\n return messageOf(error);',
+      "return failureOf('store', error);",
+      "this.#send(remaining);\n return failureOf('store', error);",
     ],
     ['what a failed write was to allow is told', 'if (!failed) reporter', 'reporter'],
     [
@@ -241,8 +241,8 @@ export const actor: MutantsByFile = {
     ],
     [
       'the core is not told of a failed write',
-      'if (error === null) return null;',
-      'if (error !== undefined) return null;',
+      'if (failure === null) return null;',
+      'if (failure !== undefined) return null;',
     ],
     ['the end does not wait for the write under way', '      await this.#work;\n', ''],
     ['the store is left open', '      await this.#resources.store.close();\n', ''],

@@ -135,7 +135,7 @@ test.serial(
         ...around,
         restart,
         settingsOf(incarnation) {
-          if (isFull) throw new Error('ENOSPC: no space left on device, write');
+          if (isFull) throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
           return around.settingsOf(incarnation);
         },
       });

@@ -1,9 +1,10 @@
 /** Spawns the process of a node, on the script's machine or on a host. */
 import { fork, type ChildProcess } from 'node:child_process';
-import { messageOf } from '../../base/errors.js';
+import { failureOf, inContext } from '../../base/failure.js';
 import { ownProcessEnvironment } from '../../base/launch.js';
 import type { Watchdog } from '../watchdog.js';
-import type { FromHosted, ToHosted } from './hosted-node.js';
+import type { ToHosted } from './hosted-node.js';
+import { exitMessage } from './node-process.js';
 
 /**
  * Spawns a node process, which then waits for a `start` message.
@@ -40,8 +41,10 @@ export function forkNode(watchdog: Watchdog): ChildProcess {
 function reportFailedSpawn(child: ChildProcess): void {
   child.kill = () => false;
   child.once('error', (error) => {
-    const reason = `its process could not be started: ${messageOf(error)}`;
-    child.emit('message', { type: 'exited', reason, refused: null } satisfies FromHosted);
+    child.emit(
+      'message',
+      exitMessage(inContext('its process could not be started', failureOf('node', error))),
+    );
     child.emit('exit', null, null);
   });
 }

@@ -3,6 +3,7 @@
  * side validates the frames that it receives. Payloads for a node are validated by that node.
  */
 import { resolveBurden, type Burden, type WriteDelay } from '../../actor/burden.js';
+import { isFailureSource, type Failure } from '../../base/failure.js';
 import type { Delivery } from '../../actor/protocol.js';
 import { isAddress } from '../../options/address.js';
 import { resolveDelay } from '../../options/delay.js';
@@ -57,12 +58,18 @@ export function readToHost(text: string): ToHost {
 export function readFromHost(text: string): FromHost {
   const frame = checked<FromHost>(text, fromHost);
   // Remove control characters, because these strings end up in errors and events on a terminal.
-  if (frame.type === 'storeFailed') return { ...frame, error: plainText(frame.error) };
+  if (frame.type === 'storeFailed')
+    return { ...frame, error: plainText(frame.error), ...plainFailure(frame.failure) };
   if (frame.type === 'exited') {
     const refused = frame.refused && { ...frame.refused, message: plainText(frame.refused.message) };
-    return { ...frame, reason: plainText(frame.reason), refused };
+    return { ...frame, reason: plainText(frame.reason), refused, ...plainFailure(frame.failure) };
   }
   return frame.type === 'outgoing' ? { ...frame, messages: frame.messages.map(unpacked) } : frame;
+}
+
+function plainFailure(failure: Failure | undefined): { readonly failure?: Failure } {
+  if (failure === undefined) return {};
+  return { failure: { ...failure, reason: plainText(failure.reason), stack: plainText(failure.stack) } };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -151,11 +158,12 @@ const fromHost: Readonly<Record<FromHost['type'], Shape>> = {
         : Array.isArray(data) && (port === 'requests' || data.every(isNodeEvent)),
   },
   outgoing: { ...ofProcess, messages: isListOf(isRecord), sentMs: isTime },
-  storeFailed: { ...ofProcess, code: isString, error: isString },
+  storeFailed: { ...ofProcess, code: isString, error: isString, failure: isOptionalFailure },
   shown: { ...ofProcess, term: isCount, sentDirect: isCount },
   exited: {
     ...ofProcess,
     reason: isString,
+    failure: isOptionalFailure,
     refused: isNullOr(
       (refused) => isRecord(refused) && isString(refused['code']) && isString(refused['message']),
     ),
@@ -181,6 +189,14 @@ function isSettings(settings: unknown): boolean {
     isRecord(settings['store']) &&
     typeof settings['store']['founded'] === 'boolean'
   );
+}
+
+function isOptionalFailure(failure: unknown): boolean {
+  if (!isRecord(failure)) return failure === undefined;
+  const { source, code, errno, reason, stack } = failure;
+  // The host's system may have errors that this one does not know.
+  const isName = errno === null || (isString(errno) && /^\w+$/u.test(errno));
+  return isFailureSource(source) && isName && [code, reason, stack].every(isString);
 }
 
 function isReach(reach: unknown): boolean {

@@ -11,6 +11,7 @@ import { isIPv6, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { WebSocketServer, type WebSocket } from 'ws';
 import type { Delivery } from '../../actor/protocol.js';
+import { failureOf } from '../../base/failure.js';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
 import { sharedNowMs } from '../../base/clock.js';
 import { Throttle } from '../../actor/throttle.js';
@@ -297,7 +298,8 @@ class ClusterSession {
     };
     if (!this.#context.hasCapacity()) {
       const message = `The host already runs its maximum of ${maxHostedNodes} nodes`;
-      this.#send({ type: 'exited', process, reason: message, refused: { code: 'startFailed', message } });
+      const refused = { code: 'startFailed', message } as const;
+      this.#send({ type: 'exited', process, reason: message, refused, failure: failureOf('node', message) });
       this.#send({ type: 'disconnected', process });
       return this.#send({ type: 'ended', process, code: null, signal: null });
     }

@@ -7,6 +7,8 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Delivery } from '../../actor/protocol.js';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
 import type { ErrorCode } from '../../base/errors.js';
+import type { Failure } from '../../base/failure.js';
+import { exitMessage } from './node-process.js';
 import type { FlatMessage } from '../../base/flat-entries.js';
 import { OutputRelay, type Printed } from '../../machine/output.js';
 import type { Credentials } from '../../network/credentials.js';
@@ -59,6 +61,8 @@ export type FromHosted =
       readonly type: 'storeFailed';
       readonly code: ErrorCode;
       readonly error: string;
+      /** Earlier releases send and read only `code` and `error`. */
+      readonly failure?: Failure;
     }
   /** Reports the highest term and the total number of messages that were sent over sockets. */
   | { readonly type: 'shown'; readonly term: Term; readonly sentDirect: number }
@@ -69,6 +73,8 @@ export type FromHosted =
         readonly code: ErrorCode;
         readonly message: string;
       } | null;
+      /** Earlier releases send and read only `reason` and `refused`, whose texts include the stack. */
+      readonly failure?: Failure;
     };
 
 /** The entry point of a node process. The process exits when its node or its parent process does. */
@@ -125,12 +131,12 @@ class HostedNode {
     this.#thread = new NodeThread(settings, null, {
       onOutgoing: (messages, sentMs) => this.#send(messages as readonly FlatMessage[], sentMs),
       onMembers: () => {},
-      onStoreFailed: (code, error) => sendToParent({ type: 'storeFailed', code, error }),
+      onStoreFailed: (failure) =>
+        sendToParent({ type: 'storeFailed', code: failure.code, error: failure.reason, failure }),
       onClosed: () => {},
-      onExited: (reason, refused) => {
+      onExited: (failure, refused) => {
         this.#output.close();
-        const why = refused === null ? null : { code: refused.code, message: refused.message };
-        process.send?.({ type: 'exited', reason, refused: why } satisfies FromHosted, () => process.exit());
+        process.send?.(exitMessage(failure, refused), () => process.exit());
       },
     });
     this.#ports = {

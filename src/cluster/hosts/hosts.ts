@@ -9,6 +9,7 @@ import { sharedNowMs } from '../../base/clock.js';
 import type { NodeEvent } from '../../actor/protocol.js';
 import { checkAddress } from '../../options/address.js';
 import { ElectorateError } from '../../base/errors.js';
+import { failureOf } from '../../base/failure.js';
 import { handshakeMs, maxFrameBytes, hostPings } from '../../base/limits.js';
 import type { Authority } from '../../network/certificates.js';
 import { ClockOffset } from '../../network/clock-offset.js';
@@ -277,7 +278,12 @@ class RemoteProcess extends EventEmitter {
    * loss.
    */
   lose(reason: string): void {
-    this.emit('message', { type: 'exited', reason, refused: null } satisfies FromHosted);
+    this.emit('message', {
+      type: 'exited',
+      reason,
+      refused: null,
+      failure: failureOf('node', reason),
+    } satisfies FromHosted);
     this.disconnect();
     this.emit('exit', null, null);
   }

@@ -4,7 +4,7 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
-import { ElectorateError } from '../../base/errors.js';
+import { failureOf, type Failure, type FailureError } from '../../base/failure.js';
 import { isRecord } from '../../base/guards.js';
 import { startTimeoutMs, stopGraceMs } from '../../base/limits.js';
 import type { PortName } from '../../network/frames.js';
@@ -12,11 +12,13 @@ import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
 import { unreachable } from '../../raft/invariant.js';
 import { slowStart } from '../../text/exit-reasons.js';
 import type { FromHosted, ListenSettings, ToHosted, RemoteMethod } from './hosted-node.js';
-import type {
-  Channels,
-  NodeIncarnation,
-  NodeSettings,
-  NodeThreadListener,
+import { failureFromText } from '../../supervision/failure-text.js';
+import {
+  startError,
+  type Channels,
+  type NodeIncarnation,
+  type NodeSettings,
+  type NodeThreadListener,
 } from '../../supervision/node-thread.js';
 
 /** The signals that kill, freeze and resume a node process. */
@@ -63,6 +65,12 @@ export function isFromHosted(message: unknown): message is FromHosted {
   return isRecord(message) && Object.hasOwn(hostedTypes, String(message['type']));
 }
 
+/** Creates the message that reports an exit. The parameters are those of `onExited`. */
+export function exitMessage(failure: Failure, refused: Failure | null = null): FromHosted {
+  const why = refused && { code: refused.code, message: refused.reason + refused.stack };
+  return { type: 'exited', reason: failure.reason + failure.stack, refused: why, failure };
+}
+
 export class NodeProcess implements NodeIncarnation {
   readonly id: NodeId;
   readonly incarnation: number;
@@ -82,8 +90,9 @@ export class NodeProcess implements NodeIncarnation {
 
   readonly #child: HostingProcess;
   readonly #ports: Readonly<Record<PortName, MessagePort>>;
-  #reason: string | null = null;
-  #refused: ElectorateError | null = null;
+  /** The first known cause of the exit. */
+  #failure: Failure | null = null;
+  #refused: FailureError | null = null;
   #stopping = false;
   #stopTimer: NodeJS.Timeout | undefined;
 
@@ -135,13 +144,13 @@ export class NodeProcess implements NodeIncarnation {
   }
 
   terminate(reason: string): Promise<void> {
-    this.#reason ??= reason;
+    this.#failure ??= failureOf('node', reason);
     this.#child.kill('SIGKILL');
     return this.exited;
   }
 
   stop(reason: string): Promise<void> {
-    this.#reason ??= reason;
+    this.#failure ??= failureOf('node', reason);
     this.resume();
     this.#stopping = true;
     this.#call('stop', reason);
@@ -164,7 +173,7 @@ export class NodeProcess implements NodeIncarnation {
   #listen(listener: NodeThreadListener, limitMs: number): NodeIncarnation['opened'] {
     return new Promise((resolve, reject) => {
       const openTimer = setTimeout(() => {
-        this.#refused = this.#startError(slowStart(limitMs));
+        this.#refused = startError(this.id, failureOf('node', slowStart(limitMs)));
         void this.terminate(this.#refused.message);
       }, limitMs);
       this.#child.on('message', (message: FromHosted) => {
@@ -181,16 +190,15 @@ export class NodeProcess implements NodeIncarnation {
           case 'outgoing':
             return listener.onOutgoing(message.messages, message.sentMs);
           case 'storeFailed':
-            return listener.onStoreFailed(message.code, message.error);
+            return listener.onStoreFailed(message.failure ?? failureFromText(message.code, message.error));
           case 'shown':
             this.counters = { highestSentTerm: message.term, sentDirect: message.sentDirect };
             return;
           case 'exited': {
             const { reason, refused } = message;
-            const details = { node: this.id };
-            this.#reason ??= reason;
-            if (refused !== null)
-              this.#refused = new ElectorateError(refused.code, refused.message, { details });
+            const failure = message.failure ?? failureFromText(refused?.code ?? 'nodeDown', reason);
+            this.#failure ??= failure;
+            if (refused !== null) this.#refused = startError(this.id, failure, refused.code);
             return;
           }
           default:
@@ -206,16 +214,12 @@ export class NodeProcess implements NodeIncarnation {
         clearTimeout(openTimer);
         clearTimeout(this.#stopTimer);
         for (const port of Object.values(this.#ports)) port.close();
-        const reason = this.#reason ?? `its process exited unexpectedly with ${signal ?? code}`;
-        reject(this.#refused ?? this.#startError(reason));
-        listener.onExited(reason, this.#refused);
+        const failure =
+          this.#failure ?? failureOf('node', `its process exited unexpectedly with ${signal ?? code}`);
+        reject(this.#refused ?? startError(this.id, failure));
+        listener.onExited(failure, this.#refused?.failure ?? null);
       });
     });
-  }
-
-  #startError(why: string): ElectorateError {
-    const what = `Node ${this.id} did not start: ${why}`;
-    return new ElectorateError('startFailed', what, { details: { node: this.id } });
   }
 
   #call(verb: RemoteMethod, ...values: readonly unknown[]): void {

@@ -4,16 +4,19 @@
  */
 import type { NodeEvent } from '../../actor/protocol.js';
 import { ElectorateError, type ErrorCode } from '../../base/errors.js';
+import type { FailureSource } from '../../base/failure.js';
 import { quorumValue } from '../../raft/ballot.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { listed } from '../../text/format.js';
-import { machineDied } from '../../text/exit-reasons.js';
 import type { SupervisorEvent } from '../events.js';
 
 /** Why a node cannot be counted on. */
 export interface NodeFailure {
+  readonly source?: FailureSource | undefined;
   readonly code: ErrorCode;
+  /** The name of the system's error, such as `'ENOSPC'`. */
+  readonly errno?: string | null;
   readonly reason: string;
   readonly stack?: string | undefined;
   /** `'failed'`: no restart follows. `'looping'`: restarts do not help so far. `'stopped'`: a write has failed. */
@@ -46,17 +49,29 @@ export class Failures {
     const failure = event.node === null ? undefined : this.of(event.node);
     switch (event.type) {
       case 'failed':
-        return { code: event.code, reason: event.reason, stack: event.stack, state: 'failed' };
+        return {
+          source: event.source,
+          code: event.code,
+          reason: event.reason,
+          stack: event.stack,
+          state: 'failed',
+        };
       case 'crashLooping':
-        return { code: event.code, reason: event.reason, stack: event.stack, state: 'looping' };
+        return {
+          source: event.source,
+          code: event.code,
+          reason: event.reason,
+          stack: event.stack,
+          state: 'looping',
+        };
       case 'storeFailed':
-        return { code: 'storeFailed', reason: event.error, state: 'stopped' };
+        return { source: 'store', code: 'storeFailed', reason: event.error, state: 'stopped' };
       case 'exited': {
         if (event.planned || failure?.state !== 'looping') return undefined;
         // The reason of a failure that may pass also says what the node is waiting for.
         if (failure.code !== 'nodeDown') return { ...failure, isRunning: false };
         const reason = `Node ${event.node} exited unexpectedly: ${event.reason}`;
-        return { code: failure.code, reason, stack: event.stack, state: 'looping' };
+        return { source: event.source, code: failure.code, reason, stack: event.stack, state: 'looping' };
       }
       case 'nodeStarted':
       case 'restarted':
@@ -108,15 +123,11 @@ function quorumError(failed: Failed): ElectorateError {
 
 /** Creates the error of a call that cannot succeed because of these failures. The first one gives the cause. */
 export function failureError(what: string, failed: Failed): ElectorateError {
-  const { code = 'nodeDown', reason = '', stack }: Partial<NodeFailure> = failed[0]?.[1] ?? {};
+  const { source, code = 'nodeDown', reason = '', stack }: Partial<NodeFailure> = failed[0]?.[1] ?? {};
   const cause =
     stack === undefined ? undefined : Object.assign(new Error(reason), { stack: `${reason}\n${stack}` });
-  return new ElectorateError(
-    reason.includes(machineDied) ? 'stateMachineFailed' : code,
-    `${what}. ${reason}`,
-    {
-      details: { nodes: failed.map(([id]) => id).toSorted() },
-      cause,
-    },
-  );
+  return new ElectorateError(source === 'stateMachine' ? 'stateMachineFailed' : code, `${what}. ${reason}`, {
+    details: { nodes: failed.map(([id]) => id).toSorted() },
+    cause,
+  });
 }

@@ -13,7 +13,7 @@ await runActor(workerData as NodeInit, {
       ...store,
       async write(batch): Promise<void> {
         if (init.incarnation === 1 && batch.entries.some(({ payload }) => payload.type === 'command'))
-          throw new Error('EIO: i/o error, fdatasync');
+          throw Object.assign(new Error('EIO: i/o error, fdatasync'), { code: 'EIO' });
         await store.write(batch);
       },
     };
