@@ -29,6 +29,7 @@ import { causeOf, type Cause } from './cause.js';
 import { NodeClock, nodeEventLoop, idleTickMsFor, tickMsFor } from '../base/clock.js';
 import type { Cancel, EventLoop } from '../base/event-loop.js';
 import { Control } from './control.js';
+import { FinalComparison } from './final-comparison.js';
 import { monitorGc, type GcMonitor } from './gc-monitor.js';
 import { HeartbeatGaps } from './heartbeat-gaps.js';
 import { Interpreter } from './interpreter.js';
@@ -165,6 +166,8 @@ class Actor {
   readonly #applier: Applier;
   readonly #outcomes: Outcomes | null;
   readonly #differences = new Map<NodeId, Difference>();
+  readonly #finalComparison: FinalComparison;
+  readonly #hangGate: Int32Array;
   #lastTurn: LastTurn;
   readonly #gaps = new HeartbeatGaps();
   /**
@@ -203,6 +206,7 @@ class Actor {
     const { loop } = runtime;
     const { rules, heartbeatMs } = init.options;
     this.#init = init;
+    this.#hangGate = new Int32Array(init.hangGate);
     this.#runtime = runtime;
     this.#resources = resources;
     this.#setRoster(init.roster);
@@ -288,7 +292,22 @@ class Actor {
         else this.#control.reply(requestId, outcome);
       },
     });
+    this.#finalComparison = new FinalComparison({
+      loop,
+      appliedIndex: () => this.#applier.appliedIndex,
+      followers: () =>
+        (this.#state.leadership?.peers ?? [])
+          .filter((peer) => mayTakeOver(this.#state, this.#clock.read(), peer))
+          .map(({ id }) => id)
+          .filter((id) => !this.#stopping && !this.#differences.has(id)),
+      sendHeartbeats: () => {
+        // A read starts a round of heartbeats, even if no client waits for it.
+        this.#offer({ type: 'read', requestIds: [], arrived: this.#clock.read() });
+        this.#run();
+      },
+    });
     this.#control = new Control(loop, init, {
+      comparison: outcomes === null ? undefined : this.#finalComparison,
       status: () =>
         statusAt(this.#state, this.#clock.read(), this.#lastTurn, {
           appliedIndex: this.#applier.appliedIndex,
@@ -465,16 +484,16 @@ class Actor {
   }
 
   #compareOutcomes(message: Message): void {
+    this.#finalComparison.observe(message);
     const difference = this.#outcomes?.compare(message) ?? null;
     if (difference === null) return;
     this.#differences.set(difference.peer, difference);
     this.#report({ type: 'outcomesDiffer', ...difference });
   }
 
-  /** Blocks the thread until `resume`, as if it got no CPU time. */
+  /** Blocks the thread of a hung node until `resume`, as if it got no CPU time. */
   #hang(): void {
-    const gate = new Int32Array(this.#init.hangGate);
-    while (Atomics.load(gate, 0) === 1) Atomics.wait(gate, 0, 1);
+    while (Atomics.load(this.#hangGate, 0) === 1) Atomics.wait(this.#hangGate, 0, 1);
   }
 
   /**
@@ -579,6 +598,8 @@ class Actor {
     this.#busy = true;
     try {
       while (!this.#stopping) {
+        // Input from another port can overtake the `hang` message.
+        this.#hang();
         // Before handling an expiry, also queue the messages that have arrived since it fired.
         if (this.#mailbox.needsDrain) this.#drain();
         const mail = this.#mailbox.take();

@@ -10,6 +10,7 @@ import { unreachable } from '../raft/invariant.js';
 import type { ProposalRequest } from '../raft/inputs.js';
 import { bytesOf, maxBatchBytes } from '../raft/log.js';
 import type { EventLoop } from '../base/event-loop.js';
+import type { FinalComparison } from './final-comparison.js';
 import { bufferOf, HeldResults } from './held-results.js';
 import type { Mail } from './mail.js';
 import { Outbox } from './outbox.js';
@@ -30,6 +31,8 @@ type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 
   Type extends Type ? Omit<Extract<Mail, { readonly type: Type }>, 'arrived'> : never;
 
 interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
+  /** Absent if the node has no state machine, and so no results to compare. */
+  readonly comparison?: FinalComparison | undefined;
   /** Puts a request in the mailbox. Returns the refusal if it was dropped, or null if it was queued. */
   enqueue(request: Request): Reply | null;
   /** Queries the state machine after it has applied the log up to `index`. */
@@ -67,6 +70,7 @@ export class Control {
     const control: NodeControl = {
       status: controlled.status,
       log: controlled.log,
+      compareOutcomes: async (limitMs) => await controlled.comparison?.run(limitMs),
       transfer: (to) => this.#call((requestId) => ({ type: 'transfer', requestId, to })),
       campaign: () => this.#call((requestId) => ({ type: 'campaign', requestId })),
       changeMembers: (target, known) =>

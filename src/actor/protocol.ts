@@ -533,6 +533,8 @@ export interface NodeControl {
   status(): NodeStatus;
   /** Returns a page of the log, starting at `from`. The page is empty if the log ends before that index. */
   log(from: number, limit: number): LogPage;
+  /** Has a leader compare its results with its followers now, for at most `limitMs`. A difference becomes an event. */
+  compareOutcomes(limitMs: number): Promise<void>;
   /** Changes the membership to `target`, provided that it still equals `known`. */
   changeMembers(target: Members, known: Members): Promise<MembershipOutcome | Dropped>;
   /** Transfers leadership to the node `to`, or to the best successor if `to` is null. */

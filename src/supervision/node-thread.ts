@@ -191,7 +191,7 @@ export class NodeThread {
     });
   }
 
-  /** Blocks the thread from the moment it receives this message until `resume`. */
+  /** Blocks the thread from its next turn until `resume`. */
   hang(): void {
     Atomics.store(this.#gate, 0, 1);
     this.#post({ type: 'hang' });

@@ -13,13 +13,30 @@ export class Warnings {
   readonly #started = new Set<NodeId | null>();
   /** The incarnation of each node that a script has crashed last. */
   readonly #crashed = new Map<NodeId | null, number>();
-  /** When each recent failure was last reported, by node and reason. */
+  /** When each recent failure was last reported, by node or type of event, and by reason. */
   readonly #reportedMs = new Map<string, number>();
 
   observe(event: NodeEvent | SupervisorEvent): void {
     switch (event.type) {
       case 'machineStuck':
         return warn(`Node ${event.node} waits for ${event.waitsFor}`);
+      case 'machineHalted':
+        if (this.#isRepeated(event.type, event.atMs, event.waitsFor)) return;
+        return warn(`The state machine of node ${event.node} has halted, and waits for ${event.waitsFor}`);
+      case 'outcomesDiffer':
+        // Both nodes of each pair report a difference, and do so again after every restart and election.
+        if (this.#isRepeated(event.type, event.atMs)) return;
+        return warn(
+          `The state machines of ${event.node} and ${event.peer} have diverged: a command between index ` +
+            `${event.firstIndex} and ${event.lastIndex} had different results. Make \`apply\` deterministic, ` +
+            'and see "Diverging results" in docs/upgrades.md',
+        );
+      case 'invariantViolated':
+        if (this.#isRepeated(event.type, event.atMs, event.rule)) return;
+        return warn(
+          `Node ${event.node} has found a violated invariant, ${event.rule}: ${event.detail}. ` +
+            'Look for two processes with copies of one folder. Otherwise report this message as a bug',
+        );
       case 'snapshotTaken':
       case 'snapshotInstalled':
         return void this.#failing.delete(event.node);
@@ -60,13 +77,19 @@ export class Warnings {
   }
 
   #report({ node, atMs }: NodeEvent | SupervisorEvent, what: string, reason: string, stack?: string): void {
+    if (this.#isRepeated(node, atMs, reason)) return;
+    warn(`Node ${node} ${what}: ${reason}${stack === undefined ? '' : `\n${stack}`}`);
+  }
+
+  /** Whether this reason was reported of the subject recently. If not, it counts as reported now. */
+  #isRepeated(subject: string | null, atMs: number, reason = ''): boolean {
     for (const [key, reportedMs] of this.#reportedMs)
       if (atMs - reportedMs >= repeatAfterMs) this.#reportedMs.delete(key);
     // The numbers in a reason, such as indexes and times, often differ between two attempts.
-    const key = `${node} ${reason.replaceAll(/\d+/gu, '')}`;
-    if (this.#reportedMs.has(key)) return;
+    const key = `${subject} ${reason.replaceAll(/\d+/gu, '')}`;
+    if (this.#reportedMs.has(key)) return true;
     this.#reportedMs.set(key, atMs);
-    warn(`Node ${node} ${what}: ${reason}${stack === undefined ? '' : `\n${stack}`}`);
+    return false;
   }
 }
 
