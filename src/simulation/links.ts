@@ -20,7 +20,7 @@ export interface LinkQuality {
   readonly duplication: number;
   /** Probability that a message may be reordered. All other messages keep their order. */
   readonly reordering: number;
-  /** Whether messages with log entries are dropped, while heartbeats and votes get through. */
+  /** Whether log entries and snapshot parts are dropped, while heartbeats and votes get through. */
   readonly entriesLost: boolean;
 }
 

@@ -63,8 +63,9 @@ export class SimulatedNetwork {
     const link = this.link(node, to);
     const arrivalNs = drawArrivalNs(link, this.#timeline.nowNs, this.#world.random);
     const { entriesLost } = link.quality;
-    if (arrivalNs < 0 || (entriesLost && message.type === 'appendEntries' && message.entries.length > 0))
-      return;
+    const hasData =
+      message.type === 'snapshotPart' || (message.type === 'appendEntries' && message.entries.length > 0);
+    if (arrivalNs < 0 || (entriesLost && hasData)) return;
     const delivered = addBacklog(message, link, this.link(to, node), this.#timeline.nowMs);
     this.#timeline.schedule(
       queuedArrivalNs(link, delivered, this.#timeline.nowNs, arrivalNs),

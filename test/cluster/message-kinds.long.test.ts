@@ -47,7 +47,8 @@ for (const placement of ['threads', 'processes'] as const) {
           await inject('y');
           const { index } = await cluster.propose(name);
           // The leader compacts its log, so the learners need a snapshot.
-          for (let write = 0; write < 60; write += 1) await cluster.propose(null);
+          for (let batch = 0; batch < 3; batch += 1)
+            await Promise.all(Array.from({ length: 20 }, () => cluster.propose(null)));
           await cluster.heal('x');
           await eventually(async () => (await appliedAt('x')) >= index);
           t.true((await appliedAt('y')) < index, name);
