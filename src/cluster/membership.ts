@@ -146,7 +146,7 @@ export class Membership {
     const added = ids.filter((id) => !this.#nodeIds.includes(id));
     const changed = [...added, ...this.#nodeIds.filter((id) => !ids.includes(id))];
     for (const id of changed) this.#inDoubt.add(id);
-    await this.#addNodes(added);
+    await this.#addNodes(added, known.voters);
     try {
       await followLeader(
         this.#nodes,
@@ -176,14 +176,14 @@ export class Membership {
     }
   }
 
-  async #addNodes(ids: readonly NodeId[]): Promise<void> {
+  async #addNodes(ids: readonly NodeId[], voters: readonly NodeId[]): Promise<void> {
     if (ids.length === 0) return;
     // Node ids are folder names, and some file systems are case-insensitive.
     const taken = new Set(this.#nodeIds.map((id) => id.toLowerCase()));
     const twice = ids.find((id) => taken.has(id.toLowerCase()));
     if (twice !== undefined)
       refuseOption('voters', twice, 'to differ from every other node id in more than letter case');
-    await this.#call((supervisor) => supervisor.addNodes(ids));
+    await this.#call((supervisor) => supervisor.addNodes(ids, voters));
     this.#nodeIds = Object.freeze([...this.#nodeIds, ...ids]);
   }
 

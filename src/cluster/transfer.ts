@@ -15,18 +15,23 @@ export async function transfer(nodes: Nodes, wanted: NodeId | null, options: Cal
   nodes.checkRunning();
   const first = await nodes.wait(options);
   const isWanted = ({ id }: Leader): boolean => (wanted === null ? id !== first.id : id === wanted);
-  const { asked, successor } = await followLeader(
-    nodes,
-    async (node, attempt, leader) => ({
-      asked: leader,
-      successor: isWanted(leader) ? null : await node.transfer(wanted, attempt),
-    }),
-    options,
-  );
-  if (successor === null) return asked;
-  const next = await nodes.wait({ ...options, afterTerm: asked.term });
-  if (isWanted(next)) return next;
-  throw transferFailed(next.id, `the chosen successor ${successor} did not win the election`);
+  for (let isRetry = false; ; isRetry = true) {
+    const { asked, successor } = await followLeader(
+      nodes,
+      async (node, attempt, leader) => ({
+        asked: leader,
+        successor: isWanted(leader) ? null : await node.transfer(wanted, attempt),
+      }),
+      options,
+    );
+    if (successor === null) return asked;
+    const next = await nodes.wait({ ...options, afterTerm: asked.term });
+    if (isWanted(next)) return next;
+    // A leader that was just cut off steps down although its TimeoutNow is lost, so ask the winner too. Further
+    // attempts could go on for ever with a target that cannot win.
+    if (isRetry || next.id === asked.id)
+      throw transferFailed(next.id, `the chosen successor ${successor} did not win the election`);
+  }
 }
 
 /**

@@ -40,6 +40,11 @@ export class PeerFailures {
     this.#isReplicating = true;
   }
 
+  /** Forgets the final failure of a peer that has connected anew, so that calls need not wait for the next round. */
+  connected(id: NodeId): void {
+    if (this.#known.get(id)?.state === 'failed') this.#set(id, null);
+  }
+
   close(): void {
     clearInterval(this.#timer);
   }

@@ -374,6 +374,7 @@ export class ReplicaSupervisor {
         onReply: (from, frame) => this.#ports.reply(from, frame),
         onConnected: (hello) => {
           const { id: from, incarnation } = hello;
+          this.#peerFailures.connected(from);
           this.#events.emit({ type: 'connected' }, { node: from, incarnation });
           this.#ports.bridge(from, incarnation);
           this.#exits.watcher?.watch(hello);

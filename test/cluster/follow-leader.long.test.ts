@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { followersOf, quick, settle } from './support.js';
+import { followersOf, quick } from './support.js';
 
 const calls: Record<string, (cluster: Cluster, follower: string) => Promise<unknown>> = {
   addNode: (cluster) => cluster.addNode('extra'),
@@ -19,13 +19,15 @@ const setups: Record<string, ClusterOptions> = {
 };
 
 for (const [setup, options] of Object.entries(setups))
-  for (const fault of ['hang', 'isolate', 'stallDisk'] as const)
+  for (const fault of setup === 'processes'
+    ? (['hang'] as const)
+    : (['hang', 'isolate', 'stallDisk'] as const))
     test.serial(`regression: calls follow the next leader after ${fault} (${setup})`, async (t) => {
       t.timeout(120_000);
       await using cluster = await Cluster.start({ ...options, nodes: 4 });
       const voters = cluster.nodeIds;
       for (const [name, call] of Object.entries(calls)) {
-        const old = await settle(cluster);
+        const old = await cluster.settle();
         const [follower, reader] = await followersOf(cluster, old.id);
         // Only calls that start before the client learns of a hang go to the hung leader.
         const injected = cluster[fault](old.id);

@@ -9,7 +9,7 @@ import { collectWarnings } from './warnings.js';
 const founders = ['n1', 'n2', 'n3'];
 
 const stages = {
-  starting: ({ type }) => type === 'nodeStarted',
+  starting: ({ type }) => type === 'nodeStarted' || type === 'restarted',
   appended: ({ type }) => type === 'configurationInForce',
   joint: (event) => event.type === 'configurationInForce' && event.configuration.oldVoters !== null,
   stopping: ({ type }) => type === 'shutDown',

@@ -62,8 +62,11 @@ test.serial(
     await t.throwsAsync(healthy.propose({}), died);
 
     await Promise.all(peers.map((peer) => peer.stop()));
-    await group.start('b', { stateMachine: undefined });
-    await eventually(() => healthy.propose({}).then(Boolean, () => false));
+    const connected = new Promise<void>((resolve) => {
+      healthy.subscribe(({ type, node }) => type === 'connected' && node === 'b' && resolve());
+    });
+    await Promise.all([group.start('b', { stateMachine: undefined }), connected]);
+    await healthy.propose({});
   },
 );
 

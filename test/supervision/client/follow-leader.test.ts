@@ -8,7 +8,7 @@ import { nodeEventLoop } from '../../../src/base/clock.js';
 import { Membership } from '../../../src/cluster/membership.js';
 import { transfer } from '../../../src/cluster/transfer.js';
 import { resolveClusterOptions } from '../../../src/options/cluster-options.js';
-import { asNodeId } from '../../../src/raft/brands.js';
+import { asNodeId, asTerm } from '../../../src/raft/brands.js';
 import { changeMembers } from '../../../src/replica/change-members.js';
 import { transferFrom } from '../../../src/supervision/client/follow-leader.js';
 import { KeepAlive } from '../../../src/supervision/client/keep-alive.js';
@@ -100,6 +100,22 @@ test('a refusal by a leader that no quorum confirms does not count once that lea
   elect(b, 2);
   (await next()).reply(changed);
   await change;
+});
+
+test('a transfer whose target loses the election is tried once more at the winner', async (t) => {
+  const { nodes, next, elect } = stubbed(t);
+  const failed = t.throwsAsync(transfer(nodes, c, {}), { code: 'transferFailed' });
+  for (const [leader, term, winner] of [
+    [a, 1, b],
+    [b, 2, a],
+  ] as const) {
+    const request = await next();
+    t.is(request.node, leader);
+    request.reply({ type: 'handedOver', to: c, term: asTerm(term) });
+    await nodes.remote(leader).status();
+    elect(winner, term + 1);
+  }
+  await failed;
 });
 
 test('the transfer before a shutdown ends when the silent leader is replaced', async (t) => {
