@@ -26,7 +26,7 @@
  * `Replica` elects a leader among the processes of a service. `electorate/lab` benchmarks elections. Failures are
  * reported as an `ElectorateError` with a stable `code`.
  */
-export type { Burden, WriteDelay } from './actor/burden.js';
+export type { Burden, BurdenInput, WriteDelay } from './actor/burden.js';
 export type { NodeEvent, NodeStatus } from './actor/protocol.js';
 export { Cluster, type ProposeOptions } from './cluster/cluster.js';
 export type { LogOptions, NodeHandle, ReadOptions } from './cluster/node-handle.js';
@@ -36,7 +36,8 @@ export type { StartOptions } from './cluster/start.js';
 export type { CallOptions } from './supervision/client/call-options.js';
 export type { ClusterEvent, Direction, SupervisorEvent } from './supervision/events.js';
 export type { Leader } from './supervision/leader-view.js';
-export type { LinkPolicy } from './supervision/link.js';
+export type { LinkPolicy, LinkPolicyInput } from './supervision/link.js';
+export type { MessageKind } from './supervision/message-kind.js';
 export type { RouterMetrics } from './supervision/router-metrics.js';
 export type { ClusterNode, ClusterStatus } from './cluster/protocol.js';
 export type { SupervisedNode } from './supervision/supervised.js';

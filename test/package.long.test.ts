@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { toolsFolder } from './apps/tools.js';
 import { freePorts } from './network/support.js';
 
@@ -99,6 +99,32 @@ async function sizeOf(folder: string): Promise<{ packages: number; megabytes: nu
   };
 }
 
+/** Runs the installed examples of elections under both test runners, and in both placements. */
+async function runElectionExamples(t: ExecutionContext, cwd: string): Promise<void> {
+  const examples = join(cwd, 'node_modules/electorate/examples/elections');
+  const names = await readdir(examples);
+  t.is(names.length, 5);
+  await symlink(join(root, 'node_modules/ava'), join(cwd, 'node_modules/ava'), 'dir');
+  await writeFile(
+    join(cwd, 'ava.config.mjs'),
+    "export default { failWithoutAssertions: false, timeout: '2m' };",
+  );
+  const ava = join(root, 'node_modules/ava/entrypoints/cli.mjs');
+  const files = names.map((name) => name.replace('.js', '.test.mjs'));
+  for (const option of ['', "placement: 'processes',"]) {
+    for (const runner of ['--test', ava]) {
+      for (const name of names) {
+        const text = (await readFile(join(examples, name), 'utf8')).replace('start({', `$& ${option}`);
+        t.true(text.trimEnd().split('\n').length <= 15, name);
+        const adapted =
+          runner === ava ? text.replace('node:test', 'ava').replace('t.after', 't.teardown') : text;
+        await writeFile(join(cwd, name.replace('.js', '.test.mjs')), adapted);
+      }
+      t.regex((await run(process.execPath, [runner, ...files], { cwd })).stdout, /pass 5|5 tests passed/u);
+    }
+  }
+}
+
 const sources: Readonly<Record<string, (folder: string) => Promise<string>>> = {
   'the packed tarball': packed,
   'a git URL': async () => `git+${pathToFileURL(root).href}`,
@@ -173,6 +199,7 @@ for (const [source, find] of Object.entries(sources)) {
       await run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', folder]);
       const { stdout } = await run(process.execPath, [join(folder, 'program.mjs')]);
       t.regex(stdout, /true leader\nunknownNode\ntrue 7\n3\n/u);
+      if (find === packed) await runElectionExamples(t, folder);
     },
   );
 }

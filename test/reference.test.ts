@@ -30,7 +30,8 @@ test('the reference has a section for every exported function and class', (t) =>
 
 test('the reference has a section for every method of Cluster and Replica', (t) => {
   for (const type of [electorate.Cluster, electorate.Replica]) {
-    const names = [type, type.prototype]
+    const names = [type, type.prototype, Object.getPrototypeOf(type.prototype)]
+      .filter((holder) => holder !== Object.prototype)
       .flatMap((holder) => Object.getOwnPropertyNames(holder))
       .filter((name) => !['length', 'name', 'prototype', 'constructor'].includes(name));
     for (const name of names) t.true(committed('api.md').includes(`#### \`${type.name}.${name}\``), name);

@@ -14,18 +14,80 @@
  * for (const { cell, summary } of result.cells) console.log(cell.name, summary.electedMs?.p50);
  * ```
  */
-export { burn } from '../contention/burners.js';
-export { ablate } from './experiments/ablate.js';
-export { adviseTimeouts } from './experiments/advise.js';
-export type { CellOptions } from './run/cell.js';
-export { compare, compareTurns } from './analysis/compare.js';
-export type { Election } from './result/election.js';
-export { runExperiment, type ExperimentRun } from './run/experiment.js';
-export { explain } from './analysis/explain.js';
-export { measureFigure16 } from './experiments/figure-16.js';
-export { measureDynatune, measureWideArea } from './experiments/long-links.js';
-export { readResult } from './result/read.js';
-export type { CellResult, Result } from './result/result.js';
-export { stress } from './experiments/stress.js';
-export { record, type Recording } from '../live/record.js';
+import { checked } from '../options/arguments.js';
+import * as burners from '../contention/burners.js';
+import * as recording from '../live/record.js';
+import * as comparison from './analysis/compare.js';
+import * as explanation from './analysis/explain.js';
+import * as ablation from './experiments/ablate.js';
+import * as advice from './experiments/advise.js';
+import * as figure16 from './experiments/figure-16.js';
+import * as longLinks from './experiments/long-links.js';
+import * as stressTest from './experiments/stress.js';
+import * as results from './result/read.js';
+import * as experiment from './run/experiment.js';
+
+export type { Recording } from '../live/record.js';
 export type { RecordedElection } from './analysis/election-history.js';
+export type { Election } from './result/election.js';
+export type { CellResult, Result } from './result/result.js';
+export type { CellOptions } from './run/cell.js';
+export type { ExperimentRun } from './run/experiment.js';
+
+// The arguments are checked here, because these functions also call each other.
+const run = ['onTurn', 'onElection', 'onCluster', 'onResult', 'signal'];
+const preset = { parameters: ['options', run] };
+
+export const burn: typeof burners.burn = checked('burn', { parameters: ['threads'] }, burners.burn);
+export const record: typeof recording.record = checked(
+  'record',
+  { parameters: ['cluster'], refusal: 'throws' },
+  recording.record,
+);
+export const compare: typeof comparison.compare = checked(
+  'compare',
+  { parameters: ['a', 'b', 'maxRegression'] },
+  comparison.compare,
+);
+export const compareTurns: typeof comparison.compareTurns = checked(
+  'compareTurns',
+  { parameters: ['a', 'b', 'maxRegression'] },
+  comparison.compareTurns,
+);
+export const explain: typeof explanation.explain = checked(
+  'explain',
+  { parameters: ['election', 'cellResult'] },
+  explanation.explain,
+);
+export const ablate: typeof ablation.ablate = checked('ablate', preset, ablation.ablate);
+export const adviseTimeouts: typeof advice.adviseTimeouts = checked(
+  'adviseTimeouts',
+  preset,
+  advice.adviseTimeouts,
+);
+export const measureFigure16: typeof figure16.measureFigure16 = checked(
+  'measureFigure16',
+  preset,
+  figure16.measureFigure16,
+);
+export const measureDynatune: typeof longLinks.measureDynatune = checked(
+  'measureDynatune',
+  preset,
+  longLinks.measureDynatune,
+);
+export const measureWideArea: typeof longLinks.measureWideArea = checked(
+  'measureWideArea',
+  preset,
+  longLinks.measureWideArea,
+);
+export const stress: typeof stressTest.stress = checked('stress', preset, stressTest.stress);
+export const readResult: typeof results.readResult = checked(
+  'readResult',
+  { parameters: ['file'] },
+  results.readResult,
+);
+export const runExperiment: typeof experiment.runExperiment = checked(
+  'runExperiment',
+  { parameters: ['experiment', 'cells', run] },
+  experiment.runExperiment,
+);

@@ -80,6 +80,8 @@ test.serial(
       const signal = AbortSignal.timeout(5);
       const error = await call(signal).catch((thrown: unknown) => thrown);
       t.is(error, signal.reason);
+      // AVA prints only the enumerable properties of a DOMException.
+      t.deepEqual(Object.keys(signal.reason), ['message']);
       t.like(error, { name: 'TimeoutError', code: 23 });
       t.regex(
         inspect(error),

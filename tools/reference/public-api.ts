@@ -230,6 +230,10 @@ export class PublicApi {
   }
 
   #resolve(symbol: ts.Symbol): ts.Symbol {
+    // A constant of the type `typeof f` wraps that function, and shares its documentation.
+    const declared = symbol.valueDeclaration;
+    if (declared && ts.isVariableDeclaration(declared) && declared.type && ts.isTypeQueryNode(declared.type))
+      return this.#checker.getSymbolAtLocation(declared.type.exprName) ?? symbol;
     return (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : this.#checker.getAliasedSymbol(symbol);
   }
 }
