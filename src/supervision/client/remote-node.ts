@@ -15,7 +15,7 @@ import { unreachable } from '../../raft/invariant.js';
 import type { Entry, Proposal, Ticket } from '../../raft/log.js';
 import { drain } from '../drain.js';
 import type { KeepAlive } from './keep-alive.js';
-import { PendingCalls, type RaceOptions } from '../../base/pending-calls.js';
+import { PendingCalls, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
 import { isHeld, Requests, type NodeReply } from './requests.js';
 import { SliceFetcher } from './slice-fetcher.js';
 
@@ -283,6 +283,12 @@ export class RemoteNode {
       case 'storeFailed':
         throw refusal('storeFailed', this.#id, 'its store failed');
     }
+  }
+
+  /** Has a leader compare its results with its followers. It also works after `end`, and never fails. */
+  async compareOutcomes(limitMs: number): Promise<void> {
+    const comparing = this.#calls((node) => node.compareOutcomes(limitMs));
+    await new PendingCalls().race(comparing, { signal: timeLimit(limitMs) }).catch(() => {});
   }
 
   /**
