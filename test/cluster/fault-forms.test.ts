@@ -74,7 +74,7 @@ test.serial(
     await cluster.addNode('n4');
     t.deepEqual(
       watch.all('linkCut').map(({ from, to }) => `${from} ${to}`),
-      [`n4 ${far}`, `${far} n4`],
+      [`${far} n4`, `n4 ${far}`],
     );
   },
 );

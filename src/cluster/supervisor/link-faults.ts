@@ -120,8 +120,9 @@ export class LinkFaults {
 
   /** Emits the faults of added nodes, because listeners know only the links that existed at each fault. */
   report(added: readonly NodeId[]): void {
-    for (const link of this.#ofMembers([...new Set(added.flatMap((id) => this.#linksOf(id)))])) {
+    for (const link of this.#ofMembers(this.#select('*', '*'))) {
       const { from, to, policy, cuts, wasFaulty } = link;
+      if (!added.includes(from) && !added.includes(to)) continue;
       if (cuts.size > 0 && isPerfect(policy)) this.#deps.emit({ type: 'linkCut', from, to, oneWay: true });
       else if (wasFaulty) this.#reportPolicy(link);
     }

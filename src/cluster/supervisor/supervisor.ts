@@ -234,7 +234,7 @@ export class Supervisor {
    *
    * @param voters The voters before the change. They decide which side of a partition the nodes join.
    */
-  async addNodes(ids: readonly NodeId[], voters: readonly NodeId[] = [...this.#nodes.keys()]): Promise<void> {
+  async addNodes(ids: readonly NodeId[], voters: readonly NodeId[]): Promise<void> {
     for (const id of ids) this.#links.add(id, voters);
     const nodes = ids.map((id) => this.#create(id, this.#init.removed.includes(id)));
     this.#broadcastRoster();
@@ -242,6 +242,7 @@ export class Supervisor {
       await this.#hosting?.prepare(ids);
       for (const id of ids) await this.#locks?.hold(id);
       const begins = await this.#launch(nodes.values());
+      if (this.#stopping) throw new ElectorateError('clusterStopped', 'The cluster was stopped');
       // Record the nodes only after their stores exist, because a recorded node without a store counts as
       // lost.
       await this.#records?.recordNodes([...this.#nodes.keys()], ids);
