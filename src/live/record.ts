@@ -2,9 +2,10 @@
 import { sharedNowMs } from '../base/clock.js';
 import { clientOf, type Cluster } from '../cluster/cluster.js';
 import { ElectionHistory, type RecordedElection } from '../lab/analysis/election-history.js';
+import { checkMethods } from '../options/arguments.js';
 import { refuseOption } from '../options/option-table.js';
 import type { ClusterEvent } from '../supervision/events.js';
-import { ClusterTimeline } from './browser/timeline.js';
+import { ClusterTimeline, type NodeView } from './browser/timeline.js';
 import { condensedLog, isLogged, type LogLine } from './condensed-log.js';
 import { timeColumn, timeWidth } from './event-text.js';
 import { followNodes, pollMs, timeSince } from './node-changes.js';
@@ -61,7 +62,17 @@ export function record<M>(cluster: Cluster<M>): Recording {
   const since = timeSince(startMs);
   const history = new ElectionHistory(cluster, startMs);
   const first = nodes.current;
-  if (first !== null) history.assumeLeader(first);
+  if (first !== null) {
+    history.assumeLeader(first);
+    nodes
+      .remote(first.id)
+      .peek()
+      .then(
+        ({ configuration }) => history.assumeVoters(configuration.voters),
+        // The leader has exited, so the cluster's options must do.
+        () => {},
+      );
+  }
   let opening = first === null ? 'there is no leader' : `${first.id} is the leader of term ${first.term}`;
   const logged: ClusterEvent[] = [];
   const timeline = new ClusterTimeline(maxPageEvents);
@@ -80,11 +91,18 @@ export function record<M>(cluster: Cluster<M>): Recording {
     since,
     (event) => isRecording && timeline.add(event),
   );
-  for (const node of cluster.nodeIds)
-    if (!conditions.isRunning(node)) timeline.add({ atMs: 0, node, change: { state: 'down' } });
-  // A fault may strike before the leader has replied to the first poll.
-  if (first !== null)
-    timeline.add({ atMs: 0, node: first.id, change: { role: 'leader', term: first.term, leader: first.id } });
+  // A fault may strike before the nodes have replied to the first poll.
+  for (const node of cluster.nodeIds) {
+    const change: Partial<NodeView> = conditions.isRunning(node)
+      ? {
+          role: node === first?.id ? 'leader' : 'follower',
+          term: first?.term ?? 0,
+          leader: first?.id ?? null,
+          timeoutMs: cluster.options.electionTimeoutMs,
+        }
+      : { state: 'down' };
+    timeline.add({ atMs: 0, node, change });
+  }
   scene.poll();
 
   let polledMs = startMs;
@@ -128,7 +146,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
     unsubscribe();
   };
 
-  return {
+  const recording: Recording = {
     async elections() {
       await catchUp();
       return history.elections().map(({ election }) => election);
@@ -151,4 +169,11 @@ export function record<M>(cluster: Cluster<M>): Recording {
     stop,
     [Symbol.asyncDispose]: stop,
   };
+  const plain = { parameters: [], refusal: 'rejects' } as const;
+  return checkMethods('recording', recording, {
+    elections: plain,
+    log: plain,
+    save: { ...plain, parameters: ['file'] },
+    stop: plain,
+  });
 }

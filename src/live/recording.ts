@@ -156,7 +156,7 @@ const recording = object({ moments: listOf(event) });
 export async function readRecording(file: string): Promise<TimelineEvent[]> {
   const [, story] = (await readText(file)).split('id="story">');
   if (story === undefined)
-    throw unreadable(file, `${file} is not a recording made by \`electorate up --record\``);
+    throw unreadable(file, `${file} is not a recording made by \`electorate up --record\` or \`record()\``);
   const lines = story.split(/[\r\n]/u).filter((line) => line.startsWith('['));
   const { moments: events } = readAs(
     recording,

@@ -82,7 +82,7 @@ for (const placement of ['threads', 'processes'] as const)
   for (const [title, fault, decisive, earlier] of rows)
     test.serial(`the latency counts from ${title}, on ${placement}`, async (t) => {
       await using cluster = await Cluster.start({ ...quick, placement, store: 'disk' });
-      const { id, term } = await cluster.waitForLeader();
+      const { id, term } = await cluster.settle();
       const [a = '', b = ''] = cluster.nodeIds.filter((other) => other !== id);
       const recording = record(cluster);
       let electedAtMs = 0;
@@ -94,7 +94,6 @@ for (const placement of ['threads', 'processes'] as const)
       const next = await cluster.waitForLeader({ afterTerm: term });
       const [election] = await recording.elections();
       const log = await recording.log();
-      t.log(log);
       t.like(election, { fault, leader: id, winner: next.id, term: next.term }, log);
       const lostMs = electedAtMs - (election?.electedMs ?? 0);
       t.true(lostMs >= beforeMs && lostMs <= afterMs, log);

@@ -44,6 +44,7 @@ test.serial(
 
     await t.throwsAsync(recording.save(folder.path), { code: 'resultUnwritable' });
     await t.throwsAsync(recording.save(1 as never), { code: 'invalidOption' });
+    await t.throwsAsync(Reflect.apply(recording.log, recording, ['run.txt']), { code: 'invalidOption' });
     t.throws(() => record(cluster), { code: 'clusterStopped' });
   },
 );

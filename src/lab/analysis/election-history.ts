@@ -80,6 +80,11 @@ export class ElectionHistory {
     this.#leader ??= { ...leader, atMs: -Infinity };
   }
 
+  /** Names the voters at the start, which differ from the cluster's options after a membership change. */
+  assumeVoters(voters: readonly NodeId[]): void {
+    this.#voters = voters;
+  }
+
   see(event: ClusterEvent): void {
     if (event.node !== null && !this.#nodeIds.includes(event.node))
       this.#nodeIds = [...this.#nodeIds, event.node];

@@ -91,17 +91,23 @@ function faultOfHeartbeats(succession: Succession): FaultPeriod | undefined {
   const firstVote = events.find(
     (event) => event.type === 'roundOpened' && event.phase === 'vote' && event.node === elected.node,
   );
-  return (
-    elected.votes
-      .filter((id) => id !== leader.id)
-      .flatMap((id) => {
-        const parts: Part[] = [`heartbeat ${leader.id}>${id}`, ...partsOf(leader.id)];
-        const { atMs } = timeoutOf(succession, id) ?? firstVote ?? elected;
-        return faultAt(succession, parts, Math.min(atMs, exit?.fromMs ?? atMs)) ?? exit ?? [];
-      })
-      .toSorted((a, b) => a.fromMs - b.fromMs)
-      .at(-1) ?? exit
-  );
+  const periods: FaultPeriod[] = [];
+  for (const id of elected.votes.filter((voter) => voter !== leader.id)) {
+    const parts: Part[] = [`heartbeat ${leader.id}>${id}`, ...partsOf(leader.id)];
+    const timeout = timeoutOf(succession, id);
+    const { atMs } = timeout ?? firstVote ?? elected;
+    const period = faultAt(succession, parts, Math.min(atMs, exit?.fromMs ?? atMs)) ?? exit;
+    if (period !== undefined) periods.push(period);
+    // This voter missed the heartbeats without any fault, so the faults of the other voters were not enough.
+    else if (timeout !== undefined || votedAfterSilence(succession, id)) return undefined;
+  }
+  return periods.toSorted((a, b) => a.fromMs - b.fromMs).at(-1) ?? exit;
+}
+
+/** Whether a voter had missed a whole election timeout of heartbeats, although its own timer had not fired. */
+function votedAfterSilence({ events, timing }: Succession, id: NodeId): boolean {
+  const vote = events.findLast((event) => event.type === 'voteGranted' && event.node === id);
+  return vote?.type === 'voteGranted' && (vote.sharedSilentMs ?? 0) >= timing.electionTimeoutMs;
 }
 
 /** Returns the timeout after which a follower never heard from the leader again. */

@@ -128,6 +128,10 @@ export class InjectedSettings implements Disposable {
         this.#burdens.set(node, burden === null ? [] : [...others, burden]);
         break;
       }
+      case 'nodeHealed':
+        for (const [from, to] of this.#pairsWith(event.node)) this.#links.delete(`${from} ${to}`);
+        for (const settings of [this.#disks, this.#burdens]) settings.delete(event.node);
+        break;
       case 'healed':
         for (const settings of [this.#links, this.#disks, this.#burdens]) settings.clear();
         break;

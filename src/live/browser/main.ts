@@ -322,6 +322,7 @@ function openLivePage(): void {
   if (![...speeds.options].some(({ value }) => value === rate)) speeds.prepend(new Option(`${rate}×`, rate));
   speeds.value = rate;
   if (isRecording) {
+    find('answer').textContent = 'This recording has no completed election.';
     for (const line of recorded.split('\n')) (JSON.parse(line) as TimelineEvent[]).forEach(addEvent);
     clock.sync(timeline.lastMs, performance.now(), 0);
     replaySlowly();
