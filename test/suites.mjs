@@ -26,6 +26,7 @@ const slow = [
   'lab/every-option',
   'lab/compare-instrument',
   'lab/long-result',
+  'live/record',
   'live/recording',
   'live/server',
   'network/credentials',
