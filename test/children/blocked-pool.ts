@@ -2,6 +2,7 @@
  * `blocked-pool.js SCENARIO FOLDER` uses a cluster or replicas while no thread of libuv's pool can take a job, and
  * prints each step that has completed. It needs `UV_THREADPOOL_SIZE=1`, and `fifo` and `sum.mjs` in the folder.
  */
+import { strictEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,7 +10,7 @@ import { ForkedReplica } from '../../bench/support/replica-process.js';
 import { Cluster, Replica } from '../../src/index.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
-import { eventually, followersOf, quick, settle, Watch } from '../cluster/support.js';
+import { eventually, followersOf, quick, Watch } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { nextMandate } from '../replica/group.js';
 import { blockPool } from './pool-block.js';
@@ -36,15 +37,15 @@ async function writeMany(client: { propose(amount: number): Promise<unknown> }):
 }
 
 async function awaitSum(cluster: Cluster<Sum>, id: string, sum: number): Promise<void> {
-  await eventually(async () => (await cluster.node(id).read(null, { consistency: 'local' })).answer === sum);
+  await cluster.settle();
+  strictEqual((await cluster.node(id).read(null, { consistency: 'local' })).answer, sum);
 }
 
 async function useCluster(): Promise<void> {
   const dataDir = join(folder, 'data');
   const options = { ...quick, nodes: 4, store: 'disk', dataDir, stateMachine, snapshotAfter } as const;
   await using cluster = await Cluster.start<Sum>(options);
-  const watch = new Watch(cluster);
-  const first = await settle(cluster);
+  const first = await cluster.settle();
   const [behind] = await followersOf(cluster, first.id);
   using _ = blockPool(join(folder, 'fifo'));
 
@@ -54,11 +55,13 @@ async function useCluster(): Promise<void> {
   await awaitSum(cluster, behind, 1);
   done(`read ${await cluster.read(null)}`);
   await cluster.isolate(behind);
+  const taken = cluster.waitFor('snapshotTaken');
   await writeMany(cluster);
-  await watch.until('snapshotTaken');
+  await taken;
   done('snapshot');
+  const installed = cluster.waitFor('snapshotInstalled', { node: behind });
   await cluster.heal();
-  await watch.until('snapshotInstalled', { node: behind });
+  await installed;
   await awaitSum(cluster, behind, await cluster.read(null));
   done('snapshot transfer');
   const { id: leader } = await cluster.transferLeadership();
@@ -115,7 +118,7 @@ async function useReplicas(): Promise<void> {
   ]);
   await using first = await Replica.start(await optionsOf('a', { a, b, c }));
   await using second = await Replica.start(await optionsOf('b', { a, b, c }));
-  const watches = [new Watch(first), new Watch(second)];
+  const watches = [new Watch(first), new Watch(second)] as const;
   await first.waitForLeader();
   await using added = await Replica.start(await optionsOf('d', { a, b, c, d }));
   const addedWatch = new Watch(added);
@@ -128,11 +131,11 @@ async function useReplicas(): Promise<void> {
   done('write');
   done(`read ${await second.read(null as never)}`);
   await writeMany(first);
-  await Promise.all(watches.map((watch) => watch.until('snapshotTaken')));
+  await eventually(async () => watches.every((watch) => watch.all('snapshotTaken').length > 0));
   done('snapshot');
   await first.changeMembers({ a, b, c, d });
   done('membership change');
-  await addedWatch.until('snapshotInstalled');
+  await eventually(async () => addedWatch.all('snapshotInstalled').length > 0);
   done('snapshot transfer');
   // A busy machine can make another replica win, so try until the intended one leads.
   const transferTo = (to: string): Promise<void> =>
@@ -157,7 +160,7 @@ async function useReplicas(): Promise<void> {
   const next = await nextMandate([first, added]);
   done(`hand-over: ${next.mandate.term > mandate.term}`);
   // The peers learn of the shutdown at this event. `stop` itself also waits for the jobs that are already queued.
-  await watches[1]?.until('exited');
+  await eventually(async () => watches[1].all('exited').length > 0);
   done('shutdown');
 }
 

@@ -47,13 +47,11 @@ const pause = (): Promise<void> => setTimeout(20);
 const writing = (async (): Promise<void> => {
   while (!end.signal.aborted) await write(step === 'preallocation' ? 8000 : 1, end.signal).catch(pause);
 })();
-const { reason } = await (step === 'a snapshot' ? watch.until('snapshotFailed') : watch.until('exited'));
+const { reason } = await cluster.waitFor(step === 'a snapshot' ? 'snapshotFailed' : 'exited');
 const hasSnapshot = readdirSync(store).includes('snapshot');
 const segments = segmentsOf(store).length;
-await watch.when(
-  () => watch.all(step === 'a snapshot' ? 'snapshotFailed' : 'restarting')[2],
-  'three attempts',
-);
+const attempt = step === 'a snapshot' ? 'snapshotFailed' : 'restarting';
+while (watch.all(attempt).length < 3) await cluster.waitFor(attempt);
 const hasExited = watch.all('exited').length > 0;
 end.abort();
 await writing;

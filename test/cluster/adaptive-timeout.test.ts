@@ -30,11 +30,9 @@ test.serial(
   'a blocked leader raises the election timeout on all nodes, and it returns to the minimum afterwards',
   async (t) => {
     const { cluster, watch, leader } = await calm();
+    const rise = cluster.waitFor('timeoutChanged', { where: ({ fromMs, toMs }) => toMs > fromMs });
     await cluster.burden(leader.id, { type: 'hog', forMs: 150, everyMs: 400, random: false });
-    const raised = await watch.when(
-      () => watch.all('timeoutChanged').find(({ fromMs, toMs }) => toMs > fromMs),
-      'T is raised',
-    );
+    const raised = await rise;
     t.true(raised.gapMs > 50 && raised.seenBy !== null);
     t.true(raised.toMs >= 1.25 * floorMs && raised.toMs <= 5000);
     await eventually(async () => {
@@ -44,19 +42,20 @@ test.serial(
 
     await cluster.heal();
     await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
-    await t.notThrowsAsync(eventually(async () => watch.all('timeoutChanged').at(-1)?.toMs === floorMs));
+    while (watch.all('timeoutChanged').at(-1)?.toMs !== floorMs) await cluster.waitFor('timeoutChanged');
   },
 );
 
 test.serial('slow links raise the election timeout for as long as they are slow', async (t) => {
   const { cluster, watch, leader } = await calm();
   const { nodes } = await cluster.status();
+  const rise = cluster.waitFor('timeoutChanged', { where: ({ toMs }) => toMs >= 50 + 3 * 120 });
   for (const { id } of nodes) {
     if (id !== leader.id) await cluster.setLink(leader.id, id, { delay: fixedDelay(120) });
   }
-  await watch.when(() => watch.all('timeoutChanged').find(({ toMs }) => toMs >= 50 + 3 * 120), 'T is raised');
+  await t.notThrowsAsync(rise);
   await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs >= 50 + 3 * 120));
   await cluster.heal();
   await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
-  await t.notThrowsAsync(eventually(async () => watch.all('timeoutChanged').at(-1)?.toMs === floorMs));
+  while (watch.all('timeoutChanged').at(-1)?.toMs !== floorMs) await cluster.waitFor('timeoutChanged');
 });

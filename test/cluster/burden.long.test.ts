@@ -5,7 +5,7 @@ import type { NodeEvent, Strain } from '../../src/actor/protocol.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { shareOfLane, supervisorStopMs } from '../../src/base/limits.js';
 import type { NodeId } from '../../src/raft/brands.js';
-import { eventually, followersOf, quick, settle, Watch } from './support.js';
+import { eventually, followersOf, quick, Watch } from './support.js';
 import { testRequiring } from '../requirements.js';
 
 const telling: ReadonlySet<string> = new Set([
@@ -27,13 +27,16 @@ test.serial(
   async (t) => {
     await using cluster = await Cluster.start(quick);
     const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const [hogged] = await followersOf(cluster, leader.id);
     // Earlier events may still be delivered after this point.
     const fromMs = sharedNowMs();
     await cluster.burden(hogged, { type: 'hog', forMs: 1500, everyMs: 1700, random: false });
     t.like(watch.all('burdened')[0], { node: hogged, incarnation: 1, burden: { type: 'hog', forMs: 1500 } });
-    const stall = await watch.when(() => stallsOf(watch, hogged, 1)[1], 'a second stall');
+    const stall = await cluster.waitFor('stalled', {
+      node: hogged,
+      where: ({ burdenMs }) => burdenMs > 0 && stallsOf(watch, hogged, 1).length >= 2,
+    });
     t.true(stall.burdenMs >= 1500 && stall.durationMs >= stall.burdenMs);
     t.true((await cluster.node(hogged).status()).strain.blockedMs >= 3000);
     t.deepEqual(
@@ -46,12 +49,15 @@ test.serial(
 test.serial('hog: injected load survives a restart until heal, and combines with other kinds', async (t) => {
   await using cluster = await Cluster.start(quick);
   const watch = new Watch(cluster);
-  const leader = await settle(cluster);
+  const leader = await cluster.settle();
   const [hogged] = await followersOf(cluster, leader.id);
   await cluster.burden(hogged, { type: 'hog', forMs: 30, everyMs: 100, random: true });
   await cluster.burden(hogged, { type: 'memory', megabytesPerSecond: 20 });
   await cluster.restart(hogged);
-  await watch.when(() => stallsOf(watch, hogged, 2)[0], 'a stall of the second life');
+  await cluster.waitFor('stalled', {
+    node: hogged,
+    where: ({ incarnation, burdenMs }) => incarnation === 2 && burdenMs > 0,
+  });
   const strainOf = async (): Promise<Strain> => (await cluster.node(hogged).status()).strain;
   await eventually(async () => (await strainOf()).allocatedMb > 0);
 
@@ -63,7 +69,7 @@ test.serial('hog: injected load survives a restart until heal, and combines with
     return blockedMs === 0 && allocatedMb === 0;
   });
   await cluster.restart(hogged);
-  await eventually(async () => (await cluster.node(hogged).status()).incarnation === 3);
+  t.is((await cluster.node(hogged).status()).incarnation, 3);
   t.deepEqual(stallsOf(watch, hogged, 3), []);
 });
 
@@ -99,7 +105,7 @@ test.serial(
     const small = { control: 256, data: 256 };
     await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 4000, mailbox: small });
     const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const [flooder, flooded] = await followersOf(cluster, leader.id);
     const fromMs = sharedNowMs();
     await cluster.burden(flooder, { type: 'flood', fill: 1 });
@@ -114,7 +120,7 @@ test.serial(
     }
     t.is((await cluster.node(leader.id).status()).mailbox.rejected, 0);
     const { index } = await cluster.propose('value');
-    await watch.until('committed', { node: flooded, index });
+    while (watch.all('committed', { node: flooded, index }).length === 0) await cluster.waitFor('committed');
     t.deepEqual(
       watch.events.filter(({ atMs, type }) => atMs >= fromMs && telling.has(type)),
       [],
@@ -140,11 +146,12 @@ test.serial(
       seed: 5,
     });
     const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const follower = leader.id === 'n1' ? 'n2' : 'n1';
+    const suspected = cluster.waitFor('suspected', { node: follower });
     await cluster.burden(leader.id, { type: 'hog', forMs: 2000, everyMs: 3000, random: false });
     // One election timeout after the last heartbeat, the leader is stalled and stays so for more than a second.
-    await watch.until('suspected', { node: follower });
+    await suspected;
     // Cut the link so that no heartbeat response arrives before the request.
     await cluster.cut(follower, leader.id, { oneWay: true });
     await t.throwsAsync(cluster.node(leader.id).propose('too early'), { code: 'leaderUnconfirmed' });
@@ -158,14 +165,16 @@ test.serial(
 test.serial('neither a hogged nor a flooding node keeps the cluster from stopping', async (t) => {
   await using cluster = await Cluster.start(quick);
   const watch = new Watch(cluster);
+  const stalled = cluster.waitFor('stalled', { node: 'n1', where: ({ burdenMs }) => burdenMs > 0 });
   await cluster.burden('n1', { type: 'hog', forMs: 400, everyMs: 410, random: false });
-  await watch.when(() => stallsOf(watch, cluster.nodeIds[0] as NodeId, 1)[0], 'a stall');
+  await stalled;
+  const flooded = cluster.waitFor(
+    (event) =>
+      event.type === 'mailboxFull' || (event.type === 'stalled' && event.node === 'n2' && event.burdenMs > 0),
+  );
   // Flood last: on a busy machine, a node that is hogged and flooded may never emit its events.
   await cluster.burden('n2', { type: 'flood', fill: 2 });
-  await watch.when(
-    () => watch.all('mailboxFull')[0] ?? stallsOf(watch, cluster.nodeIds[1] as NodeId, 1)[0],
-    'the flood',
-  );
+  await flooded;
   const startMs = performance.now();
   await cluster.stop();
   t.true(performance.now() - startMs < supervisorStopMs);
@@ -174,7 +183,7 @@ test.serial('neither a hogged nor a flooding node keeps the cluster from stoppin
 
 test.serial('injected load can be removed from a node that is down, but not added to it', async (t) => {
   await using cluster = await Cluster.start(quick);
-  const { id } = await settle(cluster);
+  const { id } = await cluster.settle();
   await cluster.burden(id, { type: 'memory', megabytesPerSecond: 1 });
   await cluster.crash(id);
   await t.throwsAsync(cluster.burden(id, { type: 'flood', fill: 1 }), { code: 'nodeDown' });

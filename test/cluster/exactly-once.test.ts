@@ -3,7 +3,7 @@ import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { ElectorateError } from '../../src/base/errors.js';
 import type Counter from './entries/counter.js';
-import { eventually, quick, settle, Watch } from './support.js';
+import { eventually, quick } from './support.js';
 
 const counter = { stateMachine: new URL('entries/counter.js', import.meta.url) };
 
@@ -35,13 +35,12 @@ test.serial(
 
 test.serial('the client stops waiting for a hung leader once a new leader is elected', async (t) => {
   await using cluster = await Cluster.start<Counter>({ ...quick, ...counter });
-  const watch = new Watch(cluster);
   await cluster.propose({ add: 1 });
-  const leader = await settle(cluster);
+  const leader = await cluster.settle();
   await cluster.isolate(leader.id);
-  const written = watch.all('written', { node: leader.id }).length;
+  const written = cluster.waitFor('written', { node: leader.id });
   const proposal = cluster.propose({ add: 1 });
-  await watch.when(() => watch.all('written', { node: leader.id })[written], 'the command at the old leader');
+  await written;
   await cluster.hang(leader.id);
   const { term, result } = await proposal;
   t.true(term > leader.term);

@@ -5,7 +5,7 @@ import { openHost } from '../../src/cluster/hosts/host.js';
 import type { ClusterOptions, LinkPolicy } from '../../src/index.js';
 import { childrenOf } from '../lab/processes.js';
 import { testRequiring } from '../requirements.js';
-import { eventually, quick, settle, valuesAt, Watch } from './support.js';
+import { eventually, quick, valuesAt, Watch } from './support.js';
 
 /** Every fault hits the follower n3, and all but the burden keep later writes from it. */
 interface Fault {
@@ -68,7 +68,7 @@ const actions: Record<string, (cluster: Cluster, fault: Fault) => Promise<unknow
   'a restart of the node by the supervisor': async (cluster, { lifecycle }) => {
     // Hosts run no state machine that could exit.
     if (lifecycle !== undefined || cluster.options.hosts !== null) return;
-    const restarted = new Watch(cluster).until('restarted', { node: 'n3' });
+    const restarted = cluster.waitFor('restarted', { node: 'n3' });
     await Promise.allSettled([cluster.node('n3').read(null as never, { consistency: 'local' })]);
     await restarted;
   },
@@ -94,10 +94,10 @@ async function retried(call: () => Promise<unknown>): Promise<void> {
 async function holdsThroughout(t: ExecutionContext, setup: ClusterOptions, fault: Fault): Promise<void> {
   await using cluster = await Cluster.start({ ...options, ...setup });
   await retried(() => cluster.transferLeadership('n1'));
-  await settle(cluster);
+  await cluster.settle();
   const node = cluster.node('n3');
-  const before = await cluster.propose(null);
-  await eventually(async () => (await node.status()).appliedIndex >= before.index);
+  await cluster.propose(null);
+  await cluster.settle();
   await fault.inject(cluster);
   const { index } = await cluster.propose('hidden');
   for (const [name, act] of Object.entries(actions)) {
@@ -113,7 +113,8 @@ async function holdsThroughout(t: ExecutionContext, setup: ClusterOptions, fault
   if (fault.lifecycle === undefined) await cluster.heal();
   else await (fault.lifecycle === 'hung' ? cluster.resume('n3') : cluster.restart('n3'));
   const after = await cluster.propose(null);
-  await eventually(async () => (await node.status()).appliedIndex >= after.index);
+  await cluster.settle();
+  t.true((await node.status()).appliedIndex >= after.index);
 }
 
 for (const placement of ['threads', 'processes'] as const) {
@@ -181,10 +182,10 @@ test.serial(
 test.serial('a stalled disk does not store a snapshot either', async (t) => {
   await using cluster = await Cluster.start(options);
   await retried(() => cluster.transferLeadership('n1'));
-  await settle(cluster);
+  await cluster.settle();
   const node = cluster.node('n3');
   const { index } = await cluster.propose(null);
-  await eventually(async () => (await node.status()).appliedIndex >= index);
+  await cluster.settle();
   await cluster.cut('n1', 'n3');
   const watch = new Watch(cluster);
   while (watch.all('snapshotTaken', { node: 'n1' }).length < 3) await cluster.propose(null);
@@ -194,15 +195,16 @@ test.serial('a stalled disk does not store a snapshot either', async (t) => {
   // The leader sends its snapshot during these writes.
   for (let write = 0; write < 200; write += 1) await cluster.propose(null);
   t.is((await node.status()).appliedIndex, index);
+  const installed = cluster.waitFor('snapshotInstalled', { node: 'n3' });
   await cluster.heal();
-  await watch.until('snapshotInstalled', { node: 'n3' });
+  await installed;
 });
 
 testRequiring('posix').serial(
   "a hung process stays hung after a shell's `fg` has sent SIGCONT",
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, store: 'disk', placement: 'processes' });
-    const { id, term } = await settle(cluster);
+    const { id, term } = await cluster.settle();
     await cluster.hang(id);
     for (const pid of childrenOf(process.pid, 'node-process')) process.kill(pid, 'SIGCONT');
     t.not((await cluster.waitForLeader({ afterTerm: term, signal: AbortSignal.timeout(30_000) })).id, id);

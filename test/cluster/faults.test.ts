@@ -2,11 +2,23 @@
 import test from 'ava';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
+import type { EventOf } from '../../src/cluster/wait-for.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { shareCluster } from './shared.js';
-import { eventually, followersOf, quick, settle, valuesAt, Watch } from './support.js';
+import { eventually, followersOf, quick, valuesAt, Watch } from './support.js';
 
 const calm = shareCluster(quick);
+
+/** The index of a proposal is known only once it has resolved, and a follower may have committed it by then. */
+async function commitOf(
+  cluster: Cluster,
+  watch: Watch,
+  node: NodeId,
+  index: number,
+): Promise<EventOf<'committed'>> {
+  const [past] = watch.all('committed', { node, index });
+  return past ?? (await cluster.waitFor('committed', { node, where: (event) => event.index === index }));
+}
 
 test.serial(
   'crash: another node is elected, and the crashed node stays down until restarted, then follows',
@@ -14,11 +26,12 @@ test.serial(
     const { cluster, watch, leader: old } = await calm();
     const { incarnation } = await cluster.node(old.id).status();
 
+    const exit = cluster.waitFor('exited', { node: old.id });
     const { atMs } = await cluster.crash(old.id);
     // A fault method emits its events before it resolves.
     t.is(watch.all('crashed', { node: old.id })[0]?.atMs, atMs);
     await t.throwsAsync(cluster.node(old.id).status(), { code: 'nodeDown' });
-    const exited = await watch.until('exited', { node: old.id });
+    const exited = await exit;
     t.like(exited, {
       planned: true,
       incarnation,
@@ -33,13 +46,17 @@ test.serial(
     t.is((await cluster.status()).nodes.find(({ id }) => id === old.id)?.lifecycle, 'down');
     await t.throwsAsync(cluster.crash(old.id), { code: 'nodeDown' });
 
+    const follows = cluster.waitFor('leaderKnown', {
+      node: old.id,
+      where: (event) => event.leaderId === next.id,
+    });
     await cluster.restart(old.id);
     t.like(watch.all('restarted')[0], {
       node: old.id,
       incarnation: incarnation + 1,
       restarts: incarnation,
     });
-    await watch.until('leaderKnown', { node: old.id, leaderId: next.id });
+    await follows;
     t.like(await cluster.node(old.id).status(), { role: 'follower', incarnation: incarnation + 1 });
   },
 );
@@ -61,10 +78,18 @@ test.serial(
     const waiting = Symbol('waiting');
     t.is<unknown, symbol>(await Promise.race([answer, Promise.resolve(waiting)]), waiting);
 
+    const steppedDown = cluster.waitFor('steppedDown', {
+      node: old.id,
+      where: (event) => event.from === 'leader',
+    });
+    const follows = cluster.waitFor('leaderKnown', {
+      node: old.id,
+      where: (event) => event.leaderId === next.id,
+    });
     await cluster.resume(old.id);
     t.is((await answer).id, old.id);
-    await watch.until('steppedDown', { node: old.id, from: 'leader' });
-    await watch.until('leaderKnown', { node: old.id, leaderId: next.id });
+    await steppedDown;
+    await follows;
     t.is(watch.all('hung').length, 1);
   },
 );
@@ -84,15 +109,23 @@ test.serial('hang: a hung node can be crashed, restarted and stopped', async (t)
 test.serial('isolate: a leader cut off is replaced and steps down, and follows once healed', async (t) => {
   const { cluster, watch, leader: old } = await calm();
 
+  const steppedDown = cluster.waitFor('steppedDown', {
+    node: old.id,
+    where: (event) => event.from === 'leader',
+  });
   await cluster.isolate(old.id);
   const next = await cluster.waitForLeader({ afterTerm: old.term });
   t.not(next.id, old.id);
-  const down = await watch.until('steppedDown', { node: old.id, from: 'leader' });
+  const down = await steppedDown;
   t.is(down.reason, 'quorumLost');
   t.deepEqual(watch.all('exitNoticed', { leaderId: old.id }), []);
 
+  const follows = cluster.waitFor('leaderKnown', {
+    node: old.id,
+    where: (event) => event.leaderId === next.id,
+  });
   await cluster.heal();
-  await watch.until('leaderKnown', { node: old.id, leaderId: next.id });
+  await follows;
   t.is((await cluster.waitForLeader()).id, next.id);
 });
 
@@ -100,17 +133,22 @@ for (const direction of ['in', 'out'] as const) {
   test.serial(`isolate: direction '${direction}' cuts only messages in that direction`, async (t) => {
     const { cluster, watch, leader: old } = await calm();
 
+    const steppedDown = cluster.waitFor('steppedDown', {
+      node: old.id,
+      where: (event) => event.from === 'leader',
+    });
     const { atMs } = await cluster.isolate(old.id, { direction });
     t.like(watch.all('isolated')[0], { node: old.id, direction, atMs });
     const next = await cluster.waitForLeader({ afterTerm: old.term });
     t.not(next.id, old.id);
-    const down = await watch.until('steppedDown', { node: old.id, from: 'leader' });
+    const down = await steppedDown;
     if (direction === 'in') {
       // The followers still received heartbeats, so the leader had to step down by itself.
       t.is(down.reason, 'quorumLost');
       t.true(watch.all('suspected').every(({ atMs: suspectedMs }) => suspectedMs > down.atMs));
     } else {
-      await watch.until('leaderKnown', { node: old.id, leaderId: next.id });
+      while (watch.all('leaderKnown', { node: old.id, leaderId: next.id }).length === 0)
+        await cluster.waitFor('leaderKnown');
     }
   });
 }
@@ -121,22 +159,28 @@ test.serial(
     const { cluster, watch, leader: old } = await calm();
     const { incarnation } = await cluster.node(old.id).status();
 
+    const exit = cluster.waitFor('exited', { node: old.id });
+    const election = cluster.waitFor('elected', { where: (event) => event.term === old.term + 1 });
     const { atMs } = await cluster.shutDown(old.id);
     const [told] = watch.all('shutDown', { node: old.id });
     t.is(told?.atMs, atMs);
-    const exited = await watch.until('exited', { node: old.id });
+    const exited = await exit;
     t.like(exited, { planned: true, reason: 'it was shut down', noticed: true, cause: told?.id ?? null });
     t.true(exited.closedAtMs >= atMs);
     // The node transferred leadership first, so the cluster had a leader when the node exited.
-    const elected = await watch.until('elected', { term: old.term + 1 });
+    const elected = await election;
     t.true(elected.atMs < atMs);
     t.deepEqual(watch.all('exitNoticed', { leaderId: old.id }), []);
     await t.throwsAsync(cluster.node(old.id).status(), { code: 'nodeDown' });
     await t.throwsAsync(cluster.shutDown(old.id), { code: 'nodeDown' });
     const next = await cluster.waitForLeader();
     t.true(next.id !== old.id && next.term > old.term);
+    const follows = cluster.waitFor('leaderKnown', {
+      node: old.id,
+      where: (event) => event.leaderId === next.id && event.incarnation === incarnation + 1,
+    });
     await cluster.restart(old.id);
-    await watch.until('leaderKnown', { node: old.id, leaderId: next.id, incarnation: incarnation + 1 });
+    await follows;
   },
 );
 
@@ -152,8 +196,9 @@ test.serial('partition: the majority elects and commits, the minority follows on
   t.true((await valuesAt(cluster, old.id)).includes('lost'));
 
   await cluster.heal();
+  await cluster.settle();
   for (const id of cluster.nodeIds) {
-    await eventually(async () => (await valuesAt(cluster, id)).at(-1) === 'kept');
+    t.is((await valuesAt(cluster, id)).at(-1), 'kept');
     t.false((await valuesAt(cluster, id)).includes('lost'));
   }
   t.deepEqual(watch.all('invariantViolated'), []);
@@ -174,19 +219,24 @@ test.serial(
     // A busy machine must not cause an election.
     await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 1500 });
     const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const [deaf, other] = await followersOf(cluster, leader.id);
 
+    const refused = cluster.waitFor('answered', {
+      node: deaf,
+      where: (event) => event.from === other && event.reason === 'leaseLive',
+    });
     await cluster.cut(leader.id, deaf, { oneWay: true });
     t.like(watch.all('linkCut')[0], { from: leader.id, to: deaf, oneWay: true });
-    await watch.until('answered', { node: deaf, from: other, reason: 'leaseLive' });
+    await refused;
     await cluster.propose('goes on');
     await cluster.cut(deaf, other);
     t.deepEqual(await cluster.waitForLeader(), leader);
     t.deepEqual(watch.all('steppedDown', { from: 'leader' }), []);
 
     await cluster.heal();
-    await eventually(async () => (await valuesAt(cluster, deaf)).join() === 'goes on');
+    await cluster.settle();
+    t.deepEqual(await valuesAt(cluster, deaf), ['goes on']);
     t.deepEqual(await cluster.waitForLeader(), leader);
   },
 );
@@ -199,7 +249,7 @@ test.serial('setLink: a slow link delays each message by the configured time', a
   t.like(watch.all('linkSet')[0]?.policy, { delay, loss: 0, cut: false });
 
   const { index } = await cluster.propose('late');
-  const { cause } = await watch.until('committed', { node: slow, index });
+  const { cause } = await commitOf(cluster, watch, slow, index);
   t.is(cause.kind, 'appendEntries');
   const tookMs = (cause.arrivedMs ?? 0) - (cause.sentMs ?? 0);
   t.true(tookMs >= 37.5, `${tookMs} ms`);
@@ -231,7 +281,7 @@ test.serial(
     }
     t.true(committed.length > 0);
     await cluster.heal();
-    const { id } = await settle(cluster);
+    const { id } = await cluster.settle();
     await cluster.node(id).propose('last');
     const found = (await valuesAt(cluster, id)).filter((value) => typeof value === 'number');
     t.is(new Set(found).size, found.length);
@@ -264,25 +314,27 @@ test.serial('stallDisk: a write blocks until the stall expires or is healed', as
   /** This ensures that the next write on either node is the stalled one. */
   const propose = async (value: string): Promise<void> => {
     const { index } = await cluster.propose(value);
-    for (const node of [brief, endless]) await watch.until('committed', { node, index });
+    for (const node of [brief, endless]) await commitOf(cluster, watch, node, index);
   };
 
   await propose('zero');
   const briefly = writesOf(watch, brief).length;
+  const stalled = cluster.waitFor('diskStalled', { node: brief });
   await cluster.stallDisk(brief, { forMs: 60 });
-  const { untilMs } = await watch.until('diskStalled', { node: brief });
+  const { untilMs } = await stalled;
   await propose('one');
   t.true((writesOf(watch, brief)[briefly]?.atMs ?? 0) >= (untilMs ?? Number.POSITIVE_INFINITY));
 
-  const endlessly = writesOf(watch, endless).length;
+  const written = cluster.waitFor('written', { node: endless, where: ({ entries }) => entries > 0 });
   await cluster.stallDisk(endless);
   t.is(watch.all('diskStalled', { node: endless })[0]?.untilMs, null);
   await cluster.propose('two');
   await cluster.heal();
   const healedAtMs = watch.all('healed')[0]?.atMs ?? Number.POSITIVE_INFINITY;
-  const late = await watch.when(() => writesOf(watch, endless)[endlessly], 'the write that was stalled');
+  const late = await written;
   t.true(late.atMs >= healedAtMs);
-  await eventually(async () => (await valuesAt(cluster, endless)).includes('two'));
+  await cluster.settle();
+  t.true((await valuesAt(cluster, endless)).includes('two'));
 });
 
 test.serial(
@@ -294,17 +346,18 @@ test.serial(
     const write = async (value: string): Promise<number> => {
       const fromMs = sharedNowMs();
       const { index } = await cluster.propose(value);
-      await watch.until('committed', { node: slow, index });
+      await commitOf(cluster, watch, slow, index);
       // On a busy machine the events of earlier writes may still arrive.
       const written = writesOf(watch, slow).find(({ atMs, durationMs }) => atMs - durationMs >= fromMs);
       return written?.durationMs ?? Number.NaN;
     };
 
+    const slowed = cluster.waitFor('diskSlowed', { node: slow });
     await cluster.slowDisk(slow, { type: 'uniform', minMs: 300, maxMs: 310 });
-    await watch.until('diskSlowed', { node: slow });
+    await slowed;
     t.true((await write('one')) >= 300);
     await cluster.restart(slow);
-    await settle(cluster);
+    await cluster.settle();
     t.true((await write('two')) >= 300);
     await cluster.heal();
     // A busy machine can make one write this slow, but not every write.
@@ -334,11 +387,12 @@ test.serial('stallDisk: the disk stays stalled after a restart, and works again 
   await cluster.stallDisk(endless);
   await cluster.heal();
   await cluster.restart(endless);
+  const stalled = cluster.waitFor('diskStalled', { node: brief });
   await cluster.stallDisk(brief, { forMs: 1500 });
-  const { untilMs } = await watch.until('diskStalled', { node: brief });
+  const { untilMs } = await stalled;
   await cluster.restart(brief);
   const { index } = await cluster.propose('value');
-  for (const node of [brief, endless]) await watch.until('committed', { node, index });
+  for (const node of [brief, endless]) await commitOf(cluster, watch, node, index);
   const written = writesOf(watch, brief).find((write) => write.incarnation === incarnation + 1);
   t.true((written?.atMs ?? 0) >= (untilMs ?? Number.POSITIVE_INFINITY));
 });
@@ -350,7 +404,8 @@ test.serial('restart: a running node shuts down gracefully and returns as a new 
   await cluster.restart(leader.id);
   t.like(watch.all('exited')[0], { node: leader.id, planned: true, incarnation });
   t.like(watch.all('restarted')[0], { node: leader.id, incarnation: incarnation + 1 });
-  await eventually(async () => (await valuesAt(cluster, leader.id)).includes('before'));
+  await cluster.settle();
+  t.true((await valuesAt(cluster, leader.id)).includes('before'));
 });
 
 test.serial('restart: concurrent calls restart the node once', async (t) => {
@@ -403,6 +458,7 @@ test.serial(
     ];
     for (const verb of senseless) await t.throwsAsync(verb, { code: 'invalidOption' });
 
+    const exited = cluster.waitFor('exited');
     await cluster.crash('n1');
     const onDown: (() => Promise<unknown>)[] = [
       () => cluster.crash('n1'),
@@ -413,7 +469,7 @@ test.serial(
       () => cluster.burden('n1', { type: 'flood', fill: 1 }),
     ];
     for (const verb of onDown) await t.throwsAsync(verb, { code: 'nodeDown' });
-    await watch.until('exited');
+    await exited;
     t.deepEqual(watch.supervised(), ['crashed', 'exited']);
   },
 );

@@ -3,7 +3,7 @@ import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { openHost } from '../../src/cluster/hosts/host.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { eventually, followersOf, settle } from './support.js';
+import { eventually, followersOf } from './support.js';
 
 const routes: Readonly<Record<string, (host: string) => ClusterOptions>> = {
   'direct channels': () => ({}),
@@ -26,7 +26,7 @@ for (const [route, optionsOf] of Object.entries(routes)) {
         mailbox: { control: 128, data: 128 },
         ...optionsOf(host.address),
       });
-      const leader = await settle(cluster);
+      const leader = await cluster.settle();
       const [flooder, hung] = await followersOf(cluster, leader.id);
       const hasDropped = async (id: string, messages: number): Promise<boolean> => {
         const { droppedControl, droppedData } = (await cluster.node(id).status()).mailbox;
@@ -39,8 +39,8 @@ for (const [route, optionsOf] of Object.entries(routes)) {
       const { index } = await cluster.propose('value');
       await cluster.resume(hung);
       await eventually(() => hasDropped(hung, 10_000));
-      await eventually(async () => (await cluster.node(hung).status()).commitIndex >= index);
-      t.like(await settle(cluster), { id: leader.id, term: leader.term });
+      t.like(await cluster.settle(), { id: leader.id, term: leader.term });
+      t.true((await cluster.node(hung).status()).commitIndex >= index);
     },
   );
 }

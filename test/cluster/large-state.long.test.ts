@@ -7,7 +7,7 @@ import type ReplicatedMap from '../../src/machine/map.js';
 import type LargeResults from '../children/large-results.js';
 import { Group } from '../replica/group.js';
 import { segmentsOf } from './log-files.js';
-import { eventually, followersOf, quick, settle, temporaryFolder, valuesAt, Watch } from './support.js';
+import { eventually, followersOf, quick, temporaryFolder, valuesAt, Watch } from './support.js';
 import { collectWarnings } from './warnings.js';
 
 const largeResults = new URL('../children/large-results.js', import.meta.url);
@@ -38,7 +38,7 @@ for (const placement of ['threads', 'processes'] as const) {
       placement,
       stateMachine: largeResults,
     });
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     t.deepEqual(await askForMuch(cluster), expected);
     t.deepEqual(await cluster.waitForLeader(), leader);
   });
@@ -87,13 +87,14 @@ for (const [name, harm] of Object.entries(harms)) {
       } as const;
       await using cluster = await Cluster.start<ReplicatedMap>(options);
       const watch = new Watch(cluster);
-      const { id: leader } = await settle(cluster);
+      const { id: leader } = await cluster.settle();
       const [follower] = await followersOf(cluster, leader);
       await cluster.shutDown(follower);
+      const taken = cluster.waitFor('snapshotTaken', { node: leader });
       // Stop at the snapshot's own index, so that its replacement has the same one.
       for (let { index } = await cluster.propose({ set: 'balance', to: 1000 }); index < 20;)
         ({ index } = await cluster.propose({ set: 'other', to: index }));
-      await watch.until('snapshotTaken', { node: leader });
+      await taken;
       harm(join(folder.path, leader, 'snapshot'));
       await cluster.restart(follower);
       t.deepEqual((await cluster.node(follower).read({ get: 'balance' })).answer, { balance: 1000 });
@@ -122,10 +123,10 @@ test.serial('regression: a shutdown hands over to the follower that is not repla
     }`,
   );
   await using cluster = await Cluster.start({ ...patient, stateMachine: path });
-  const { id: leader } = await settle(cluster);
+  const { id: leader } = await cluster.settle();
   const [replaying, ready] = await followersOf(cluster, leader);
   await cluster.propose(1);
-  await eventually(async () => (await cluster.node(replaying).status()).appliedIndex >= 3);
+  await cluster.settle();
   writeFileSync(gate, '');
   await cluster.restart(replaying);
   const heartbeats = async (): Promise<number> =>
@@ -145,15 +146,15 @@ test.serial('regression: a start that drops a torn write says so', async (t) => 
   const warnings = collectWarnings(t);
   await using folder = await temporaryFolder();
   await using cluster = await Cluster.start({ nodes: 1, dataDir: folder.path });
-  const watch = new Watch(cluster);
   await cluster.propose('kept');
   await cluster.crash('n1');
   const [file = ''] = segmentsOf(join(folder.path, 'n1'));
   const bytes = readFileSync(file);
   const offset = bytes.findLastIndex((byte) => byte !== 0) + 1;
   writeFileSync(file, bytes.fill('torn', offset, offset + 40));
+  const dropped = cluster.waitFor('tailDropped');
   await cluster.restart('n1');
-  t.like(await watch.until('tailDropped'), { node: 'n1', file, offset, bytes: 40 });
+  t.like(await dropped, { node: 'n1', file, offset, bytes: 40 });
   t.deepEqual(await valuesAt(cluster, 'n1'), ['kept']);
   // A script that has crashed the node expects a torn write.
   t.deepEqual(warnings, []);

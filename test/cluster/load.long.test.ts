@@ -2,14 +2,14 @@
 import test from 'ava';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { quick, settle, Watch } from './support.js';
+import { quick, Watch } from './support.js';
 
 test.serial(
   'blocking the main thread for three seconds causes no election, new term or suspicion',
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, nodes: 5, electionTimeoutMs: 1500 });
     const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     // Earlier events may still be delivered after this point.
     const fromMs = sharedNowMs();
     const gate = new Int32Array(new SharedArrayBuffer(4));
@@ -26,7 +26,7 @@ test.serial(
 
 test.serial('64 long values at once: all are committed, and no leader is deposed', async (t) => {
   await using cluster = await Cluster.start({ nodes: 3, electionTimeoutMs: 1000 });
-  const leader = await settle(cluster);
+  const leader = await cluster.settle();
   const values = Array.from({ length: 64 }, (_, value) => String(value).padEnd(200_000));
   const places = await Promise.all(values.map((value) => cluster.propose(value)));
   t.true(places.every(({ term }) => term === leader.term));
@@ -41,10 +41,10 @@ test.serial('25 nodes elect, commit, and fail over', async (t) => {
     voteTimeoutMs: 500,
   });
   const watch = new Watch(cluster);
-  const old = await settle(cluster);
+  const old = await cluster.settle();
   await cluster.propose('first');
   await cluster.crash(old.id);
-  const next = await settle(cluster);
+  const next = await cluster.settle();
   t.true(next.term > old.term);
   const { index } = await cluster.propose('second');
   t.is((await cluster.node(next.id).status()).commitIndex, index);

@@ -5,7 +5,7 @@ import test from 'ava';
 import type { ElectorateError } from '../../src/base/errors.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type Mortal from './entries/mortal.js';
-import { eventually, followersOf, quick, settle, temporaryFolder, Watch } from './support.js';
+import { eventually, followersOf, quick, temporaryFolder, Watch } from './support.js';
 import { collectWarnings } from './warnings.js';
 
 const options = { ...quick, stateMachine: new URL('entries/mortal.js', import.meta.url) };
@@ -48,10 +48,10 @@ test.serial(
     await using folder = await temporaryFolder();
     const cure = join(folder.path, 'cure');
     await using cluster = await Cluster.start<Mortal>({ ...options, nodes: 1, restart: false });
-    const watch = new Watch(cluster);
+    const failed = cluster.waitFor('failed');
     await cluster.propose({ death: 'timer', cure });
     // No call is running when the timer throws.
-    t.regex((await watch.until('failed')).stack ?? '', /flushAuditLog/u);
+    t.regex((await failed).stack ?? '', /flushAuditLog/u);
     await t.throwsAsync(cluster.read(null), died);
     writeFileSync(cure, '');
     await cluster.restart('n1');
@@ -69,12 +69,14 @@ test.serial('a crash loop below the restart limit fails calls, and ends with its
   const proposal = cluster.propose({ death: 'exit', afterMs: 500, cure });
   await t.throwsAsync(proposal, { code: 'outcomeUnknown', message: /n1 has failed.*exited with code 3/u });
   await t.throwsAsync(cluster.read(null), { code: 'stateMachineFailed' });
-  await watch.until('restarted', { restarts: watch.all('restarting').at(-1)?.restarts });
+  const restarts = watch.all('restarting').at(-1)?.restarts;
+  while (watch.all('restarted', { restarts }).length === 0) await cluster.waitFor('restarted');
   t.regex((await cluster.status()).nodes[0]?.failure?.message ?? '', /exited with code 3/u);
   t.is(warnings.filter((text) => text.includes('is in a crash loop')).length, 1);
 
+  const stabilized = cluster.waitFor('stabilized');
   writeFileSync(cure, '');
-  await watch.until('stabilized');
+  await stabilized;
   t.is(await cluster.read(null), 1);
   t.is((await cluster.status()).nodes[0]?.failure, null);
   t.deepEqual(watch.all('failed'), []);
@@ -86,13 +88,14 @@ test.serial(
     const warnings = collectWarnings(t);
     await using cluster = await Cluster.start<Mortal>({ ...options, snapshotAfter: 2 });
     const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const [follower] = await followersOf(cluster, leader.id);
     await cluster.crash(follower);
     await cluster.propose({ death: 'restore' });
     while (watch.all('snapshotTaken', { node: leader.id }).length < 3) await cluster.propose({});
+    const failed = cluster.waitFor('failed');
     await cluster.restart(follower);
-    t.like(await watch.until('failed'), { node: follower, code: 'stateMachineFailed' });
+    t.like(await failed, { node: follower, code: 'stateMachineFailed' });
     await cluster.propose({});
     t.regex(warnings[0] ?? '', /its state machine died: the audit log is down\n +at flushAuditLog/u);
     t.regex(warnings.at(-1) ?? '', /has failed and will not be restarted/u);
@@ -102,7 +105,7 @@ test.serial(
 test.serial('a majority that the script has crashed or hung causes no warning, and calls wait', async (t) => {
   const warnings = collectWarnings(t);
   await using cluster = await Cluster.start<Mortal>(options);
-  const leader = await settle(cluster);
+  const leader = await cluster.settle();
   const [follower] = await followersOf(cluster, leader.id);
   await cluster.hang(follower);
   await cluster.crash(leader.id);
@@ -123,13 +126,14 @@ test.serial('regression: a node that is removed in a crash loop no longer counts
     export default class { apply() {} snapshot() { return null; } restore() {} }`,
   );
   await using cluster = await Cluster.start({ ...quick, stateMachine, restart: { withinMs: 1 } });
-  const watch = new Watch(cluster);
-  const [node] = await followersOf(cluster, (await settle(cluster)).id);
+  const [node] = await followersOf(cluster, (await cluster.settle()).id);
   writeFileSync(flag, '');
+  const looping = cluster.waitFor('crashLooping', { node });
   await cluster.restart(node);
-  await watch.until('crashLooping', { node });
+  await looping;
+  const stabilized = cluster.waitFor('stabilized');
   await cluster.removeNode(node);
-  t.like(await watch.until('stabilized'), { node });
+  t.like(await stabilized, { node });
 });
 
 for (const placement of ['threads', 'processes'] as const) {
@@ -137,7 +141,8 @@ for (const placement of ['threads', 'processes'] as const) {
     collectWarnings(t);
     await using cluster = await Cluster.start<Mortal>({ ...options, placement, store: 'disk' });
     const watch = new Watch(cluster);
-    await settle(cluster);
+    await cluster.settle();
+    const restarted = cluster.waitFor('restarted');
     const [fatal, harmless] = [cluster.read('fatal'), cluster.read(null).catch(String)];
     const error = await t.throwsAsync(fatal, {
       code: 'queryFailed',
@@ -145,7 +150,7 @@ for (const placement of ['threads', 'processes'] as const) {
     });
     t.regex((error.cause as Error).stack ?? '', /writeAuditLog .*mortal\.[jt]s/u);
     t.is(await harmless, 0);
-    await watch.until('restarted');
+    await restarted;
     t.is(watch.all('exited').length, 1);
   });
 }
@@ -159,7 +164,7 @@ test.serial('regression: a failover right after a crash loop does not fail calls
   await t.throwsAsync(cluster.propose({ death: 'exit', afterMs: 1_000, cure }), { code: 'outcomeUnknown' });
   writeFileSync(cure, '');
   await eventually(() => cluster.propose({}).then(Boolean, () => false));
-  const leader = await settle(cluster);
+  const leader = await cluster.settle();
   await eventually(async () => (await cluster.status()).nodes.every(({ lifecycle }) => lifecycle === 'up'));
   t.log(`${watch.all('stabilized').length} nodes had stabilized`);
   await cluster.crash(leader.id);

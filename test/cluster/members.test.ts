@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { eventually, followersOf, quick, settle, temporaryFolder, valuesAt, Watch } from './support.js';
+import { followersOf, quick, temporaryFolder, valuesAt, Watch } from './support.js';
 
 const { store: _, ...onDisk } = quick;
 
@@ -36,7 +36,7 @@ test.serial(
         ['n4 up', 'n5 up', 'n6 up'],
       );
       t.throws(() => cluster.node('n1'), { code: 'unknownNode' });
-      const leader = await settle(cluster);
+      const leader = await cluster.settle();
       const { configuration } = await cluster.node(leader.id).status();
       t.deepEqual(configuration.voters.toSorted().map(String), ['n4', 'n5', 'n6']);
       t.true(committed.length > 0);
@@ -44,8 +44,9 @@ test.serial(
     await using again = await Cluster.start(options);
     t.deepEqual(again.nodeIds.toSorted().map(String), ['n4', 'n5', 'n6']);
     const { index } = await again.propose('after the restart');
+    await again.settle();
     for (const id of again.nodeIds) {
-      await eventually(async () => (await again.node(id).status()).commitIndex >= index);
+      t.true((await again.node(id).status()).commitIndex >= index);
       const values = new Set(await valuesAt(again, id));
       t.deepEqual(
         committed.filter((value) => !values.has(value)),
@@ -58,12 +59,13 @@ test.serial(
 test.serial('a removed leader transfers leadership, so no node waits for an election timeout', async (t) => {
   await using cluster = await Cluster.start(quick);
   const watch = new Watch(cluster);
-  const leader = await settle(cluster);
+  const leader = await cluster.settle();
+  const handedOver = cluster.waitFor('handedOver', { node: leader.id });
   await cluster.removeNode(leader.id);
   t.false(cluster.nodeIds.includes(leader.id));
   const next = await cluster.waitForLeader({ afterTerm: leader.term });
   t.true(cluster.nodeIds.includes(next.id));
-  await watch.until('handedOver', { node: leader.id });
+  await handedOver;
   t.deepEqual(watch.all('suspected', { leaderId: leader.id }), []);
   await cluster.propose('by two');
 
@@ -76,7 +78,7 @@ test.serial(
   'a membership change that would leave no live quorum is rejected, and its new node is stopped',
   async (t) => {
     await using cluster = await Cluster.start(quick);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const [dead, other] = await followersOf(cluster, leader.id);
     await cluster.crash(dead);
     await t.throwsAsync(cluster.removeNode(other), { code: 'newQuorumMissing' });

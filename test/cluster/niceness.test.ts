@@ -3,7 +3,7 @@ import { getPriority } from 'node:os';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { priorityRefusal } from '../../src/supervision/priority.js';
-import { quick, settle } from './support.js';
+import { quick } from './support.js';
 import { testRequiring } from '../requirements.js';
 
 const isLinux = process.platform === 'linux';
@@ -23,7 +23,7 @@ testRequiring('/proc').serial(
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, niceness: 3 });
     const own = getPriority();
-    const { id } = await settle(cluster);
+    const { id } = await cluster.settle();
     await cluster.crash(id);
     await cluster.restart(id);
     const { nodes, supervisorThreadId } = await cluster.status();

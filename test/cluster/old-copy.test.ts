@@ -38,8 +38,10 @@ async function run(options: ClusterOptions, value: string): Promise<void> {
 /** The values in the log of a node, once it has caught up. */
 async function valuesOf(cluster: Cluster, id: string): Promise<unknown[]> {
   await cluster.propose('last');
-  await eventually(async () => (await valuesAt(cluster, id)).includes('last'));
-  return [...new Set(await valuesAt(cluster, id))].filter((value) => value !== 'last');
+  await cluster.settle();
+  const values = new Set(await valuesAt(cluster, id));
+  if (!values.delete('last')) throw new Error(`${id} lacks the last value`);
+  return [...values];
 }
 
 function editIdentity(dataDir: string, changeOf: (known: Identity) => Partial<Identity>): void {

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import test from 'ava';
 import { startWith } from '../../src/cluster/cluster.js';
 import { testRequiring } from '../requirements.js';
-import { quick, temporaryFolder, Watch } from './support.js';
+import { quick, temporaryFolder } from './support.js';
 import { collectWarnings } from './warnings.js';
 
 const program = fileURLToPath(new URL('../children/descriptor-burst.js', import.meta.url));
@@ -37,11 +37,12 @@ test.serial('a node outlasts an I/O error and a held lock without using up its r
   const warnings = collectWarnings(t);
   const node = new URL('entries/flaky-disk.js', import.meta.url).href;
   await using cluster = await startWith({ ...quick, nodes: 1, restart: { maxRestarts: 0 } }, { node });
-  const watch = new Watch(cluster);
+  const restarting = cluster.waitFor('restarting', { where: (event) => event.incarnation === 2 });
+  const restarted = cluster.waitFor('restarted');
   await t.throwsAsync(cluster.propose('lost'), { message: /EIO/u });
-  await watch.until('restarting', { incarnation: 2 });
+  await restarting;
   t.regex((await cluster.status()).nodes[0]?.failure?.message ?? '', /a backup holds the lock/u);
-  await watch.until('restarted');
+  await restarted;
   await cluster.propose('kept');
   t.is((await cluster.status()).nodes[0]?.failure, null);
   t.deepEqual(warnings, [

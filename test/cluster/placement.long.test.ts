@@ -2,24 +2,23 @@
 import test from 'ava';
 import { childrenOf } from '../lab/processes.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { eventually, settle, valuesAt, Watch } from './support.js';
+import { valuesAt } from './support.js';
 import { testRequiring } from '../requirements.js';
 
 testRequiring('posix').serial(
   'a killed leader process is replaced and restarts with its store, and no process leaks',
   async (t) => {
     await using cluster = await Cluster.start({ nodes: 3, placement: 'processes', electionTimeoutMs: 500 });
-    const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     await cluster.propose({ before: 1 });
+    const exited = cluster.waitFor('exited', { node: leader.id });
     await cluster.crash(leader.id);
     const next = await cluster.waitForLeader({ afterTerm: leader.term });
     t.not(next.id, leader.id);
-    t.like(await watch.until('exited', { node: leader.id }), { planned: true, noticed: true });
+    t.like(await exited, { planned: true, noticed: true });
     await cluster.propose({ after: 1 });
     await cluster.restart(leader.id);
-    const second = await settle(cluster);
-    await eventually(async () => (await valuesAt(cluster, leader.id)).length === 2);
+    const second = await cluster.settle();
     t.deepEqual(await valuesAt(cluster, leader.id), [{ before: 1 }, { after: 1 }]);
 
     // Messages on a cut link are routed through the supervisor.

@@ -6,7 +6,7 @@ import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { ElectorateError } from '../../src/base/errors.js';
 import { maxWaitingCalls } from '../../src/base/limits.js';
 import { shareCluster } from './shared.js';
-import { eventually, followersOf, quick, settle, valuesAt, Watch } from './support.js';
+import { eventually, followersOf, quick, valuesAt } from './support.js';
 
 const calm = shareCluster({ ...quick, maxValueBytes: 10 });
 
@@ -15,9 +15,10 @@ test.serial('proposals wait for the first leader, and are at the reported index 
   const values = ['a', 'b', 'c'];
   const places = await Promise.all(values.map((value) => cluster.propose(value)));
   t.is(new Set(places.map(({ index }) => index)).size, values.length);
+  await cluster.settle();
   for (const id of cluster.nodeIds) {
     const last = Math.max(...places.map(({ index }) => index));
-    await eventually(async () => (await cluster.node(id).status()).commitIndex >= last);
+    t.true((await cluster.node(id).status()).commitIndex >= last);
     const log = await cluster.node(id).log();
     for (const [at, { index, term }] of places.entries()) {
       const found = log.find((entry) => entry.index === index && entry.term === term);
@@ -37,11 +38,11 @@ test.serial('a follower rejects a proposal and names the leader', async (t) => {
 
 test.serial('without retries, a proposal has an unknown outcome when its node crashes', async (t) => {
   await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 20_000 });
-  const watch = new Watch(cluster);
-  const leader = await settle(cluster);
+  const leader = await cluster.settle();
   await cluster.isolate(leader.id);
+  const written = cluster.waitFor('written', { node: leader.id });
   const proposal = t.throwsAsync(cluster.propose('once', { retry: false }), { code: 'outcomeUnknown' });
-  await watch.until('written', { node: leader.id });
+  await written;
   await eventually(async () => (await valuesAt(cluster, leader.id)).includes('once'));
   await cluster.crash(leader.id);
   await proposal;
@@ -54,7 +55,7 @@ test.serial(
   'when the cluster stops, a sent proposal has an unknown outcome and an unsent one does not',
   async (t) => {
     const cluster = await Cluster.start(quick);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const [follower] = await followersOf(cluster, leader.id);
     await cluster.partition([['n1'], ['n2'], ['n3']]);
     await cluster.crash(leader.id);
@@ -70,7 +71,7 @@ test.serial(
   'the log is read in pages that report the commit index and do not block the leader',
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 20_000 });
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const node = cluster.node(leader.id);
     await Promise.all(Array.from({ length: 1_001 }, (_, value) => cluster.propose(value)));
     const page = await node.log();
@@ -187,8 +188,8 @@ test.serial(
   'a flooded leader rejects excess proposals, and the cluster still elects and commits',
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, mailbox: { control: 16, data: 16 } });
-    const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
+    const full = cluster.waitFor('mailboxFull', { node: leader.id, where: (event) => event.lane === 'data' });
     const flood = Array.from({ length: 3000 }, (_, value) => cluster.node(leader.id).propose(value));
     const outcomes = await Promise.allSettled(flood);
     const committed = outcomes.filter(({ status }) => status === 'fulfilled').length;
@@ -198,7 +199,7 @@ test.serial(
     t.true(committed > 0);
     t.true(refused.includes('mailboxFull'));
     t.true((await cluster.node(leader.id).status()).mailbox.droppedData > 0);
-    await watch.until('mailboxFull', { node: leader.id, lane: 'data' });
+    await full;
 
     await cluster.crash(leader.id);
     const { term } = await cluster.propose('after the flood');
@@ -260,10 +261,9 @@ test.serial(
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, nodes: ['constructor', 'valueOf', 'c'] });
     await cluster.propose('unheard');
-    const writers = new Set<unknown>();
-    cluster.subscribe(({ type, node }) => type === 'written' && writers.add(node));
+    const writes = cluster.nodeIds.map((node) => cluster.waitFor('written', { node }));
     await cluster.propose('heard');
-    await eventually(async () => writers.size === 3);
-    t.deepEqual([...writers].toSorted(), ['c', 'constructor', 'valueOf']);
+    const writers = (await Promise.all(writes)).map(({ node }) => String(node));
+    t.deepEqual(writers.toSorted(), ['c', 'constructor', 'valueOf']);
   },
 );

@@ -3,11 +3,10 @@ import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import test from 'ava';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
-import type { ClusterEvent } from '../../src/supervision/events.js';
 import { supervisorStopMs } from '../../src/base/limits.js';
 import { explode } from './entries/bomb.js';
 import { damageRecord, segmentsOf } from './log-files.js';
-import { eventually, followersOf, quick, settle, temporaryFolder, valuesAt, Watch } from './support.js';
+import { eventually, followersOf, quick, temporaryFolder, valuesAt, Watch } from './support.js';
 
 const failing = {
   node: new URL('entries/node.js', import.meta.url).href,
@@ -18,17 +17,17 @@ for (const store of ['disk', 'memory'] as const) {
   test.serial(`${store}: committed entries and terms survive a crash of every node`, async (t) => {
     await using cluster = await Cluster.start({ ...quick, store });
     const values = ['one', { two: [2, null] }, 'three'];
-    await settle(cluster);
+    await cluster.settle();
     for (const value of values) await cluster.propose(value);
     const { term } = await cluster.waitForLeader();
 
     for (const id of cluster.nodeIds) await cluster.crash(id);
     for (const id of cluster.nodeIds) await cluster.restart(id);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     t.true(leader.term > term);
     await cluster.propose('four');
+    await cluster.settle();
     for (const id of cluster.nodeIds) {
-      await eventually(async () => (await valuesAt(cluster, id)).length === 4);
       t.deepEqual(await valuesAt(cluster, id), [...values, 'four']);
     }
   });
@@ -38,7 +37,7 @@ test.serial('disk: a new cluster in the same directory continues where the last 
   await using folder = await temporaryFolder();
   const options = { ...quick, store: 'disk', dataDir: folder.path } as const;
   const first = await Cluster.start(options);
-  await settle(first);
+  await first.settle();
   await first.propose('kept');
   const { term } = await first.waitForLeader();
   await first.stop();
@@ -55,16 +54,18 @@ test.serial(
     await using folder = await temporaryFolder();
     await using cluster = await Cluster.start({ ...quick, store: 'disk', dataDir: folder.path });
     const watch = new Watch(cluster);
-    await settle(cluster);
+    await cluster.settle();
     await cluster.propose('x');
+    const exited = cluster.waitFor('exited');
     await cluster.crash('n1');
-    await watch.until('exited');
+    await exited;
 
     const store = join(folder.path, 'n1');
     const repair = damageRecord(store, '{"mark":');
     const before = await dataIn(store);
+    const failed = cluster.waitFor('failed');
     await t.throwsAsync(cluster.restart('n1'), { code: 'storeLost', message: /^Node n1 did not start: / });
-    t.like(await watch.until('failed'), { node: 'n1', code: 'storeLost', incarnation: 2 });
+    t.like(await failed, { node: 'n1', code: 'storeLost', incarnation: 2 });
     t.deepEqual(watch.all('restarting'), []);
     t.deepEqual(await dataIn(store), before);
 
@@ -80,7 +81,7 @@ test.serial(
     await t.throwsAsync(cluster.restart('n1'), { code: 'storeLost' });
     const [lost] = (await cluster.status()).nodes;
     t.like(lost, { lifecycle: 'failed', failure: { code: 'storeLost' } });
-    await settle(cluster);
+    await cluster.settle();
     await cluster.propose('without it');
   },
 );
@@ -95,21 +96,21 @@ test.serial(
       dataDir: folder.path,
       electionTimeoutMs: 3000,
     });
-    const watch = new Watch(cluster);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     const [id] = await followersOf(cluster, leader.id);
     const store = join(folder.path, id);
     const copy = `${store}.copy`;
     // A copy from before the node's latest start would be refused when it opens (old-copy.test.ts).
     await cp(store, copy, { recursive: true });
     await cluster.propose('acknowledged');
-    await eventually(async () => (await valuesAt(cluster, id)).length === 1);
+    await cluster.settle();
 
     await cluster.shutDown(id);
     await rm(store, { recursive: true });
     await rename(copy, store);
+    const lost = cluster.waitFor('storeLost', { node: id, where: (event) => event.incarnation === 2 });
     await cluster.restart(id);
-    await watch.until('storeLost', { node: id, incarnation: 2 });
+    await lost;
     const failureOf = async (): Promise<unknown> =>
       (await cluster.status()).nodes.find((node) => node.id === id)?.failure;
     await eventually(async () => (await failureOf()) !== null);
@@ -125,21 +126,25 @@ test.serial(
   async (t) => {
     await using cluster = await startWith({ ...quick, restart: { backoffMs: 20 } }, { node: failing.node });
     const watch = new Watch(cluster);
-    const old = await settle(cluster);
+    const old = await cluster.settle();
 
     explode(old.id);
-    const exited = await watch.until('exited');
+    const [exited, restarting, restarted] = await Promise.all([
+      cluster.waitFor('exited'),
+      cluster.waitFor('restarting'),
+      cluster.waitFor('restarted'),
+    ]);
     t.like(exited, { node: old.id, planned: false, reason: 'it threw: boom', noticed: true, term: old.term });
-    const restarting = await watch.until('restarting');
     t.like(restarting, { node: old.id, delayMs: 20, cause: exited.id });
-    const restarted = await watch.until('restarted');
     t.like(restarted, { node: old.id, incarnation: 2, cause: restarting.id });
     t.true(restarted.atMs - exited.atMs >= 20);
     for (const { atMs } of watch.all('exitNoticed')) t.true(atMs < restarted.atMs);
 
     const next = await cluster.waitForLeader({ afterTerm: old.term });
-    if (next.id !== old.id) await watch.until('leaderKnown', { node: old.id, incarnation: 2 });
-    await settle(cluster);
+    if (next.id !== old.id)
+      while (watch.all('leaderKnown', { node: old.id, incarnation: 2 }).length === 0)
+        await cluster.waitFor('leaderKnown');
+    await cluster.settle();
     await cluster.propose('again');
     t.is((await cluster.status()).nodes.find(({ id }) => id === old.id)?.restarts, 1);
   },
@@ -150,12 +155,17 @@ test.serial('a node that keeps throwing is marked failed, and restart() starts i
   const restart = { maxRestarts: 2, backoffMs: 1, withinMs: 600_000 };
   await using cluster = await startWith({ ...quick, restart }, { node: failing.node });
   const watch = new Watch(cluster);
-  for (const incarnation of [1, 2, 3]) {
+  for (const incarnation of [1, 2]) {
     explode('n3');
-    await watch.until('exited', { node: 'n3', incarnation });
-    if (incarnation < 3) await watch.until('restarted', { node: 'n3', incarnation: incarnation + 1 });
+    const events = await Promise.all([cluster.waitFor('exited'), cluster.waitFor('restarted')]);
+    t.like(events, [
+      { node: 'n3', incarnation },
+      { node: 'n3', incarnation: incarnation + 1 },
+    ]);
   }
-  const failed = await watch.until('failed');
+  explode('n3');
+  const [exited, failed] = await Promise.all([cluster.waitFor('exited'), cluster.waitFor('failed')]);
+  t.like(exited, { node: 'n3', incarnation: 3 });
   t.like(failed, { node: 'n3', code: 'nodeDown', incarnation: 3 });
   t.regex(failed.reason, /unplanned exit number 3: it threw: boom/u);
   t.deepEqual(
@@ -163,7 +173,7 @@ test.serial('a node that keeps throwing is marked failed, and restart() starts i
     [1, 2],
   );
   t.like((await cluster.status()).nodes[2], { lifecycle: 'failed', failure: { code: 'nodeDown' } });
-  await settle(cluster);
+  await cluster.settle();
   await cluster.propose('without it');
 
   await cluster.restart('n3');
@@ -174,7 +184,7 @@ test.serial('with restarts off, a node stays down after its first unplanned exit
   await using cluster = await startWith({ ...quick, restart: false }, { node: failing.node });
   const watch = new Watch(cluster);
   explode('n2');
-  t.like(await watch.until('failed'), { node: 'n2', incarnation: 1 });
+  t.like(await cluster.waitFor('failed'), { node: 'n2', incarnation: 1 });
   t.deepEqual(watch.all('restarting'), []);
 });
 
@@ -185,22 +195,26 @@ test.serial('exit notice: the peers of a crashed leader elect long before their 
     electionJitterMs: 20,
   });
   const watch = new Watch(cluster);
-  const old = await settle(cluster);
+  const old = await cluster.settle();
+  const exited = cluster.waitFor('exited');
   const { atMs } = await cluster.crash(old.id);
   const next = await cluster.waitForLeader();
-  const elected = await watch.until('elected', { node: next.id, term: next.term });
+  const elected =
+    watch.all('elected', { node: next.id, term: next.term })[0] ??
+    (await cluster.waitFor('elected', { node: next.id }));
   t.true(elected.atMs - atMs < 10_000);
-  t.is((await watch.until('exited')).noticed, true);
+  t.is((await exited).noticed, true);
   t.true(watch.all('exitNoticed', { leaderId: old.id }).length > 0);
 });
 
 test.serial('exit notice off: the peers detect the crash by election timeout', async (t) => {
   await using cluster = await Cluster.start({ ...quick, rules: { exitNotice: false } });
   const watch = new Watch(cluster);
-  const old = await settle(cluster);
+  const old = await cluster.settle();
+  const exited = cluster.waitFor('exited');
   await cluster.crash(old.id);
   await cluster.waitForLeader();
-  t.is((await watch.until('exited')).noticed, false);
+  t.is((await exited).noticed, false);
   t.deepEqual(watch.all('exitNoticed'), []);
   t.true(watch.all('suspected', { leaderId: old.id }).length > 0);
 });
@@ -208,7 +222,7 @@ test.serial('exit notice off: the peers detect the crash by election timeout', a
 test.serial('exit notice: none for a node that only hangs or is cut off', async (t) => {
   await using cluster = await Cluster.start(quick);
   const watch = new Watch(cluster);
-  const first = await settle(cluster);
+  const first = await cluster.settle();
   const [follower] = await followersOf(cluster, first.id);
   await cluster.isolate(follower);
   await cluster.heal();
@@ -240,11 +254,7 @@ test.serial(
     const node = new URL('entries/late.js', import.meta.url).href;
     await using cluster = await startWith(quick, { node });
     const watch = new Watch(cluster);
-    const failed = new Promise<ClusterEvent>((resolve) => {
-      cluster.subscribe((event) => {
-        if (event.type === 'failed') resolve(event);
-      });
-    });
+    const failed = cluster.waitFor('failed', { timeoutMs: 120_000 });
     explode('n1');
     // This waits for the full start timeout.
     t.like(await failed, { node: 'n1', code: 'startFailed' });
@@ -255,9 +265,8 @@ test.serial(
 test.serial('stop does not wait for a scheduled restart', async (t) => {
   const restart = { backoffMs: 60_000 };
   const cluster = await startWith({ ...quick, restart }, { node: failing.node });
-  const watch = new Watch(cluster);
   explode('n1');
-  await watch.until('restarting');
+  await cluster.waitFor('restarting');
   const beganMs = performance.now();
   await cluster.stop();
   t.true(performance.now() - beganMs < supervisorStopMs);
@@ -267,7 +276,6 @@ test.serial(
   'when the supervisor dies, every call settles, a proposal has an unknown outcome, and stop still cleans up',
   async (t) => {
     const cluster = await startWith({ ...quick, store: 'disk' }, { supervisor: failing.supervisor });
-    const watch = new Watch(cluster);
     const leader = await cluster.waitForLeader();
     await cluster.hang(leader.id);
     const { dataDir } = cluster.options;
@@ -276,9 +284,10 @@ test.serial(
       t.throwsAsync(cluster.node(leader.id).propose('x'), { code: 'outcomeUnknown' }),
       t.throwsAsync(cluster.waitForLeader({ afterTerm: 1_000_000 }), { code: 'clusterFailed' }),
     ];
+    const failed = cluster.waitFor('clusterFailed');
     explode('supervisor');
     await Promise.all(pending);
-    t.regex((await watch.until('clusterFailed')).reason, /boom/u);
+    t.regex((await failed).reason, /boom/u);
 
     await t.throwsAsync(cluster.crash('n1'), { code: 'clusterFailed' });
     await t.throwsAsync(cluster.status(), { code: 'clusterFailed' });

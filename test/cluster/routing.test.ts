@@ -1,7 +1,6 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { runExperiment } from '../../src/lab/index.js';
-import { settle } from './support.js';
 
 for (const placement of ['threads', 'processes'] as const) {
   test.serial(
@@ -9,11 +8,11 @@ for (const placement of ['threads', 'processes'] as const) {
     async (t) => {
       const options = { nodes: 3, electionTimeoutMs: 500, placement, routing: 'supervisor' } as const;
       await using cluster = await Cluster.start(options);
-      const leader = await settle(cluster);
+      const leader = await cluster.settle();
       await cluster.isolate(leader.id);
       await cluster.waitForLeader({ afterTerm: leader.term });
       await cluster.heal();
-      await settle(cluster);
+      await cluster.settle();
       await cluster.propose('after the partition');
       const { router } = await cluster.status();
       t.is(router.direct, 0);

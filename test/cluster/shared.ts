@@ -3,7 +3,7 @@ import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { Leader } from '../../src/supervision/leader-view.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { settle, Watch } from './support.js';
+import { Watch } from './support.js';
 
 interface Calm<M> {
   readonly cluster: Cluster<M>;
@@ -26,7 +26,7 @@ export function shareCluster<M = undefined>(options: ClusterOptions): () => Prom
     for (const { id, lifecycle } of (await cluster.status()).nodes) {
       if (lifecycle !== 'up') await cluster.restart(id);
     }
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     return { cluster, leader, watch: new Watch(cluster) };
   };
 }

@@ -2,7 +2,6 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type Mortal from './entries/mortal.js';
-import { Watch } from './support.js';
 
 const stateMachine = new URL('entries/slow-restore.js', import.meta.url);
 
@@ -10,9 +9,9 @@ for (const placement of ['threads', 'processes'] as const) {
   test(`${placement}: a \`restore\` of more than 30 s succeeds within \`stateMachineTimeoutMs\``, async (t) => {
     const options = { nodes: 1, placement, stateMachine, snapshotAfter: 3, stateMachineTimeoutMs: 60_000 };
     await using cluster = await Cluster.start<Mortal>(options);
-    const watch = new Watch(cluster);
+    const taken = cluster.waitFor('snapshotTaken');
     await cluster.propose({});
-    await watch.until('snapshotTaken');
+    await taken;
     await cluster.restart('n1');
     t.is(await cluster.read(null), 1);
   });

@@ -9,7 +9,7 @@ import { tmpdirVariable } from '../../src/base/files.js';
 import { isStoreLocked } from '../../src/storage/lock-probe.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { damageRecord, segmentsOf } from './log-files.js';
-import { eventually, quick, settle, temporaryFolder, Watch } from './support.js';
+import { eventually, quick, temporaryFolder, Watch } from './support.js';
 
 const run = promisify(execFile);
 
@@ -19,9 +19,10 @@ test.serial('every node is running when start resolves, and its exit is emitted 
   t.is(cluster.options.seed, 7);
   const { nodes } = await cluster.status();
   t.true(nodes.every(({ lifecycle, incarnation }) => lifecycle === 'up' && incarnation === 1));
-  await settle(cluster);
+  await cluster.settle();
   const { index } = await cluster.propose('for the learner too');
-  await eventually(async () => (await cluster.node('c').status()).commitIndex >= index);
+  await cluster.settle();
+  t.true((await cluster.node('c').status()).commitIndex >= index);
   t.like(await cluster.node('c').status(), { learner: true, role: 'follower', electionTimeoutMs: 500 });
 
   const watch = new Watch(cluster);

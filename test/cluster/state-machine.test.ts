@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type Counter from './entries/counter.js';
 import { shareCluster } from './shared.js';
-import { followersOf, quick, settle, temporaryFolder, Watch } from './support.js';
+import { followersOf, quick, temporaryFolder, Watch } from './support.js';
 
 const counting = {
   ...quick,
@@ -50,14 +50,15 @@ test.serial('a command that blocks for longer than the election timeout causes n
 
 async function bringFarBehind(
   t: ExecutionContext,
-  { cluster, watch, leader }: Awaited<ReturnType<typeof calm>>,
+  { cluster, leader }: Awaited<ReturnType<typeof calm>>,
 ): Promise<void> {
   const [follower] = await followersOf(cluster, leader.id);
   await cluster.crash(follower);
   const counted = await count(cluster, 100);
+  const installed = cluster.waitFor('snapshotInstalled', { node: follower });
   await cluster.restart(follower);
   t.is((await cluster.node(follower).read(null)).answer, counted);
-  await watch.until('snapshotInstalled', { node: follower });
+  await installed;
   const log = await cluster.node(leader.id).log();
   t.true(log.length < 50, `${log.length} entries are kept`);
 }
@@ -70,7 +71,7 @@ test.serial('snapshots work on disk, and a restarted cluster resumes from them',
   await using folder = await temporaryFolder();
   const options = { ...counting, store: 'disk', dataDir: folder.path } as const;
   const first = await Cluster.start<Counter>(options);
-  await bringFarBehind(t, { cluster: first, watch: new Watch(first), leader: await settle(first) });
+  await bringFarBehind(t, { cluster: first, watch: new Watch(first), leader: await first.settle() });
   await first.stop();
   await t.throwsAsync(Cluster.start({ ...options, stateMachine: undefined }), { code: 'stateMachineFailed' });
   await using second = await Cluster.start<Counter>(options);

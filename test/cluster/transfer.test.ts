@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { shareCluster } from './shared.js';
-import { eventually, followersOf, quick, settle, valuesAt } from './support.js';
+import { eventually, followersOf, quick, valuesAt } from './support.js';
 
 const calm = shareCluster(quick);
 
@@ -59,7 +59,7 @@ test.serial(
 
 test.serial('a sole voter cannot transfer leadership, but still shuts down', async (t) => {
   await using cluster = await Cluster.start({ ...quick, nodes: 1, learners: 1 });
-  await settle(cluster);
+  await cluster.settle();
   await t.throwsAsync(cluster.transferLeadership(), { code: 'transferFailed' });
   await t.throwsAsync(cluster.transferLeadership('n2'), { code: 'transferFailed' });
   await cluster.shutDown('n1');

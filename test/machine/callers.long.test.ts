@@ -34,17 +34,18 @@ for (const placement of ['threads', 'processes'] as const)
 
 test.serial('a node reports a failed snapshot, keeps serving, and compacts its log later', async (t) => {
   await using cluster = await Cluster.start<Scripted>({ ...quick, nodes: 1, stateMachine, snapshotAfter: 5 });
-  const watch = new Watch(cluster);
   const warned = once(process, 'warning');
+  const failed = cluster.waitFor('snapshotFailed');
   await cluster.propose({ snapshots: 'throw' });
   for (let at = 0; at < 12; at += 1) await cluster.propose({ add: String(at) });
-  t.like(await watch.until('snapshotFailed'), { reason: 'not today' });
+  t.like(await failed, { reason: 'not today' });
   t.regex(String(await warned), /n1 cannot take a snapshot.*not today/u);
+  const taken = cluster.waitFor('snapshotTaken');
   await cluster.crash('n1');
   await cluster.restart('n1');
   t.is((await cluster.read(null)).length, 12);
   for (let at = 0; at < 6; at += 1) await cluster.propose({ snapshots: 'work' });
-  await watch.until('snapshotTaken');
+  await taken;
 });
 
 test.serial('a key stays deleted on a running follower that receives a snapshot', async (t) => {
@@ -59,8 +60,9 @@ test.serial('a key stays deleted on a running follower that receives a snapshot'
     await cluster.propose({ add: 'kept' });
     return watch.all('snapshotTaken').length > 10;
   });
+  const installed = cluster.waitFor('snapshotInstalled', { node: away });
   await cluster.heal();
-  await watch.until('snapshotInstalled', { node: away });
+  await installed;
   t.deepEqual((await cluster.node(away).read(null)).answer, ['kept']);
 });
 
@@ -70,17 +72,19 @@ test.serial(
     await using folder = await temporaryFolder();
     const options = { ...quick, nodes: 1, stateMachine, stateMachineTimeoutMs: 1_000 };
     await using cluster = await Cluster.start<Scripted>(options);
-    const watch = new Watch(cluster);
     const wait = { until: join(folder.path, 'go'), by: 'promise' } as const;
     const proposed = cluster.propose({ add: 'a', wait });
-    const { waitsFor } = await watch.until('machineStuck', { method: 'apply' });
+    const { waitsFor } = await cluster.waitFor('machineStuck', {
+      where: (event) => event.method === 'apply',
+    });
     t.like(await cluster.node('n1').status(), { waitsFor });
     const refusal = { code: 'mailboxFull', message: /stuck in `apply`/u };
     await t.throwsAsync(cluster.read(null), refusal);
     await t.throwsAsync(cluster.propose({ add: 'b' }), refusal);
+    const resumed = cluster.waitFor('machineResumed');
     await writeFile(wait.until, '');
     t.like(await proposed, { result: 1 });
-    await watch.until('machineResumed');
+    await resumed;
     t.deepEqual(await cluster.read(null), ['a']);
   },
 );

@@ -3,6 +3,8 @@ import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { Replica } from '../../src/replica/replica.js';
+import type { EventOf } from '../../src/cluster/wait-for.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
 import { eventually, followersOf, quick, Watch } from '../cluster/support.js';
 import { Group } from './group.js';
 
@@ -12,6 +14,12 @@ const stock = (release: Release): URL => new URL(`../children/stock.js?${release
 const read = (replica: Replica): Promise<unknown> => replica.read(null as never);
 const resultOf = async (replica: Replica, command: string): Promise<unknown> =>
   (await replica.propose(command)).result;
+
+/** Resolves with a replica's first event of a type, past or future. */
+async function firstOf<Type extends ClusterEvent['type']>(watch: Watch, type: Type): Promise<EventOf<Type>> {
+  await eventually(async () => watch.all(type).length > 0);
+  return watch.all(type)[0] as EventOf<Type>;
+}
 
 /** Starts a replica with this release, replacing the running one. */
 async function deploy(
@@ -55,7 +63,7 @@ test.serial(
     await makeLeader(group, c);
     // No service is willing to lead. The next leader responds, and applies each command once.
     t.deepEqual(await Promise.all([resultOf(b, 'remove'), resultOf(b, 'add')]), [0, 1]);
-    const { index, waitsFor } = await watch.until('machineHalted');
+    const { index, waitsFor } = await firstOf(watch, 'machineHalted');
     t.regex(waitsFor, /knows the command at index \d+ \(no remove here\)/u);
 
     await a.stop();
@@ -132,9 +140,9 @@ test.serial(
     await c.propose('add');
     await makeLeader(group, a);
     const { index } = await a.propose('remove');
-    const { peer, firstIndex, lastIndex } = await atA.until('outcomesDiffer');
+    const { peer, firstIndex, lastIndex } = await firstOf(atA, 'outcomesDiffer');
     t.true(peer === 'c' && firstIndex <= index && index <= lastIndex);
-    await atC.until('outcomesDiffer', { peer: 'a' });
+    await eventually(async () => atC.all('outcomesDiffer', { peer: 'a' }).length > 0);
     t.deepEqual((await a.status()).node?.differences, [{ peer, firstIndex, lastIndex }]);
   },
 );
@@ -143,14 +151,14 @@ test.serial(
   'a Cluster halts too, and responds to a proposal without retries and to a follower read',
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, stateMachine: stock('old') });
-    const watch = new Watch(cluster);
+    const halts = cluster.nodeIds.map((node) => cluster.waitFor('machineHalted', { node }));
     await t.throwsAsync(cluster.propose('remove', { retry: false }), {
       code: 'outcomeUnknown',
       message: /is committed.*no remove here/u,
     });
     await t.throwsAsync(cluster.read(null as never), { code: 'unknownCommand' });
     const [id] = await followersOf(cluster, (await cluster.waitForLeader()).id);
-    await watch.until('machineHalted', { node: id });
+    await halts[cluster.nodeIds.indexOf(id)];
     await t.throwsAsync(cluster.node(id).read(null as never, { consistency: 'local' }), {
       code: 'unknownCommand',
     });

@@ -7,7 +7,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { resolveLinkPolicy } from '../../src/supervision/link.js';
 import { Router } from '../../src/supervision/router.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
-import { eventually, quick, settle, Watch } from '../cluster/support.js';
+import { eventually, quick } from '../cluster/support.js';
 
 const ids = ['a', 'b', 'c'].map(asNodeId);
 const [a, b] = ids as [NodeId, NodeId, NodeId];
@@ -143,19 +143,26 @@ test.serial(
   'elections and entries bypass the supervisor, and an isolated leader is still replaced',
   async (t) => {
     await using cluster = await Cluster.start(quick);
-    const watch = new Watch(cluster);
-    const old = await settle(cluster);
+    const old = await cluster.settle();
     const { index } = await cluster.propose('over lines');
     await untilMostGoDirect(cluster);
 
+    const steppedDown = cluster.waitFor('steppedDown', {
+      node: old.id,
+      where: (event) => event.reason === 'quorumLost',
+    });
     await cluster.isolate(old.id);
-    await watch.until('steppedDown', { node: old.id, reason: 'quorumLost' });
+    await steppedDown;
     const next = await cluster.waitForLeader();
     t.not(next.id, old.id);
     t.true((await cluster.status()).router.dropped.cut > 0, 'what it then says is routed, and cut there');
 
+    const follows = cluster.waitFor('leaderKnown', {
+      node: old.id,
+      where: (event) => event.leaderId === next.id,
+    });
     await cluster.heal();
-    await watch.until('leaderKnown', { node: old.id, leaderId: next.id });
+    await follows;
     t.true((await cluster.node(next.id).status()).commitIndex >= index);
   },
 );
@@ -164,14 +171,19 @@ test.serial(
   'the exit notice of a crashed leader has its term, and its next incarnation follows',
   async (t) => {
     await using cluster = await Cluster.start(quick);
-    const watch = new Watch(cluster);
-    const old = await settle(cluster);
+    const old = await cluster.settle();
+    const exited = cluster.waitFor('exited', { node: old.id });
+    const noticed = cluster.waitFor('exitNoticed', { where: (event) => event.leaderId === old.id });
     await cluster.crash(old.id);
-    t.like(await watch.until('exited', { node: old.id }), { term: old.term, noticed: true });
-    await watch.until('exitNoticed', { leaderId: old.id });
+    t.like(await exited, { term: old.term, noticed: true });
+    await noticed;
     const next = await cluster.waitForLeader();
+    const follows = cluster.waitFor('leaderKnown', {
+      node: old.id,
+      where: (event) => event.leaderId === next.id,
+    });
     await cluster.restart(old.id);
-    await watch.until('leaderKnown', { node: old.id, leaderId: next.id });
+    await follows;
     await untilMostGoDirect(cluster);
   },
 );

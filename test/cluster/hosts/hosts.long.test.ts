@@ -7,7 +7,7 @@ import { openHost } from '../../../src/cluster/hosts/host.js';
 import { findProcessFolders } from '../../../src/supervision/data-dir/process-folder.js';
 import { makeAuthority, makeCredentials } from '../../../src/network/certificates.js';
 import { readCertificate } from '../../../src/network/credentials.js';
-import { eventually, settle, temporaryFolder, valuesAt } from '../support.js';
+import { eventually, temporaryFolder, valuesAt } from '../support.js';
 
 const anywhere = { host: '127.0.0.1', port: 0 };
 
@@ -49,13 +49,13 @@ test.serial('nodes on two hosts elect a leader, fail over, and restart with thei
   {
     await using cluster = await Cluster.start(options);
     t.is((await storesHere()).length, 2);
-    const leader = await settle(cluster);
+    const leader = await cluster.settle();
     await cluster.propose({ before: 1 });
     await cluster.crash(leader.id);
     const next = await cluster.waitForLeader({ afterTerm: leader.term });
     await cluster.restart(leader.id);
-    await settle(cluster);
-    await eventually(async () => (await valuesAt(cluster, leader.id)).length === 1);
+    await cluster.settle();
+    t.is((await valuesAt(cluster, leader.id)).length, 1);
     // The nodes share a clock and exchange messages directly between processes.
     t.is((await cluster.status()).clockErrorMs, 0);
     t.true((await cluster.status()).router.direct > 0);
