@@ -7,7 +7,6 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import { measureWarmNodes } from '../src/supervision/measured.js';
 import { idleTickMsFor } from '../src/base/clock.js';
 import { coreOptions } from '../src/options/core-options.js';
-import { settle } from '../src/lab/faults/settle.js';
 import { summarize, type Summary } from '../src/lab/result/statistics.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import type { NodeData } from './support/bare-idle-thread.js';
@@ -33,7 +32,7 @@ checkTarget('median usage of one core', idle.p50, '≤', 5, '%');
 
 async function costOfCluster(): Promise<Record<'first' | 'idle' | 'heard', Summary>> {
   await using cluster = await Cluster.start({ nodes: 5, heartbeatMs, seed: 1 });
-  await settle(cluster, AbortSignal.timeout(30_000));
+  await cluster.settle();
   const shares = { first: await measureSeconds(warmUpSeconds), idle: await measureSeconds(size(20, 1)) };
   cluster.subscribe(() => {});
   return { heard: await measureSeconds(size(10, 1)), ...shares };

@@ -6,7 +6,6 @@
 import type { NodeStatus } from '../src/actor/protocol.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { fixedDelay } from '../src/options/delay.js';
-import { settle } from '../src/lab/faults/settle.js';
 import { median } from '../src/lab/result/statistics.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
 import type ReplicatedMap from '../src/machine/map.js';
@@ -19,7 +18,6 @@ const value = 'x'.repeat(100);
 const runs = size(3, 1);
 const warmUpMs = size(3000, 20);
 const durationMs = size(2000, 50);
-const timeout = (): AbortSignal => AbortSignal.timeout(60_000);
 
 printHeader(`Write and read throughput: three nodes, medians of ${runs} runs`);
 for (const store of ['memory', 'disk'] as const) {
@@ -57,7 +55,7 @@ async function rateOf(clients: number, call: Client): Promise<number> {
 
 async function inCluster(store: 'memory' | 'disk', clients: number): Promise<number> {
   await using cluster = await Cluster.start({ nodes: 3, store });
-  await settle(cluster, timeout());
+  await cluster.settle({ timeoutMs: 60_000 });
   return await rateOf(clients, () => cluster.propose(value));
 }
 
@@ -76,7 +74,7 @@ async function read(): Promise<void> {
 async function lateHeartbeats(): Promise<void> {
   await using cluster = await Cluster.start({ nodes: 3, store: 'memory' });
   const { electionTimeoutMs, heartbeatMs } = cluster.options;
-  await settle(cluster, timeout());
+  await cluster.settle({ timeoutMs: 60_000 });
   await callAgain(1024, () => cluster.propose(value), after(warmUpMs));
   const statuses = (): Promise<NodeStatus[]> =>
     Promise.all(cluster.nodeIds.map((id) => cluster.node(id).status()));
@@ -98,7 +96,7 @@ async function slowLink(): Promise<void> {
   const ids = cluster.nodeIds;
   const pairs = ids.flatMap((from) => ids.filter((to) => to !== from).map((to) => [from, to] as const));
   await Promise.all(pairs.map(([from, to]) => cluster.setLink(from, to, { delay: fixedDelay(50) })));
-  await settle(cluster, timeout());
+  await cluster.settle({ timeoutMs: 60_000 });
   const rate = await rateOf(4096, () => cluster.propose(value));
   checkTarget('links of 50 ms one way, 4096 clients, proposals', rate, '≥', 10_000, 'per second');
 }

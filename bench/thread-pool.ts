@@ -8,7 +8,6 @@ import { Cluster } from '../src/cluster/cluster.js';
 import { burnInThreads } from '../src/contention/burners.js';
 import type { RunningLoad } from '../src/contention/running-load.js';
 import { fillThreadPool } from '../src/contention/thread-pool.js';
-import { settle } from '../src/lab/faults/settle.js';
 import { median } from '../src/lab/result/statistics.js';
 import { checkTarget, figure, printHeader, size } from './support/harness.js';
 
@@ -61,7 +60,7 @@ checkTarget('throughput of 64 clients beside the hashes', percent(hashes, thread
 checkTarget('failover speed beside the hashes', percent(threads, hashes, 'failoverMs'), '≥', 80, '%');
 
 async function measure({ begin }: Side): Promise<Turn> {
-  await settle(cluster, AbortSignal.timeout(60_000));
+  await cluster.settle({ timeoutMs: 60_000 });
   const load = await begin();
   try {
     const [one, many] = [await writesPerSecond(1), await writesPerSecond(64)];
