@@ -16,7 +16,7 @@ for (const placement of ['threads', 'processes'] as const) {
         await cluster.propose('passes');
         const watch = new Watch(cluster);
         await cluster.restart(id);
-        await eventually(async () => watch.all('voteGranted').some((vote) => vote.term > term + 2));
+        await cluster.waitFor('voteGranted', { where: (vote) => vote.term > term + 2 });
         t.deepEqual(watch.all('elected'), []);
         await cluster.setLink('*', id, {});
         t.is((await cluster.waitForLeader({ afterTerm: term })).id, id);

@@ -1,10 +1,10 @@
-/** Helpers for tests on real threads: small, fast clusters, and waiting for events instead of sleeping. */
+/** Helpers for tests on real threads: small, fast clusters, and what they have emitted and stored. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Cluster } from '../../src/cluster/cluster.js';
+import type { EventOf } from '../../src/cluster/wait-for.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
-import type { Leader } from '../../src/supervision/leader-view.js';
 import type { LogEntry } from '../../src/supervision/client/remote-node.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import type { NodeId } from '../../src/raft/brands.js';
@@ -29,27 +29,16 @@ export const quick: ClusterOptions = {
 /** Fields that an event has to have, by name. */
 type Fields = Readonly<Record<string, unknown>>;
 
-type EventOf<K extends ClusterEvent['type']> = Extract<ClusterEvent, { type: K }>;
-
-/** Records every event emitted after its construction. */
+/** Records every event emitted after its construction, for assertions about history. */
 export class Watch {
   readonly events: ClusterEvent[] = [];
-  readonly #waiting = new Set<() => void>();
 
   constructor(cluster: Pick<Cluster, 'subscribe'>) {
-    cluster.subscribe((event) => {
-      this.events.push(event);
-      for (const check of this.#waiting) check();
-    });
+    cluster.subscribe((event) => this.events.push(event));
   }
 
   all<K extends ClusterEvent['type']>(type: K, fits: Fields = {}): EventOf<K>[] {
     return this.events.filter((event): event is EventOf<K> => event.type === type && like(event, fits));
-  }
-
-  /** Resolves with the first matching event, past or future. */
-  async until<K extends ClusterEvent['type']>(type: K, fits: Fields = {}): Promise<EventOf<K>> {
-    return await this.when(() => this.all(type, fits)[0], `${type} ${JSON.stringify(fits)}`);
   }
 
   /** Returns the types of the supervisor's events, in order. */
@@ -58,29 +47,9 @@ export class Watch {
       .filter(({ cause }) => cause === null || typeof cause === 'number')
       .map(({ type }) => type);
   }
-
-  /** Calls `find` after each event until it returns a value. */
-  async when<T>(find: () => T | undefined, what: string): Promise<T> {
-    return await new Promise((resolve, reject) => {
-      const check = (): void => {
-        const found = find();
-        if (found === undefined) return;
-        clearTimeout(timer);
-        this.#waiting.delete(check);
-        resolve(found);
-      };
-      const timer = setTimeout(() => {
-        this.#waiting.delete(check);
-        const last = this.events.slice(-20).map(({ type, node }) => `${type} ${node}`);
-        reject(new Error(`Never saw: ${what}. Last: ${last.join(', ')}`));
-      }, boundMs);
-      this.#waiting.add(check);
-      check();
-    });
-  }
 }
 
-/** Polls a condition that no event signals. */
+/** Polls what `cluster.waitFor` and `cluster.settle` cannot see, such as a replica, a file or a counter. */
 export async function eventually(holds: () => Promise<boolean>): Promise<void> {
   const endMs = performance.now() + boundMs;
   while (!(await holds())) {
@@ -98,19 +67,6 @@ export function timersLeft(): number {
 export async function temporaryFolder(): Promise<AsyncDisposable & { readonly path: string }> {
   const path = await mkdtemp(join(tmpdir(), 'electorate-test-'));
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true, maxRetries: 5 }) };
-}
-
-/** Resolves with the leader once every running node follows it, so that no earlier campaign can depose it. */
-export async function settle<M>(cluster: Cluster<M>): Promise<Leader> {
-  let leader = await cluster.waitForLeader();
-  await eventually(async () => {
-    leader = await cluster.waitForLeader();
-    const { nodes } = await cluster.status();
-    const up = nodes.filter(({ lifecycle }) => lifecycle === 'up');
-    const answers = await Promise.all(up.map(({ id }) => cluster.node(id).status()));
-    return answers.every(({ term, leaderId }) => term === leader.term && leaderId === leader.id);
-  });
-  return leader;
 }
 
 /** Returns the first two running nodes other than the leader. */

@@ -10,6 +10,11 @@ test.serial('leadership is transferred to the named node, and clients wait only 
   const { cluster, watch, leader: old } = await calm();
   const [, heir] = await followersOf(cluster, old.id);
 
+  const steppedDown = cluster.waitFor('steppedDown', {
+    node: old.id,
+    where: (event) => event.from === 'leader',
+  });
+  const takingOver = cluster.waitFor('takingOver', { node: heir });
   const values = Array.from({ length: 200 }, (_, value) => value);
   const before = values.slice(0, 100).map((value) => cluster.propose(value));
   const transfer = cluster.transferLeadership(heir);
@@ -24,8 +29,8 @@ test.serial('leadership is transferred to the named node, and clients wait only 
     values,
   );
 
-  t.like(await watch.until('steppedDown', { node: old.id, from: 'leader' }), { reason: 'handedOver' });
-  t.like(await watch.until('takingOver', { node: heir }), { leaderId: old.id, term: old.term });
+  t.like(await steppedDown, { reason: 'handedOver' });
+  t.like(await takingOver, { leaderId: old.id, term: old.term });
   t.deepEqual([...watch.all('suspected'), ...watch.all('voteRefused')], []);
 });
 
@@ -44,12 +49,12 @@ test.serial(
 test.serial(
   'a transfer to a node that is down fails, and the leader accepts the queued proposals',
   async (t) => {
-    const { cluster, watch, leader: old } = await calm();
+    const { cluster, leader: old } = await calm();
     const [gone] = await followersOf(cluster, old.id);
     await cluster.crash(gone);
     await cluster.propose('missed');
     const transfer = t.throwsAsync(cluster.transferLeadership(gone), { code: 'transferFailed' });
-    await watch.until('transferBegun', { to: gone });
+    await cluster.waitFor('transferBegun', { where: (event) => event.to === gone });
     const waiting = cluster.propose('waiting');
     t.like(await transfer, { details: { leaderId: old.id } });
     t.is((await waiting).term, old.term);
