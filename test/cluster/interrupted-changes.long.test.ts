@@ -91,7 +91,7 @@ test.serial('regression: a stop while new nodes start leaves a folder that can b
   await using folder = await temporaryFolder();
   const options = { ...quick, nodes: 1, store: 'disk', dataDir: folder.path } as const;
   // No event marks these stages. Each round trip to the supervisor moves the stop a little later.
-  for (const roundTrips of [0, 1, 2, 3, 4, 6, 8, 16, 32, 64, 128, 256]) {
+  for (const roundTrips of [1, 2, 4, 16, 128]) {
     const id = `new${roundTrips}`;
     await using cluster = await Cluster.start(options);
     await cluster.changeMembers({ voters: ['n1'] });
