@@ -74,6 +74,8 @@ export type SupervisorObservation =
       readonly errno?: string;
       /** When the supervisor saw the node's port close, in ms on the same clock as `atMs`. */
       readonly closedAtMs: number;
+      /** When `restart()` disconnected the node, in ms on the same clock as `atMs`. Absent for other exits. */
+      readonly restartAtMs?: number;
       /** Whether the other nodes were notified of the exit (see the `exitNotice` rule). */
       readonly noticed: boolean;
       /** The highest term that this incarnation started with or sent in a message. */

@@ -21,7 +21,7 @@ export type NodeState =
 /** Why an incarnation is exiting. */
 export type Exit =
   /** A call such as `crash` or `stop` has ended it. `cause` is the id of that call's event. */
-  | { readonly type: 'planned'; readonly cause: number | null }
+  | { readonly type: 'planned'; readonly cause: number | null; readonly restartAtMs?: number }
   /** The supervisor has stopped it because of a failed write. */
   | { readonly type: 'replaced'; readonly failure: Failure; readonly plan: Plan }
   | { readonly type: 'died' };

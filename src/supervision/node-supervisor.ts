@@ -225,9 +225,11 @@ export class NodeSupervisor {
     this.#planner.forgetExits();
     this.#health.forgetExits();
     if (current !== undefined) {
-      // A node that has just died is still reported as such.
-      if (current.closed === null) this.#planExit(current, null);
       this.#disconnect(current);
+      if (name !== 'exiting')
+        this.#beginExit(current, { type: 'planned', cause: null, restartAtMs: this.#loop.nowMs() });
+      // A node that has just died is still reported as such.
+      else if (current.closed === null) this.#planExit(current, null);
       await this.#end(current, 'it was restarted');
     }
     await this.#relaunch(null);
@@ -419,7 +421,8 @@ export class NodeSupervisor {
     const event = { type: 'exited', closedAtMs, noticed, term: current.lastTerm } as const;
     if (exit.type === 'planned') {
       const { source: _source, ...fields } = eventFields(failure);
-      this.#emit({ ...event, planned: true, ...fields }, { cause: exit.cause });
+      const { cause, ...planned } = exit;
+      this.#emit({ ...planned, ...event, planned: true, ...fields }, { cause });
       return;
     }
     const isReplaced = exit.type === 'replaced';
