@@ -28,7 +28,10 @@ export function condensedLog(
   unsorted: readonly ClusterEvent[],
   elections: readonly WatchedElection[],
 ): LogLine[] {
-  const events = unsorted.toSorted((a, b) => a.atMs - b.atMs);
+  // A restart is reported only once the old thread has exited.
+  const events = unsorted
+    .map((event) => (event.type === 'exited' ? { ...event, atMs: event.restartAtMs ?? event.atMs } : event))
+    .toSorted((a, b) => a.atMs - b.atMs);
   const describe = eventDescriber();
   const groups: { readonly first: ClusterEvent; readonly text: string; readonly all: ClusterEvent[] }[] = [];
   const open = new Map<string, (typeof groups)[number]>();

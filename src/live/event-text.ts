@@ -81,7 +81,10 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   nodeStarted: () => 'started',
   restarted: () => 'restarted',
   crashed: () => 'crashed',
-  exited: ({ planned, reason }) => (planned ? null : `exited unexpectedly: ${reason}`),
+  exited: ({ planned, reason, restartAtMs }) => {
+    if (restartAtMs !== undefined) return 'is stopped for a restart';
+    return planned ? null : `exited unexpectedly: ${reason}`;
+  },
   restarting: ({ delayMs }) => `will be restarted in ${inMs(delayMs)}`,
   failed: ({ reason }) => `failed and will not be restarted: ${reason}`,
   crashLooping: () => 'is in a crash loop',

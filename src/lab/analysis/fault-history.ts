@@ -120,7 +120,7 @@ export class FaultHistory {
   }
 
   #set(part: Part, effect: Effect | null, event: ClusterEvent): void {
-    const fromMs = event.type === 'exited' ? Math.min(event.atMs, event.closedAtMs) : event.atMs;
+    const fromMs = event.type === 'exited' ? (event.restartAtMs ?? event.closedAtMs) : event.atMs;
     const untilMs = (event.type === 'diskStalled' ? event.untilMs : null) ?? Infinity;
     const periods = this.#periods.get(part) ?? [];
     const last = periods.at(-1);

@@ -148,8 +148,8 @@ function nameOf(event: ClusterEvent): LossName {
     case 'crashed':
       return 'crash';
     case 'exited':
-      // Of the planned exits, only a restart has no earlier event.
-      return event.planned ? 'restart' : 'crash';
+      if (event.restartAtMs !== undefined) return 'restart';
+      return event.planned ? 'shutdown' : 'crash';
     case 'shutDown':
       return 'shutdown';
     case 'hung':

@@ -47,6 +47,12 @@ const rows: readonly (readonly [
     'links',
     1000,
   ],
+  [
+    'the call of restart()',
+    [event(1100, 'n1', 'exited', { planned: true, restartAtMs: 1000, closedAtMs: 1090 })],
+    'restart',
+    1000,
+  ],
   ['the first of two isolations', [isolated(1000), isolated(1050)], 'isolate', 1000],
   [
     'an isolation after a healed one',
