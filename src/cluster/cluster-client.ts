@@ -32,6 +32,9 @@ export interface Internals {
   readonly isMeasured?: boolean;
 }
 
+/** How long `stop` waits at most for the leader to compare the latest results with its followers, in ms. */
+const finalComparisonMs = 250;
+
 let codeCache: CodeCache | undefined;
 
 export class ClusterClient {
@@ -138,7 +141,10 @@ export class ClusterClient {
   }
 
   async #stop(): Promise<void> {
+    const leader = this.options.stateMachine === null || this.#waits.ended !== null ? null : this.nodes.current;
+    const remote = leader && this.nodes.remote(leader.id);
     this.#end(new ElectorateError('clusterStopped', 'The cluster was stopped'));
+    if (remote !== null) await remote.compareOutcomes(finalComparisonMs);
     await this.#thread.stop();
     this.nodes.close();
     if (this.#dataDir !== null) await removeTemporary(this.#dataDir);
