@@ -300,11 +300,6 @@ class Actor {
           .filter((peer) => mayTakeOver(this.#state, this.#clock.read(), peer))
           .map(({ id }) => id)
           .filter((id) => !this.#stopping && !this.#differences.has(id)),
-      sendHeartbeats: () => {
-        // A read starts a round of heartbeats, even if no client waits for it.
-        this.#offer({ type: 'read', requestIds: [], arrived: this.#clock.read() });
-        this.#run();
-      },
     });
     this.#control = new Control(loop, init, {
       comparison: outcomes === null ? undefined : this.#finalComparison,

@@ -70,7 +70,11 @@ export class Control {
     const control: NodeControl = {
       status: controlled.status,
       log: controlled.log,
-      compareOutcomes: async (limitMs) => await controlled.comparison?.run(limitMs),
+      compareOutcomes: async (limitMs) =>
+        await controlled.comparison?.run(limitMs, () => {
+          // A read starts a round of heartbeats.
+          void this.#call((requestId) => ({ type: 'read', requestIds: [requestId] }));
+        }),
       transfer: (to) => this.#call((requestId) => ({ type: 'transfer', requestId, to })),
       campaign: () => this.#call((requestId) => ({ type: 'campaign', requestId })),
       changeMembers: (target, known) =>

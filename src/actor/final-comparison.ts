@@ -14,7 +14,6 @@ interface ComparisonDeps {
   /** The followers that respond and are not known to differ. Empty unless this node is a running leader. */
   followers(): readonly NodeId[];
   appliedIndex(): number;
-  sendHeartbeats(): void;
 }
 
 export class FinalComparison {
@@ -31,8 +30,8 @@ export class FinalComparison {
   }
 
   /** Sends heartbeats until the results so far are compared, or for `limitMs`. */
-  async run(limitMs: number): Promise<void> {
-    const { loop, followers, sendHeartbeats } = this.#deps;
+  async run(limitMs: number, sendHeartbeats: () => void): Promise<void> {
+    const { loop, followers } = this.#deps;
     const index = this.#deps.appliedIndex();
     const endMs = loop.nowMs() + limitMs;
     while (loop.nowMs() < endMs && followers().some((id) => (this.#comparedIndex.get(id) ?? 0) < index)) {
