@@ -48,7 +48,7 @@ test.serial(
     await using folder = await temporaryFolder();
     const cure = join(folder.path, 'cure');
     await using cluster = await Cluster.start<Mortal>({ ...options, nodes: 1, restart: false });
-    const failed = cluster.waitFor('failed');
+    const failed = cluster.waitFor('failed', { timeoutMs: 60_000 });
     await cluster.propose({ death: 'timer', cure });
     // No call is running when the timer throws.
     t.regex((await failed).stack ?? '', /flushAuditLog/u);
@@ -93,7 +93,7 @@ test.serial(
     await cluster.crash(follower);
     await cluster.propose({ death: 'restore' });
     while (watch.all('snapshotTaken', { node: leader.id }).length < 3) await cluster.propose({});
-    const failed = cluster.waitFor('failed');
+    const failed = cluster.waitFor('failed', { timeoutMs: 60_000 });
     await cluster.restart(follower);
     t.like(await failed, { node: follower, code: 'stateMachineFailed' });
     await cluster.propose({});
@@ -128,7 +128,7 @@ test.serial('regression: a node that is removed in a crash loop no longer counts
   await using cluster = await Cluster.start({ ...quick, stateMachine, restart: { withinMs: 1 } });
   const [node] = await followersOf(cluster, (await cluster.settle()).id);
   writeFileSync(flag, '');
-  const looping = cluster.waitFor('crashLooping', { node });
+  const looping = cluster.waitFor('crashLooping', { node, timeoutMs: 60_000 });
   await cluster.restart(node);
   await looping;
   const stabilized = cluster.waitFor('stabilized');

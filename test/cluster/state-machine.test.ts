@@ -55,7 +55,7 @@ async function bringFarBehind(
   const [follower] = await followersOf(cluster, leader.id);
   await cluster.crash(follower);
   const counted = await count(cluster, 100);
-  const installed = cluster.waitFor('snapshotInstalled', { node: follower });
+  const installed = cluster.waitFor('snapshotInstalled', { node: follower, timeoutMs: 60_000 });
   await cluster.restart(follower);
   t.is((await cluster.node(follower).read(null)).answer, counted);
   await installed;
