@@ -230,8 +230,13 @@ test.serial('rule 7: an empty replica is not added while it may still form a gro
 });
 
 test('rule 7: a caller does not give its own name to a process that starts during the call', async (t) => {
-  const leader = { status: async () => ({ configuration: configurationOf(['a1', 'b1']) }) };
-  const nodes = { ask: (request: (node: unknown) => unknown) => request(leader) };
+  const leader = { configuration: async () => configurationOf(['a1', 'b1']) };
+  const nodes = {
+    wait: async () => ({ id: 'a', term: 1 }),
+    remote: () => leader,
+    race: (begin: () => unknown) => begin(),
+    until: () => new Promise(() => {}),
+  };
   const id = asNodeId('c');
   let asked = 0;
   const identify = async () => {
