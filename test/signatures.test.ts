@@ -100,6 +100,8 @@ test.serial('a warning suggests the likely form, once for each mistake', async (
     ['changeMembers', [{ voters: ['n1'], learner: ['n2'] }], 'did you mean `learners`'],
     ['changeMembers', [{ voters: ['n1'], timeoutMs: 5 }], 'to be passed in argument 2'],
     ['addNode', ['n2', { learner: 'yes' }], 'true or false'],
+    ['status', [{ tls: { key: 'secret' } }], 'got an object with { key }.'],
+    ['waitForLeader', [{ afterTerm: { term: 1 } }], 'to be a term'],
     ['cut', ['n1', 'n2', true], 'did you mean `{ oneWay }`'],
     ['stallDisk', ['n1', { ms: 5 }], 'did you mean `forMs`'],
     ['hang', ['n1', { forMs: 5 }], 'cluster.resume(id)'],

@@ -233,7 +233,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
 
   /**
    * Resolves with the leader once a quorum has acknowledged it, and every reachable member follows it and has applied
-   * all that is committed. A member is reachable unless it is down, hung, or cut off from the leader. A leader that has
+   * all that is committed. A member is reachable unless it is down, hung, or cut off from the leader's heartbeats or
+   * entries. A leader that has
    * just been isolated never counts. Writes that are proposed during the call need not be applied yet.
    *
    * @throws {ElectorateError} `timedOut`, which names the nodes that are behind.

@@ -52,7 +52,10 @@ async function nextEvent(
   const { node, where } = options;
   const kind =
     typeof match === 'string' ? `${where === undefined ? '' : 'matching '}\`${match}\`` : 'matching';
-  const what = `No ${kind} event${node === undefined ? '' : ` of ${node}`} had arrived since the call.`;
+  const stranger = (): string =>
+    node === undefined || client.members.nodeIds.some((id) => id === node) ? '' : ` ${node} is not a member.`;
+  const what = (): string =>
+    `No ${kind} event${node === undefined ? '' : ` of ${node}`} had arrived since the call.${stranger()}`;
   return await client.diagnosed(what, withDefaultTimeout(options), async (limit) => {
     let unsubscribe: (() => void) | undefined;
     const found = new Promise<ClusterEvent>((resolve, reject) => {
@@ -77,7 +80,10 @@ async function nextEvent(
 
 function predicateOf(match: string | Predicate, { node, where }: WaitForOptions): Predicate {
   if (typeof match !== 'function' && !eventTypes.includes(match)) {
-    const likely = typeof match === 'string' ? nearestName(match, eventTypes) : undefined;
+    const likely =
+      typeof match === 'string'
+        ? (eventTypes.find((type) => match.toLowerCase().endsWith(type)) ?? nearestName(match, eventTypes))
+        : undefined;
     const hint = likely === undefined ? "such as 'elected'" : `did you mean '${likely}'?`;
     refuseOption('match', match, `to be a function or an event type (${hint})`);
   }

@@ -3,8 +3,9 @@
  * an options object. JavaScript ignores all of these, so a script would run another scenario than it describes. Each
  * function validates its values itself.
  */
+import { inspect } from 'node:util';
 import { ElectorateError } from '../base/errors.js';
-import { invalidOption, nearestName } from './option-table.js';
+import { nearestName } from './option-table.js';
 
 /** The name of a parameter, or the names of the options that it may hold. */
 type Parameter = string | readonly string[];
@@ -44,13 +45,13 @@ export function checked<F extends AnyFunction>(
 ): F {
   function call(this: object | undefined, ...values: unknown[]): unknown {
     for (const { option, value, rule } of mistakesIn(values, signature)) {
-      const { message, details } = invalidOption(option, value, rule);
-      const text = `${message}. Usage: ${usageOf(name, signature)}`;
+      const shown = describe(value);
+      const text = `Expected \`${option}\` ${rule}, got ${shown}. Usage: ${usageOf(name, signature)}`;
       if (signature.refusal === undefined) {
-        warnOnce(owner ?? this ?? run, `${name} ${option}`, `\`${name}\` ignores an argument. ${text}`);
+        warnOnce(owner ?? this ?? run, `${name} ${option}`, `\`${name}\` cannot use an argument. ${text}`);
         continue;
       }
-      const error = new ElectorateError('invalidOption', text, { details });
+      const error = new ElectorateError('invalidOption', text, { details: { option, rule, value: shown } });
       if (signature.refusal === 'throws') throw error;
       return Promise.reject(error);
     }
@@ -126,6 +127,7 @@ function brokenRule(
 ): string | null {
   if (known.includes(option)) {
     // Earlier releases ignored these options in some calls, so a wrong value must not be refused there.
+    if (option === 'afterTerm' && typeof value !== 'number') return 'to be a term, which is a number';
     if (option === 'learner' && typeof value !== 'boolean') return 'to be true or false';
     if (option === 'timeoutMs' && !isTimeoutMs(value)) return 'to be a number of milliseconds, at least 0';
     return option === 'signal' && !isSignal(value) ? 'to be an AbortSignal' : null;
@@ -157,6 +159,16 @@ function hintFor(options: readonly string[], { hints = {} }: Signature): string 
 /** Whether one name is a part of the other, like `after` and `afterTerm`. */
 function overlap(a: string, b: string): boolean {
   return a.toLowerCase().includes(b.toLowerCase()) || b.toLowerCase().includes(a.toLowerCase());
+}
+
+/** Shows a value briefly. A long text or a nested object is left out, because a misplaced `tls` holds a private key. */
+function describe(value: unknown): string {
+  if (typeof value === 'string' && value.length > 30) return 'a string';
+  return ArrayBuffer.isView(value)
+    ? 'bytes'
+    : isOptions(value)
+      ? `an object with { ${Object.keys(value).join(', ')} }`
+      : inspect(value, { depth: -1 });
 }
 
 function usageOf(name: string, { parameters }: Signature): string {

@@ -183,15 +183,10 @@ export function checkOption(option: string, value: unknown, holds: boolean, rule
  * @throws {ElectorateError} `invalidOption`, always, such as ``Expected `nodes` to be at least 1, got 0``.
  */
 export function refuseOption(option: string, value: unknown, rule: string): never {
-  throw invalidOption(option, value, rule);
-}
-
-/** Creates the error that {@link refuseOption} throws. */
-export function invalidOption(option: string, value: unknown, rule: string): ElectorateError {
   const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
   // `inspect` prints a date without its type, so it would look like a valid string.
   const shown = types.isDate(value) ? `the Date ${text}` : text;
-  return new ElectorateError('invalidOption', `Expected \`${option}\` ${rule}, got ${shown}`, {
+  throw new ElectorateError('invalidOption', `Expected \`${option}\` ${rule}, got ${shown}`, {
     details: { option, rule, value: shown },
   });
 }

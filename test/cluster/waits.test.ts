@@ -124,6 +124,15 @@ test.serial('timeoutMs ends every call of a cluster that waits, with a diagnosis
     cancel.abort(mine);
     await t.throwsAsync(cancelled, { is: mine }, call.toString());
   }
+  for (const method of ['restart', 'shutDown'] as const) {
+    const mine = new Error('mine');
+    await t.throwsAsync(cluster[method]('n3', { signal: AbortSignal.abort(mine) }), { is: mine });
+    t.like(
+      (await cluster.status()).nodes[2],
+      { lifecycle: 'up', incarnation: 1 },
+      `an aborted ${method} ran`,
+    );
+  }
   await t.throwsAsync(Cluster.start(quick, { timeoutMs: 0 }), { code: 'timedOut' });
 });
 

@@ -82,7 +82,7 @@ function part(name: string, ms: number, details: readonly string[]): string[] {
 
 function detectionName({ fault }: Election): string {
   const leader = fault === null ? 'givesWay' : losses[fault].leader;
-  if (leader === 'none') return 'the first timeout';
+  if (leader === 'none') return 'the wait for the first campaign';
   return leader === 'givesWay' ? 'the handover' : 'failure detection';
 }
 

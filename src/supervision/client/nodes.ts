@@ -204,6 +204,7 @@ export class Nodes {
    */
   async race<T>(begin: () => Promise<T>, options?: RaceOptions): Promise<T> {
     this.checkRunning();
+    options?.signal?.throwIfAborted();
     return await this.#keepAlive.during(this.#pending.race(begin(), options));
   }
 

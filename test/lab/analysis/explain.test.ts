@@ -164,7 +164,7 @@ test('the explanation of a cluster start names the first candidate', (t) => {
   const start = explained({ suspicions: [], heard: [] }, { leader: null, fault: 'start' });
   t.is(
     start.sentence,
-    'n3 was elected 161 ms after the start; the first timeout took 160 ms of that: n3 campaigned 160 ms after the start.',
+    'n3 was elected 161 ms after the start; the wait for the first campaign took 160 ms of that: n3 campaigned 160 ms after the start.',
   );
 });
 
