@@ -5,6 +5,7 @@ import { Interrupted } from '../../src/cli/exit.js';
 import { showLive, type Terminal } from '../../src/cli/terminal-view.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
+import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 
 /** Sets up a fake terminal that the test types into and reads, and a stub cluster that records its calls. */
@@ -34,6 +35,7 @@ function setUp(): {
     return Promise.resolve();
   };
   const cluster = {
+    options: resolveClusterOptions({ nodes: 3 }),
     get nodeIds() {
       return nodes.ids;
     },

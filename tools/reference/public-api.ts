@@ -110,15 +110,22 @@ export class PublicApi {
 
   #methodsOf(node: ts.ClassDeclaration | ts.InterfaceDeclaration, type: ts.Type): Member[] {
     const inherited = type.getProperties().flatMap((property) => property.declarations ?? []);
-    return [...new Set<ts.Declaration>([...node.members, ...inherited])]
-      .filter((member) => ts.isFunctionLike(member) && !ts.isIndexSignatureDeclaration(member))
-      .filter(isPublic)
-      .map((member) => ({
-        name: ts.getNameOfDeclaration(member)?.getText() ?? 'constructor',
-        signature: this.#signatureOf(member),
-        doc: docOf(member),
-        fields: [],
-      }));
+    return (
+      [...new Set<ts.Declaration>([...node.members, ...inherited])]
+        .filter((member) => ts.isFunctionLike(member) && !ts.isIndexSignatureDeclaration(member))
+        .filter(isPublic)
+        // The first overload documents a method.
+        .filter(
+          (member, at, all) =>
+            member.name === undefined || member.name.getText() !== all[at - 1]?.name?.getText(),
+        )
+        .map((member) => ({
+          name: ts.getNameOfDeclaration(member)?.getText() ?? 'constructor',
+          signature: this.#signatureOf(member),
+          doc: docOf(member),
+          fields: [],
+        }))
+    );
   }
 
   /** Returns no variants if the union is simple enough to print as it is written. */
