@@ -141,7 +141,8 @@ export class ClusterClient {
   }
 
   async #stop(): Promise<void> {
-    const leader = this.options.stateMachine === null || this.#waits.ended !== null ? null : this.nodes.current;
+    const leader =
+      this.options.stateMachine === null || this.#waits.ended !== null ? null : this.nodes.current;
     const remote = leader && this.nodes.remote(leader.id);
     this.#end(new ElectorateError('clusterStopped', 'The cluster was stopped'));
     if (remote !== null) await remote.compareOutcomes(finalComparisonMs);

@@ -11,6 +11,11 @@ const kindsOf = (warnings: readonly string[]): string[] =>
 
 for (const placement of ['threads', 'processes'] as const) {
   const options = { ...quick, store: 'disk', placement, stateMachine } as const;
+  const run = async (command: string): Promise<void> => {
+    await using cluster = await Cluster.start({ ...options, electionTimeoutMs: 1_000, heartbeatMs: 300 });
+    await cluster.settle();
+    await cluster.propose(command);
+  };
 
   test.serial(`${placement}: a divergence and a halt cause one warning each`, async (t) => {
     const warnings = collectWarnings(t);
@@ -26,16 +31,11 @@ for (const placement of ['threads', 'processes'] as const) {
     `${placement}: a script that stops right after its proposal learns of a divergence`,
     async (t) => {
       const warnings = collectWarnings(t);
-      const run = async (command: string): Promise<void> => {
-        await using cluster = await Cluster.start({ ...options, electionTimeoutMs: 1_000, heartbeatMs: 300 });
-        await cluster.settle();
-        await cluster.propose(command);
-};
-await run('agree');
-t.deepEqual(kindsOf(warnings), []);
-// On a busy machine, the comparison can miss its time limit.
-for (let attempt = 0; attempt < 3 && kindsOf(warnings).length === 0; attempt += 1) await run('diverge');
-t.deepEqual(kindsOf(warnings), ['diverged']);
+      await run('agree');
+      t.deepEqual(kindsOf(warnings), []);
+      // On a busy machine, the comparison can miss its time limit.
+      for (let attempt = 0; attempt < 3 && kindsOf(warnings).length === 0; attempt += 1) await run('diverge');
+      t.deepEqual(kindsOf(warnings), ['diverged']);
     },
   );
 

@@ -59,7 +59,7 @@ test.serial(
   async (t) => {
     await using group = await Group.create();
     const replicas = await group.startAll(patient);
-    const { replica: first, mandate } = await nextMandate(replicas);
+    const { replica: first } = await nextMandate(replicas);
     const [second, third] = replicas.filter((replica) => replica !== first) as [Replica, Replica];
     await eventually(async () => {
       const { links, node } = await first.status();
@@ -68,11 +68,13 @@ test.serial(
         node?.peers.every(({ matchIndex }) => matchIndex > 0) === true
       );
     });
+    // The leader may have been re-elected while the group was still connecting.
+    const { mandate } = await nextMandate([first]);
     await t.throwsAsync(second.transferLeadership(first.id), { code: 'notLeader' });
     for (const id of ['x', first.id])
       await t.throwsAsync(first.transferLeadership(id), { code: 'transferFailed' });
     await t.throwsAsync(first.transferLeadership(undefined, { signal: AbortSignal.abort(new Error('No')) }));
-    t.false(mandate.signal.aborted);
+    t.is(mandate.signal.reason, undefined);
     t.is((await first.transferLeadership(third.id)).id, third.id);
     t.true(mandate.signal.aborted);
   },
