@@ -35,7 +35,7 @@ export async function transfer(nodes: Nodes, wanted: NodeId | null, options: Cal
 }
 
 /**
- * Tries to transfer leadership before a shutdown. Gives up after the time for one transfer and one
+ * Tries to transfer leadership before a shutdown. Times out after the time for one transfer and one
  * election, because a failed transfer must not prevent the shutdown.
  */
 export async function tryTransfer(nodes: Nodes, options: ResolvedClusterOptions): Promise<void> {

@@ -19,7 +19,7 @@ type NodePart = 'down' | 'hung' | (typeof healableParts)[number];
 /** What a fault impairs: a node, or one kind of message on a link. */
 export type Part = `${NodePart} ${NodeId}` | `${(typeof vitalKinds)[number]} ${NodeId}>${NodeId}`;
 
-/** Whether a fault stops its part for sure, or only by chance or under load. Milder faults are not kept. */
+/** Whether a fault stops its part always, or only randomly or under load. Milder faults are not kept. */
 type Effect = 'certain' | 'possible';
 
 export interface FaultPeriod {

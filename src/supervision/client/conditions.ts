@@ -81,7 +81,7 @@ export class Conditions {
   }
 
   /** Whether an injected stall blocks the node's writes now. */
-  isStalled(id: NodeId): boolean {
+  #isStalled(id: NodeId): boolean {
     return (this.#stalls.get(id) ?? -Infinity) > this.#nowMs();
   }
 
@@ -143,7 +143,7 @@ export class Conditions {
   #whyNoLeader(voters: readonly NodeId[]): string {
     const quorum = Math.floor(voters.length / 2) + 1;
     const running = voters.filter((id) => this.isRunning(id));
-    const able = running.filter((id) => !this.isStalled(id));
+    const able = running.filter((id) => !this.#isStalled(id));
     const needs = `There is no leader: a quorum needs ${quorum} of the ${voters.length} voters`;
     if (running.length < quorum)
       return `${needs}, and ${running.length} ${running.length === 1 ? 'is' : 'are'} running.`;
@@ -199,7 +199,7 @@ export class Conditions {
       ...(unsent.length === 0 ? [] : [`cannot send to ${named(unsent)}`]),
       ...(unheard.length === 0 ? [] : [`cannot receive from ${named(unheard)}`]),
       ...this.#impairmentsOf(id, nodeIds),
-      ...(this.isStalled(id) ? ['disk stalled'] : []),
+      ...(this.#isStalled(id) ? ['disk stalled'] : []),
       ...(this.#slowDisks.has(id) ? ['disk slowed'] : []),
       ...(this.#burdened.has(id) ? ['under injected load'] : []),
     ];
