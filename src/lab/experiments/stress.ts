@@ -50,6 +50,9 @@ interface StressVariant extends StressOptions {
   readonly name?: string | undefined;
 }
 
+/** A list of entries. The absent options let a program read any option from either form of the argument. */
+type StressVariants = readonly StressVariant[] & { readonly [Option in keyof StressOptions]?: never };
+
 /** The option table of `stress`: the scenarios, and the cell options that they share. */
 export const stressOptionTable: OptionTable = {
   contentions: {
@@ -92,14 +95,14 @@ export const stressOptionTable: OptionTable = {
  * ```
  */
 export async function stress(
-  options: StressOptions | readonly StressVariant[] = {},
+  options: StressOptions | StressVariants = {},
   run: ExperimentRun = {},
 ): Promise<Result> {
   const cells = isList(options) ? cellsOfVariants(options) : cellsOf(options);
   return await runExperiment('stress', cells, run);
 }
 
-function isList(options: StressOptions | readonly StressVariant[]): options is readonly StressVariant[] {
+function isList(options: StressOptions | StressVariants): options is StressVariants {
   return Array.isArray(options);
 }
 

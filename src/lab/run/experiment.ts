@@ -29,10 +29,11 @@ export interface ExperimentRun {
   readonly onTurn?: ((progress: ExperimentProgress) => void) | undefined;
   /**
    * Called after each measured election. Its `timeline` may be filled in only in the final result. `soFar()` builds
-   * the partial result, which takes time.
+   * the partial result, which takes time. An experiment always passes it, and your own call may omit it.
    */
   readonly onElection?:
-    ((election: Election, progress: ExperimentProgress, soFar: () => Result) => void) | undefined;
+    // An optional parameter would make `soFar` possibly undefined in every callback.
+    ((election: Election, progress: ExperimentProgress, ...soFar: (() => Result)[]) => void) | undefined;
   /**
    * Called when a cluster has started in this process, before it is measured. Not called for simulations or
    * contention runs.
