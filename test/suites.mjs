@@ -31,6 +31,7 @@ const slow = [
   'live/server',
   'network/credentials',
   'network/slow-links',
+  'released/declarations',
   'released/results',
   'replica/certificates',
   'replica/leader-work',

@@ -123,9 +123,9 @@ export abstract class FaultMethods {
    * await cluster.heal();
    * ```
    */
-  async isolate(
+  isolate(
     id: string,
-    options:
+    options?:
       | Direction
       | {
           /**
@@ -134,11 +134,17 @@ export abstract class FaultMethods {
            * @default 'both'
            */
           readonly direction?: Direction;
-        } = {},
+        },
   ): Promise<{
     /** When the links were cut, in ms on the same clock as the `atMs` of events. */
     readonly atMs: number;
-  }> {
+  }>;
+  /** The form with an options object, which `Parameters<Cluster['isolate']>` describes. */
+  isolate(id: string, options?: { readonly direction?: Direction }): Promise<{ readonly atMs: number }>;
+  async isolate(
+    id: string,
+    options: Direction | { readonly direction?: Direction } = {},
+  ): Promise<{ readonly atMs: number }> {
     const known = this.#client.members.known(id);
     const { direction = 'both' } =
       typeof options === 'string' ? { direction: directionOf(options) } : options;
@@ -289,18 +295,24 @@ export abstract class FaultMethods {
    * await cluster.stallDisk('n1', { forMs: 500 });
    * ```
    */
-  async stallDisk(
+  stallDisk(
     id: string,
-    options:
+    options?:
       | number
       | {
           /** The duration of the stall, in ms. If omitted, the stall lasts until `heal()`. */
           readonly forMs?: number;
-        } = {},
+        },
   ): Promise<{
     /** When the stall began, in ms on the same clock as the `atMs` of events. */
     readonly atMs: number;
-  }> {
+  }>;
+  /** The form with an options object, which `Parameters<Cluster['stallDisk']>` describes. */
+  stallDisk(id: string, options?: { readonly forMs?: number }): Promise<{ readonly atMs: number }>;
+  async stallDisk(
+    id: string,
+    options: number | { readonly forMs?: number } = {},
+  ): Promise<{ readonly atMs: number }> {
     const known = this.#client.members.known(id);
     const given = typeof options === 'number' ? { forMs: options } : options;
     if (typeof given !== 'object' || given === null)

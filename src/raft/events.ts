@@ -201,6 +201,8 @@ export type CoreEvent =
       readonly reason: RefusalReason;
       /** The remaining time of this node's follower lease, in ms, if `reason` is `leaseLive`. Otherwise null. */
       readonly followerLeaseLeftMs: number | null;
+      /** The same value as `followerLeaseLeftMs`, under its original name. */
+      readonly leaseRemainingMs: number | null;
       /** Time since the last heartbeat, in ms, excluding this node's stalls. Null if none has arrived yet. */
       readonly silentMs: number | null;
       /** Time since the last heartbeat, in ms, including this node's stalls. Null if none has arrived yet. */

@@ -138,7 +138,8 @@ function sendVoteReply(
   if (reason === null) observe(turn, { type: 'voteGranted', ...seen });
   else {
     const leaseMs = reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null;
-    observe(turn, { type: 'voteRefused', ...seen, reason, followerLeaseLeftMs: leaseMs });
+    const lease = { followerLeaseLeftMs: leaseMs, leaseRemainingMs: leaseMs };
+    observe(turn, { type: 'voteRefused', ...seen, reason, ...lease });
   }
 }
 

@@ -12,6 +12,7 @@ import type { Need } from '../requirements.js';
 export const releases = ['cc8e636', 'd02c2cb'] as const;
 /** The first release that uses store format 2. It does not know the log's end file. */
 export const thirdRelease = '41f75d43';
+export const allReleases: readonly string[] = [...releases, thirdRelease, '6158ad09'];
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const run = promisify(execFile);
@@ -26,27 +27,40 @@ export const history: Need = { trait: 'the full git history: git fetch --unshall
 
 let folder: Awaited<ReturnType<typeof temporaryFolder>> | undefined;
 
-/** Declares the hooks that build the releases before the first test, and remove them after the last. */
-export function buildReleases(commits: readonly string[] = releases): void {
-  test.before(async () => {
+/** Declares the hooks that extract the sources of releases before the first test, and remove them after the last. */
+export function extractReleases(commits: readonly string[]): void {
+  test.serial.before('extract the releases', async () => {
     if (!isInHistory) return;
     folder = await temporaryFolder();
     for (const commit of commits) {
-      const cwd = join(folder.path, commit);
+      const cwd = folderOf(commit);
       await mkdir(cwd);
       const files = ['package.json', 'tsconfig.json', 'src', 'workers', 'test/children'];
       await run('git', ['archive', '--output', join(cwd, 'code.tar'), commit, ...files], { cwd: root });
       await run('tar', ['-xf', 'code.tar'], { cwd });
       await symlink(join(root, 'node_modules'), join(cwd, 'node_modules'));
-      await run(join(root, 'node_modules/.bin/tsc'), ['--noCheck'], { cwd });
     }
   });
   test.after.always(async () => await folder?.[Symbol.asyncDispose]());
 }
 
+/** Like {@link extractReleases}, but also compiles each release. */
+export function buildReleases(commits: readonly string[] = releases): void {
+  extractReleases(commits);
+  test.serial.before('build the releases', async () => {
+    if (!isInHistory) return;
+    for (const commit of commits)
+      await run(join(root, 'node_modules/.bin/tsc'), ['--noCheck'], { cwd: folderOf(commit) });
+  });
+}
+
+export function folderOf(commit: string): string {
+  return join(folder?.path ?? '', commit);
+}
+
 /** Returns the path of a compiled file of a release, such as `src/index.js`. */
 export function fileOf(commit: string, file: string): string {
-  return join(folder?.path ?? '', commit, 'dist', file);
+  return join(folderOf(commit), 'dist', file);
 }
 
 export async function importFrom<Module>(commit: string, file: string): Promise<Module> {

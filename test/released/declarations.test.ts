@@ -1,0 +1,158 @@
+/** A TypeScript program that compiles against the declarations of a release compiles against today's. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { Project, ts } from 'ts-morph';
+import { testRequiring } from '../requirements.js';
+import { allReleases, extractReleases, folderOf, history } from './builds.js';
+import { declarationBreaks } from './declaration-breaks.js';
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+const compilerOptions = {
+  module: ts.ModuleKind.NodeNext,
+  target: ts.ScriptTarget.ES2022,
+  lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
+  strict: true,
+  exactOptionalPropertyTypes: true,
+  types: ['node'],
+  typeRoots: [join(root, 'node_modules/@types')],
+};
+
+extractReleases(allReleases);
+
+/** Returns the path of each entry point's declarations, by the name under which a program imports it. */
+function entryPointsOf(folder: string): Map<string, string> {
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  const entries = Object.entries<{ types?: string }>(manifest.exports);
+  return new Map(
+    entries.flatMap(([path, { types }]) => (types ? [[`electorate${path.slice(1)}`, types] as const] : [])),
+  );
+}
+
+const project = new Project({ compilerOptions });
+
+function breaksSince(commit: string): string[] {
+  const today = entryPointsOf(root);
+  const pairs = [...entryPointsOf(folderOf(commit))].map(([name, types]) => ({
+    name,
+    // The sources of a release declare the same types as its build, and take less time to get.
+    old: project.addSourceFileAtPath(join(folderOf(commit), types.replace(/dist\/(.*)\.d\.ts/u, '$1.ts'))),
+    now: project.addSourceFileAtPath(join(root, today.get(name) ?? `the entry point ${name}`)),
+  }));
+  const program = project.getProgram().compilerObject;
+  return pairs.flatMap(({ name, old, now }) =>
+    declarationBreaks(program, old.getFilePath(), now.getFilePath()).map((text) => `${name}: ${text}`),
+  );
+}
+
+for (const commit of allReleases)
+  testRequiring(history).serial(`every entry point still declares what release ${commit} declared`, (t) => {
+    t.deepEqual(breaksSince(commit), []);
+  });
+
+testRequiring(history).serial('the check fails when a field of an event is renamed', (t) => {
+  const events = project.addSourceFileAtPath(join(root, 'dist/src/raft/events.d.ts'));
+  const text = events.getFullText();
+  t.teardown(() => void events.replaceWithText(text));
+  events.replaceWithText(text.replace('readonly sharedSilentMs', 'readonly renamedMs'));
+  t.regex(breaksSince('6158ad09').join('\n'), /\(\w+\)\.sharedSilentMs is gone/u);
+});
+
+/** Each row has the old and the new declarations, a program that uses the old ones, and the expected break. */
+const changes = [
+  ['export const a = 1', 'export const b = 1', 'm.a', 'a is gone'],
+  ['export class A {}', 'export interface A {}', 'new m.A()', 'A is gone'],
+  ['export interface O { a?: 1 }', 'export interface O { b?: 1 }', '(o: m.O) => o.a', 'O.a is gone'],
+  [
+    "export type C = 'a' | 'b'",
+    "export type C = 'a' | 'c'",
+    "(c: m.C) => c === 'b'",
+    'C has changed from "b" to "a"',
+  ],
+  [
+    "export type E = { type: 'a' } | { type: 'b' }",
+    "export type E = { type: 'a' } | { type: 'c' }",
+    "(e: m.E) => e.type === 'b'",
+    'E(b) is gone',
+  ],
+  [
+    'export function f(): Promise<{ n: number }[]>',
+    'export function f(): Promise<{ n: number | null }[]>',
+    'm.f().then((all) => all.map(({ n }) => n + 1))',
+    'f()[][].n can now be null',
+  ],
+  ['export function f(a: 1): void', 'export function f(a: 1, b: 2): void', 'm.f(1)', 'f(b) is now required'],
+  ['export function f(a?: 1): void', 'export function f(): void', 'm.f(1)', 'f(a) is gone'],
+  [
+    'export function f(a: string | number): void',
+    'export function f(a: number): void',
+    "m.f('')",
+    'f(a) no longer includes string',
+  ],
+  [
+    'export function f(o: { a?: 1 }): void',
+    'export function f(o: { a?: 1; b: 2 }): void',
+    'm.f({})',
+    'f(o).b is new and required',
+  ],
+  [
+    'export function f(id: string): void',
+    'export function f(id: string & { brand: 1 }): void',
+    "m.f('n1')",
+    'f(id) has changed from string to string & { brand: 1; }',
+  ],
+  [
+    'export function on(f: (n: number) => void): void',
+    'export function on(f: (n?: number) => void): void',
+    'm.on((n) => n + 1)',
+    'on(f)(n) can now be undefined',
+  ],
+  [
+    'export interface R { on: (a: 1) => void }',
+    'export interface R { on: (a: 1, b: 2) => void }',
+    '(r: m.R) => r.on(1)',
+    'R.on(b) is now required',
+  ],
+  [
+    'export function f(o: { a?: 1 }): void',
+    'export function f(o: { a?: 1 } | 1[]): void',
+    '(o: Parameters<typeof m.f>[0]) => o.a',
+    'Parameters<f>[0].a is gone',
+  ],
+  [
+    "export function f(): { type: 'a'; n?: 1 }",
+    "export function f(o?: 1): { type: 'a'; n: 1; more: 2 } | { type: 'b' }",
+    "[m.f()].map((e) => e.type === 'a' && e.n)",
+    null,
+  ],
+  [
+    'export interface R { a: 1 } export function get(): R; export function put(r: R): void',
+    'export interface R { a: 1; b: 2 } export function get(): R; export function put(r: R | null): void',
+    'm.put(m.get())',
+    null,
+  ],
+] as const;
+
+test('the check reports a change if, and only if, the compiler then refuses a program', (t) => {
+  const small = new Project({
+    compilerOptions: { ...compilerOptions, types: [] },
+    useInMemoryFileSystem: true,
+  });
+  const users = changes.map(([before, after, use], at) =>
+    Object.entries({ before, after }).map(([side, text]) => {
+      small.createSourceFile(`/${side}${at}.d.ts`, text);
+      return small.createSourceFile(
+        `/use-${side}${at}.ts`,
+        `import * as m from './${side}${at}.js'; void (${use});`,
+      );
+    }),
+  );
+  const program = small.getProgram().compilerObject;
+  for (const [at, [, after, , expected]] of changes.entries()) {
+    const compiles = users[at]?.map((user) => program.getSemanticDiagnostics(user.compilerNode).length === 0);
+    t.deepEqual(compiles, [true, expected === null], after);
+    const breaks = declarationBreaks(program, `/before${at}.d.ts`, `/after${at}.d.ts`);
+    t.deepEqual(breaks, expected === null ? [] : [expected], after);
+  }
+});
