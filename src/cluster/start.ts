@@ -2,6 +2,7 @@
 import { closeSync, openSync, statSync } from 'node:fs';
 import { onAbort } from '../base/pending-calls.js';
 import {
+  raisedTimeoutWarning,
   resolveClusterOptions,
   type ClusterOptions,
   type ResolvedClusterOptions,
@@ -41,7 +42,8 @@ export async function startClient(
   checkVoteLog(options.voteLog);
   await checkRuntime();
   const overload = options.hosts === null ? overloadWarning(options) : null;
-  if (overload !== null) process.emitWarning(overload, 'ElectorateWarning');
+  for (const warning of [raisedTimeoutWarning(given, options), overload])
+    if (warning !== null) process.emitWarning(warning, 'ElectorateWarning');
   const dataDir = await prepareDataDir(options);
   const used = Object.freeze({ ...options, dataDir: dataDir?.path ?? null });
   const client = new ClusterClient(used, dataDir, internals);

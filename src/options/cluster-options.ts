@@ -116,6 +116,19 @@ function defaultTimeoutMs(placement: string, maxValueBytes: number): number {
   return Math.max(coreTable.electionTimeoutMs.default, neededMs);
 }
 
+/** Returns the text of a warning if `maxValueBytes` has raised the default election timeout, or null. */
+export function raisedTimeoutWarning(
+  given: ClusterOptions,
+  { electionTimeoutMs, maxValueBytes }: ResolvedClusterOptions,
+): string | null {
+  const defaultMs = coreTable.electionTimeoutMs.default;
+  if (given.electionTimeoutMs !== undefined || electionTimeoutMs === defaultMs) return null;
+  return (
+    `\`maxValueBytes\` of ${maxValueBytes} raises the election timeout from ${defaultMs} to ${electionTimeoutMs} ms, ` +
+    "because a node's process sends no heartbeat while it encodes such a value. Set `electionTimeoutMs` to choose the timeout yourself"
+  );
+}
+
 function moduleFrom(module: unknown): string | null {
   if (module === null) return null;
   // Test for a path first, because a Windows path such as `C:\counter.js` also parses as a URL.

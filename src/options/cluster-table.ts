@@ -188,7 +188,7 @@ export const clusterTable = {
   /**
    * Maximum size of a proposed value, in characters of JSON. A node's thread handles no messages while it copies a
    * value, for about 5 ms per MB. A node's process takes up to 100 ms per MB, so with `placement: 'processes'` the
-   * default election timeout grows to that.
+   * default election timeout grows to that, with a warning.
    *
    * @default 1000000
    */
