@@ -48,6 +48,7 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
   // Commander accepts excess arguments here so that the action can reject them with a clearer message.
   const takesMore = command.allowExcessArguments().registeredArguments.at(-1)?.variadic;
   command.action(async () => {
+    printWarnings(table);
     try {
       const excess = takesMore === true ? [] : command.args.slice(command.registeredArguments.length);
       if (excess.length > 0)
@@ -62,10 +63,26 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
       const [options = {}, ...others] = typed.map((flags) => typedOptions(table, flags));
       await spec.run([options, ...others], command.args);
     } catch (error) {
-      throw error instanceof ElectorateError ? withFlagNames(error, table) : error;
+      if (!(error instanceof ElectorateError)) throw error;
+      throw new ElectorateError(error.code, withFlagNames(error.message, table), {
+        details: error.details,
+        cause: error,
+      });
     }
   });
   return command;
+}
+
+/** Prints the warnings of electorate like the command's own, with flag names. Node.js still prints all others. */
+function printWarnings(table: OptionTable): void {
+  const listeners = process.listeners('warning');
+  // Node.js has no listener if it runs with `--no-warnings`.
+  if (listeners.length === 0) return;
+  process.removeAllListeners('warning').on('warning', (warning) => {
+    if (warning.name === 'ElectorateWarning')
+      process.stderr.write(`warning: ${withFlagNames(warning.message, table)}\n`);
+    else for (const listener of listeners) listener(warning);
+  });
 }
 
 /** Returns the command-line flag for an option, or null if the option is only available to scripts. */
@@ -145,15 +162,15 @@ function typedOptions(table: OptionTable, flags: Options): Options {
 }
 
 /**
- * Rewrites option names in an error message as the flags shown in `--help`, e.g. `heartbeatMs` as
+ * Rewrites option names in a message as the flags shown in `--help`, e.g. `heartbeatMs` as
  * `--heartbeat <ms>`. An option group becomes all of its flags, and a field within an option's value becomes
  * that option's flag.
  */
-function withFlagNames(error: ElectorateError, table: OptionTable): ElectorateError {
+function withFlagNames(message: string, table: OptionTable): string {
   const lines = optionLines(table).map(({ option, spec }) => {
     return { path: `.${option}.`, flag: spec.flag ?? '' };
   });
-  const message = error.message.replaceAll(/`([\w.]+)`/gu, (quoted, option: string) => {
+  return message.replaceAll(/`([\w.]+)`/gu, (quoted, option: string) => {
     const named = lines.filter(
       ({ path, flag }) =>
         path.includes(`.${option}.`) ||
@@ -163,5 +180,4 @@ function withFlagNames(error: ElectorateError, table: OptionTable): ElectorateEr
     const flags = named.flatMap(({ flag }) => (flag === '' ? [] : [flag]));
     return flags.length === 0 ? quoted : `\`${flags.join(', ')}\``;
   });
-  return new ElectorateError(error.code, message, { details: error.details, cause: error });
 }

@@ -1,5 +1,6 @@
 /** Starts a cluster: checks the options and the machine, prepares the data folder, and starts the nodes. */
 import { closeSync, openSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { onAbort } from '../base/pending-calls.js';
 import {
   raisedTimeoutWarning,
@@ -10,6 +11,7 @@ import {
 import { refuseOption } from '../options/option-table.js';
 import { checkRuntime } from '../supervision/client/check-runtime.js';
 import { checkListener } from '../supervision/client/nodes.js';
+import { adoptLastBenchmark } from '../supervision/data-dir/benchmark-folders.js';
 import { makeTemporaryDataDir, openDataDir, type DataDir } from '../supervision/data-dir/data-dir.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { checkNiceness } from '../supervision/priority.js';
@@ -63,9 +65,9 @@ export async function startClient(
 
 async function prepareDataDir(options: ResolvedClusterOptions): Promise<DataDir | null> {
   if (options.store === 'memory') return null;
-  return options.dataDir === null
-    ? await makeTemporaryDataDir(options, options.keep)
-    : await openDataDir(options.dataDir, options);
+  if (options.dataDir === null) return await makeTemporaryDataDir(options, options.keep);
+  await adoptLastBenchmark(resolve(options.dataDir), options);
+  return await openDataDir(options.dataDir, options);
 }
 
 /** Checks that the vote log is writable before any thread starts, because otherwise every node would fail. */

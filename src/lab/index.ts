@@ -26,6 +26,7 @@ import * as longLinks from './experiments/long-links.js';
 import * as stressTest from './experiments/stress.js';
 import * as results from './result/read.js';
 import * as experiment from './run/experiment.js';
+import { warningOfFailures } from './run/failure-warnings.js';
 
 export type { Recording } from '../live/record.js';
 export type { RecordedElection } from './analysis/election-history.js';
@@ -59,28 +60,32 @@ export const explain: typeof explanation.explain = checked(
   { parameters: ['election', 'cellResult'] },
   explanation.explain,
 );
-export const ablate: typeof ablation.ablate = checked('ablate', preset, ablation.ablate);
+export const ablate: typeof ablation.ablate = checked('ablate', preset, warningOfFailures(ablation.ablate));
 export const adviseTimeouts: typeof advice.adviseTimeouts = checked(
   'adviseTimeouts',
   preset,
-  advice.adviseTimeouts,
+  warningOfFailures(advice.adviseTimeouts),
 );
 export const measureFigure16: typeof figure16.measureFigure16 = checked(
   'measureFigure16',
   preset,
-  figure16.measureFigure16,
+  warningOfFailures(figure16.measureFigure16),
 );
 export const measureDynatune: typeof longLinks.measureDynatune = checked(
   'measureDynatune',
   preset,
-  longLinks.measureDynatune,
+  warningOfFailures(longLinks.measureDynatune),
 );
 export const measureWideArea: typeof longLinks.measureWideArea = checked(
   'measureWideArea',
   preset,
-  longLinks.measureWideArea,
+  warningOfFailures(longLinks.measureWideArea),
 );
-export const stress: typeof stressTest.stress = checked('stress', preset, stressTest.stress);
+export const stress: typeof stressTest.stress = checked(
+  'stress',
+  preset,
+  warningOfFailures(stressTest.stress),
+);
 export const readResult: typeof results.readResult = checked(
   'readResult',
   { parameters: ['file'] },
@@ -89,5 +94,5 @@ export const readResult: typeof results.readResult = checked(
 export const runExperiment: typeof experiment.runExperiment = checked(
   'runExperiment',
   { parameters: ['experiment', 'cells', run] },
-  experiment.runExperiment,
+  warningOfFailures(experiment.runExperiment),
 );

@@ -141,7 +141,7 @@ export const clusterTable = {
   },
   /**
    * Folder for the disk stores. It is kept when the cluster stops, and a later cluster continues from it. In
-   * an experiment, each cluster gets a new subfolder instead.
+   * an experiment, each cluster gets a new subfolder instead, with a copy of that data.
    *
    * @default null: a temporary folder that is removed when the cluster stops
    */

@@ -79,7 +79,7 @@ export const stressOptionTable: OptionTable = {
 /**
  * Runs a cluster under CPU, memory or disk contention, counts the false elections and diagnoses their causes.
  * The result has one cell per scenario, after the baseline `none`. A scenario that this machine cannot apply
- * is skipped, with the reason in `runs[].missing`.
+ * is skipped, with the reason in `runs[].missing` and in an `ElectorateWarning`.
  *
  * @param options The scenarios and the cell options that they share. With a list of such options, each
  * scenario runs once per entry, and `cell.contention` and `cell.varied` identify a cell.

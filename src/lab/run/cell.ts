@@ -19,7 +19,6 @@ import {
 } from '../../options/cluster-options.js';
 import { faults, defaultFault } from '../faults/faults.js';
 import { faultNames } from '../faults/names.js';
-import { preferredLeader } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';
 import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
@@ -293,7 +292,8 @@ export const cellOptionTable: OptionTable = table;
 
 /**
  * The options of one benchmark case (cell). All are optional: `{}` crashes the leader of five nodes 60 times.
- * An option that would have no effect is rejected with `invalidOption`.
+ * An option that would have no effect is rejected with `invalidOption`, or causes an `ElectorateWarning` if an
+ * earlier release accepted it.
  */
 export interface CellOptions extends OptionsOf<typeof table> {}
 
@@ -345,12 +345,6 @@ export function resolveCell(options: CellOptions): Cell {
   });
   if (why !== null) refuseOption(why.option, Reflect.get(given, why.option), `to be omitted ${why.where}`);
   if (contention !== null) checkNodes(contention, [...cluster.voters, ...cluster.learners]);
-  if (definition?.leader === 'none' && preferredLeader({ cluster }) !== null)
-    refuseOption(
-      'priorities',
-      cluster.priorities,
-      "to be omitted with the fault 'start', because priorities do not affect the first election",
-    );
   const network = resolveNetwork(given, cluster);
   const hasNoLocalLinks = Object.values(network.regions ?? {}).every(({ length }) => length === 1);
   // Simulated clients reach the nodes with the link delay.
@@ -364,12 +358,6 @@ export function resolveCell(options: CellOptions): Cell {
       'linkDelay',
       given.linkDelay,
       'to be omitted if each region has one node, so that only `regionDelay` applies',
-    );
-  if (contention !== null && cluster.keep)
-    refuseOption(
-      'keep',
-      true,
-      'to be omitted under contention, where only `dataDir` keeps the data of a run',
     );
   if (cluster.dataDir !== null) checkDataDir(cluster.dataDir);
   const isSimulated = engine === 'simulation';
@@ -480,12 +468,6 @@ function findInapplicableOption(
     [given.durationMs !== undefined, 'with `durationMs`', ['elections']],
     [!isContended, 'without `contention`', ['recovery']],
     [isContended, 'under contention', ['elections', ...injected]],
-    [isContended && given.logs === 'different', 'under contention', ['logs']],
-    [
-      isGiven(given.clients) && given.logs === 'different',
-      'with `clients`, whose writes change the logs',
-      ['logs'],
-    ],
     [isSimulated, 'in a simulation', ['contention', 'writes', 'durationMs']],
     [isStart, "with the fault 'start'", ['clients']],
     [
@@ -510,7 +492,7 @@ function isGiven(value: unknown): boolean {
   return value !== undefined && value !== null && value !== false && value !== 0;
 }
 
-/** Cluster options that concern threads, ports, files and state machines. They have no effect in a simulation. */
+/** Cluster options that concern threads, ports and files. They have no effect in a simulation. */
 const realClusterOptions = [
   'learners',
   'store',
@@ -523,10 +505,6 @@ const realClusterOptions = [
   'niceness',
   'restart',
   'voteLog',
-  'stateMachine',
-  'stateMachineTimeoutMs',
-  'snapshotAfter',
-  'maxValueBytes',
 ] as const satisfies readonly (keyof ResolvedClusterOptions)[];
 
 function checkSimulated(cluster: ResolvedClusterOptions): void {

@@ -1,14 +1,86 @@
-/** The data folders of an experiment. Each cluster gets a new subfolder of the option `dataDir`. */
-import { randomBytes } from 'node:crypto';
-import { lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
+/**
+ * The data folders of an experiment. Each cluster gets a new subfolder of the option `dataDir`, with a copy of the
+ * data that was prepared in that folder.
+ */
+import { constants, lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
+import { chmod, copyFile, mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { messageOf } from '../../base/errors.js';
+import { ElectorateError, messageOf } from '../../base/errors.js';
+import { isSystemFile } from '../../base/system-files.js';
+import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { refuseOption } from '../../options/option-table.js';
+import { freshSubfolder, whyUnfit } from '../../supervision/data-dir/benchmark-folders.js';
+import {
+  findIdentity,
+  holdsIdentity,
+  identityFileName,
+  type Members,
+} from '../../supervision/data-dir/identity.js';
 
-/** Names a subfolder that no other cluster has used. The names sort by time, and the cluster creates the folder. */
-export function freshSubfolder(dataDir: string): string {
-  const time = new Date().toISOString().replaceAll(/[-:.]/gu, '');
-  return join(dataDir, `cluster-${time}-${randomBytes(4).toString('hex')}`);
+/**
+ * Returns the folder for the next cluster of a case, with a copy of the prepared data if the case can use it.
+ * @throws {ElectorateError} `dataDirUnusable`. Also throws the signal's reason. No partial copy is left.
+ */
+export async function nextDataDir(dataDir: string, members: Members, signal?: AbortSignal): Promise<string> {
+  const folder = freshSubfolder(dataDir);
+  const { names } = await findPreparedData(dataDir, members);
+  if (names.length === 0) return folder;
+  try {
+    await mkdir(folder, { mode: 0o700 });
+    for (const name of names) await copy(join(dataDir, name), join(folder, name), signal);
+    return folder;
+  } catch (error) {
+    await rm(folder, { recursive: true, force: true, maxRetries: 5 });
+    signal?.throwIfAborted();
+    const what = `Cannot copy the data in \`dataDir\` to ${folder}: ${messageOf(error)}`;
+    throw new ElectorateError('dataDirUnusable', what, { details: { path: folder }, cause: error });
+  }
+}
+
+/** Returns a warning if `dataDir` holds data from which this cluster cannot start, or else null. */
+export async function unusedDataWarning(cluster: ResolvedClusterOptions): Promise<string | null> {
+  if (cluster.dataDir === null) return null;
+  const { obstacle } = await findPreparedData(cluster.dataDir, cluster);
+  return (
+    obstacle &&
+    `The benchmark measures an empty cluster instead of the data in ${resolve(cluster.dataDir)}: ${obstacle}`
+  );
+}
+
+/** Returns the names of the identity file and the stores, or the reason why they cannot be used. */
+async function findPreparedData(
+  dataDir: string,
+  members: Members,
+): Promise<{ readonly names: readonly string[]; readonly obstacle: string | null }> {
+  try {
+    const identity = holdsIdentity(dataDir) ? findIdentity(dataDir) : null;
+    if (identity === null) return { names: [], obstacle: null };
+    const obstacle = await whyUnfit(dataDir, identity, members);
+    const known = new Set([identityFileName, ...identity.nodes, ...identity.removed]);
+    return {
+      names: obstacle === null ? (await readdir(dataDir)).filter((name) => known.has(name)) : [],
+      obstacle,
+    };
+  } catch (error) {
+    return { names: [], obstacle: messageOf(error) };
+  }
+}
+
+/** Copies a file or folder. It follows symbolic links, through which a cluster would change the original. */
+async function copy(from: string, to: string, signal?: AbortSignal): Promise<void> {
+  signal?.throwIfAborted();
+  if ((await stat(from)).isDirectory()) {
+    await mkdir(to, { mode: 0o700 });
+    // Closing a store's `LOCK` would release a lock that this process has taken meanwhile.
+    for (const name of await readdir(from))
+      if (name !== 'LOCK' && !isSystemFile(name)) await copy(join(from, name), join(to, name), signal);
+    return;
+  }
+  await copyFile(from, to, constants.COPYFILE_FICLONE);
+  await chmod(to, 0o600);
+  // The system would otherwise write the copy to the disk during the measurement.
+  const file = await open(to, 'r+');
+  await file.sync().finally(() => file.close());
 }
 
 /**

@@ -12,6 +12,8 @@ import { manifest } from '../../base/version.js';
 import { resolveCell, type CellOptions } from './cell.js';
 import { CellLog, type Task } from './cell-log.js';
 import { contend } from './contended.js';
+import { unusedDataWarning } from './data-folders.js';
+import { ineffectiveOptions } from './ineffective-options.js';
 import type { Election } from '../result/election.js';
 import { describeMachine, observeMachine, watchWithheldCpu } from '../result/machine.js';
 import type { Cell } from '../result/cell.js';
@@ -66,7 +68,11 @@ interface ExperimentProgress {
  * By default a cell crashes the leader of five nodes 60 times and measures the election latency. Several
  * cells run in alternating turns, so that noise on the machine affects them alike. A long simulation uses up
  * to eight cores, and a seed gives the same result on any number of them. If one of several cells fails, its result
- * has a `failure`, and the others go on.
+ * has a `failure`, and the others go on. Each failed cell and each failed or skipped run also causes an
+ * `ElectorateWarning` with the reason.
+ *
+ * Each cluster runs in a new subfolder of `cluster.dataDir`. If that folder holds the data of a stopped cluster, each
+ * starts from a copy of it.
  *
  * @param experiment The label that is stored in the result and selects the report layout. Use `'bench'` for
  * your own cells.
@@ -126,6 +132,15 @@ export async function runCells(
   { onTurn, onElection, onCluster, onResult, signal = new AbortController().signal }: ExperimentRun,
 ): Promise<Result> {
   checkNotBundled();
+  const warned = new Set<string>();
+  const warnOnce = (text: string | null): void => {
+    if (text === null || warned.has(text)) return;
+    warned.add(text);
+    process.emitWarning(text, 'ElectorateWarning');
+  };
+  cells.flatMap(ineffectiveOptions).forEach(warnOnce);
+  // Node.js prints a warning in the next tick, and a simulation could otherwise end first.
+  await new Promise((resolve) => process.nextTick(resolve));
   const logs = cells.map((cell) => new CellLog(cell, cells.length));
   const isReal = cells.some(({ engine }) => engine === 'threads');
   const machine = isReal ? await observeMachine(cells) : describeMachine();
@@ -147,6 +162,7 @@ export async function runCells(
       const progress = (): ExperimentProgress => {
         return { cell: log.cell, share: logs.reduce((sum, { share }) => sum + share, 0) / logs.length };
       };
+      if (log.cell.system === undefined) warnOnce(await unusedDataWarning(log.cell.cluster));
       onTurn?.(progress());
       const { seed } = log.cell.cluster;
       const untilShare = logs.length === 1 ? 1 : Math.min(1, log.share + 1 / 5);

@@ -154,7 +154,7 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
   const leader = settledLeader(world, cell, random);
   const startOver = (): ObservedElection => simulateLoss(cell, drawUint32(random), new WorldLog(log.isFull));
   log.forget();
-  if (cell.logs === 'different') {
+  if (cell.logs === 'different' && load === null) {
     if (!simulateDivergence(world, leader, random)) return startOver();
     // As on threads, one more heartbeat reaches all followers.
     world.run(cluster.heartbeatMs);

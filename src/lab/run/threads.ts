@@ -13,7 +13,11 @@ import type { Leader } from '../../supervision/leader-view.js';
 import type { ClusterStatus } from '../../cluster/protocol.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { StallMonitor } from '../../contention/stall-monitor.js';
-import type { ClusterOptions, ResolvedClusterOptions } from '../../options/cluster-options.js';
+import {
+  resolveClusterOptions,
+  type ClusterOptions,
+  type ResolvedClusterOptions,
+} from '../../options/cluster-options.js';
 import { asTerm } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
@@ -29,7 +33,7 @@ import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { heartbeatsToLearnLinks } from '../faults/network.js';
-import { freshSubfolder } from './data-folders.js';
+import { nextDataDir } from './data-folders.js';
 import { settleCase, statusOf, type Settled } from '../faults/settle.js';
 import { timelineOf } from '../analysis/timeline.js';
 import { electionLimitMs, pause, within } from '../faults/waiting.js';
@@ -111,15 +115,17 @@ function reportFalseElections(
   }
 }
 
-/** Starts a cluster whose nodes warm up before they start, so that no measurement has cold code or a warm-up in it. */
-export function startMeasured(options: ClusterOptions, start: StartOptions): Promise<Cluster> {
-  return startWith(options, { isMeasured: true }, start);
+/**
+ * Starts a cluster whose nodes warm up before they start, so that no measurement has cold code or a warm-up in it.
+ * It runs in a new subfolder of `dataDir`, so that no cluster continues from the data of another.
+ */
+export async function startMeasured(options: ClusterOptions, start: StartOptions): Promise<Cluster> {
+  const dataDir =
+    options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), start.signal));
+  return await startWith({ ...options, dataDir }, { isMeasured: true }, start);
 }
 
-/**
- * Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. Each
- * call names a new subfolder of `dataDir`, so that no cluster continues from the data of another.
- */
+/** Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. */
 export function optionsToStart(
   { voters, adaptiveTimeout, dataDir, restart, isSnapshotAfterGiven, ...same }: ResolvedClusterOptions,
   seed: number,
@@ -129,7 +135,7 @@ export function optionsToStart(
     nodes: voters,
     electionTimeoutMs: adaptiveTimeout === null ? same.electionTimeoutMs : 'adaptive',
     adaptiveTimeout: adaptiveTimeout ?? undefined,
-    dataDir: dataDir === null ? undefined : freshSubfolder(dataDir),
+    dataDir: dataDir ?? undefined,
     restart: restart ?? false,
     snapshotAfter: isSnapshotAfterGiven === true ? same.snapshotAfter : undefined,
     seed,
@@ -193,7 +199,7 @@ async function loseLeader(
   using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader);
   const firstWrite = async (limit: AbortSignal): Promise<unknown> => clients?.first(0, 0, limit);
   await within(electionLimitMs(cluster.options), signal, firstWrite);
-  const hasDivergentLogs = cell.logs === 'different';
+  const hasDivergentLogs = cell.logs === 'different' && clients === null;
   const restoreLinks = settings.saveLinks(leader);
   if (hasDivergentLogs && !(await divergeLogs(cluster, { leader, term }, random, signal, settings))) {
     await restoreLinks();

@@ -160,7 +160,7 @@ export async function removeTemporary(dataDir: DataDir): Promise<void> {
 }
 
 /** Describes the members in sorted order, so that two descriptions can be compared. */
-function describeMembers({ voters, learners }: Members): string {
+export function describeMembers({ voters, learners }: Members): string {
   const theirs = learners.length === 0 ? 'no learners' : `learners ${learners.toSorted().join(', ')}`;
   return `voters ${voters.toSorted().join(', ')}, ${theirs}`;
 }
@@ -173,7 +173,8 @@ function usable<T>(path: string, use: () => T): T {
   }
 }
 
-function unusable(path: string, error: unknown): ElectorateError {
+/** Converts an error of the file system. An error of electorate stays as it is. */
+export function unusable(path: string, error: unknown): ElectorateError {
   if (error instanceof ElectorateError) return error;
   const reason = isError(error) && 'code' in error ? String(error.code) : '';
   const isFlushDenied = reason === 'ERR_ACCESS_DENIED' && messageOf(error).includes('fsync');

@@ -18,7 +18,7 @@ import { isCount, isRecord } from '../../base/guards.js';
 import { isConfiguration, isGeneration } from '../../storage/parse-stored.js';
 import { checkIdentity } from '../../storage/store.js';
 
-const fileName = 'electorate.json';
+export const identityFileName = 'electorate.json';
 const format = 1;
 const checksumLine = '\n"checksum":';
 
@@ -90,7 +90,7 @@ export function newGroup(): string {
 
 /** Whether the folder has an identity file, valid or not. */
 export function holdsIdentity(folder: string): boolean {
-  return existsSync(join(folder, fileName));
+  return existsSync(join(folder, identityFileName));
 }
 
 /**
@@ -101,14 +101,14 @@ export function holdsIdentity(folder: string): boolean {
  */
 export function findIdentity(folder: string, nodes: readonly string[] = []): Identity | null {
   const present = readdirSync(folder);
-  if (present.includes(fileName)) return readIdentity(folder);
+  if (present.includes(identityFileName)) return readIdentity(folder);
   // Ignore temporary files from a process that died while it wrote the identity file.
   const foreign = present
-    .filter((name) => !name.startsWith(fileName) && !isSystemFile(name))
+    .filter((name) => !name.startsWith(identityFileName) && !isSystemFile(name))
     .filter((name) => !(nodes.includes(name) && isEmptyFolder(join(folder, name))));
   if (foreign.length === 0) return null;
   const hasStores = foreign.some((name) => existsSync(join(folder, name, 'CURRENT')));
-  const remedy = hasStores ? `. It has no ${fileName}. ${checkIdentity}` : '';
+  const remedy = hasStores ? `. It has no ${identityFileName}. ${checkIdentity}` : '';
   throw new ElectorateError(
     'storeForeign',
     `Expected \`dataDir\` to be empty or to hold electorate data, but ${folder} contains ${plainText(foreign.slice(0, 3).join(', '))}${remedy}`,
@@ -184,7 +184,7 @@ export async function changeIdentityOnThread(
   changeOf: (known: Identity) => Partial<Identity>,
 ): Promise<void> {
   const identity = readIdentity(folder);
-  await putFileOnThread(join(folder, fileName), textOf({ ...identity, ...changeOf(identity) }));
+  await putFileOnThread(join(folder, identityFileName), textOf({ ...identity, ...changeOf(identity) }));
 }
 
 /**
@@ -197,7 +197,7 @@ export async function changeIdentityInPool(
   folder: string,
   changeOf: (known: Identity) => Partial<Identity>,
 ): Promise<boolean> {
-  const path = join(folder, fileName);
+  const path = join(folder, identityFileName);
   const overtaken = new AbortController();
   asyncWrites.set(folder, overtaken);
   try {
@@ -215,7 +215,7 @@ export async function changeIdentityInPool(
 }
 
 function write(folder: string, identity: Identity, isNew: boolean): void {
-  putFile(join(folder, fileName), [textOf(identity)], { isNew });
+  putFile(join(folder, identityFileName), [textOf(identity)], { isNew });
   flushFolder(folder);
 }
 
@@ -233,7 +233,7 @@ function checksumOf(identity: object): number {
 }
 
 function readIdentity(folder: string): Identity {
-  const path = join(folder, fileName);
+  const path = join(folder, identityFileName);
   const text = readFileSync(path, 'utf8');
   try {
     return parseIdentity(text);

@@ -9,7 +9,9 @@ import { faultNames } from '../../../src/lab/faults/names.js';
 import { isFaultInduced, isWon } from '../../../src/lab/result/election.js';
 import { resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
+import { stress } from '../../../src/lab/index.js';
 import { fixedDelay } from '../../../src/options/delay.js';
+import { watchWarnings } from '../warnings.js';
 import { merged, optionsOf, rows, type Context } from './option-rows.js';
 
 function folderFor(t: ExecutionContext): string {
@@ -76,6 +78,33 @@ test.serial('keep leaves the temporary folder of every case', async (t) => {
   t.deepEqual(
     folders.map((folder) => readdirSync(folder).includes('n3')),
     [true, true],
+  );
+});
+
+for (const [option, options] of [
+  ['priorities', { fault: 'start', elections: 2, cluster: { priorities: { n2: 1 } } }],
+  ['logs', { logs: 'different', clients: 1, elections: 2 }],
+  ['logs', { logs: 'different', contention: 'none', fault: 'crash', durationMs: 2500 }],
+] as const) {
+  test.serial(`${JSON.stringify(options)} is measured, with a warning`, async (t) => {
+    const warnings = watchWarnings(t);
+    const { cells } = await runExperiment('bench', [merged({ cluster: { nodes: 3 } }, options)]);
+    t.truthy(cells[0]?.elections.filter(isFaultInduced).some(isWon));
+    t.deepEqual(
+      warnings.map((text) => text.split(' ')[0]),
+      [`\`${option}\``],
+    );
+  });
+}
+
+test.serial('stress runs with `keep`, and warns of it and of its failed runs', async (t) => {
+  const warnings = watchWarnings(t);
+  const stateMachine = new URL('missing.js', import.meta.url);
+  await stress({ contentions: [], durationMs: 500, cluster: { nodes: 1, keep: true, stateMachine } });
+  t.is(warnings.length, 2);
+  t.regex(
+    warnings.join('\n'),
+    /^`keep` has no effect.*\nA run of benchmark case "none" failed: .*missing\.js/su,
   );
 });
 

@@ -1,12 +1,14 @@
 /**
- * Tries every option with every fault, engine, placement and kind of case. Each combination has its effect or is
- * refused with the reason. `every-option.long.test.ts` checks the effects on real threads and processes.
+ * Tries every option with every fault, engine, placement and kind of case. Each combination is honored or
+ * warned of, or else refused as in every release.
+ * `every-option.long.test.ts` checks the effects on real threads and processes.
  */
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { faultNames, type FaultName } from '../../../src/lab/faults/names.js';
 import type { Cell } from '../../../src/lab/result/cell.js';
 import { cellOptionTable, resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
+import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
 import { createWorld, electionJob } from '../../../src/lab/run/simulated.js';
 import { clusterOptionTable } from '../../../src/options/cluster-options.js';
 import { optionLines } from '../../../src/options/option-table.js';
@@ -55,13 +57,16 @@ test('each combination of fault, engine, placement and kind is recorded or refus
   }
 });
 
-test('each option changes the case in every combination, or is refused where its row says so', (t) => {
-  const wrong = Object.entries(rows).flatMap(([option, { set, needs, isRefused }]) =>
+test('each option is honored in every combination, or is warned of or refused where its row says so', (t) => {
+  const wrong = Object.entries(rows).flatMap(([option, { set, needs, isRefused, isWarnedOf }]) =>
     contexts.filter(isPossible).flatMap((context) => {
       const cell = tryCell(merged(optionsOf(context), needs, set));
       const where = `${option} in ${JSON.stringify(context)}`;
       if (isRefused?.(context) === true) return cell instanceof Error ? [] : [`${where} is accepted`];
       if (cell instanceof Error) return [`${where}: ${cell.message}`];
+      const named = ineffectiveOptions(cell).map((text) => text.split(' ')[0]);
+      if (named.join() !== (isWarnedOf?.(context) === true ? `\`${option}\`` : ''))
+        return [`${where} warns of [${named.join()}]`];
       const without = tryCell(merged(optionsOf(context), needs));
       return JSON.stringify(cell) === JSON.stringify(without) ? [`${where} is dropped`] : [];
     }),
@@ -86,12 +91,12 @@ const simulated = (fault: FaultName): Context => ({
   fault,
 });
 
-test('each option that a simulation accepts changes its elections, or reaches its nodes', (t) => {
+test('each option that a simulation accepts without a warning changes its elections, or reaches its nodes', (t) => {
   // Lost and late messages make rounds fail, so that the options for retries act too.
   const rough: CellOptions = { linkLoss: 0.15, linkDelay: { type: 'uniform', minMs: 1, maxMs: 12 } };
   // The number of elections is not a property of any one of them.
   const { elections: _, ...others } = rows;
-  for (const [option, { set, needs, isRefused, shows }] of Object.entries(others)) {
+  for (const [option, { set, needs, isRefused, isWarnedOf, shows }] of Object.entries(others)) {
     if (shows === 'label') continue;
     if (shows === 'world') {
       const { core, mailbox } = createWorld(
@@ -103,7 +108,7 @@ test('each option that a simulation accepts changes its elections, or reaches it
       continue;
     }
     for (const context of (shows === undefined ? faultNames : [shows]).map(simulated)) {
-      if (!isPossible(context) || isRefused?.(context) === true) continue;
+      if (!isPossible(context) || isRefused?.(context) === true || isWarnedOf?.(context) === true) continue;
       // Without loss, a crash takes the simulation's fast path, which must honor the option too.
       const base = merged(
         optionsOf(context),

@@ -105,7 +105,6 @@ test('mistakes in the options of a case are refused with guidance', (t) => {
     [{ regions, regionDelay: -1 }, /from 0/u],
     [{ nodes: 3 }, /`nodes` to be inside `cluster`/u],
     [{ cluster: { linkLoss: 0.1 } }, /`linkLoss` to be outside `cluster`/u],
-    [{ logs: 'different', clients: 1 }, /`logs` to be omitted with `clients`/u],
     [{ cluster: { dataDir: fileURLToPath(import.meta.url) } }, /`dataDir` to be a folder/u],
     [{ cluster: { dataDir: `${fileURLToPath(import.meta.url)}/below` } }, /`dataDir` to be a folder/u],
   ] as const)

@@ -1,4 +1,4 @@
-/** One row for each option of a case and of its cluster: a value other than the default, and where it is refused. */
+/** One row for each option of a case and of its cluster: a value other than the default, and where it is refused or warned of. */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { FaultName } from '../../../src/lab/faults/names.js';
@@ -19,7 +19,10 @@ export interface Row {
   readonly set: CellOptions;
   /** The options without which this one is refused or does nothing. */
   readonly needs?: CellOptions;
+  /** Only what no release has accepted may be refused. */
   readonly isRefused?: (context: Context) => boolean;
+  /** Where the option is accepted with a warning, because it has no effect. */
+  readonly isWarnedOf?: (context: Context) => boolean;
   /**
    * How a simulation shows the option. By default, it changes the elections after `fault`, or after any fault.
    * `world` marks an option that acts only in a stall, a restart, an overload or a minority, so it must reach the simulated
@@ -36,6 +39,7 @@ const inCluster = (cluster: ClusterOptions, rest: Omit<Row, 'set'> = {}): Row =>
   ...rest,
 });
 const real = (cluster: ClusterOptions): Row => inCluster(cluster, { isRefused: isSimulated });
+const ofMachine = (cluster: ClusterOptions): Row => inCluster(cluster, { isWarnedOf: isSimulated });
 const adaptive = { cluster: { electionTimeoutMs: 'adaptive' } } as const;
 const unsafe = { cluster: { unsafeCombination: true } };
 const hosts = ['127.0.0.1:7500'];
@@ -58,7 +62,9 @@ export const rows: Readonly<Record<string, Row>> = {
   name: { set: { name: 'other' }, shows: 'label' },
   logs: {
     set: { logs: 'different' },
-    isRefused: ({ kind, fault = 'crash' }) => kind !== 'elections' || fault !== 'crash',
+    isRefused: ({ kind, fault }) =>
+      kind === 'writes' || (fault ?? (kind === 'elections' && 'crash')) !== 'crash',
+    isWarnedOf: ({ kind }) => kind === 'contention',
   },
   elections: { set: { elections: 2 }, isRefused: ({ kind }) => kind !== 'elections' },
   valueBytes: { set: { valueBytes: 7 }, isRefused: ({ kind }) => kind !== 'writes' },
@@ -110,7 +116,7 @@ export const rows: Readonly<Record<string, Row>> = {
   stallGraceMs: inCluster({ stallGraceMs: 20 }, world),
   voteTimeoutMs: inCluster({ voteTimeoutMs: 120 }, { shows: 'crash' }),
   maxAppendEntries: inCluster({ maxAppendEntries: 64 }, world),
-  priorities: inCluster({ priorities: { n5: 2, n4: 1 } }, { isRefused: ({ fault }) => fault === 'start' }),
+  priorities: inCluster({ priorities: { n5: 2, n4: 1 } }, { isWarnedOf: ({ fault }) => fault === 'start' }),
   ...Object.fromEntries(
     Object.keys(standardRules).map((rule) => [
       `rules.${rule}`,
@@ -124,10 +130,10 @@ export const rows: Readonly<Record<string, Row>> = {
   unsafeCombination: inCluster(unsafe.cluster, { shows: 'label' }),
   stateMachine: inCluster(
     { stateMachine: new URL('../../../src/machine/map.js', import.meta.url) },
-    { isRefused: (context) => isSimulated(context) || context.kind === 'writes' },
+    { isRefused: ({ kind }) => kind === 'writes', isWarnedOf: isSimulated },
   ),
-  stateMachineTimeoutMs: real({ stateMachineTimeoutMs: 30_000 }),
-  snapshotAfter: real({ snapshotAfter: 500 }),
+  stateMachineTimeoutMs: ofMachine({ stateMachineTimeoutMs: 30_000 }),
+  snapshotAfter: ofMachine({ snapshotAfter: 500 }),
   routing: real({ routing: 'supervisor' }),
   hosts: inCluster(
     { hosts },
@@ -147,14 +153,14 @@ export const rows: Readonly<Record<string, Row>> = {
   dataDir: real({ dataDir: join(tmpdir(), 'never-created') }),
   keep: inCluster(
     { keep: true },
-    { isRefused: (context) => isSimulated(context) || context.kind === 'contention' },
+    { isRefused: isSimulated, isWarnedOf: ({ kind }) => kind === 'contention' },
   ),
   seed: inCluster({ seed: 2 }),
   niceness: inCluster(
     { niceness: 19 },
     { isRefused: (context) => isSimulated(context) || process.platform !== 'linux' },
   ),
-  maxValueBytes: real({ maxValueBytes: 5000 }),
+  maxValueBytes: ofMachine({ maxValueBytes: 5000 }),
   'mailbox.control': inCluster({ mailbox: { control: 500 } }, world),
   'mailbox.data': inCluster({ mailbox: { data: 600 } }, world),
   'restart.maxRestarts': real({ restart: { maxRestarts: 2 } }),

@@ -1,0 +1,39 @@
+/**
+ * The options that have no effect in a case, but that a release has accepted there. They cause a warning, and the
+ * result still records them.
+ */
+import { resolveClusterOptions } from '../../options/cluster-options.js';
+import { listed } from '../../text/format.js';
+import { faults } from '../faults/faults.js';
+import { preferredLeader } from '../faults/network.js';
+import type { Cell } from '../result/cell.js';
+
+const machineOptions = ['stateMachine', 'stateMachineTimeoutMs', 'snapshotAfter', 'maxValueBytes'] as const;
+
+/** Returns one warning for each reason why options of this case do not have their effect. */
+export function ineffectiveOptions({ engine, fault, logs, clients, contention, cluster }: Cell): string[] {
+  const defaults = resolveClusterOptions();
+  const unused = machineOptions
+    .filter((name) => cluster[name] !== defaults[name])
+    .map((name) => `\`${name}\``);
+  const found: (readonly [applies: boolean, text: string])[] = [
+    [
+      engine === 'simulation' && unused.length > 0,
+      `${listed(unused)} ${unused.length === 1 ? 'has' : 'have'} no effect in a simulation, which models only voters, links and write delays`,
+    ],
+    [
+      contention !== null && cluster.keep,
+      '`keep` has no effect under contention. Set `dataDir` to keep the data of each run',
+    ],
+    [
+      fault !== null && faults[fault].leader === 'none' && preferredLeader({ cluster }) !== null,
+      "`priorities` has no effect with the fault 'start', because priorities do not affect the first election",
+    ],
+    [logs === 'different' && contention !== null, '`logs` has no effect under contention'],
+    [
+      logs === 'different' && contention === null && clients !== null,
+      '`logs` cannot make the logs differ with `clients`, whose writes reach all nodes',
+    ],
+  ];
+  return found.flatMap(([applies, text]) => (applies ? [text] : []));
+}

@@ -1,0 +1,60 @@
+/** The subfolders that an experiment creates in `dataDir`, one for each of its clusters. */
+import { existsSync, readdirSync, renameSync, rmdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { flushFolder } from '../../base/files.js';
+import { isSystemFile } from '../../base/system-files.js';
+import { describeMembers, hasStore, storePathOf, unusable } from './data-dir.js';
+import { findIdentity, holdsIdentity, identityFileName, type Identity, type Members } from './identity.js';
+
+const subfolderName = /^cluster-\d{8}T\d{9}Z-[\da-f]{8}$/u;
+
+/** Names a subfolder that no other cluster has used. The names sort by time. */
+export function freshSubfolder(dataDir: string): string {
+  const time = new Date().toISOString().replaceAll(/[-:.]/gu, '');
+  return join(dataDir, `cluster-${time}-${crypto.randomUUID().slice(0, 8)}`);
+}
+
+/** Returns why a cluster with these members cannot start from the data in a folder, or null if it can. */
+export async function whyUnfit(folder: string, identity: Identity, members: Members): Promise<string | null> {
+  if (identity.replica !== null) return 'it belongs to a replica';
+  const [theirs, ours] = [describeMembers(identity), describeMembers(members)];
+  if (theirs !== ours) return `it belongs to a cluster with ${theirs}, and not to one with ${ours}`;
+  // The probe loads LevelDB, which most starts do not need on this thread.
+  const { isStoreLocked } = await import('../../storage/lock-probe.js');
+  for (const path of identity.nodes.map((id) => storePathOf(folder, id)))
+    if (hasStore(path) && (await isStoreLocked(path))) return 'a running cluster uses it';
+  return null;
+}
+
+/**
+ * If `dataDir` holds nothing but the subfolders of experiments, moves the newest cluster's data up into it. The
+ * benchmarks of earlier releases left their data there, so programs open that folder afterwards.
+ *
+ * @throws {ElectorateError} `dataDirUnusable`, or `storeForeign` if the subfolder's identity file is damaged.
+ */
+export async function adoptLastBenchmark(dataDir: string, members: Members): Promise<void> {
+  if (!existsSync(dataDir) || holdsIdentity(dataDir)) return;
+  try {
+    const names = readdirSync(dataDir).filter((name) => !isSystemFile(name));
+    const last = names
+      .filter((name) => subfolderName.test(name))
+      .toSorted()
+      .at(-1);
+    if (last === undefined) return;
+    const folder = join(dataDir, last);
+    const identity = findIdentity(folder);
+    if (identity === null || (await whyUnfit(folder, identity, members)) !== null) return;
+    const inside = readdirSync(folder);
+    // An interrupted move has left some stores in `dataDir` already.
+    const moved = new Set([...identity.nodes, ...identity.removed].filter((id) => !inside.includes(id)));
+    if (!names.every((name) => subfolderName.test(name) || moved.has(name))) return;
+    for (const name of inside)
+      if (name !== identityFileName) renameSync(join(folder, name), join(dataDir, name));
+    flushFolder(dataDir);
+    renameSync(join(folder, identityFileName), join(dataDir, identityFileName));
+    flushFolder(dataDir);
+    rmdirSync(folder);
+  } catch (error) {
+    throw unusable(dataDir, error);
+  }
+}

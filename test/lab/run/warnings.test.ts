@@ -1,0 +1,100 @@
+/** Tests the warnings of experiments: for options without an effect, and for what could not be measured. */
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import * as lab from '../../../src/lab/index.js';
+import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
+import { watchWarnings } from '../warnings.js';
+
+const simulated = { engine: 'simulation', elections: 2 } as const;
+const stateMachine = new URL('../../../src/machine/map.js', import.meta.url);
+const hopeless = {
+  engine: 'simulation',
+  elections: 50,
+  linkLoss: 0.99,
+  fault: 'start',
+  cluster: { nodes: 3, seed: 1 },
+} as const;
+
+const ineffective: readonly (readonly [lab.CellOptions, RegExp])[] = [
+  [{ cluster: { stateMachine } }, /^`stateMachine` has no effect in a simulation/u],
+  [{ cluster: { stateMachineTimeoutMs: 60_000 } }, /^`stateMachineTimeoutMs` has no effect/u],
+  [
+    { cluster: { snapshotAfter: 5, maxValueBytes: 2e6 } },
+    /^`snapshotAfter` and `maxValueBytes` have no effect/u,
+  ],
+  [{ fault: 'start', cluster: { priorities: { n2: 1 } } }, /^`priorities` has no effect/u],
+  [{ logs: 'different', clients: 1 }, /^`logs` cannot make the logs differ with `clients`/u],
+];
+
+for (const [options, warning] of ineffective) {
+  test.serial(`two cases run, and warn once: ${warning.source}`, async (t) => {
+    const warnings = watchWarnings(t);
+    const cell = { ...simulated, ...options };
+    const { cells } = await lab.runExperiment('bench', [cell, cell]);
+    t.deepEqual(
+      cells.map(({ summary }) => summary.electedMs?.count),
+      [2, 2],
+    );
+    t.is(warnings.length, 1);
+    t.regex(warnings.join(), warning);
+  });
+}
+
+test.serial('a case that gives up warns with the reason, before the experiment resolves', async (t) => {
+  const warnings = watchWarnings(t);
+  const { cells } = await lab.runExperiment('bench', [simulated, { ...hopeless, name: 'lossy' }]);
+  t.deepEqual(warnings, [`Benchmark case "lossy" failed (trialTimedOut): ${cells[1]?.failure?.message}`]);
+});
+
+test.serial('a case that cannot start warns with the reason', async (t) => {
+  const warnings = watchWarnings(t);
+  await lab.runExperiment('bench', [
+    simulated,
+    { cluster: { nodes: 3, stateMachine: new URL('missing.js', import.meta.url) } },
+  ]);
+  t.is(warnings.filter((text) => /^Benchmark case 2 failed .*missing\.js/su.test(text)).length, 1);
+});
+
+test.serial('failed and skipped runs warn once per reason, and measured runs do not', async (t) => {
+  const warnings = watchWarnings(t);
+  const [skipped, failed] = [
+    { type: 'skipped', reason: 'no cgroup' },
+    { type: 'failed', reason: 'killed' },
+  ];
+  const runs = [null, skipped, skipped, failed].map((missing) => ({ missing }));
+  await warningOfFailures(
+    async () => ({ cells: [{ cell: { name: 'x' }, runs }] }) as unknown as lab.Result,
+  )();
+  t.deepEqual(warnings, [
+    'A run of benchmark case "x" was skipped: no cgroup',
+    'A run of benchmark case "x" failed: killed',
+  ]);
+});
+
+test.serial('a forwarded onElection works with two arguments and with three', async (t) => {
+  const seen: number[] = [];
+  const two: lab.ExperimentRun = { onElection: (_, { share }) => seen.push(share) };
+  const three: lab.ExperimentRun = { onElection: (_, __, soFar) => seen.push(soFar().cells.length) };
+  await lab.runExperiment('bench', [{ ...simulated, elections: 1 }], {
+    onElection: (election, progress, soFar) => {
+      two.onElection?.(election, progress);
+      three.onElection?.(election, progress, soFar);
+    },
+  });
+  t.deepEqual(seen, [1, 1]);
+});
+
+test.serial('the command line names the flag in a warning, and reports a failed case once', (t) => {
+  const main = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
+  const flags =
+    '--engine simulation --elections 50 --nodes 3 --seed 1 --fault start --link-loss 0,99% --priorities n1=1 --json -';
+  const { status, stderr } = spawnSync(process.execPath, [main, 'bench', ...flags.split(' ')], {
+    encoding: 'utf8',
+  });
+  t.is(status, 1);
+  t.deepEqual(stderr.match(/^.*warning.*$/gimu), [
+    "warning: `--priorities <priorities>` has no effect with the fault 'start', because priorities do not affect the first election",
+  ]);
+  t.is(stderr.match(/None\s+of\s+the\s+first/gu)?.length, 1);
+});
