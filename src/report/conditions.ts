@@ -15,6 +15,7 @@ import { onPage, say, type Block } from './blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine, withheldCpuWarnings } from './machine.js';
 import { describeNetwork } from './network.js';
+import { describeProtocol } from './protocol.js';
 import { describeLogs, flushWarnings } from './storage.js';
 import { counted, percent } from './words.js';
 
@@ -131,9 +132,12 @@ export function titleOf(fault: FaultName | null): string {
   return `Election latency${fault === null ? '' : ` when the leader ${faults[fault].verb}`}`;
 }
 
-/** Describes the injected fault and how followers learn of it. Both determine the failure detection time. */
+/** Describes each injected fault and how followers learn of it. Both determine the failure detection time. */
 export function describeFault(cells: readonly CellResult[]): string {
   const { fault } = (cells[0] as CellResult).cell;
+  const kinds = [...new Set(cells.map(({ cell }) => cell.fault))];
+  if (kinds.length > 1)
+    return kinds.map((kind) => describeFault(cells.filter(({ cell }) => cell.fault === kind))).join(' ');
   const held = countFaults(cells);
   if (fault === null) return 'No fault was injected.';
   const { leader, verb } = faults[fault];
@@ -230,6 +234,8 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
       ? `ranked successors ${cluster.successorSlotMs} ms apart`
       : `jitter up to ${cluster.electionJitterMs} ms`,
     `heartbeat every ${cluster.heartbeatMs} ms`,
+    ...describeProtocol(cluster),
+    ...(cell.logs === 'different' ? ['logs that differ'] : []),
     ...(writes === null
       ? []
       : [
@@ -246,6 +252,7 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
     ...describeNetwork(cell),
     ...(storeDelay === null ? [] : [`writes ${delayOf(storeDelay, engine)}`]),
     engine === 'simulation' ? 'virtual time' : logs,
+    ...(cluster.placement === 'processes' ? ['one process per node'] : []),
     ...(cluster.routing === 'supervisor' ? ['messages routed by the supervisor'] : []),
     `seed ${cluster.seed}`,
   ];

@@ -134,6 +134,7 @@ function figuresOf(run: Run, elections: readonly Election[]): Row {
     unelected: latencies.filter((ms) => ms === Infinity).length,
     electedP50Ms: latencies.length === 0 ? null : median(latencies),
     violations: run.violations,
+    handovers: run.handovers,
   };
 }
 

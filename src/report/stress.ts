@@ -182,6 +182,11 @@ const columns: readonly Column[] = [
     of: ({ of }) => digits(of.summary.saved),
   },
   {
+    head: 'handovers',
+    note: 'Handover: the leader transferred leadership of its own accord, as to a node with a higher priority.',
+    of: (each) => sumOf(each, (run) => run.handovers ?? 0),
+  },
+  {
     head: 'near misses',
     note: 'Near miss: a heartbeat arrived in time, but after 80 % or more of the election timeout.',
     of: (each) => sumOf(each, (run) => run.nearMisses),
@@ -193,7 +198,7 @@ const columns: readonly Column[] = [
   },
   {
     head: 'no leader, ms',
-    note: 'No leader: total time in which no leader had a quorum.',
+    note: 'No leader: total time in which no leader could reach a quorum.',
     of: (each) => sumOf(each, (run) => run.withoutLeaderMs),
   },
   { head: 'max client wait, ms', note: '', of: longestWait },

@@ -78,18 +78,26 @@ function headline(cells: readonly CellResult[]): string {
   return `Throughput: ${describeRanking(entries, 'higher', (rate) => `${rounded(rate)} writes/s`, 'median')}.`;
 }
 
-/** Warns of the terms that began beyond the one that an injected fault causes. */
+/** Warns of the terms that began beyond the one that an injected fault causes, and names handovers apart. */
 function leaderChanges({ cell, throughput }: CellResult, isNamed: boolean): Block[] {
   const expected = cell.fault === null ? 0 : 1;
-  const extra = throughput.map(({ newTerms = 0 }) => newTerms - expected).filter((terms) => terms > 0);
-  if (extra.length === 0) return [];
+  const name = isNamed ? `${nameOf({ cell })}: ` : '';
+  const planned = throughput.reduce((sum, { handovers = 0 }) => sum + handovers, 0);
+  const notes =
+    planned === 0
+      ? []
+      : [say(`${name}The figures include ${counted(planned, 'handover')} to a node with a higher priority.`)];
+  const extra = throughput
+    .map(({ newTerms = 0, handovers = 0 }) => newTerms - handovers - expected)
+    .filter((terms) => terms > 0);
+  if (extra.length === 0) return notes;
   const terms = counted(
     extra.reduce((sum, each) => sum + each, 0),
     'new term',
   );
   const why = cell.fault === null ? 'although no fault was injected' : 'beyond the one that the fault causes';
   const text = `${terms} began in ${extra.length} of ${counted(throughput.length, 'run')}, ${why}. The figures include these elections.`;
-  return [say(isNamed ? `${nameOf({ cell })}: ${text}` : text, 'warning')];
+  return [say(`${name}${text}`, 'warning'), ...notes];
 }
 
 /** Charts write throughput and latency against each swept number. */
@@ -175,9 +183,13 @@ function overloadOf({ cell, throughput }: CellResult, isNamed: boolean): ReturnT
 function describeLoadModel(cells: readonly CellResult[]): string {
   const steady = cells.filter(({ cell }) => cell.writes?.perSecond !== undefined);
   if (steady.length === 0) return 'Closed loop: each client waits for a reply before its next request.';
-  const behind = steady.filter(
-    ({ cell, summary: { writes, reads } }) =>
-      Math.min(rateOf(writes), rateOf(reads)) < minAchievedRateShare * (cell.writes?.perSecond ?? 0),
+  const behind = steady.filter(({ cell, throughput }) =>
+    (['writes', 'reads'] as const).some((kind) => {
+      const shares = throughput.map((run) =>
+        achievedShare(run[kind], cell.writes?.perSecond ?? 0, kind === 'writes' && cell.fault !== null),
+      );
+      return median(shares) < minAchievedRateShare;
+    }),
   );
   const names = cells.length === 1 ? '' : ` (${listed(behind.map(nameOf))})`;
   const kept = behind.length === 0 ? '' : ` The cluster did not keep up with that rate${names}.`;
@@ -185,9 +197,21 @@ function describeLoadModel(cells: readonly CellResult[]): string {
 }
 
 /**
- * The cluster has kept up if it achieves this share of the requested rate. The margin allows for the last
- * replies arriving after the last requests.
+ * Returns the completed share of the rate that the cluster was offered. The outage after an injected fault can outlast
+ * the sending, which is no sign of overload, so its time is left out.
  */
+function achievedShare(
+  { perSecond, offeredPerSecond, ms, longestGapMs, refusedMs }: Calls,
+  rate: number,
+  hasOutage: boolean,
+): number {
+  const share = perSecond / (offeredPerSecond ?? rate);
+  if (!hasOutage || refusedMs !== undefined) return share;
+  const totalMs = (1000 * ms.count) / perSecond;
+  return totalMs > longestGapMs ? (share * totalMs) / (totalMs - longestGapMs) : 1;
+}
+
+/** The cluster has kept up if it achieves this share of the offered rate. The margin allows for varying latency. */
 const minAchievedRateShare = 0.95;
 
 function nameOf({ cell: { name, writes } }: Pick<CellResult, 'cell'>): string {

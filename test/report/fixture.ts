@@ -64,6 +64,7 @@ export function runOf(changes: Partial<Run> = {}): Run {
     evidence: 'threads waited 4.2 s for a processor',
     relievedMs: 20_000,
     withoutLeaderMs: 150,
+    handovers: 0,
     nearMisses: 3,
     violations: 0,
     clients: null,

@@ -1,4 +1,5 @@
 /** Defines the figures that `compare` looks at, and collects their samples from a benchmark case. No side effects. */
+import { losses } from '../faults/losses.js';
 import {
   countOrNull,
   isFalseElection,
@@ -79,7 +80,12 @@ export function electionSamples({ cell, elections, runs }: CellResult): Map<Figu
   // One pass collects all figures, because a million elections do not fit in a CPU cache.
   for (const election of elections) {
     if (isFalseElection(election)) sinceFault += 1;
-    if (!isFaultInduced(election)) continue;
+    // Earlier releases list the handovers of a contention run as if `transfer` had been injected.
+    if (
+      !isFaultInduced(election) ||
+      (election.fault === 'transfer' && cell.fault !== 'transfer' && runs.length > 0)
+    )
+      continue;
     falseElections.push(sinceFault);
     sinceFault = 0;
     const isRecovery = election.atMs >= (relievedMs.get(election.run) ?? Infinity);
@@ -167,10 +173,19 @@ function contentionSamples({ runs, elections }: CellResult): Map<Figure, Samples
       falseElections.filter((election) => election.run === run && election.atMs <= durationMs).length /
       minutes,
   );
+  // Earlier releases, whose runs lack `handovers`, left out the time until a silent leader was suspected.
+  const silenced = new Set(
+    elections
+      .filter(({ fault }) => fault === null || ['silent', 'heard'].includes(losses[fault].leader))
+      .map(({ run }) => run),
+  );
+  const leaderless = of(({ run, handovers, withoutLeaderMs, minutes }) =>
+    handovers === undefined && silenced.has(run) ? undefined : withoutLeaderMs / minutes,
+  );
   return new Map<Figure, Samples>([
     ['needless', { ...needless, exposure }],
     ['nearMisses', { ...of(({ nearMisses, minutes }) => nearMisses / minutes), exposure }],
-    ['leaderless', of(({ withoutLeaderMs, minutes }) => withoutLeaderMs / minutes)],
+    ['leaderless', leaderless],
     ['unserved', of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes))],
     ['longestWait', of(({ clients }) => clients?.longestWaitMs)],
   ]);

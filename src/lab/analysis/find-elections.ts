@@ -24,6 +24,8 @@ export interface InjectedLeaderFault {
 interface FoundElection {
   readonly analysis: ElectionAnalysis;
   readonly election: Election;
+  /** Whether the leader transferred leadership of its own accord, as to a node with a higher priority. */
+  readonly isHandover: boolean;
   /** The events during the election, from which its timeline is built. */
   readonly events: readonly KeptEvent[];
 }
@@ -43,6 +45,7 @@ interface OpenElection {
   firstCandidate: NodeId | null;
   /** When the leader stepped down because no quorum replied. */
   quorumLostMs: number | null;
+  readonly isHandover: boolean;
 }
 
 type FoundLoss = OpenElection & Pick<FoundElection, 'events'>;
@@ -65,6 +68,7 @@ export function findElections(
   return losses.map((loss) => ({
     analysis: loss.analysis,
     election: electionOf(run, loss, context),
+    isHandover: loss.isHandover,
     events: loss.events,
   }));
 }
@@ -85,7 +89,11 @@ function findLosses(
   let leader = firstLeader;
   let open: OpenElection | null = null;
 
-  const begin = (loss: Pick<LeaderLoss, 'fault' | 'atMs'>, from: number): OpenElection => {
+  const begin = (
+    loss: Pick<LeaderLoss, 'fault' | 'atMs'>,
+    from: number,
+    isHandover = false,
+  ): OpenElection => {
     const survivors = [...up].filter((id) => loss.fault === null || id !== leader?.id);
     const whole = { ...loss, leader: leader?.id ?? null, term: leader?.term ?? (0 as Term), survivors };
     const analysis = new ElectionAnalysis(whole);
@@ -96,6 +104,7 @@ function findLosses(
       suspecters: new Set(),
       firstCandidate: null,
       quorumLostMs: null,
+      isHandover,
     };
   };
   const close = (until: number): void => {
@@ -108,7 +117,7 @@ function findLosses(
     if (next !== undefined && next.atMs <= event.atMs) {
       pendingFaults.shift();
       // Ignore a fault whose target was no longer the leader, because it caused no election.
-      if (next.leader === leader?.id && (open === null || open.firstCandidate === null || isDecided(open))) {
+      if (next.leader === leader?.id && (open === null || isDecided(open) || isStillLeading(open))) {
         // A follower's timeout shortly before the fault belongs to this election. An earlier fault does not.
         const early: OpenElection | null =
           open !== null && open.analysis.loss.fault === null && !isDecided(open) ? open : null;
@@ -125,7 +134,7 @@ function findLosses(
     // A transfer without an injected fault: another node has a higher priority, or a script requested it.
     if (event.type === 'handedOver' && event.node === leader?.id && (open === null || isDecided(open))) {
       close(at);
-      open = begin({ fault: 'transfer', atMs: event.atMs }, at);
+      open = begin({ fault: 'transfer', atMs: event.atMs }, at, true);
     }
     if (startsFalseElection(event, leader) && (open === null || isDecided(open))) {
       close(at);
@@ -142,6 +151,11 @@ function findLosses(
 /** Whether a leader of a later term has committed its first entry. */
 function isDecided({ analysis }: OpenElection): boolean {
   return analysis.hasWinner;
+}
+
+/** Whether the leader has neither handed over nor been challenged in a later term. */
+function isStillLeading({ firstCandidate, isHandover }: OpenElection): boolean {
+  return firstCandidate === null && !isHandover;
 }
 
 /**

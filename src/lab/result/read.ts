@@ -267,6 +267,7 @@ const run: Shape<Run> = partly<Run>({
   ),
   durationMs: number,
   withoutLeaderMs: number,
+  handovers: maybe(number),
   nearMisses: number,
   clients: orNull(partly<NonNullable<Run['clients']>>({ outageMs: number, longestWaitMs: maybe(number) })),
 });
@@ -281,7 +282,9 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   runs: listOf(run),
   throughput: withDefault(
     [],
-    listOf(object({ run: number, writes: calls, reads: calls, newTerms: maybe(number) })),
+    listOf(
+      object({ run: number, writes: calls, reads: calls, newTerms: maybe(number), handovers: maybe(number) }),
+    ),
   ),
   costs,
   summary,

@@ -96,17 +96,25 @@ export interface Throughput {
   readonly reads: Calls;
   /** How many terms began during the run: 0 if the leader stayed. Absent in results of earlier releases. */
   readonly newTerms?: number | undefined;
+  /**
+   * How many of the new terms began with a handover to a node with a higher priority. Absent in results of earlier
+   * releases.
+   */
+  readonly handovers?: number | undefined;
 }
 
 /** The throughput and latency of one kind of request in one run. */
 export interface Calls {
-  /** Completed requests per second. */
+  /**
+   * Completed requests per second. At a fixed rate, the time that the last request needs even on an idle cluster is not
+   * counted, so that long links do not lower the rate.
+   */
   readonly perSecond: number;
   /** The request latency in ms. At a fixed rate it counts from when each request was due. */
   readonly ms: Summary;
   /**
-   * The longest time without any reply, in ms. After a leader fault it lasts until the next leader serves
-   * requests.
+   * The longest time in which requests were pending and none completed, in ms. After a leader fault it lasts until
+   * the next leader serves requests.
    */
   readonly longestGapMs: number;
   /**

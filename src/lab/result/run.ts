@@ -18,8 +18,16 @@ export interface Run {
   readonly evidence: string;
   /** When the contention ended, in ms since the run began. Later elections measure recovery. */
   readonly relievedMs: number;
-  /** The total time in which no leader was followed by a quorum, in ms. */
+  /**
+   * The total time in which no leader could reach a quorum, in ms. It counts from an injected fault, or from the first
+   * missed heartbeat if followers timed out, until a quorum follows a leader again.
+   */
   readonly withoutLeaderMs: number;
+  /**
+   * How often a leader transferred leadership of its own accord, as to a node with a higher priority. These handovers
+   * are not among the elections. Absent in results of earlier releases, which list them with the fault `transfer`.
+   */
+  readonly handovers?: number | undefined;
   /** The number of heartbeats that arrived in time, but after at least 80% of the election timeout. */
   readonly nearMisses: number;
   /** The number of safety violations, such as two leaders in one term. It must be 0. */

@@ -129,7 +129,7 @@ export async function runUnderContention(
   const stalls = counted.stalls.filter((stall) => !isInjected(stall, injected));
   const writes = { dueMs: clients?.dueMs ?? [], ackedMs: acknowledged?.map(({ ackedMs }) => ackedMs) ?? [] };
   return {
-    found: withTimelines(found),
+    found: withTimelines(found.filter(({ isHandover }) => !isHandover)),
     run: {
       run: number,
       missing: null,
@@ -143,6 +143,8 @@ export async function runUnderContention(
               .join('; '),
       relievedMs: toMicrosecond(relievedMs - fromMs),
       withoutLeaderMs: toMicrosecond(withoutLeaderMs(during)),
+      handovers: found.filter(({ isHandover, analysis }) => isHandover && analysis.loss.atMs <= untilMs)
+        .length,
       violations: counted.violations + sharedTerms(during),
       clients: clients && {
         sent: clients.dueMs.length,

@@ -23,7 +23,7 @@ import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
 import { analyse, type ElectionAnalysis, type LeaderLoss, type Measured } from '../analysis/analyse.js';
 import { Clients } from '../faults/clients.js';
-import { beyondSlack, isFaultInduced, toMicrosecond } from '../result/election.js';
+import { beyondSlack, toMicrosecond } from '../result/election.js';
 import type { Task } from './cell-log.js';
 import { faults, defaultFault } from '../faults/faults.js';
 import { findElections, withTimeline } from '../analysis/find-elections.js';
@@ -103,10 +103,10 @@ function reportFalseElections(
     taken: new Set(),
   };
   for (const each of findElections(seen, [], { run: task.run, acknowledged: null, leader })) {
-    const { analysis, election } = each;
+    const { analysis, election, isHandover } = each;
     // A transfer to a node with higher priority is not a false election, and neither is a timeout that
     // started no new term.
-    if (isFaultInduced(election) || election.outcome === 'saved') continue;
+    if (isHandover || election.outcome === 'saved') continue;
     task.found({
       election: { ...election, blame: null },
       costs: () => analysis.costs,

@@ -59,6 +59,7 @@ async function measure(
   invariant(writes !== null && durationMs !== null, 'a throughput case has `writes` and a duration');
   await settings.addCase(cell);
   const { term } = await settleCase(cluster, cell, signal);
+  const handovers = countHandovers(cluster);
   const map = cluster as Cluster<unknown> as Cluster<ReplicatedMap<string>>;
   const to = 'x'.repeat(writes.valueBytes);
   const { clients, perSecond } = writes;
@@ -87,7 +88,19 @@ async function measure(
   const [written] = await Promise.all([writing, loseLeader()]);
   await callUntil(read, after(Math.min(warmUpMs, durationMs / 2)));
   const reads = await callUntil(read, after(durationMs));
-  return { writes: written, reads, newTerms: (await cluster.waitForLeader({ signal })).term - term };
+  const last = await cluster.waitForLeader({ signal });
+  return { writes: written, reads, newTerms: last.term - term, handovers: handovers(last.term) };
+}
+
+/** Returns a function that counts the handovers to a node with a higher priority, from now until a given term began. */
+function countHandovers(cluster: Cluster): (untilTerm: number) => number {
+  const reasons = new Map<number, string>();
+  const terms: number[] = [];
+  cluster.subscribe((event) => {
+    if (event.type === 'transferBegun') reasons.set(event.term, event.reason);
+    if (event.type === 'handedOver' && reasons.get(event.term) === 'priority') terms.push(event.term);
+  });
+  return (untilTerm) => terms.filter((term) => term < untilTerm).length;
 }
 
 type Call = (client: number) => Promise<unknown>;
@@ -150,6 +163,7 @@ export async function callSteadily(
       else failures.push(error);
       settleOne();
     };
+    if (settled === sent) timed.endIdleTime(sinceMs);
     call(sent % clients).then(complete, fail);
     sent += 1;
   };
@@ -177,6 +191,7 @@ export async function callSteadily(
   if (failures.length > 0) throw failures[0];
   return {
     ...timed.result(),
+    perSecond: timed.rateWhile(sendingMs),
     offeredPerSecond: (1000 * sent) / sendingMs,
     ...(refusedMs.length === 0 ? {} : { refusedMs: summarize(refusedMs) }),
   };
@@ -187,20 +202,44 @@ function isRefusal(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'mailboxFull';
 }
 
+/** The latency of an idle cluster is taken from at most this many requests at the start, and a tenth of all. */
+const maxIdleSamples = 10;
+
 /** Records the latency and count of completed requests. */
 class TimedCalls {
   readonly beganMs: number = performance.now();
   readonly #took: number[] = [];
   #lastMs: number = this.beganMs;
+  #gapBeganMs: number = this.beganMs;
   #longestGapMs = 0;
+
+  /** Records that a request fell due while none was pending. The time before it is no gap. */
+  endIdleTime(dueMs: number): void {
+    this.#gapBeganMs = Math.max(this.#lastMs, dueMs);
+  }
 
   /** Records that a request has completed, and returns the current time. */
   complete(sinceMs: number): number {
     const nowMs = performance.now();
     this.#took.push(nowMs - sinceMs);
-    this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - this.#lastMs);
+    this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - this.#gapBeganMs);
     this.#lastMs = nowMs;
+    this.#gapBeganMs = nowMs;
     return nowMs;
+  }
+
+  /**
+   * Returns the completed requests per second of an open loop that sent for `sendingMs`. Replies lag behind by the
+   * latency even if the cluster keeps up, so only a longer lag extends the time. The first requests met no queue, and
+   * show that latency.
+   */
+  rateWhile(sendingMs: number): number {
+    const count = this.#took.length;
+    const idleLatencyMs = Math.max(
+      0,
+      ...this.#took.slice(0, Math.min(maxIdleSamples, Math.ceil(count / 10))),
+    );
+    return (1000 * count) / Math.max(sendingMs, this.#lastMs - this.beganMs - idleLatencyMs);
   }
 
   result(): Calls {

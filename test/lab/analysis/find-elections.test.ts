@@ -180,11 +180,71 @@ test('there is a leader while a quorum follows one in its term', (t) => {
   t.is(withoutLeaderMs(runOf([])), 0);
   t.is(withoutLeaderMs(runOf([suspects(1500, n3)])), 0, 'two of three still follow');
   const both = [suspects(1500, n3), suspects(1510, n2)];
-  t.is(withoutLeaderMs(runOf([...both, ...election(1600, n2, 2)])), 93, 'until n3 has heard of the next one');
-  t.is(withoutLeaderMs(runOf(both)), 1490);
+  t.is(
+    withoutLeaderMs(runOf([...both, ...election(1600, n2, 2)])),
+    223,
+    'from the heartbeat that n2 missed at 1380 until n3 has heard of the next leader',
+  );
+  t.is(withoutLeaderMs(runOf(both)), 1620);
   t.is(withoutLeaderMs(runOf([crashed(1500), ...election(1600, n2, 2, { known: [n3] })])), 103);
   const unheard = [suspects(1500, n2), suspects(1500, n3), ...election(1550, n2, 2, { known: [] })];
-  t.is(withoutLeaderMs(runOf(unheard)), 1500, 'n1 and n2 both lead, and nobody follows');
+  t.is(withoutLeaderMs(runOf(unheard)), 1630, 'n1 and n2 both lead, and nobody follows');
+});
+
+const silencing = {
+  hang: [{ type: 'hung' }, { type: 'resumed' }],
+  isolate: [
+    { type: 'isolated', direction: 'both' },
+    { type: 'linkSet', from: n1, to: n2 },
+  ],
+  'cut-out': [
+    { type: 'isolated', direction: 'out' },
+    { type: 'linkSet', from: n1, to: n2 },
+  ],
+  'cut-in': [
+    { type: 'isolated', direction: 'in' },
+    { type: 'linkSet', from: n2, to: n1 },
+  ],
+  'disk-stall': [
+    { type: 'diskStalled', untilMs: null },
+    { type: 'diskStalled', untilMs: 1550 },
+  ],
+} as const;
+
+for (const [fault, [begin, end]] of Object.entries(silencing)) {
+  test(`regression: the time without a leader counts from the fault ${fault}, as from a crash`, (t) => {
+    const replaced = [done(1500, n1, begin), suspects(1650, n2), ...election(1650, n2, 2, { known: [n3] })];
+    t.is(withoutLeaderMs(runOf(replaced)), 153);
+    t.is(withoutLeaderMs(runOf([done(1500, n1, begin), done(1550, n1, end)])), 50, 'undone before a timeout');
+    t.is(withoutLeaderMs(runOf([done(1500, n3, begin)])), 0, 'a follower');
+  });
+}
+
+const votes = (atMs: number, node: typeof n1, sharedSilentMs: number, phase = 'vote'): KeptEvent =>
+  at(atMs, node, { type: 'voteGranted', phase, term: 2, candidateId: n2, sharedSilentMs });
+
+test('regression: a leader that contention blocks is absent from the first missed heartbeat', (t) => {
+  const replaced = election(1650, n2, 2, { known: [n3] });
+  t.is(withoutLeaderMs(runOf([suspects(1650, n2, 160), votes(1651, n3, 161), ...replaced])), 133);
+  t.is(withoutLeaderMs(runOf([suspects(1650, n2), votes(1651, n3, 161, 'preVote'), heard(1660, n2)])), 0);
+});
+
+test('a vote of the former leader, or a late one for the new leader, adds no time without a leader', (t) => {
+  const handedOver = [steppedDown(1650, n1, 1, 'handedOver'), ...election(1650, n2, 2, { known: [n3] })];
+  t.is(withoutLeaderMs(runOf([...handedOver, votes(1651, n1, 1200), votes(1700, n3, 10)])), 3);
+});
+
+test('regression: a handover is told apart from an injected transfer, and a fault that comes after it is left out', (t) => {
+  const run = runOf([
+    at(1500, n1, { type: 'handedOver', term: 1, to: n2 }),
+    steppedDown(1500, n1, 1, 'handedOver'),
+    ...election(1503, n2, 2, { known: [n3] }),
+  ]);
+  const kinds = (...struck: InjectedLeaderFault[]): boolean[] =>
+    findElections(run, struck, { run: 1, acknowledged: null }).map(({ isHandover }) => isHandover);
+  t.deepEqual(kinds(), [true]);
+  t.deepEqual(kinds({ fault: 'transfer', leader: n1, atMs: 1499 }), [false]);
+  t.deepEqual(kinds({ fault: 'hang', leader: n1, atMs: 1501 }), [true]);
 });
 
 /** A write event that counts how often it is read. Long runs have many write events. */

@@ -55,10 +55,10 @@ test('the series of a run puts the load, the gaps, the client wait and the leade
   t.deepEqual(load.stalled.slice(18, 23), [0, 50, 100, 100, 0]);
   t.deepEqual([load.cpuWait[20], load.throttled[20]], [50, 100]);
   t.deepEqual([series.gapMs[5], series.sharedGapMs[5]], [30, 80]);
-  t.deepEqual(series.gapMs.slice(26, 29), [30, 160, null]);
+  t.deepEqual(series.gapMs.slice(26, 29), [null, 160, null]);
   t.deepEqual(series.timedOutMs.slice(26, 29), [null, 160, null]);
   t.deepEqual([0, 1, 20, 21, 30].map((step) => series.clientMs[step]), [3, null, 20, 40, 210]); // prettier-ignore
-  t.deepEqual([26, 28, 31].map((step) => series.leader[step]), [n1, null, n2]); // prettier-ignore
+  t.deepEqual([18, 26, 31].map((step) => series.leader[step]), [n1, null, n2]); // prettier-ignore
 });
 
 test('the series of an hour has 200 steps, and keeps a single long gap', (t) => {

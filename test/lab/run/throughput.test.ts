@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
@@ -114,6 +115,24 @@ test('at a fixed rate no more calls are made once one has failed', async (t) => 
     { is: stopped },
   );
   t.false(isOver());
+});
+
+test.serial(
+  'regression: at a fixed rate, a long latency does not lower the rate, and a backlog does',
+  async (t) => {
+    const far = await callSteadily(100, 1, () => setTimeout(600), after(200));
+    // The replies span 800 ms, so counting all of that time would give a quarter of the rate.
+    t.true(far.perSecond > 0.5 * (far.offeredPerSecond ?? Infinity), JSON.stringify(far));
+    let queue = Promise.resolve();
+    const slow = await callSteadily(100, 1, () => (queue = queue.then(() => setTimeout(30))), after(200));
+    t.true(slow.perSecond < 50, `${slow.perSecond}`);
+  },
+);
+
+test.serial('regression: at a low rate, the time between two requests is no gap', async (t) => {
+  const { longestGapMs, ms } = await callSteadily(2, 1, async () => {}, after(100));
+  t.is(ms.count, 2);
+  t.true(longestGapMs <= ms.max, `${longestGapMs}`);
 });
 
 test('regression: a stall that outlasts the whole duration still gives one sample for each client', async (t) => {
