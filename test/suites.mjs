@@ -47,6 +47,7 @@ const slow = [
 const essential = [
   'evidence/flush-order.long',
   'examples.long',
+  'lab/observer.long',
   'lab/threads.long',
   'package.long',
   'readme.long',

@@ -1,0 +1,12 @@
+/** Declares the tests in which a command must agree with the observer. */
+import { testRequiring } from '../../requirements.js';
+import { disagreementsOf } from './disagreements.js';
+import { observe, titleOf, type Scenario } from './observe.js';
+
+export function testAgreement(scenario: Scenario): void {
+  const needs = scenario.factors.includes('pause') ? (['posix'] as const) : [];
+  testRequiring(...needs).serial(`the observer agrees with ${titleOf(scenario)}`, async (t) => {
+    const observed = await observe(scenario);
+    t.deepEqual(disagreementsOf(observed), [], observed.report);
+  });
+}
