@@ -5,7 +5,7 @@
  *     node dist/bench/starved-replicas.js [--only running|starting] [LOOPS...]
  *
  * Linux shares the CPU between sessions first if autogroups are on, and then between their threads. Every
- * member and every loop therefore gets a session of its own. Loops in one session would count as one.
+ * member and every loop therefore gets a session of its own, from `setsid`. Loops in one session would count as one.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,7 +56,8 @@ class Group implements AsyncDisposable {
     this.#members = await this.system.start(settings, {
       folder: this.#processes.folder,
       freePort: () => this.#loopback.freePort(),
-      run: (name, program, args, env = {}) => this.#processes.run(name, { program, args, env }),
+      run: (name, program, args, env = {}) =>
+        this.#processes.run(name, { program: 'setsid', args: [program, ...args], env }),
       post: (...request) => this.#loopback.post(...request),
     });
   }
@@ -212,7 +213,8 @@ async function besideLoops(
   // A loop waits for a file, because the first ones would slow the start of the others. It ends with its
   // parent, even if that is killed.
   const script = 'until [ -e go ]; do kill -0 $PPID || exit; sleep 1; done; while kill -0 $PPID; do :; done';
-  for (const name of names) await processes.run(name, { program: 'sh', args: ['-c', script], env: {} });
+  for (const name of names)
+    await processes.run(name, { program: 'setsid', args: ['sh', '-c', script], env: {} });
   writeFileSync(join(processes.folder, 'go'), '');
   await sleep(1_000);
   return await Promise.all(groups.map(measure));

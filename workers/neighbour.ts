@@ -1,4 +1,7 @@
 /** Entry point of a noisy-neighbour process, which generates load until its standard input closes. */
+import { ignoreInterruptions, leaveTerminalAlone } from '../src/base/child-process.js';
 import { disturb, type NeighbourLoad } from '../src/contention/neighbour.js';
 
+leaveTerminalAlone();
+ignoreInterruptions();
 disturb(JSON.parse(process.argv[2] ?? '') as NeighbourLoad);

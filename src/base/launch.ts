@@ -36,6 +36,18 @@ interface ThreadOptions {
 /** The environment variable that carries the {@link Application} through our threads and processes. */
 const variable = 'ELECTORATE_APPLICATION';
 
+/** The variables with paths that Node.js uses. They may be relative, and some of our processes run in another folder. */
+const pathVariables = [
+  'TMPDIR',
+  'TMP',
+  'TEMP',
+  'NODE_COMPILE_CACHE',
+  'NODE_EXTRA_CA_CERTS',
+  'NODE_REDIRECT_WARNINGS',
+  'NODE_ICU_DATA',
+  'OPENSSL_CONF',
+];
+
 /** Describes the application, whether it is called there or in a thread or process of ours. */
 export function application(): Application {
   const { [variable]: inherited, NODE_OPTIONS: nodeOptions = null } = process.env;
@@ -92,7 +104,9 @@ export function ownProcessEnvironment(): NodeJS.ProcessEnv {
   const settings = parseNodeOptions(app.nodeOptions ?? '').filter(
     (flag) => !isPreload(flag) && !isForMainThread(flag),
   );
-  return { ...environment(app), NODE_OPTIONS: formatNodeOptions([...settings, ...resolverFlags(app)]) };
+  const env = environment(app);
+  for (const name of pathVariables) if (env[name]) env[name] = resolve(env[name]);
+  return { ...env, NODE_OPTIONS: formatNodeOptions([...settings, ...resolverFlags(app)]) };
 }
 
 /** Returns the flags without which a process would not find our modules. */

@@ -4,7 +4,7 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { basename } from 'node:path';
+import { basename, isAbsolute } from 'node:path';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { ownProcessEnvironment } from '../base/launch.js';
@@ -14,8 +14,8 @@ import { invariant } from '../raft/invariant.js';
 /** The resources to clean up. They are sent as one line of JSON. */
 export interface Held {
   readonly processes: readonly number[];
-  /** The ids of process groups. */
-  readonly groups: readonly number[];
+  /** The processes to kill together with their descendants. */
+  readonly trees: readonly number[];
   readonly cgroups: readonly HeldCgroup[];
   /** The temporary folders of those processes. */
   readonly folders: readonly string[];
@@ -31,7 +31,7 @@ interface HeldCgroup {
 /** One line of input: the complete current list of resources, or `allIsWell` to exit without cleaning up. */
 export type ToGuard = Held | 'allIsWell';
 
-export const nothingHeld: Held = { processes: [], groups: [], cgroups: [], folders: [] };
+export const nothingHeld: Held = { processes: [], trees: [], cgroups: [], folders: [] };
 
 /** Runs from `start` until it is disposed of. It then cleans up any resource that has not been released. */
 export class Watchdog implements AsyncDisposable {
@@ -88,24 +88,19 @@ export class Watchdog implements AsyncDisposable {
   }
 
   /**
-   * Registers a process group for cleanup. Call it before stopping or limiting the group.
+   * Registers a child process and its descendants for cleanup. Call it before stopping or limiting them.
    *
    * @throws {ElectorateError} `startFailed` if the watchdog has exited.
    */
-  holdGroup(group: number): void {
+  holdTree(root: number): void {
     // `kill(0)` would signal the caller's own group, and `kill(-1)` every process.
-    invariant(
-      Number.isSafeInteger(group) && group > 1,
-      () => `Not a process group created by electorate: ${group}`,
-    );
-    this.#hold({ ...this.#held, groups: [...this.#held.groups, group] });
+    invariant(Number.isSafeInteger(root) && root > 1, () => `Not a process created by electorate: ${root}`);
+    this.#hold({ ...this.#held, trees: [...this.#held.trees, root] });
   }
 
-  /**
-   * Unregisters a process group. Call it as soon as the group is empty, because the system may reuse its id.
-   */
-  releaseGroup(group: number): void {
-    this.#send({ ...this.#held, groups: this.#held.groups.filter((one) => one !== group) });
+  /** Unregisters a process and its descendants. Call it at the process's exit, because the system may reuse its id. */
+  releaseTree(root: number): void {
+    this.#send({ ...this.#held, trees: this.#held.trees.filter((one) => one !== root) });
   }
 
   /**
@@ -120,10 +115,13 @@ export class Watchdog implements AsyncDisposable {
     this.#send({ ...this.#held, cgroups: this.#held.cgroups.filter((one) => one.folder !== folder) });
   }
 
-  /** Registers a temporary folder for recursive removal. */
+  /**
+   * Registers a temporary folder for recursive removal, by its absolute path. Processes that have it as their
+   * `TMPDIR` are killed first.
+   */
   holdFolder(folder: string): void {
     invariant(
-      basename(folder).startsWith('electorate-'),
+      isAbsolute(folder) && basename(folder).startsWith('electorate-'),
       () => `Not a temporary folder created by electorate: ${folder}`,
     );
     this.#hold({ ...this.#held, folders: [...this.#held.folders, folder] });

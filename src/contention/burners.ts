@@ -66,8 +66,7 @@ export interface Neighbours extends RunningLoad {
 }
 
 /**
- * Resolves when `count` child processes are generating the load. They share this process's process group, and
- * exit with it however it ends.
+ * Resolves when `count` child processes are generating the load. They exit with this process, however it ends.
  *
  * @throws {ElectorateError} `startFailed`, for example if the priority is not permitted. No process is left
  * running.

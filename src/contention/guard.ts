@@ -6,6 +6,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
+import { isAlive, killTree, sendSignal, usersOfFolder } from '../base/process-tree.js';
 import { nothingHeld, type Held, type ToGuard } from '../cluster/watchdog.js';
 import { systemFolders } from './cgroup-folders.js';
 import { membersOf, removeGroup } from './temporary-cgroup.js';
@@ -38,17 +39,18 @@ function parse(line: string): ToGuard | null {
  * Kills the processes, including stopped ones, and waits for them to exit. Only then can their cgroups and
  * folders be removed.
  */
-async function cleanUp({ processes, groups, cgroups, folders }: Held): Promise<void> {
+async function cleanUp({ processes, trees, cgroups, folders }: Held): Promise<void> {
   // These are not awaited. If the thread that started them was terminated, they remain as zombies.
-  for (const id of processes) end(id);
+  for (const id of processes) sendSignal(id, 'SIGKILL');
+  let killed = trees.flatMap(killTree);
+  // These are the descendants that have lost their parent.
+  killed.push(...folders.flatMap(usersOfFolder).flatMap(killTree));
   // In cgroup v1, a frozen process cannot be killed.
   for (const { folder } of cgroups) thaw(folder);
   for (let leftMs = cleanUpMs; leftMs > 0; leftMs -= retryMs) {
-    const living = [
-      ...groups.filter((group) => end(-group)),
-      ...cgroups.flatMap(({ folder }) => inside(folder)).filter(end),
-    ];
-    if (living.length === 0) break;
+    killed = killed.filter(isAlive);
+    const members = cgroups.flatMap(({ folder }) => inside(folder)).filter((id) => sendSignal(id, 'SIGKILL'));
+    if (killed.length + members.length === 0) break;
     await setTimeout(retryMs);
   }
   // One failed removal must not prevent the others.
@@ -59,16 +61,6 @@ async function cleanUp({ processes, groups, cgroups, folders }: Held): Promise<v
   await Promise.allSettled(
     folders.map((folder) => rm(folder, { recursive: true, force: true, maxRetries: 5 })),
   );
-}
-
-/** Kills a process, even a stopped one, or a process group if `id` is negative. Returns whether it existed. */
-function end(id: number): boolean {
-  try {
-    // Windows has no process groups. The load processes exit with the group's leader.
-    return process.kill(process.platform === 'win32' ? Math.abs(id) : id, 'SIGKILL');
-  } catch {
-    return false;
-  }
 }
 
 function thaw(folder: string): void {

@@ -45,7 +45,7 @@ interface LoadContext {
   readonly seed: number;
 }
 
-/** The cluster's process, which is the leader of its own process group. */
+/** The cluster's process. A load also applies to the processes that it starts. */
 export interface HeldProcess {
   readonly pid: number;
   /** Tracks the cgroups that must be cleaned up if the command dies. */

@@ -3,6 +3,7 @@
  * cgroup freezer.
  */
 import { sharedNowMs } from '../base/clock.js';
+import { sendSignal, stopTree } from '../base/process-tree.js';
 import { inMs } from '../text/format.js';
 import { minShare, minBusyMs } from './evidence.js';
 import type { LoadGenerator, HeldProcess } from './load-generator.js';
@@ -20,10 +21,21 @@ interface Suspender {
 const suspenders: Readonly<Record<'stop' | 'freeze', Suspender>> = {
   stop: {
     refusal: async () => (process.platform === 'win32' ? "processes can't be suspended on Windows" : null),
-    hold: async ({ pid }) => ({
-      halt: (isHalted) => void process.kill(-pid, isHalted ? 'SIGSTOP' : 'SIGCONT'),
-      [Symbol.asyncDispose]: async () => {},
-    }),
+    hold: async ({ pid }) => {
+      let stopped: readonly number[] = [];
+      return {
+        halt: (isHalted) => {
+          if (isHalted) {
+            // This throws if the process has exited.
+            process.kill(pid, 0);
+            stopped = stopTree(pid);
+          }
+          // The root resumes last. Should the command die meanwhile, the watchdog finds the others through it.
+          else for (const each of stopped.toReversed()) sendSignal(each, 'SIGCONT');
+        },
+        [Symbol.asyncDispose]: async () => {},
+      };
+    },
   },
   freeze: {
     refusal: () => refusalOf('freezer', (group) => group.freeze(true)),

@@ -43,7 +43,18 @@ export function endedEarly({ complete, cells }: Result): Block[] {
     .filter((each) => !isMeasured(each) && each.failure === undefined)
     .map(({ cell }) => cell.name);
   const rest = missing.length === 0 ? '' : ` Not measured: ${listed(missing)}.`;
-  return [say(`Ended early, after ${listed(found)}.${rest}`, 'warning')];
+  return [say(`Ended early, after ${listed(found)}.${cells.map(shortenedRun).join('')}${rest}`, 'warning')];
+}
+
+/** Returns a sentence about the case's run that the interruption cut short, or nothing. */
+function shortenedRun({ cell, runs, throughput }: CellResult): string {
+  const run = runs.find(({ missing, durationMs }) => missing === null && durationMs < (cell.durationMs ?? 0));
+  const subject = ` The last run${cell.name === '' ? '' : ` (${cell.name})`}`;
+  const [ranS, plannedS] = [run?.durationMs, cell.durationMs].map((ms) =>
+    Number(((ms ?? 0) / 1000).toFixed(1)),
+  );
+  if (run !== undefined) return `${subject} lasted ${ranS} s of ${plannedS} s.`;
+  return throughput.some(({ interrupted }) => interrupted === true) ? `${subject} was cut short.` : '';
 }
 
 /** Names each case that failed, with the reason and how far it got. */

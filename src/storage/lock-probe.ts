@@ -16,7 +16,7 @@ async function isLockedElsewhere(path: string): Promise<boolean> {
   // lock file keeps that away from the store.
   let scratch: string | null = null;
   try {
-    scratch = await mkdtemp(join(tmpdir(), 'electorate-lock-'));
+    scratch = await mkdtemp(resolve(tmpdir(), 'electorate-lock-'));
     await symlink(resolve(path, 'LOCK'), join(scratch, 'LOCK'));
     // Wine reports success without making a link.
     await lstat(join(scratch, 'LOCK'));

@@ -1,11 +1,13 @@
 /**
- * A helper process that is the parent of all processes of a group. Its IPC channel closes however the command
- * ends, even by SIGKILL. It then kills its children and removes their folder. It signals only its own
- * children and their process groups.
+ * A helper process that is the parent of all processes of a group. When its IPC channel closes, it kills them and
+ * removes their folder. They stay in the command's session and process group, so that they share its CPU time and
+ * its job control.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
+import { ignoreInterruptions } from '../base/child-process.js';
+import { killTree, sendSignal, stopTree, treeOf, usersOfFolder } from '../base/process-tree.js';
 import { sharedNowMs } from '../base/clock.js';
 import type { Signal } from '../cluster/hosts/node-process.js';
 import { messageOf } from '../base/errors.js';
@@ -30,31 +32,37 @@ export type ParentEvent =
 interface Child {
   readonly pid: number;
   readonly exited: Promise<unknown>;
-  isKilled: boolean;
+  /** The last signal that was sent on command. */
+  signal: Signal | null;
 }
 
 /** Creates the folder, and executes commands until the IPC channel closes. */
 export async function serveAsParent(folder: string): Promise<void> {
-  // Ignore these signals. A service manager signals all processes at once, and this one must survive to clean
-  // up.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
+  ignoreInterruptions();
   const children = new Map<string, Child>();
+  // A shell's `fg` resumes every process of the command, including a member that is meant to hang.
+  process.on('SIGCONT', () => {
+    for (const { pid, signal } of children.values()) if (signal === 'SIGSTOP') stopTree(pid);
+  });
   mkdirSync(folder, { mode: 0o700 });
   process.on('message', (command: ParentCommand) => {
     const { name } = command;
     if ('program' in command) start(command, folder, children);
     const child = children.get(name);
     if (child === undefined) return;
+    // A fault hits a wrapper script together with its children. Finding them is not part of the measured time.
+    const tree = treeOf(child.pid);
     const atMs = sharedNowMs();
     if ('signal' in command) {
-      child.isKilled ||= command.signal === 'SIGKILL';
-      signalGroup(child.pid, command.signal);
+      if (child.signal !== 'SIGKILL') child.signal = command.signal;
+      for (const pid of tree) sendSignal(pid, command.signal);
     }
     report({ type: 'done', name, pid: child.pid, atMs });
   });
   report({ type: 'ready' });
   if (process.connected) await once(process, 'disconnect');
-  for (const { pid } of children.values()) signalGroup(pid, 'SIGKILL');
+  for (const { pid } of children.values()) killTree(pid);
+  for (const pid of usersOfFolder(folder)) killTree(pid);
   await Promise.all([...children.values()].map(({ exited }) => exited));
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
@@ -67,8 +75,6 @@ function start(
   const child = spawn(program, args, {
     cwd: folder,
     env: { PATH: process.env['PATH'], TMPDIR: folder, ...env },
-    // Use a separate process group, so that a fault hits a wrapper script together with its children.
-    detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   child.on('error', (error) =>
@@ -79,24 +85,14 @@ function start(
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-600)));
-  const kept = { pid, exited: once(child, 'exit'), isKilled: false };
+  const kept: Child = { pid, exited: once(child, 'exit'), signal: null };
   children.set(name, kept);
   child.once('exit', (code, signal) => {
-    signalGroup(pid, 'SIGKILL');
     children.delete(name);
     const last = output.trim().replaceAll(/\s+/gu, ' ') || 'none';
     const reason = `exited unexpectedly with ${signal ?? code}. Its last output: ${last}`;
-    report({ type: 'ended', name, reason: kept.isKilled ? null : reason });
+    report({ type: 'ended', name, reason: kept.signal === 'SIGKILL' ? null : reason });
   });
-}
-
-/** Signals the process group whose leader is `pid`. */
-export function signalGroup(pid: number, signal: Signal): void {
-  try {
-    process.kill(-pid, signal);
-  } catch {
-    // All processes of the group have already exited.
-  }
 }
 
 function report(event: ParentEvent): void {

@@ -4,15 +4,16 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { EventEmitter } from 'node:events';
-import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { resolverFlags } from '../base/launch.js';
+import { killTree } from '../base/process-tree.js';
+import { Watchdog } from '../cluster/watchdog.js';
 import type { Signal } from '../cluster/hosts/node-process.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { firstFound } from '../lab/faults/waiting.js';
 import { plainText } from '../text/plain-text.js';
-import { signalGroup, type ParentEvent, type ParentCommand, type Program } from './parent.js';
+import { type ParentEvent, type ParentCommand, type Program } from './parent.js';
 
 export class Processes implements AsyncDisposable {
   readonly folder: string = resolve(tmpdir(), `electorate-system-${randomUUID().slice(0, 13)}`);
@@ -23,6 +24,8 @@ export class Processes implements AsyncDisposable {
   readonly signal: AbortSignal;
 
   readonly #parent: ChildProcess;
+  /** Cleans up if the helper is killed or suspended together with the command. */
+  readonly #watchdog: Promise<Watchdog>;
   readonly #exited: Promise<unknown>;
   readonly #events = new EventEmitter().setMaxListeners(0);
   readonly #programs = new Map<string, Program>();
@@ -40,10 +43,17 @@ export class Processes implements AsyncDisposable {
     this.#parent = fork(new URL('../../workers/system-parent.js', import.meta.url), [this.folder], {
       execArgv: resolverFlags(),
       env: { PATH: absolutePath() },
-      // A signal to the command's process group, such as Ctrl-C, must not reach the helper.
-      detached: true,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
+    this.#watchdog = Watchdog.start().then((watchdog) => {
+      watchdog.holdFolder(this.folder);
+      const { pid, exitCode, signalCode } = this.#parent;
+      if (pid === undefined || (exitCode ?? signalCode) !== null) return watchdog;
+      watchdog.holdTree(pid);
+      this.#parent.once('exit', () => watchdog.releaseTree(pid));
+      return watchdog;
+    });
+    this.#watchdog.catch((error: unknown) => fail(messageOf(error)));
     this.#parent.on('message', (event: ParentEvent) => {
       if (event.type === 'ready') this.#isReady = true;
       else if (event.type === 'done') {
@@ -59,7 +69,7 @@ export class Processes implements AsyncDisposable {
       this.#parent.on('error', end).once('exit', (code, by) => end(by ?? code));
     }).then((ending) => {
       if (ending === 0) return;
-      for (const pid of this.#pids.values()) signalGroup(pid, 'SIGKILL');
+      for (const pid of this.#pids.values()) killTree(pid);
       const hint = this.#isReady ? '' : `. Check that ${tmpdir()} is writable`;
       return fail(`the helper process that runs the members exited with ${messageOf(ending)}${hint}`);
     });
@@ -94,8 +104,9 @@ export class Processes implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#parent.connected) this.#parent.disconnect();
     await this.#exited;
-    // Remove the folder here too, in case the helper was killed before it could.
-    if (this.#isReady) rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    // The watchdog removes what the helper left, in case that was killed.
+    const watchdog = await this.#watchdog.catch(() => null);
+    await watchdog?.[Symbol.asyncDispose]();
   }
 
   #sendCommand(command: ParentCommand): Promise<number> {

@@ -21,11 +21,10 @@ for (;;);`;
 
 const watchdog = await Watchdog.start();
 const child = spawn(process.execPath, ['--input-type=module', '-e', burning], {
-  detached: true,
   stdio: ['pipe', 'pipe', 'inherit'],
 });
 const group = child.pid ?? 0;
-watchdog.holdGroup(group);
+watchdog.holdTree(group);
 const folder = mkdtempSync(join(tmpdir(), 'electorate-holder-'));
 writeFileSync(join(folder, 'file'), 'something');
 watchdog.holdFolder(folder);

@@ -228,15 +228,15 @@ withSignals.serial(
     await using temporary = await temporaryFolder();
     await using burning = await startBurner();
     const idle = await Watchdog.start();
-    idle.holdGroup(burning.pid);
-    idle.releaseGroup(burning.pid);
+    idle.holdTree(burning.pid);
+    idle.releaseTree(burning.pid);
     await idle[Symbol.asyncDispose]();
     t.false(isThere(idle.pid));
     t.true(isThere(burning.pid));
 
     const folder = await mkdtemp(join(temporary.path, 'electorate-held-'));
     const holding = await Watchdog.start();
-    holding.holdGroup(burning.pid);
+    holding.holdTree(burning.pid);
     holding.holdFolder(folder);
     await holding[Symbol.asyncDispose]();
     t.deepEqual([isThere(holding.pid), isThere(burning.pid), existsSync(folder)], [false, false, false]);
@@ -248,20 +248,20 @@ test.serial(
   async (t) => {
     const watchdog = await Watchdog.start();
     for (const group of [0, 1, -1, Number.NaN]) {
-      t.throws(() => watchdog.holdGroup(group), { name: 'InvariantError' });
+      t.throws(() => watchdog.holdTree(group), { name: 'InvariantError' });
     }
     t.throws(() => watchdog.holdFolder('/'), { name: 'InvariantError' });
     process.kill(watchdog.pid, 'SIGKILL');
     const hasRefused = async (): Promise<boolean> => {
       try {
-        watchdog.holdGroup(watchdog.pid);
+        watchdog.holdTree(watchdog.pid);
         return false;
       } catch (error) {
         return (error as { code?: string }).code === 'startFailed';
       }
     };
     await eventually(hasRefused);
-    t.notThrows(() => watchdog.releaseGroup(watchdog.pid));
+    t.notThrows(() => watchdog.releaseTree(watchdog.pid));
     await watchdog[Symbol.asyncDispose]();
   },
 );

@@ -35,6 +35,11 @@ async function bench(t: ExecutionContext, line: string, env: NodeJS.ProcessEnv =
       output += text;
       if (signal === undefined || !text.includes('stuck')) return;
       t.true(processesIn(folder).length >= 4);
+      // The members and their helper share the command's session, and so its CPU time.
+      const sessions = processesIn(folder).map(
+        (pid) => readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[5],
+      );
+      t.deepEqual(new Set(sessions), new Set([String(child.pid)]));
       process.kill(-(child.pid as number), signal);
     });
   if (env['THEN'] === 'prints') child.stdout.destroy();

@@ -6,6 +6,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Delivery } from '../../actor/protocol.js';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
+import { ignoreInterruptions, leaveTerminalAlone } from '../../base/child-process.js';
 import type { ErrorCode } from '../../base/errors.js';
 import type { Failure } from '../../base/failure.js';
 import { exitMessage } from './node-process.js';
@@ -79,10 +80,13 @@ export type FromHosted =
 
 /** The entry point of a node process. The process exits when its node or its parent process does. */
 export function hostNode(): void {
+  leaveTerminalAlone();
   let hosted: HostedNode | null = null;
   process.on('message', (message: ToHosted) => {
-    if (message.type === 'start') hosted = new HostedNode(message.settings, message.reach);
-    else hosted?.take(message);
+    if (message.type !== 'start') return hosted?.take(message);
+    // An interrupted measurement still needs its nodes, and must not see Ctrl-C as their crash.
+    if (message.settings.isMeasured === true) ignoreInterruptions();
+    hosted = new HostedNode(message.settings, message.reach);
   });
   process.once('disconnect', () => process.exit());
   // The parent may have ended while this module was loading.

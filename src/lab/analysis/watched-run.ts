@@ -21,6 +21,7 @@ export interface WatchedRun {
    * overlaps them.
    */
   readonly suspensions: readonly Span[];
+  /** The number of CPUs over which steal time is summed: all of the machine's, whatever the process may use. */
   readonly cores: number;
   /**
    * The resources that the injected contention uses. Waits for any other resource are attributed to the host.

@@ -20,6 +20,11 @@ export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   } while (performance.now() < endMs);
 }
 
+/** Like {@link pause}, but resolves early when `interrupted` aborts. */
+export async function pauseUnless(interrupted: AbortSignal, ms: number, signal: AbortSignal): Promise<void> {
+  await pause(ms, AbortSignal.any([interrupted, signal])).catch(() => signal.throwIfAborted());
+}
+
 /**
  * Waits with sub-millisecond precision, which `setTimeout` lacks, by spinning the event loop for the last 2
  * ms.

@@ -283,7 +283,14 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   throughput: withDefault(
     [],
     listOf(
-      object({ run: number, writes: calls, reads: calls, newTerms: maybe(number), handovers: maybe(number) }),
+      object({
+        run: number,
+        writes: calls,
+        reads: calls,
+        newTerms: maybe(number),
+        handovers: maybe(number),
+        interrupted: maybe(boolean),
+      }),
     ),
   ),
   costs,

@@ -101,6 +101,8 @@ export interface Throughput {
    * releases.
    */
   readonly handovers?: number | undefined;
+  /** True if an interruption ended the run early. Its rates and latencies then cover the shorter time. */
+  readonly interrupted?: boolean | undefined;
 }
 
 /** The throughput and latency of one kind of request in one run. */

@@ -2,7 +2,7 @@
  * One contention run, inside its child process: starts a cluster, applies the contention and analyses what
  * happened.
  */
-import { availableParallelism } from 'node:os';
+import { cpus } from 'node:os';
 import { sharedNowMs } from '../../base/clock.js';
 import { Cluster } from '../../cluster/cluster.js';
 import { readContention } from '../../contention/contentions.js';
@@ -16,7 +16,7 @@ import { defaultFault } from '../faults/faults.js';
 import { findElections, withTimeline, type InjectedLeaderFault } from '../analysis/find-elections.js';
 import { withoutLeaderMs } from '../analysis/leaderless.js';
 import { minOutageMs, outagesOf, waitsOf } from '../analysis/outages.js';
-import { abortOnStoreFailure, pause } from '../faults/waiting.js';
+import { abortOnStoreFailure, pauseUnless } from '../faults/waiting.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
 import type { Run } from '../result/run.js';
@@ -34,6 +34,8 @@ export interface ContendedTask {
   readonly cell: Cell;
   readonly run: number;
   readonly seed: number;
+  /** The command's CPU count, which `2x` refers to. From Node.js 22 on, a quota would lower the child's own count. */
+  readonly cores: number;
 }
 
 export interface ContendedReport {
@@ -48,6 +50,8 @@ export interface ContendedReport {
 export interface ParentProcess {
   /** Resolves when the external contention has started. */
   exert(): Promise<void>;
+  /** Called when all contention has started. From then on, an interrupted run is worth keeping. */
+  began(): void;
   /** Resolves when the external contention has ended, with the evidence of its effect. */
   relieve(): Promise<readonly (Evidence & { readonly text: string })[]>;
 }
@@ -64,16 +68,17 @@ const hangDelayMs = 100;
 /**
  * Performs one run. The measurement starts once the cluster is stable and before the contention starts, so
  * that no effect of the contention is missed.
+ * @param interrupted Ends the measurement early. The report then covers the shorter time.
  * @throws {ElectorateError} `trialTimedOut` if the cluster does not become stable, `storeFailed`, or any
- * error of `Cluster.start`. Also throws the signal's reason.
+ * error of `Cluster.start`.
  */
 export async function runUnderContention(
-  { cell, run: number, seed }: ContendedTask,
+  { cell, run: number, seed, cores }: ContendedTask,
   parent: ParentProcess,
   interrupted: AbortSignal,
 ): Promise<ContendedReport> {
   const broken = new AbortController();
-  const signal = AbortSignal.any([interrupted, broken.signal]);
+  const { signal } = broken;
   const { fault, durationMs } = cell;
   using recorder = new Recorder();
   await using cluster = await startMeasured(optionsToStart(cell.cluster, seed), {
@@ -89,11 +94,12 @@ export async function runUnderContention(
   // no writes.
   using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader);
   await parent.exert();
-  const contention = readContention(cell.contention ?? 'none');
+  const contention = readContention(cell.contention ?? 'none', cores);
   const exerted = await startContention(contention, cluster, { leader, seed });
-  const forMs = durationMs ?? 0;
-  const injected = fault === null ? [] : await injectLeaderFaults(cluster, fault, { forMs, seed, signal });
-  if (fault === null) await pause(forMs, signal);
+  parent.began();
+  const schedule = { forMs: durationMs ?? 0, seed, signal, interrupted };
+  const injected = fault === null ? [] : await injectLeaderFaults(cluster, fault, schedule);
+  if (fault === null) await pauseUnless(interrupted, schedule.forMs, signal);
 
   const { samples, ...system } = await threads.end();
   // End the measurement at the last sample. This thread may have been starved since then, and that time was
@@ -105,18 +111,19 @@ export async function runUnderContention(
   const counted = await watch.end();
   const outside = await parent.relieve();
   const relievedMs = sharedNowMs();
-  const recovered = cell.recovery
-    ? await injectLeaderFaults(cluster, fault ?? defaultFault, { forMs: recoveryMs, seed, signal })
+  const recovers = cell.recovery && !interrupted.aborted;
+  const recovered = recovers
+    ? await injectLeaderFaults(cluster, fault ?? defaultFault, { ...schedule, forMs: recoveryMs })
     : [];
 
   const shown = [...exerted.evaluate({ ...system, ...counted }), ...outside];
   const seen: WatchedRun = {
     cluster: cluster.options,
-    measured: { fromMs, untilMs: cell.recovery ? sharedNowMs() : untilMs },
+    measured: { fromMs, untilMs: recovers ? sharedNowMs() : untilMs },
     events: [...recorder.events],
     slices: slicesOf(samples),
     suspensions: suspensionsOf(samples),
-    cores: availableParallelism(),
+    cores: cpus().length || 1,
     taken: new Set(contention.generators.map(({ takes }) => takes)),
   };
   const acknowledged = clients?.acknowledged ?? null;

@@ -3,11 +3,12 @@
  * dies.
  */
 import { fork, type ChildProcess } from 'node:child_process';
-import { on, once } from 'node:events';
+import { addAbortListener, on, once } from 'node:events';
 import { rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { ownProcessEnvironment } from '../../base/launch.js';
-import { timeLimit } from '../../base/pending-calls.js';
+import { killTree } from '../../base/process-tree.js';
 import { seedOf } from '../../base/random-streams.js';
 import { makeProcessFolder } from '../../supervision/data-dir/process-folder.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
@@ -27,20 +28,29 @@ import { electionLimitMs } from '../faults/waiting.js';
  * recovery and analysis.
  */
 const overheadMs = 300_000;
+/** How long an interrupted run may take to report, and when its external contention ends at the latest. */
+const reportMs = 60_000;
+const relieveMs = 2_000;
+/** The time limit of a run is counted down in steps of this length. */
+const tickMs = 250;
 /** The number of trailing characters of the child's stderr that are included in an error. */
 const maxStderrChars = 2_000;
 
 /**
  * Performs one run. If this machine cannot apply the contention, the run is recorded as skipped. If its
- * process fails, it is recorded as failed.
+ * process fails, it is recorded as failed. If the signal aborts after the contention has started, the run ends early
+ * and is recorded with its real duration.
  * @throws {ElectorateError} `leftBehind` if the cleanup failed, after the run has been recorded. Also throws
  * the signal's reason.
  */
 export async function contend(cell: Cell, task: Task): Promise<void> {
   const { run, signal } = task;
-  const contention = readContention(cell.contention ?? 'none');
+  const cores = availableParallelism();
+  const contention = readContention(cell.contention ?? 'none', cores);
   for (const { refusal } of contention.generators) {
     const reason = (await refusal?.()) ?? null;
+    // Ctrl-C may have killed a process of the trial.
+    signal.throwIfAborted();
     if (reason !== null) return task.ran(missingRun(run, { type: 'skipped', reason }));
   }
   // Each run gets its own watchdog, so that the next run still has one if this one is killed.
@@ -48,13 +58,13 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   const held = await RunProcess.start(watchdog);
   let left: ElectorateError | null;
   try {
-    const report = await held.measure({ cell, run, seed: task.seed }, contention, signal);
+    const report = await held.measure({ cell, run, seed: task.seed, cores }, contention, signal);
     for (const { election, costs } of report.found) {
       task.found({ election, costs: () => costs, timeline: () => election.timeline });
     }
     task.ran(report.run);
   } catch (error) {
-    if (!signal.aborted) {
+    if (!signal.aborted || held.hasBegun) {
       if (!(error instanceof ElectorateError)) throw error;
       task.ran(missingRun(run, { type: 'failed', reason: error.message }));
     }
@@ -67,8 +77,8 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
 }
 
 /**
- * The child process of a run. It has its own process group and temporary folder, so that the parent can clean
- * up if the child is killed.
+ * The child process of a run. It stays in the command's session and process group, so that both share their CPU time
+ * and their job control. It has its own temporary folder, so that the parent can clean up if the child is killed.
  */
 class RunProcess {
   readonly #child: ChildProcess;
@@ -78,6 +88,9 @@ class RunProcess {
   readonly #exited: Promise<void>;
   readonly #outside: { readonly text: string; readonly held: ExternalLoad }[] = [];
   #stderrTail = '';
+  #relieved: Promise<Extract<ToRun, { type: 'relieved' }>> | null = null;
+  /** Whether all contention has started, so that the run has something to report. */
+  hasBegun = false;
 
   private constructor(child: ChildProcess, pid: number, folder: string, watchdog: Watchdog) {
     this.#child = child;
@@ -89,6 +102,7 @@ class RunProcess {
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#stderrTail = (this.#stderrTail + text).slice(-maxStderrChars);
     });
+    child.once('exit', () => watchdog.releaseTree(pid));
     this.#exited = new Promise((resolve) => child.once('close', () => resolve()));
   }
 
@@ -100,7 +114,6 @@ class RunProcess {
     const folder = await makeProcessFolder('cell');
     watchdog.holdFolder(folder);
     const child = fork(fileURLToPath(new URL('../../../workers/contended-run.js', import.meta.url)), {
-      detached: true,
       serialization: 'advanced',
       // Do not inherit `execArgv`: with the arguments of `node -e`, the child would not run the file.
       execArgv: [],
@@ -115,13 +128,14 @@ class RunProcess {
     }
     invariant(child.pid !== undefined, 'a spawned process has a pid');
     const held = new RunProcess(child, child.pid, folder, watchdog);
-    watchdog.holdGroup(child.pid);
+    watchdog.holdTree(child.pid);
     return held;
   }
 
   /**
    * Sends the task to the child, applies the external contention on request, and returns the child's report.
-   * @throws {ElectorateError} If the child fails, exits or times out. Also throws the signal's reason.
+   * @throws {ElectorateError} If the child fails, exits or times out. Also throws the signal's reason, if it
+   * aborts before the run has begun.
    */
   async measure(
     task: ContendedTask,
@@ -134,11 +148,21 @@ class RunProcess {
       this.#outside.push({ text: exertion.text, held });
     }
     const { durationMs, cluster } = task.cell;
-    const limit = timeLimit((durationMs ?? 0) + electionLimitMs(cluster) + overheadMs);
-    const messages = on(this.#child, 'message', {
-      signal: AbortSignal.any([signal, limit]),
-      close: ['close'],
+    const ended = new AbortController();
+    let leftMs = (durationMs ?? 0) + electionLimitMs(cluster) + overheadMs;
+    // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.
+    const timer = setInterval(() => {
+      leftMs -= tickMs;
+      if (leftMs <= 0) ended.abort(failed('the child process did not finish in time'));
+      // A child that is suspended cannot report. The reply to `measured` throws any error.
+      else if (signal.aborted && leftMs <= reportMs - relieveMs) this.#relieve().catch(() => {});
+    }, tickMs);
+    const listener = addAbortListener(signal, () => {
+      if (!this.hasBegun) return ended.abort(signal.reason);
+      leftMs = reportMs;
+      this.#send({ type: 'interrupt' });
     });
+    const messages = on(this.#child, 'message', { signal: ended.signal, close: ['close'] });
     this.#send({ type: 'run', task });
     try {
       for await (const [message] of messages as AsyncIterable<[FromRun]>) {
@@ -148,14 +172,15 @@ class RunProcess {
         if (message.type === 'settled') {
           for (const { text, held } of this.#outside) held.begin(seedOf(task.seed, text));
           this.#send({ type: 'exerted' });
-        } else if (message.type === 'measured') {
-          const ended = this.#outside.map(async ({ text, held }) => ({ text, ...(await held.end()) }));
-          this.#send({ type: 'relieved', outside: await Promise.all(ended) });
-        }
+        } else if (message.type === 'began') this.hasBegun = !signal.aborted;
+        else if (message.type === 'measured') this.#send(await this.#relieve());
       }
     } catch (error) {
-      signal.throwIfAborted();
-      throw limit.aborted ? failed('the child process did not finish in time') : error;
+      ended.signal.throwIfAborted();
+      throw error;
+    } finally {
+      clearInterval(timer);
+      listener[Symbol.dispose]();
     }
     const { exitCode, signalCode } = this.#child;
     const end = signalCode === null ? `exited with code ${exitCode}` : `was killed by ${signalCode}`;
@@ -164,18 +189,15 @@ class RunProcess {
   }
 
   /**
-   * Kills the process group, removes its folder and undoes the external contention. Each step runs even if
+   * Kills the process and its descendants, removes its folder and undoes the external contention. Each step runs even if
    * another fails, and the watchdog stays responsible for whatever remains.
    * @returns A `leftBehind` error that lists the leftovers, or null if there are none.
    */
   async clear(): Promise<ElectorateError | null> {
-    try {
-      process.kill(-this.#pid, 'SIGKILL');
-    } catch {
-      // The process group is already empty, or this is Windows, which has none. There, the load processes
-      // exit with the child.
-      this.#child.kill('SIGKILL');
-    }
+    // If the child has exited, its descendants notice that, and the system may have reused its id.
+    if (this.#child.exitCode === null && this.#child.signalCode === null) killTree(this.#pid);
+    // A frozen process cannot exit, and a stopped descendant cannot notice anything.
+    await this.#relieve().catch(() => {});
     await this.#exited;
     // These steps follow the exit, because only an empty cgroup can be removed.
     const steps = [
@@ -192,9 +214,16 @@ class RunProcess {
     const failures = (await Promise.allSettled(steps.map((step) => step()))).flatMap((result) =>
       result.status === 'rejected' ? [result.reason as unknown] : [],
     );
-    this.#watchdog.releaseGroup(this.#pid);
     if (failures.length === 0) return null;
     return new ElectorateError('leftBehind', failures.map(messageOf).join('. '), { cause: failures[0] });
+  }
+
+  /** Ends the external contention once, and returns the message with its evidence. */
+  #relieve(): Promise<Extract<ToRun, { type: 'relieved' }>> {
+    this.#relieved ??= Promise.all(
+      this.#outside.map(async ({ text, held }) => ({ text, ...(await held.end()) })),
+    ).then((outside) => ({ type: 'relieved', outside }));
+    return this.#relieved;
   }
 
   #send(message: ToRun): void {

@@ -1,19 +1,30 @@
 /** Injects the same fault into the current leader once a second, and undoes it each time. */
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Leader } from '../../supervision/leader-view.js';
+import { passed } from '../../contention/running-load.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { faults } from '../faults/faults.js';
 import type { FaultName } from '../faults/names.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
-import { pause, pausePrecisely, within } from '../faults/waiting.js';
+import { pause, pausePrecisely, pauseUnless, within } from '../faults/waiting.js';
 
 const everyMs = 1_000;
 /** The minimum duration of each fault. */
 const minFaultMs = 500;
 /** How long to wait for the next leader. */
 const electionTimeLimitMs = 10_000;
+/** How long an interruption may take to arrive after the same Ctrl-C has killed a node process that was starting. */
+const interruptionDelayMs = 1_000;
+
+interface FaultSchedule {
+  readonly forMs: number;
+  readonly seed: number;
+  readonly signal: AbortSignal;
+  /** Ends the faults early. The current one is completed, or its election would count as failed. */
+  readonly interrupted: AbortSignal;
+}
 
 /**
  * Injects faults for `forMs`, each at a random phase of the heartbeat interval, and skips a round if there is
@@ -23,7 +34,7 @@ const electionTimeLimitMs = 10_000;
 export async function injectLeaderFaults(
   cluster: Cluster,
   fault: FaultName,
-  { forMs, seed, signal }: { readonly forMs: number; readonly seed: number; readonly signal: AbortSignal },
+  { forMs, seed, signal, interrupted }: FaultSchedule,
 ): Promise<InjectedLeaderFault[]> {
   const { inject } = faults[fault];
   invariant(inject !== null, 'the fault can be injected into a running cluster');
@@ -33,7 +44,7 @@ export async function injectLeaderFaults(
   const leaderAfter = (afterTerm: number): Promise<Leader | null> =>
     within(electionTimeLimitMs, signal, (limit) => cluster.waitForLeader({ afterTerm, signal: limit }));
   const endMs = performance.now() + forMs;
-  while (performance.now() < endMs) {
+  while (performance.now() < endMs && !interrupted.aborted) {
     const dueMs = performance.now() + everyMs;
     const leader = await leaderAfter(0);
     if (leader !== null) {
@@ -44,9 +55,13 @@ export async function injectLeaderFaults(
       // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there
       // would be no election.
       await leaderAfter(leader.term);
-      await end();
+      try {
+        await end();
+      } catch (error) {
+        if (await passed(interruptionDelayMs, interrupted)) throw error;
+      }
     }
-    await pause(Math.max(0, Math.min(dueMs, endMs) - performance.now()), signal);
+    await pauseUnless(interrupted, Math.max(0, Math.min(dueMs, endMs) - performance.now()), signal);
   }
   // End the run with a leader, if the cluster can elect one.
   await leaderAfter(0);

@@ -2,7 +2,9 @@
  * The main function of a contention run's child process, and the messages that it exchanges with its parent.
  */
 import { on } from 'node:events';
+import { ignoreInterruptions } from '../../base/child-process.js';
 import { messageOf } from '../../base/errors.js';
+import { sendSignal, treeOf } from '../../base/process-tree.js';
 import { invariant } from '../../raft/invariant.js';
 import {
   runUnderContention,
@@ -11,9 +13,11 @@ import {
   type ParentProcess,
 } from './contended-run.js';
 
-/** A message from the parent to the child. All but `run` are replies. */
+/** A message from the parent to the child. All but `run` and `interrupt` are replies. */
 export type ToRun =
   | { readonly type: 'run'; readonly task: ContendedTask }
+  /** The command was interrupted, so the child ends the measurement and reports what it has. */
+  | { readonly type: 'interrupt' }
   /** The external contention has started. */
   | { readonly type: 'exerted' }
   /** The external contention has ended. */
@@ -22,6 +26,8 @@ export type ToRun =
 export type FromRun =
   /** The cluster is stable, so the parent can start the external contention. */
   | { readonly type: 'settled' }
+  /** All contention has started. */
+  | { readonly type: 'began' }
   /**
    * The duration has passed and the in-process contention has ended, so the parent can end the external one.
    */
@@ -31,16 +37,21 @@ export type FromRun =
 
 /**
  * Performs one run, sends the report and waits to be killed. If the parent exits first, the child kills its
- * whole process group.
+ * descendants and itself.
  */
 export async function serveRun(): Promise<void> {
-  process.on('disconnect', () => {
-    if (process.platform !== 'win32') process.on('exit', () => process.kill(-process.pid, 'SIGKILL'));
-    process.exit(1);
+  ignoreInterruptions();
+  process.on('disconnect', endWithDescendants);
+  // The parent may have ended while this module was loading.
+  if (!process.connected) endWithDescendants();
+  const interruption = new AbortController();
+  process.on('message', ({ type }: ToRun) => {
+    if (type === 'interrupt') interruption.abort();
   });
   const messages = on(process, 'message');
   const receive = async <K extends ToRun['type']>(type: K): Promise<Extract<ToRun, { type: K }>> => {
     const [message] = ((await messages.next()) as IteratorResult<[ToRun]>).value as [ToRun];
+    if (message.type === 'interrupt') return await receive(type);
     invariant(message.type === type, () => `The parent process sent ${message.type} instead of ${type}`);
     return message as Extract<ToRun, { type: K }>;
   };
@@ -49,6 +60,7 @@ export async function serveRun(): Promise<void> {
       send({ type: 'settled' });
       await receive('exerted');
     },
+    began: () => send({ type: 'began' }),
     relieve: async () => {
       send({ type: 'measured' });
       return (await receive('relieved')).outside;
@@ -56,12 +68,20 @@ export async function serveRun(): Promise<void> {
   };
   try {
     const { task } = await receive('run');
-    send({ type: 'analysed', report: await runUnderContention(task, parent, new AbortController().signal) });
+    send({ type: 'analysed', report: await runUnderContention(task, parent, interruption.signal) });
   } catch (error) {
     send({ type: 'failed', reason: messageOf(error) });
   }
 }
 
+function endWithDescendants(): void {
+  process.on('exit', () => {
+    for (const pid of treeOf(process.pid).toReversed()) sendSignal(pid, 'SIGKILL');
+  });
+  process.exit(1);
+}
+
 function send(message: FromRun): void {
-  process.send?.(message);
+  // A send fails only if the parent is gone, which `disconnect` handles.
+  process.send?.(message, () => {});
 }

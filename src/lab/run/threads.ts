@@ -2,7 +2,7 @@
  * Measures elections on real clusters: either injects a fault into a stable leader, or times the first
  * election of a new cluster.
  */
-import { availableParallelism } from 'node:os';
+import { cpus } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { sharedNowMs } from '../../base/clock.js';
 import type { NodeStatus } from '../../actor/protocol.js';
@@ -99,7 +99,7 @@ function reportFalseElections(
     events: recorder.events,
     slices: [],
     suspensions: [],
-    cores: availableParallelism(),
+    cores: cpus().length || 1,
     taken: new Set(),
   };
   for (const each of findElections(seen, [], { run: task.run, acknowledged: null, leader })) {

@@ -12,11 +12,12 @@ import type { Task } from './cell-log.js';
 import { faults } from '../faults/faults.js';
 import type { Cell } from '../result/cell.js';
 import type { Calls, Throughput } from '../result/result.js';
+import { Interruption } from './interruption.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { settleCase } from '../faults/settle.js';
 import { summarize } from '../result/statistics.js';
 import { optionsToStart, startMeasured } from './threads.js';
-import { electionLimitMs, pause, within } from '../faults/waiting.js';
+import { electionLimitMs, pauseUnless, within } from '../faults/waiting.js';
 
 /** The warm-up time, during which V8 still compiles the hot paths. */
 const warmUpMs = 1000;
@@ -24,7 +25,8 @@ const warmUpMs = 1000;
 const maxCatchUpMs = 1000;
 
 /**
- * Performs one throughput run.
+ * Performs one throughput run. If the signal aborts after the warm-up, the run shortens its remaining phases and is
+ * still recorded.
  * @throws {ElectorateError} `trialTimedOut` if the cluster stops replying. Also throws the signal's reason.
  */
 export async function measureThroughput(
@@ -36,23 +38,26 @@ export async function measureThroughput(
   await using cluster = await startMeasured(options, { signal });
   using settings = new InjectedSettings(cluster);
   began(cluster);
+  using interruption = new Interruption(signal);
   const limitMs = 4 * (warmUpMs + (cell.durationMs ?? 0)) + 2 * electionLimitMs(cluster.options);
   // Requests get no abort signal, because that would slow them down. Pending ones end when the cluster stops.
-  const measured = await within(limitMs, signal, (limit) =>
-    Promise.race([measure(cluster, settings, cell, limit), untilAborted(limit)]),
+  const measured = await within(limitMs, interruption.signal, (limit) =>
+    Promise.race([measure(cluster, settings, cell, interruption, limit), untilAborted(limit)]),
   );
   if (measured === null)
     throw timedOut(
       cell,
       `The throughput run timed out: not all writes and reads completed within ${limitMs} ms`,
     );
-  wrote({ run, ...measured });
+  wrote({ run, ...measured, ...(signal.aborted ? { interrupted: true } : {}) });
+  signal.throwIfAborted();
 }
 
 async function measure(
   cluster: Cluster,
   settings: InjectedSettings,
   cell: Cell,
+  interruption: Interruption,
   signal: AbortSignal,
 ): Promise<Omit<Throughput, 'run'>> {
   const { writes, durationMs, fault } = cell;
@@ -70,24 +75,26 @@ async function measure(
   const write = (client: number): Promise<unknown> => map.propose({ set: `client ${client}`, to });
   const read = (client: number): Promise<unknown> => map.read({ get: `client ${client}` });
   await callUntil(write, after(Math.min(warmUpMs, durationMs / 2)));
-  let isWritten = after(durationMs);
+  interruption.keepRun();
+  let isWritten = interruption.shorten(after(durationMs));
   const loseLeader = async (): Promise<void> => {
     if (fault === null) return;
     isWritten = () => false;
-    await pause(durationMs / 2, signal);
+    // An interrupted run gets its fault at once, because the report describes every run as having one.
+    await pauseUnless(interruption.interrupted, durationMs / 2, signal);
     const { inject } = faults[fault];
     invariant(inject !== null, 'the fault can be injected into a running cluster');
     const { id: leader } = await cluster.waitForLeader({ signal });
     const { end } = await inject({ cluster, leader, settings });
     // Keep writing for half the duration after the fault, however long the injection took.
-    isWritten = after(durationMs / 2);
+    isWritten = interruption.shorten(after(durationMs / 2));
     await writing;
     await end();
   };
   const writing = callUntil(write, () => isWritten());
   const [written] = await Promise.all([writing, loseLeader()]);
   await callUntil(read, after(Math.min(warmUpMs, durationMs / 2)));
-  const reads = await callUntil(read, after(durationMs));
+  const reads = await callUntil(read, interruption.shorten(after(durationMs)));
   const last = await cluster.waitForLeader({ signal });
   return { writes: written, reads, newTerms: last.term - term, handovers: handovers(last.term) };
 }

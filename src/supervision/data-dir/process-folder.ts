@@ -5,7 +5,7 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { lstat, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { tmpdirVariable } from '../../base/files.js';
 import { isSystemFile } from '../../base/system-files.js';
@@ -47,7 +47,8 @@ export async function findProcessFolders(kind: Kind): Promise<string[]> {
  * @throws {ElectorateError} `dataDirUnusable`
  */
 export async function makeTemporaryFolder(name: string): Promise<string> {
-  const parent = tmpdir();
+  // `TMPDIR` may be relative, and neither a watchdog nor this process after `chdir` would find such a path.
+  const parent = resolve(tmpdir());
   try {
     return await mkdtemp(join(parent, name));
   } catch (error) {
@@ -62,7 +63,7 @@ export async function makeTemporaryFolder(name: string): Promise<string> {
 const folderName = /electorate-(?<kind>data|cell|host)-(?<place>\w+)-(?<pid>\d+)-(?<start>\d+)-\w+$/u;
 
 async function temporaryFolders(): Promise<string[]> {
-  const parent = tmpdir();
+  const parent = resolve(tmpdir());
   const names = await readdir(parent).catch(() => []);
   return names.filter((name) => !isSystemFile(name)).map((name) => join(parent, name));
 }

@@ -27,7 +27,7 @@ async function outcomeOf(text: string): Promise<string> {
   const busy = spawn('sh', ['-c', 'while :; do :; done'], { detached: true, stdio: 'ignore' });
   await once(busy, 'spawn');
   const pid = busy.pid ?? 0;
-  watchdog.holdGroup(pid);
+  watchdog.holdTree(pid);
   const loads: ExternalLoad[] = [];
   try {
     for (const generator of generators) {
@@ -52,7 +52,7 @@ async function outcomeOf(text: string): Promise<string> {
   } finally {
     busy.kill('SIGKILL');
     await once(busy, 'exit');
-    watchdog.releaseGroup(pid);
+    watchdog.releaseTree(pid);
     await Promise.all(loads.map((load) => load[Symbol.asyncDispose]()));
   }
 }

@@ -12,8 +12,12 @@ async function run(contention: string, durationMs: number, beginningMs = 0): Pro
   const clients = { clients: 2, clientIntervalMs: 20 };
   const cell = resolveCell({ contention, durationMs, ...clients, cluster: quick });
   const { signal } = new AbortController();
-  const holder = { exert: () => pause(beginningMs, signal), relieve: () => Promise.resolve([]) };
-  return await runUnderContention({ cell, run: 1, seed: 7 }, holder, signal);
+  const holder = {
+    exert: () => pause(beginningMs, signal),
+    began: () => {},
+    relieve: () => Promise.resolve([]),
+  };
+  return await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, holder, signal);
 }
 
 const tellsWaiting = existsSync('/proc/self/schedstat');
@@ -49,8 +53,12 @@ test.serial('the warning about a combined contention names the part that had no 
   const contention = 'main:50/100+quota:50';
   const cell = resolveCell({ contention, durationMs: 500, cluster: quick });
   const outside = [{ text: 'quota:50', exerted: false, evidence: 'throttled in 0 of 3 periods' }];
-  const holder = { exert: async () => {}, relieve: async () => outside };
-  const report = await runUnderContention({ cell, run: 1, seed: 7 }, holder, new AbortController().signal);
+  const holder = { exert: async () => {}, began: () => {}, relieve: async () => outside };
+  const report = await runUnderContention(
+    { cell, run: 1, seed: 7, cores: 2 },
+    holder,
+    new AbortController().signal,
+  );
   t.false(report.run.exerted);
   const { blocks } = reportOf(resultOf('stress', [cellOf({ contention }, [], [report.run])]));
   const sentences = blocks.flatMap((block) => (block.type === 'sentence' ? block.text : []));
@@ -70,8 +78,12 @@ test.serial(
   async (t) => {
     const cluster = { nodes: 3, store: 'memory', electionTimeoutMs: 100 } as const;
     const cell = resolveCell({ contention: 'hog:400/500@current-leader', durationMs: 4000, cluster });
-    const holder = { exert: async () => {}, relieve: async () => [] };
-    const report = await runUnderContention({ cell, run: 1, seed: 7 }, holder, new AbortController().signal);
+    const holder = { exert: async () => {}, began: () => {}, relieve: async () => [] };
+    const report = await runUnderContention(
+      { cell, run: 1, seed: 7, cores: 2 },
+      holder,
+      new AbortController().signal,
+    );
     const { exerted, evidence, heartbeatGaps, series } = report.run;
     t.true(exerted, evidence);
     t.true(report.found.filter(({ election }) => election.outcome === 'elected').length >= 2);

@@ -2,15 +2,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
+import os from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { isWon } from '../../../src/lab/result/election.js';
 import type { Run } from '../../../src/lab/result/run.js';
 import type { Result } from '../../../src/lab/result/result.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
 import type { ClusterOptions } from '../../../src/options/cluster-options.js';
 import { eventually, temporaryFolder } from '../../cluster/support.js';
-import { groupOf, runsOf, watchdogsOf } from '../processes.js';
+import { childrenOf, runsOf, watchdogsOf } from '../processes.js';
+import { isThere } from '../../contention/process-state.js';
 
 type StressOptions = NonNullable<Parameters<typeof stress>[0]>;
 
@@ -61,25 +65,27 @@ test.serial(
   },
 );
 
-/** Resolves with the PID of the run once it is burning CPU. */
-async function burningRun(commandId: number): Promise<number> {
-  let found: number | undefined;
+/** Resolves with the PIDs of the run and of its load process, once that exists. */
+async function burningRun(commandId: number): Promise<[number, ...number[]]> {
+  let found: [number, ...number[]] | undefined;
   await eventually(async () => {
-    found = runsOf(commandId).find((id) => groupOf(id).length > 1);
+    found = runsOf(commandId)
+      .map((id): [number, ...number[]] => [id, ...childrenOf(id, 'neighbour.js')])
+      .find(({ length }) => length > 1);
     return found !== undefined;
   });
-  return found ?? 0;
+  return found ?? [Number.NaN];
 }
 
 test.serial('a run whose process is killed in the middle has failed, and the next is measured', async (t) => {
   const running = stress({ ...burning, contentions: ['processes:1', 'hog:100/400@leader'] });
   const run = await burningRun(process.pid);
-  process.kill(run, 'SIGKILL');
+  process.kill(run[0], 'SIGKILL');
   t.deepEqual(
     runsIn(await running).map(({ missing }) => missing),
     [null, { type: 'failed', reason: 'the child process was killed by SIGKILL' }, null],
   );
-  t.deepEqual(groupOf(run), []);
+  t.deepEqual(run.filter(isThere), []);
 });
 
 /** Sets the temporary directory of this process and its children until the test ends. */
@@ -125,8 +131,9 @@ test.serial('aborting in the middle of a run returns the runs so far and leaks n
   controller.abort();
   const result = await running;
   t.false(result.complete);
-  t.is(runsIn(result).length, 1);
-  t.deepEqual(groupOf(run), []);
+  // The second run is kept if its load had already started.
+  t.like(runsIn(result), [{ missing: null }]);
+  t.deepEqual(run.filter(isThere), []);
   t.deepEqual(await readdir(folder.path), []);
 });
 
@@ -138,7 +145,7 @@ test.serial('when its watchdog is killed in one run, the next is measured', asyn
   t.deepEqual(runsOf(process.pid), []);
 });
 
-test.serial('killing the command also kills its run and that run’s process group', async (t) => {
+test.serial('killing the command also kills its run and that run’s children', async (t) => {
   await using folder = await temporaryFolder();
   const library = new URL('../../../src/lab/experiments/stress.js', import.meta.url).href;
   const script = `import { stress } from '${library}'; await stress(${JSON.stringify(burning)});`;
@@ -150,22 +157,21 @@ test.serial('killing the command also kills its run and that run’s process gro
   const run = await burningRun(command.pid ?? 0);
   command.kill('SIGKILL');
   await exited;
-  await eventually(async () => groupOf(run).length === 0);
+  await eventually(async () => run.filter(isThere).length === 0);
   await eventually(async () => (await readdir(folder.path)).length === 0);
-  t.deepEqual([groupOf(run), await readdir(folder.path)], [[], []]);
+  t.deepEqual([run.filter(isThere), await readdir(folder.path)], [[], []]);
 });
 
-test.serial('a run ends on a system that has no process groups, as on Windows', async (t) => {
-  const { kill } = process;
+test.serial('a run takes the CPU count from its command, because a quota changes its own', async (t) => {
+  const { availableParallelism } = os;
   t.teardown(() => {
-    process.kill = kill;
-    for (const pid of runsOf(process.pid)) kill(pid, 'SIGKILL');
+    os.availableParallelism = availableParallelism;
+    syncBuiltinESMExports();
   });
-  t.timeout(90_000);
-  process.kill = (pid, signal) => {
-    if (pid < 0) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH' });
-    return kill(pid, signal);
-  };
-  const result = await stress({ contentions: [], durationMs: 500, cluster });
-  t.like(runsIn(result), [{ missing: null }]);
+  const cores = availableParallelism() + 1;
+  os.availableParallelism = () => cores;
+  syncBuiltinESMExports();
+  const cell = { contention: 'burners:1x+main:1/100', durationMs: 100, cluster: { ...cluster, nodes: 1 } };
+  const [run] = runsIn(await runExperiment('stress', [cell]));
+  t.regex(run?.evidence ?? '', new RegExp(`^burners:${cores}\\b`, 'u'));
 });

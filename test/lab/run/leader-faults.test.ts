@@ -7,7 +7,12 @@ test('a leader that was only cut off stays lost until it has a successor', async
   await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 800 });
   const { id, term } = await cluster.waitForLeader();
   const { signal } = new AbortController();
-  const struck = await injectLeaderFaults(cluster, 'isolate', { forMs: 1, seed: 1, signal });
+  const struck = await injectLeaderFaults(cluster, 'isolate', {
+    forMs: 1,
+    seed: 1,
+    signal,
+    interrupted: signal,
+  });
   t.deepEqual(
     struck.map(({ leader }) => leader),
     [id],

@@ -1,0 +1,35 @@
+/** Prepares one of our child processes for sharing a terminal and a process group with its command. */
+import { closeSync, openSync, writeSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { isatty } from 'node:tty';
+import { inspect } from 'node:util';
+
+/**
+ * Ignores the signals that a terminal or a service manager sends to all processes of a command. The command decides
+ * what they mean, and may need this process to complete a measurement or to clean up. The caller must exit by itself
+ * when its parent is gone.
+ */
+export function ignoreInterruptions(): void {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
+}
+
+/**
+ * Keeps this process from changing the terminal when it ends. Node.js would restore the mode that the terminal had
+ * at this process's start, although the command or the shell may have changed it since.
+ */
+export function leaveTerminalAlone(): void {
+  const terminals = process.platform === 'win32' ? [] : [1, 2].filter((fd) => isatty(fd));
+  if (terminals.length === 0) return;
+  // Removing a signal's last listener installs the system's default action in place of Node's, which restores the mode.
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, Boolean).off(signal, Boolean);
+  // Node.js prints an uncaught error only after the exit hooks.
+  if (terminals.includes(2))
+    process.on('uncaughtExceptionMonitor', (error) => writeSync(2, `${inspect(error)}\n`));
+  process.once('exit', () => {
+    // Node.js skips a descriptor that now refers to another file. `open` returns the lowest free one.
+    for (const fd of terminals) {
+      closeSync(fd);
+      openSync(devNull, 'w');
+    }
+  });
+}

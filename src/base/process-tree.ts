@@ -1,0 +1,133 @@
+/**
+ * Finds and signals a process together with its descendants. Node.js can give a child its own process group only
+ * along with its own session, which would take it out of the command's job control and, on Linux, out of the
+ * command's share of the CPU. Our children therefore stay in the command's group, and are found by parentage.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+
+interface Entry {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+}
+
+/**
+ * Lists a process and its descendants, parents first. A descendant in another process group, such as a watchdog, is
+ * left out. On Windows, where children end with their parent, the list has only the process itself.
+ *
+ * @param visit Called with each process before its children are looked up.
+ */
+export function treeOf(root: number, visit: (pid: number) => void = () => {}): number[] {
+  visit(root);
+  const table = listsChildren() ? null : processTable();
+  const group = (table?.find(({ pid }) => pid === root) ?? entryOf(root))?.group;
+  const tree = [root];
+  for (const parent of tree) {
+    for (const child of table?.filter((entry) => entry.parent === parent) ?? childrenOf(parent)) {
+      if (child.group !== group) continue;
+      visit(child.pid);
+      tree.push(child.pid);
+    }
+  }
+  return tree;
+}
+
+/** Suspends a process and its descendants, and lists them. Each is stopped first, so that it starts no more children. */
+export function stopTree(root: number): number[] {
+  return treeOf(root, (pid) => sendSignal(pid, 'SIGSTOP'));
+}
+
+/** Kills a process and its descendants, even stopped ones, and lists them. */
+export function killTree(root: number): number[] {
+  const tree = stopTree(root);
+  for (const pid of tree) sendSignal(pid, 'SIGKILL');
+  return tree;
+}
+
+/** Returns false if the process is gone, or if the system lacks the signal. */
+export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(pid, signal);
+  } catch {
+    return false;
+  }
+}
+
+/** Whether a process still runs. A zombie does not, and in a container it may never be reaped. */
+export function isAlive(pid: number): boolean {
+  return sendSignal(pid, 0) && (statOf(pid)[0] !== 'Z' || listOrEmpty(`/proc/${pid}/task`).length > 1);
+}
+
+/**
+ * Lists the processes whose `TMPDIR` is this folder, on Linux and macOS. A process inherits that variable, so this
+ * also finds a descendant whose parent has exited.
+ */
+export function usersOfFolder(folder: string): number[] {
+  const variable = `TMPDIR=${folder}`;
+  if (process.platform !== 'darwin')
+    return procIds().filter((pid) => readOrEmpty(`/proc/${pid}/environ`).split('\0').includes(variable));
+  return ps('-E', '-ww', '-o', 'pid=', '-o', 'command=')
+    .split('\n')
+    .filter((line) => `${line} `.includes(` ${variable} `))
+    .map((line) => Number.parseInt(line, 10));
+}
+
+/** Whether the kernel lists each thread's children, which is much faster than reading all processes. */
+function listsChildren(): boolean {
+  return existsSync(`/proc/self/task/${process.pid}/children`);
+}
+
+function childrenOf(parent: number): Entry[] {
+  return listOrEmpty(`/proc/${parent}/task`)
+    .flatMap((thread) => readOrEmpty(`/proc/${parent}/task/${thread}/children`).match(/\d+/gu) ?? [])
+    .flatMap((pid) => entryOf(Number(pid)) ?? []);
+}
+
+function processTable(): Entry[] {
+  if (process.platform === 'win32') return [];
+  if (process.platform === 'linux') return procIds().flatMap((pid) => entryOf(pid) ?? []);
+  const table = ps('-o', 'pid=', '-o', 'ppid=', '-o', 'pgid=');
+  return [...table.matchAll(/(\d+) +(\d+) +(\d+)/gu)].map(([, pid, parent, group]) => ({
+    pid: Number(pid),
+    parent: Number(parent),
+    group: Number(group),
+  }));
+}
+
+function ps(...flags: string[]): string {
+  return spawnSync('/bin/ps', ['-A', ...flags], { encoding: 'utf8', maxBuffer: 2 ** 26 }).stdout ?? '';
+}
+
+function procIds(): number[] {
+  return listOrEmpty('/proc').map(Number).filter(Number.isInteger);
+}
+
+function entryOf(pid: number): Entry | null {
+  const [, parent, group] = statOf(pid);
+  return group === undefined ? null : { pid, parent: Number(parent), group: Number(group) };
+}
+
+/** Returns the fields of proc(5) from the state on. They follow a name in parentheses, which may contain anything. */
+function statOf(pid: number): string[] {
+  const stat = readOrEmpty(`/proc/${pid}/stat`);
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+/** Returns nothing for a process that has exited, and on a system without `/proc`. */
+function readOrEmpty(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+function listOrEmpty(path: string): string[] {
+  try {
+    // In a container without its own /proc, the ids in /proc refer to other processes.
+    return readlinkSync('/proc/self') === String(process.pid) ? readdirSync(path) : [];
+  } catch {
+    return [];
+  }
+}

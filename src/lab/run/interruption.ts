@@ -1,0 +1,46 @@
+/** Lets a throughput run that is interrupted end early with its measurements. */
+import { addAbortListener } from 'node:events';
+import { ElectorateError } from '../../base/errors.js';
+
+/** The minimum length of a shortened phase. A result needs both writes and reads. */
+const minPhaseMs = 1_000;
+/** How long an interrupted run may take to complete its phases and pending requests. */
+const graceMs = 15_000;
+
+/** Delays the abort of a run that has measured something, and shortens its phases instead. */
+export class Interruption implements Disposable {
+  readonly #discard = new AbortController();
+  /** Aborts with the reason of the interruption when the run must end without a result. */
+  readonly signal: AbortSignal = this.#discard.signal;
+  /** Aborts at once when the run is interrupted. */
+  readonly interrupted: AbortSignal;
+  readonly #listener: Disposable;
+  #timer: NodeJS.Timeout | undefined;
+  #isKept = false;
+
+  constructor(interrupted: AbortSignal) {
+    this.interrupted = interrupted;
+    this.#listener = addAbortListener(interrupted, () => {
+      const reason: unknown = interrupted.reason;
+      const isBroken = reason instanceof ElectorateError && reason.code === 'storeFailed';
+      if (this.#isKept && !isBroken) this.#timer = setTimeout(() => this.#discard.abort(reason), graceMs);
+      else this.#discard.abort(reason);
+    });
+  }
+
+  /** Marks the time from which the run is worth completing. */
+  keepRun(): void {
+    this.#isKept = true;
+  }
+
+  /** Extends the end condition of a phase that begins now, so that an interruption also ends it. */
+  shorten(isOver: () => boolean): () => boolean {
+    const earliestMs = performance.now() + minPhaseMs;
+    return () => isOver() || (this.interrupted.aborted && performance.now() >= earliestMs);
+  }
+
+  [Symbol.dispose](): void {
+    this.#listener[Symbol.dispose]();
+    clearTimeout(this.#timer);
+  }
+}

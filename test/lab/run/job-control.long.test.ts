@@ -1,0 +1,152 @@
+/** Tests how a measurement and its child processes take the signals of a terminal, a shell and a service manager. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import type { ExecutionContext } from 'ava';
+import { treeOf } from '../../../src/base/process-tree.js';
+import { readResult, runExperiment } from '../../../src/lab/index.js';
+import { main } from '../../cli/electorate.js';
+import { eventually } from '../../cluster/support.js';
+import { isThere, stateOf } from '../../contention/process-state.js';
+import { testRequiring } from '../../requirements.js';
+import { childrenOf, runsOf } from '../processes.js';
+
+const test = testRequiring('/proc').serial;
+const hourMs = 3_600_000;
+
+/** Starts the command as a job: in its own process group, with its own temporary folder. */
+function startJob(t: ExecutionContext, line: string) {
+  const [folder, output] = [1, 2].map(() => mkdtempSync(join(tmpdir(), 'electorate-test-'))) as [
+    string,
+    string,
+  ];
+  const json = join(output, 'result.json');
+  const child = spawn(process.execPath, [main, ...line.split(' '), '--json', json], {
+    env: { ...process.env, TMPDIR: folder },
+    detached: true,
+  });
+  t.timeout(120_000);
+  t.teardown(() => {
+    child.kill('SIGKILL');
+    for (const path of [folder, output]) rmSync(path, { recursive: true, force: true });
+  });
+  let text = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (data: Buffer) => (text += String(data)));
+  // The watchdog holds the output open until it has cleaned up.
+  const ended = once(child, 'close').then(() => text.replaceAll(/\s+/gu, ' '));
+  return { pid: child.pid ?? 0, folder, json, ended };
+}
+
+/** Resolves with the command's run and its descendants, once the run is ready. The test's timeout bounds the wait. */
+async function runOf(command: number, isReady: (run: number) => boolean): Promise<number[]> {
+  for (;;) {
+    const run = runsOf(command).find(isReady);
+    if (run !== undefined) return treeOf(run);
+    await setTimeout(200, null, { ref: false });
+  }
+}
+
+function isLoaded(run: number): boolean {
+  return childrenOf(run, 'neighbour.js').some(isBurning);
+}
+
+/** Starting Node.js takes much less than 300 ms of CPU time. */
+function isBurning(pid: number): boolean {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ');
+  return Number(fields[13]) + Number(fields[14]) >= 30;
+}
+
+/** `stress` would first run its baseline for the whole duration, so a script runs the case alone. */
+function interruptible(t: ExecutionContext, cell: object) {
+  t.timeout(120_000);
+  const controller = new AbortController();
+  t.teardown(() => controller.abort());
+  const options = { durationMs: hourMs, cluster: { nodes: 3, store: 'memory' as const }, ...cell };
+  return { controller, running: runExperiment('stress', [options], { signal: controller.signal }) };
+}
+
+for (const [what, cell] of [
+  ['faults and a recovery', { contention: 'processes:1', fault: 'hang', recovery: true }],
+  ['a stop that would last for minutes', { contention: 'stop:600000/603000' }],
+] as const)
+  test(`an aborted run with ${what} is kept with its real duration`, async (t) => {
+    const { controller, running } = interruptible(t, cell);
+    const tree = await runOf(process.pid, 'fault' in cell ? isLoaded : (run) => stateOf(run) === 'T');
+    controller.abort();
+    const { complete, cells } = await running;
+    t.false(complete);
+    t.like(cells[0]?.runs, [{ missing: null }]);
+    const durationMs = cells[0]?.runs[0]?.durationMs ?? 0;
+    t.true(durationMs > 0 && durationMs < 120_000);
+    const injected = cells[0]?.elections.filter(({ fault }) => fault === 'hang') ?? [];
+    t.is(injected.length > 0, 'fault' in cell);
+    // The fault that was in progress has been completed.
+    for (const { winner } of injected) t.not(winner, null);
+    t.deepEqual(tree.filter(isThere), []);
+  });
+
+const loaded = 'stress --contention processes:1 --nodes 3 --placement processes --duration 8s';
+
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  test(`${signal} to all processes of the command keeps and reports the current run`, async (t) => {
+    const job = startJob(t, loaded);
+    const tree = await runOf(job.pid, isLoaded);
+    process.kill(-job.pid, signal);
+    t.regex(await job.ended, /Ended early, after 2 runs\./u);
+    const [, cell] = (await readResult(job.json)).cells;
+    t.like(cell?.runs, [{ missing: null }]);
+    // The signal has not crashed a node.
+    t.notRegex(JSON.stringify(cell?.elections), new RegExp(signal, 'u'));
+    t.deepEqual([...tree.filter(isThere), ...readdirSync(job.folder)], []);
+  });
+
+for (const target of ['the command', 'its process group'])
+  test(`a run shares the command's session, stops with it, and is gone after kill -9 of ${target}`, async (t) => {
+    const job = startJob(t, loaded);
+    const tree = await runOf(job.pid, isLoaded);
+    t.is(tree.length, 5);
+    const sessions = execFileSync('ps', ['-o', 'sid=', '-p', tree.join(',')], { encoding: 'utf8' });
+    t.deepEqual(new Set(sessions.trim().split(/\s+/u)), new Set([String(job.pid)]));
+    // The kernel discards SIGTSTP for a group without a shell.
+    process.kill(-job.pid, 'SIGSTOP');
+    await eventually(async () => tree.every((pid) => stateOf(pid) === 'T'));
+    process.kill(target === 'the command' ? job.pid : -job.pid, 'SIGKILL');
+    await job.ended;
+    await eventually(async () => !tree.some(isThere));
+    t.deepEqual(readdirSync(job.folder), []);
+  });
+
+for (const fault of [undefined, 'crash'] as const)
+  test(`an aborted throughput run with ${fault ?? 'no fault'} is kept`, async (t) => {
+    t.timeout(120_000);
+    const controller = new AbortController();
+    const cell = {
+      writes: true,
+      clients: 1,
+      durationMs: 60_000,
+      runs: 1,
+      cluster: { nodes: 3, store: 'memory' },
+    } as const;
+    const { complete, cells } = await runExperiment('bench', [{ ...cell, ...(fault && { fault }) }], {
+      signal: controller.signal,
+      onCluster: async (cluster) => {
+        const node = cluster.node((await cluster.waitForLeader()).id);
+        await eventually(async () => (await node.status()).commitIndex > 10);
+        // The warm-up has begun, and ends after one second. The abort must come after a later write.
+        await setTimeout(1100);
+        const { commitIndex } = await node.status();
+        await eventually(async () => (await node.status()).commitIndex > commitIndex + 2);
+        controller.abort();
+      },
+    });
+    t.false(complete);
+    const [run] = cells[0]?.throughput ?? [];
+    t.true(run?.interrupted);
+    for (const calls of [run?.writes, run?.reads])
+      t.true((calls?.perSecond ?? 0) > (calls?.ms.count ?? 0) / 30);
+    if (fault !== undefined) t.true((run?.newTerms ?? 0) >= 1);
+  });
