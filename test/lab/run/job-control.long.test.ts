@@ -71,7 +71,7 @@ function interruptible(t: ExecutionContext, cell: object) {
 
 for (const [what, cell] of [
   ['faults and a recovery', { contention: 'processes:1', fault: 'hang', recovery: true }],
-  ['a stop that would last for minutes', { contention: 'stop:600000/603000' }],
+  ['a stop that would last for a minute', { contention: 'stop:57000/60000' }],
 ] as const)
   test(`an aborted run with ${what} is kept with its real duration`, async (t) => {
     const { controller, running } = interruptible(t, cell);
@@ -81,7 +81,7 @@ for (const [what, cell] of [
     t.false(complete);
     t.like(cells[0]?.runs, [{ missing: null }]);
     const durationMs = cells[0]?.runs[0]?.durationMs ?? 0;
-    t.true(durationMs > 0 && durationMs < 120_000);
+    t.true(durationMs > 0 && durationMs < 57_000);
     const injected = cells[0]?.elections.filter(({ fault }) => fault === 'hang') ?? [];
     t.is(injected.length > 0, 'fault' in cell);
     // The fault that was in progress has been completed.
