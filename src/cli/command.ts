@@ -22,7 +22,7 @@ export interface CommandSpec extends HelpSpec {
    * values.
    */
   readonly takesLists?: true;
-  /** The text flags whose values are joined with commas if they are repeated. Of any other, the last value counts. */
+  /** The text flags that may be repeated, whose value is the array of all their texts. Of any other, the last value counts. */
   readonly cumulative?: readonly string[];
   /**
    * Runs the command. The options are not yet validated and have the shape of the script API, with one object
@@ -105,7 +105,7 @@ function flagOf(
     type !== 'text';
   return new Option(flag, `${about} (default: ${defaultTexts[long] ?? defaultText})`).argParser(
     (text: string, earlier: unknown) => {
-      if (earlier !== undefined && cumulative.includes(long)) return `${earlier},${text}`;
+      if (cumulative.includes(long)) return [earlier ?? [], text].flat();
       if (earlier !== undefined)
         process.stderr.write(`warning: ${long} is given more than once, and only the last value counts\n`);
       return isList(text) ? new ValueList(text.split(',').map((word) => parse(word.trim()))) : parse(text);

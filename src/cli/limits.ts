@@ -2,29 +2,62 @@
 import { checkValue, refuseOption } from '../options/option-table.js';
 import type { Limit } from '../report/limits.js';
 import type { Options } from './command.js';
-import { parseFlagValue } from './flag-values.js';
+import { parseMs } from './flag-values.js';
 
 const forms =
   '200ms (the p50), p99=200ms, max=1s, mean=150ms, client-wait=500ms, false-elections=0 or false-elections=2/min';
 
 /**
- * Parses a comma-separated list of limits.
+ * Parses the values of all `--fail-above` flags, each a comma-separated list of limits. Limits on different figures add
+ * up. Of two flags that limit the same figure, the later one counts.
  * @param cases The options of each case, as a script would pass them.
+ * @returns The limits, and a warning for each one that has no effect.
  * @throws {ElectorateError} `invalidOption`
  */
-export function parseLimits(text: string, command: string, cases: readonly Options[]): Limit[] {
-  if (/\d,\d{3}(?!\d)/u.test(text))
-    refuseOption('failAbove', text, 'to have one limit for each figure, and numbers without a comma');
-  const words = text.split(',').map((word) => word.trim());
-  const limits = words.map(parseLimit);
-  const kinds = limits.map((limit) => JSON.stringify({ ...limit, max: undefined }));
-  if (new Set(kinds).size < kinds.length)
-    refuseOption('failAbove', text, 'to have one limit for each figure, such as p50=150ms,p99=200ms');
-  for (const [at, limit] of limits.entries()) {
-    const [rule] = cases.flatMap((options) => brokenRule(limit, command, options) ?? []);
-    if (rule !== undefined) refuseOption('failAbove', words[at], rule);
+export function parseLimits(
+  texts: readonly string[],
+  command: string,
+  cases: readonly Options[],
+): { limits: Limit[]; warnings: string[] } {
+  const limits: Limit[] = [];
+  const warnings: string[] = [];
+  const isLimited = (kind: string): boolean => limits.some((limit) => kindOf(limit) === kind);
+  const warn = (word: string): void =>
+    void warnings.unshift(`--fail-above ${word} has no effect, because a later value limits the same figure`);
+  for (const text of texts.toReversed()) {
+    // A bare time that is overridden need not be a valid limit: a script may pass 0 as a placeholder.
+    if (isLimited('p50') && text.split(',').every((word) => parseMs(word) !== null)) {
+      warn(text);
+      continue;
+    }
+    for (const { word, limit } of parseList(text).toReversed()) {
+      const [rule] = cases.flatMap((options) => brokenRule(limit, command, options) ?? []);
+      if (rule !== undefined) refuseOption('failAbove', word, rule);
+      if (isLimited(kindOf(limit))) warn(word);
+      else limits.unshift(limit);
+    }
   }
-  return limits;
+  return { limits, warnings };
+}
+
+/** Parses the value of one flag. It may repeat a limit, but not contradict it. */
+function parseList(text: string): { word: string; limit: Limit }[] {
+  const words = text.split(',').map((word) => word.trim());
+  const isOneTime = words.every(
+    (word) => parseMs(word) !== null && parseMs(word) === parseMs(words[0] ?? ''),
+  );
+  if (!isOneTime && /\d,\d{3}(?!\d)/u.test(text))
+    refuseOption('failAbove', text, 'to have one limit for each figure, and numbers without a comma');
+  const parsed = words.map((word) => ({ word, limit: parseLimit(word) }));
+  const maxima = new Map(parsed.map(({ limit }) => [kindOf(limit), limit.max]));
+  if (parsed.some(({ limit }) => maxima.get(kindOf(limit)) !== limit.max))
+    refuseOption('failAbove', text, 'to have one limit for each figure, such as p50=150ms,p99=200ms');
+  return parsed;
+}
+
+function kindOf(limit: Limit): string {
+  if (limit.figure === 'latency') return limit.name;
+  return limit.figure === 'falseElections' && limit.per !== null ? 'falseElectionRate' : limit.figure;
 }
 
 function parseLimit(word: string): Limit {
@@ -33,18 +66,14 @@ function parseLimit(word: string): Limit {
   if (name === 'falseelections') {
     const [, count, per] = /^(\d+(?:\.\d+)?)(?:\s*\/\s*(m|min|minute|h|hour))?$/u.exec(value) ?? [];
     if (count === undefined) refuseOption('failAbove', word, `to be a limit such as ${forms}`);
-    return {
-      figure: 'falseElections',
-      isRate: per !== undefined,
-      max: Number(count) / (per?.startsWith('h') ? 60 : 1),
-    };
+    const unit = per === undefined ? null : per.startsWith('h') ? 'hour' : 'minute';
+    return { figure: 'falseElections', per: unit, max: Number(count) / (unit === 'hour' ? 60 : 1) };
   }
   const percentile = Number(/^p(\d+(?:\.\d+)?)$/u.exec(name)?.[1]);
   const share = name === 'max' ? 1 : name === 'mean' ? null : percentile / 100;
   const isKnown = name === 'clientwait' || share === null || (share > 0 && share <= 1);
-  // This kind of value is returned unchanged if it is not a number.
-  const ms = parseFlagValue('<ms>', { type: 'custom', default: null, about: '' }, value);
-  if (!isKnown || typeof ms !== 'number') refuseOption('failAbove', word, `to be a limit such as ${forms}`);
+  const ms = parseMs(value);
+  if (!isKnown || ms === null) refuseOption('failAbove', word, `to be a limit such as ${forms}`);
   const max = checkValue('failAbove', { type: 'number', above: 0 }, ms);
   return name === 'clientwait' ? { figure: 'clientWait', max } : { figure: 'latency', name, share, max };
 }
@@ -67,7 +96,7 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
     case 'falseElections':
       if (engine === 'simulation' || system !== undefined)
         return 'to limit false elections only on threads and without `system`, where they are counted';
-      return limit.isRate && !isStress
+      return limit.per !== null && !isStress
         ? 'to be a count such as false-elections=0 (only `electorate stress` has a rate)'
         : null;
   }

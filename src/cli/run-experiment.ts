@@ -52,8 +52,8 @@ export async function runAndReport(
     svg,
     csv,
   } = resolveOutputs(withTempFiles(name, flags), `"experiment":"${name}"`);
-  const limits =
-    typeof flags['failAbove'] === 'string' ? parseLimits(flags['failAbove'], name, combinations) : [];
+  const { limits, warnings } = parseLimits((flags['failAbove'] ?? []) as string[], name, combinations);
+  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
   if (flags['page'] === true && combinations.some(({ engine }) => engine === 'simulation'))
     refuseOption('page', true, 'to be omitted in a simulation (use `electorate up --page` to watch one)');
   if (flags['page'] === true && 'system' in flags) refuseOption('page', true, 'to be omitted with `system`');

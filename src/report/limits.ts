@@ -2,9 +2,10 @@
 import { flawOf, hadNoEffect } from '../lab/analysis/case-problems.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
-import { inOrder, nearestRank } from '../lab/result/statistics.js';
+import { countBound, inOrder, nearestRank, shareBound, summarize } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block } from './blocks.js';
+import { formatDuration, formatRate } from './stress-cases.js';
 import { counted, latencyInMs } from './words.js';
 
 /** The highest value of a figure that each case may have. */
@@ -16,8 +17,8 @@ export type Limit = { readonly max: number } & (
       readonly share: number | null;
     }
   | { readonly figure: 'clientWait' }
-  /** A count over all runs of a case, or a rate per minute. */
-  | { readonly figure: 'falseElections'; readonly isRate: boolean }
+  /** A count over all runs of a case, or a rate. `max` is then per minute, and `per` is the unit that the user wrote. */
+  | { readonly figure: 'falseElections'; readonly per: 'minute' | 'hour' | null }
 );
 
 /** Returns whether all cases are within all limits, and the sentences that say so. No limits give no sentences. */
@@ -53,7 +54,11 @@ export function checkLimits(
   const met = checks.map(({ limit, values }) => {
     const [shown, max] = formatApart(limit, Math.max(...values.map(({ value }) => value)));
     const where = cells.length > 1 ? ', in the worst case,' : '';
-    return `${nameOf(limit)} of ${shown}${where} is within the limit of ${max}.${sampleNote(sound, limit)}`;
+    const text = `${nameOf(limit)} of ${shown}${where} is within the limit of ${max}`;
+    const [weakest] = sound
+      .flatMap((measured) => reservationOf(measured, limit) ?? [])
+      .toSorted((a, b) => b.doubt - a.doubt);
+    return weakest === undefined ? say(`${text}.`, 'good') : say(`${text}, but ${weakest.text}.`, 'warning');
   });
   const idle = sound.filter(
     ({ cell, runs }) => cell.contention !== 'none' && runs.some(({ exerted }) => !exerted),
@@ -61,7 +66,7 @@ export function checkLimits(
   const doubt = `The contention did not take effect in every run of ${listed(idle.map(({ cell }) => cell.name))}, so the limits prove less there.`;
   return {
     passed: true,
-    blocks: [...met.map((text) => say(text, 'good')), ...(idle.length === 0 ? [] : [say(doubt, 'warning')])],
+    blocks: [...met, ...(idle.length === 0 ? [] : [say(doubt, 'warning')])],
   };
 }
 
@@ -84,24 +89,29 @@ function valueOf(measured: CellResult, limit: Limit): number {
       return waits.reduce((longest, ms) => Math.max(longest, ms), 0);
     }
     case 'falseElections':
-      return (
-        summary.falseElections /
-        (limit.isRate ? runs.reduce((sum, run) => sum + run.durationMs, 0) / 60_000 : 1)
-      );
+      return summary.falseElections / (limit.per === null ? 1 : minutesOf(measured));
   }
+}
+
+function minutesOf({ runs }: CellResult): number {
+  return runs.reduce((sum, run) => sum + run.durationMs, 0) / 60_000;
 }
 
 function nameOf(limit: Limit): string {
   if (limit.figure === 'latency') return `Election latency ${limit.name}`;
   if (limit.figure === 'clientWait') return 'The longest client wait';
-  return limit.isRate ? 'The false election rate' : 'The false election count';
+  return limit.per !== null ? 'The false election rate' : 'The false election count';
 }
 
 /** Formats a value and its limit, with more digits if a value above the limit would look equal to it. */
 function formatApart(limit: Limit, value: number): [value: string, max: string] {
   if (limit.figure === 'falseElections') {
-    const unit = limit.isRate ? ' per minute' : '';
-    return [`${Number(value.toFixed(2))}${unit}`, `${Number(limit.max.toPrecision(3))}${unit}`];
+    const unit = limit.per === null ? '' : ` per ${limit.per}`;
+    const factor = limit.per === 'hour' ? 60 : 1;
+    return [
+      `${Number((factor * value).toFixed(2))}${unit}`,
+      `${Number((factor * limit.max).toPrecision(3))}${unit}`,
+    ];
   }
   const isClose = value > limit.max && inMs(value) === inMs(limit.max);
   return [
@@ -110,12 +120,83 @@ function formatApart(limit: Limit, value: number): [value: string, max: string] 
   ];
 }
 
-/** Says if a case has too few elections for a percentile: its tail should hold at least three of them. */
-function sampleNote(cells: readonly CellResult[], limit: Limit): string {
-  if (limit.figure !== 'latency' || limit.share === null || limit.share === 1) return '';
-  const count = Math.min(...cells.map((each) => latenciesOf(each).length));
-  const needed = Math.round(3 / (1 - limit.share));
-  return count >= needed
-    ? ''
-    : ` It rests on ${counted(count, 'election')}; a reliable ${limit.name} needs ${needed.toLocaleString('en')}.`;
+/** What a case that is within a limit leaves open. The verdict names the case with the largest `doubt`. */
+interface Reservation {
+  readonly doubt: number;
+  readonly text: string;
+}
+
+/** Returns null if the samples show with 95 % confidence that further runs of the case would be within the limit too. */
+function reservationOf(measured: CellResult, limit: Limit): Reservation | null {
+  const isOverTime = measured.runs.length > 0;
+  switch (limit.figure) {
+    case 'latency':
+      return latencyReservation(latenciesOf(measured), limit);
+    case 'clientWait': {
+      if (!isOverTime) return maximumReservation(latenciesOf(measured, 'outageMs').length);
+      const minutes = minutesOf(measured);
+      const text = `${formatDuration(minutes)} of measurement shows only that longer waits occur fewer than ${formatRate((60 * countBound(0)) / minutes)} times per hour, with 95 % confidence`;
+      return { doubt: 1 / minutes, text };
+    }
+    case 'falseElections': {
+      if (isOverTime) return rateReservation(measured, limit);
+      const faults = latenciesOf(measured).length;
+      const bound = countBound(measured.summary.falseElections) / faults;
+      const text = `a run of ${counted(faults, 'fault')} shows only that the rate is below ${formatRate(100 * bound)} per 100 faults, with 95 % confidence`;
+      return { doubt: bound, text };
+    }
+  }
+}
+
+function latencyReservation(
+  latencies: readonly number[],
+  { name, share, max }: Extract<Limit, { figure: 'latency' }>,
+): Reservation | null {
+  const { length } = latencies;
+  if (share === 1) return maximumReservation(length);
+  const basis = `it rests on ${counted(length, 'election')}`;
+  if (share === null) {
+    const [, high = Infinity] = summarize(latencies).meanCi95 ?? [];
+    const why =
+      high === Infinity
+        ? 'a confidence interval needs 3'
+        : `its 95 % confidence interval reaches ${inMs(high)}`;
+    return high <= max ? null : { doubt: high, text: `${basis}, and ${why}` };
+  }
+  // The tail above a percentile should hold at least three elections.
+  const needed = Math.round(3 / (1 - share));
+  if (length < needed)
+    return {
+      doubt: needed / length,
+      text: `${basis}, and a reliable ${name} needs ${needed.toLocaleString('en')}`,
+    };
+  const bound = shareBound(latencies.filter((ms) => ms > max).length, length);
+  return bound <= 1 - share ? null : { doubt: bound, text: `${basis}, ${describeShare(bound)}` };
+}
+
+/** No number of samples shows that a maximum will never be exceeded. */
+function maximumReservation(count: number): Reservation {
+  const bound = shareBound(0, count);
+  return { doubt: bound, text: `it rests on ${counted(count, 'election')}, ${describeShare(bound)}` };
+}
+
+function describeShare(bound: number): string {
+  return `so up to ${formatRate(100 * bound)} % of all faults may exceed the limit, with 95 % confidence`;
+}
+
+function rateReservation(
+  measured: CellResult,
+  { per, max }: Extract<Limit, { figure: 'falseElections' }>,
+): Reservation | null {
+  const minutes = minutesOf(measured);
+  const count = countBound(measured.summary.falseElections);
+  const bound = count / minutes;
+  if (per !== null && bound <= max) return null;
+  const shown = `that the rate is below ${formatRate(per === 'minute' ? bound : 60 * bound)} per ${per ?? 'hour'}, with 95 % confidence`;
+  const length = `${formatDuration(minutes)} of measurement`;
+  const text =
+    per === null || max === 0
+      ? `${length} shows only ${shown}`
+      : `${length} is too short to confirm that. It shows only ${shown}. To confirm the limit, a case must run for ${formatDuration(count / max)} without a further false election`;
+  return { doubt: bound, text };
 }

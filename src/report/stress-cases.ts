@@ -58,15 +58,38 @@ export function formatRate(perMinute: number): string {
   return String(perMinute >= 10 ? Math.round(perMinute) : Number(perMinute.toPrecision(2)));
 }
 
+/** Formats the length of a measurement in seconds, minutes or hours. */
+export function formatDuration(minutes: number): string {
+  if (minutes < 2) return `${formatRate(60 * minutes)} s`;
+  return minutes < 120 ? `${formatRate(minutes)} minutes` : `${formatRate(minutes / 60)} hours`;
+}
+
+/** The share of the election timeout from which a heartbeat gap is a near miss. */
+const nearMissShare = 0.8;
+
+/**
+ * Finds the case whose longest heartbeat gap came closest to its election timeout.
+ * @returns The case and a clause that describes the gap, or null if no gap was a near miss.
+ */
+export function closestCall(cases: readonly Contended[]): { of: Contended; text: string } | null {
+  const [closest] = cases
+    .flatMap((of) => of.runs.map(({ heartbeatGaps }) => ({ of, share: heartbeatGaps?.max ?? 0 })))
+    .toSorted((a, b) => b.share - a.share);
+  if (closest === undefined || closest.share < nearMissShare) return null;
+  return {
+    of: closest.of,
+    text: `a heartbeat gap reached ${Math.round(100 * closest.share)} % of the timeout`,
+  };
+}
+
 /**
  * Says what runs without a false election prove. By the rule of three, an event that did not occur in a time T
  * has a rate below 3/T, with 95 % confidence.
  */
 export function describeProof(minutes: number): string {
-  const length = minutes < 2 ? `${formatRate(60 * minutes)} s` : `${formatRate(minutes)} minutes`;
   const isLong = minutes >= 180;
   const bound =
     minutes > 3 ? `${formatRate(180 / minutes)} per hour` : `${formatRate(3 / minutes)} per minute`;
   const longer = ' To show fewer than one per hour, a case must run for 3 hours (`--duration 1h --runs 3`).';
-  return `No false election in ${length} shows${isLong ? '' : ' only'} that the rate is below ${bound}, with 95 % confidence.${isLong ? '' : longer}`;
+  return `No false election in ${formatDuration(minutes)} shows${isLong ? '' : ' only'} that the rate is below ${bound}, with 95 % confidence.${isLong ? '' : longer}`;
 }

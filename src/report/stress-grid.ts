@@ -4,7 +4,7 @@
  */
 import { listed } from '../text/format.js';
 import type { Block } from './blocks.js';
-import { formatRate, worstFirst, type Contended } from './stress-cases.js';
+import { closestCall, formatRate, worstFirst, type Contended } from './stress-cases.js';
 import { counted, optionWords } from './words.js';
 
 type Value = string | number | boolean | null;
@@ -123,6 +123,8 @@ interface Finding {
   readonly row: Row;
   /** The smallest timeout that held, as did all larger ones. */
   readonly heldMs: number | null;
+  /** The cases of that timeout and the larger ones. */
+  readonly held: readonly Contended[];
   /** The smallest timeout from which on every run was measured and had no false election, load or not. */
   readonly quietMs: number | null;
   readonly smallestMs: number;
@@ -151,10 +153,15 @@ export function smallestTimeouts(
       tried[tried.findLastIndex(({ verdict }) => !passing.includes(verdict)) + 1]?.ms ?? null;
     const largest = tried.at(-1);
     if (largest === undefined) return [];
+    const heldMs = from('held');
     return [
       {
         row,
-        heldMs: from('held'),
+        heldMs,
+        held: row.cases.flatMap((each, at) => {
+          const ms = values[at];
+          return each !== undefined && typeof ms === 'number' && ms >= (heldMs ?? Infinity) ? [each] : [];
+        }),
         quietMs: from('held', 'ineffective'),
         smallestMs: tried[0]?.ms ?? largest.ms,
         largestMs: largest.ms,
@@ -164,15 +171,36 @@ export function smallestTimeouts(
   });
   if (findings.length === 0) return null;
   const loaded = findings.filter(({ row }) => row.contention !== 'none');
+  const named = loaded.length > 0 ? loaded : findings;
   return {
-    headline: headlineOf(loaded.length > 0 ? loaded : findings),
+    headline: `${headlineOf(named)}${marginNote(named)}`,
     table: {
       type: 'table',
       head: ['Contention', 'smallest election timeout that held'],
-      rows: findings.map((finding) => [finding.row.label, answerOf(finding)]),
+      rows: findings.map((finding) => [finding.row.label, `${answerOf(finding)}${marginOf(finding)}`]),
       note: 'A timeout held if its load took effect and there was neither a false election nor a fault without a leader, with it and with every larger fixed timeout.',
     },
   };
+}
+
+/** Names the closest call among the timeouts that the headline presents as having held. */
+function marginNote(findings: readonly Finding[]): string {
+  // With more than two loads, the headline names only the timeout that held under all of them.
+  const fromMs = findings.length > 2 ? Math.max(...findings.map(({ heldMs }) => heldMs ?? 0)) : 0;
+  const call = closestCall(findings.flatMap(({ held }) => held).filter((each) => timeoutOf(each) >= fromMs));
+  const row = findings.find(({ held }) => call !== null && held.includes(call.of))?.row;
+  if (call === null || row === undefined) return '';
+  return ` ${timeoutOf(call.of)} ms held only narrowly ${placeOf(row)}: ${call.text}.`;
+}
+
+function marginOf({ held, heldMs }: Finding): string {
+  const call = closestCall(held);
+  if (call === null) return '';
+  return `; ${call.text}${timeoutOf(call.of) === heldMs ? '' : ` at ${timeoutOf(call.of)} ms`}`;
+}
+
+function timeoutOf(each: Contended): number {
+  return Number(valueOf(each, timeoutOption));
 }
 
 function lackOfEffect({ cases }: Row): string {

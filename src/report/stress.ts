@@ -10,7 +10,7 @@ import { listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './conditions.js';
 import { cellCurves, timesTable } from './shared.js';
-import { describeProof, judge, worstFirst, type Contended } from './stress-cases.js';
+import { closestCall, describeProof, judge, worstFirst, type Contended } from './stress-cases.js';
 import { gridChart, gridOf, shortNameOf, smallestTimeouts, type Grid } from './stress-grid.js';
 import { runBlocks } from './stress-runs.js';
 import { causeWords, counted, digits, optionWords, outcomeWords, percent } from './words.js';
@@ -86,10 +86,10 @@ function headline(cells: readonly Contended[]): string {
         new Set(held.map(({ contention }) => contention)).size === held.length
           ? 'kinds of contention'
           : 'cases with contention';
-      return `No false elections under ${namesOf(held, `${untested.length === 0 ? 'any of ' : ''}${held.length} ${kinds}`)}.${caveat}`;
+      return `No false elections under ${namesOf(held, `${untested.length === 0 ? 'any of ' : ''}${held.length} ${kinds}`)}${marginOf(held)}.${caveat}`;
     }
     return untested.length === 0
-      ? 'No false elections (no contention was in effect).'
+      ? `No false elections (no contention was in effect)${marginOf(cells)}.`
       : `Inconclusive.${caveat}`;
   }
   const place =
@@ -98,6 +98,11 @@ function headline(cells: readonly Contended[]): string {
       : `under ${worst.name}`;
   const host = byHost === 0 ? '' : ` Machine stalls caused ${byHost} of ${all}.`;
   return `${counted(all, 'false election')}, ${most === all ? '' : `${most} of them `}${place}.${host}${caveat}`;
+}
+
+function marginOf(held: readonly Contended[]): string {
+  const call = closestCall(held);
+  return call === null ? '' : `, but ${call.text}${held.length > 1 ? ` (${call.of.name})` : ''}`;
 }
 
 /** Says what the cases without a false election prove, unless only the baseline of a load is among them. */

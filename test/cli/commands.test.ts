@@ -98,6 +98,9 @@ test.serial(
     const repeated = await electorate([...sweep, 'p50=1ms', '--fail-above', 'p99=1s', '--seed', '2']);
     t.is(repeated.code, 1, 'a second limit does not replace the first');
     t.regex(repeated.stderr, /^warning: --seed is given more than once/u);
+    const overridden = await electorate([...sweep, '100', '--fail-above', '300']);
+    t.is(overridden.code, 0, overridden.stderr);
+    t.regex(overridden.stderr, /^warning: --fail-above 100 has no effect/u);
     const writes = await electorate(['bench', '--writes', '--fail-above', '200']);
     t.regex(writes.stderr, /^error: Expected `--fail-above <limits>` to be omitted with `--writes`/u);
   },

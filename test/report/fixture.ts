@@ -68,7 +68,7 @@ export function runOf(changes: Partial<Run> = {}): Run {
     nearMisses: 3,
     violations: 0,
     clients: null,
-    heartbeatGaps: summarize([0.2, 0.3, 0.9]),
+    heartbeatGaps: summarize([0.2, 0.3, 0.7]),
     timeouts: [{ atMs: 0, electionTimeoutMs: 150 }],
     stallsMs: [],
     longestStall: null,

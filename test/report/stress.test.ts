@@ -279,3 +279,39 @@ test('a gap above the timeout is named even if the stalled follower did not coun
   t.regex(hidden, /420 ms \(stop:400\/2000\)/u);
   t.notRegex(counted ?? '', /own stalls/u);
 });
+
+function withGap(of: CellResult, share: number): CellResult {
+  return { ...of, runs: [runOf({ heartbeatGaps: summarize([0.2, share]) })] };
+}
+
+test('a timeout that held says so if a heartbeat gap came close to it', (t) => {
+  const gridWith = (...loads: (readonly number[])[]): Report => {
+    const cells = loads.flatMap((shares, load) =>
+      shares.map((share, at) =>
+        withGap(
+          caseOf(`burners:${load + 1}`, share > 1 ? 'b' : 'h', { electionTimeoutMs: 25 * 2 ** at }),
+          share,
+        ),
+      ),
+    );
+    return reportOf(resultOf('stress', cells));
+  };
+  const narrow = gridWith([1.2, 0.98, 0.5]);
+  t.regex(
+    headlineOf(narrow),
+    /is 50 ms\. 50 ms held only narrowly under burners:1: .* 98 % of the timeout\.$/u,
+  );
+  t.deepEqual(rowsOf(narrow, /that held/u)['burners:1'], [
+    '50 ms; a heartbeat gap reached 98 % of the timeout',
+  ]);
+  t.regex(headlineOf(gridWith([1.2, 0.79, 0.5])), /is 50 ms\.$/u);
+  t.regex(headlineOf(gridWith([1.2, 0.5, 0.9])), /is 50 ms\. 100 ms held only narrowly/u);
+  t.regex(
+    headlineOf(gridWith([0.99, 0.5], [1.2, 0.85], [0.5, 0.3])),
+    /50 ms held only narrowly under burners:2: .* 85 %/u,
+  );
+  t.is(
+    headlineOf(reportOf(resultOf('stress', [withGap(caseOf('burners:1', 'h'), 0.98)]))),
+    'No false elections under burners:1, but a heartbeat gap reached 98 % of the timeout.',
+  );
+});

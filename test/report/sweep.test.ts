@@ -218,7 +218,10 @@ test('a CSV of runs has one row per run, and no figures for a run that was skipp
 });
 
 function verdictOf(result: Result, limits: string): [passed: boolean, text: string] {
-  const { passed, blocks } = checkLimits(result, parseLimits(limits, result.experiment, [{ clients: 1 }]));
+  const { passed, blocks } = checkLimits(
+    result,
+    parseLimits([limits], result.experiment, [{ clients: 1 }]).limits,
+  );
   return [passed, renderText({ blocks }, { columns: 1000 })];
 }
 
@@ -239,7 +242,7 @@ test('a fault without a leader counts as infinitely slow for a limit', (t) => {
 test('a limit that is met says so, and says if the elections are too few for its percentile', (t) => {
   t.deepEqual(verdictOf(bySize, 'P99 = 0.2s'), [
     true,
-    'Election latency p99 of 114 ms, in the worst case, is within the limit of 200 ms. It rests on 40 elections; a reliable p99 needs 300.',
+    'Election latency p99 of 114 ms, in the worst case, is within the limit of 200 ms, but it rests on 40 elections, and a reliable p99 needs 300.',
   ]);
   t.regex(
     verdictOf(sweepOf([{}, [electionOf(200.2)]]), '200')[1],
@@ -285,5 +288,94 @@ test('a limit that is malformed, or on a figure that will not be measured, is re
     ['false-elections=0', 'bench', { engine: 'simulation' }, /only on threads/u],
     ['false-elections=1/min', 'bench', {}, /a count/u],
   ] as const)
-    t.throws(() => parseLimits(limits, command, [options]), { code: 'invalidOption', message: rule }, limits);
+    t.throws(
+      () => parseLimits([limits], command, [options]),
+      { code: 'invalidOption', message: rule },
+      limits,
+    );
 });
+
+test('of repeated limits on one figure the last counts, with a warning, and limits on other figures add up', (t) => {
+  for (const [texts, maxima, ignored] of [
+    [['200', '300'], [300], ['200']],
+    [['300ms', 'median=0.2s'], [200], ['300ms']],
+    [['0', '1,500', '300'], [300], ['0', '1,500']],
+    [['p99=400', '300'], [400, 300], []],
+    [['p50=100,p99=400', 'p99=500'], [100, 500], ['p99=400']],
+    [['200,200'], [200], ['200']],
+    [['200ms,0.2s'], [200], ['200ms']],
+  ] as const) {
+    // prettier-ignore
+    const { limits, warnings } = parseLimits(texts, 'bench', [{}]);
+    t.deepEqual(
+      limits.map(({ max }) => max),
+      [...maxima],
+      texts.join(' '),
+    );
+    t.deepEqual(
+      warnings.map((text) => text.split(' ')[1]),
+      [...ignored],
+    );
+  }
+});
+
+const quietFor = (durationMs: number, ...elections: Election[]): Result =>
+  resultOf('stress', [
+    cellOf({ contention: 'none', clients: 1 }, elections, [runOf({ durationMs, clients })]),
+  ]);
+const benchWith = (elections: Election[]): Result => sweepOf([{ clients: 1 }, elections]);
+const hourMs = 3_600_000;
+
+for (const [what, result, limit, text] of [
+  [
+    'one second',
+    quietFor(1000),
+    'false-elections=1/h',
+    /of 1 per hour, but 1 s of measurement is too short.* run for 3 hours/u,
+  ],
+  ['three hours', quietFor(3 * hourMs), 'false-elections=1/h', /of 1 per hour\.$/u],
+  [
+    'three hours with a false election',
+    quietFor(3 * hourMs, needlessOf('runQueue')),
+    'false-elections=1/h',
+    /below 1\.6 per hour.* 4\.7 hours/u,
+  ],
+  ['one minute', quietFor(60_000), 'false-elections=0', /, but 60 s .* below 180 per hour/u],
+  [
+    'one minute',
+    quietFor(60_000),
+    'false-elections=0/min',
+    /, but 60 s .* below 3 per minute, with 95 % confidence\.$/u,
+  ],
+  ['one minute', quietFor(60_000), 'client-wait=1s', /, but 60 s .* fewer than 180 times per hour/u],
+  [
+    '30 elections',
+    benchWith(around(100, 30)),
+    'false-elections=0',
+    /, but a run of 30 faults .* below 10 per 100 faults/u,
+  ],
+  ['30 elections', benchWith(around(100, 30)), 'max=1s', /, but it rests on 30 elections, so up to 9\.5 % /u],
+  ['30 elections', benchWith(around(100, 30)), 'p50=1s', /1000 ms\.$/u],
+  ['30 elections', benchWith(around(100, 30)), 'mean=1s', /1000 ms\.$/u],
+  ['30 elections', benchWith(around(100, 30)), 'mean=101', /, but .* interval reaches 102 ms/u],
+  ['2 elections', benchWith(around(100, 2)), 'mean=1s', /, but it rests on 2 elections/u],
+  [
+    '3 answered faults',
+    benchWith([1, 2, 3].map(() => electionOf(100, { outageMs: 120 }))),
+    'client-wait=1s',
+    /, but it rests on 3 elections, so up to 63 % /u,
+  ],
+  ['300 elections', benchWith(around(100, 300)), 'p99=200', /200 ms\.$/u],
+  [
+    '300 elections of which 3 are slow',
+    benchWith([...around(100, 297), ...around(900, 3)]),
+    'p99=200',
+    /, but .* up to 2\.6 % /u,
+  ],
+] as const) {
+  test(`the verdict says what ${what} can show of ${limit}`, (t) => {
+    const [passed, verdict] = verdictOf(result, limit);
+    t.true(passed);
+    t.regex(verdict, text);
+  });
+}

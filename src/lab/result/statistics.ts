@@ -1,8 +1,9 @@
 /**
  * Summary statistics of samples, built on `simple-statistics`. This file implements what that library lacks:
- * nearest-rank percentiles, quantiles of Student's t, and the two-sample Kolmogorov–Smirnov test.
+ * nearest-rank percentiles, quantiles of Student's t, confidence bounds of counts, and the two-sample
+ * Kolmogorov–Smirnov test.
  */
-import { mean, sampleStandardDeviation } from 'simple-statistics';
+import { gammaln, mean, sampleStandardDeviation } from 'simple-statistics';
 
 /** The lower and upper bound of an interval. */
 export type Interval = readonly [number, number];
@@ -123,6 +124,46 @@ function confidenceInterval(samples: readonly number[], average: number): Interv
   const t = studentQuantile(0.95, samples.length - 1);
   const half = (t * sampleStandardDeviation([...samples])) / Math.sqrt(samples.length);
   return [average - half, average + half];
+}
+
+/** The upper 95 % confidence bound of the mean of a Poisson process that produced `count` events. It is 3 for none. */
+export function countBound(count: number): number {
+  return upperBound(
+    count,
+    2 * count + 5,
+    (events, expected) => events * Math.log(expected) - expected - gammaln(events + 1),
+  );
+}
+
+/** The upper 95 % confidence bound (Clopper–Pearson) of a probability, from `count` hits in `trials` trials. */
+export function shareBound(count: number, trials: number): number {
+  return upperBound(
+    count,
+    1,
+    (hits, share) =>
+      gammaln(trials + 1) -
+      gammaln(hits + 1) -
+      gammaln(trials - hits + 1) +
+      hits * Math.log(share) +
+      (trials - hits) * Math.log1p(-share),
+  );
+}
+
+/** Bisects for the parameter, up to `max`, at which at most `count` events have a probability of 5 %. */
+function upperBound(
+  count: number,
+  max: number,
+  logChance: (events: number, parameter: number) => number,
+): number {
+  let [low, high] = [0, max];
+  for (let step = 0; step < 40; step += 1) {
+    const middle = (low + high) / 2;
+    let chance = 0;
+    for (let events = 0; events <= count; events += 1) chance += Math.exp(logChance(events, middle));
+    if (chance > 0.05) low = middle;
+    else high = middle;
+  }
+  return high;
 }
 
 /** With more degrees of freedom, Student's t differs from the normal distribution by less than 0.3 %. */
