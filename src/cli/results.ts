@@ -6,7 +6,7 @@ import type { CellResult, Result } from '../lab/result/result.js';
 import { checkValue, refuseOption, resolveOptions } from '../options/option-table.js';
 import { say } from '../report/blocks.js';
 import { setupDifferences } from '../report/setup-differences.js';
-import { comparisonReport } from '../report/compare.js';
+import { comparisonReport, verdictOf } from '../report/compare.js';
 import { explanationReport } from '../report/explain.js';
 import { renderMarkdown } from '../report/markdown.js';
 import { flushWarnings } from '../report/storage.js';
@@ -162,6 +162,7 @@ const comparison: CommandSpec = {
     const report = { ...compared, blocks: [...compared.blocks, ...flushWarnings(...all)] };
     const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
     const passed = !regressed && problems.every(({ type }) => type === 'note');
+    const { text: verdict } = verdictOf({ cells, problems }, maxRegression / 100);
     if (format === 'text') {
       print(report);
       repeatHeadline(report);
@@ -169,7 +170,7 @@ const comparison: CommandSpec = {
       process.stdout.write(
         format === 'markdown'
           ? renderMarkdown(report)
-          : `${JSON.stringify({ passed, regressed, problems, differing, cells })}\n`,
+          : `${JSON.stringify({ passed, regressed, verdict, problems, differing, cells })}\n`,
       );
     if (!passed) process.exitCode = 1;
   },

@@ -142,7 +142,10 @@ export interface Line {
 }
 
 /** Creates a sentence block. */
-export function say(text: string, tone: Extract<Block, { type: 'sentence' }>['tone'] = 'plain'): Block {
+export function say(
+  text: string,
+  tone: Extract<Block, { type: 'sentence' }>['tone'] = 'plain',
+): Extract<Block, { type: 'sentence' }> {
   return { type: 'sentence', text, tone };
 }
 

@@ -36,7 +36,7 @@ export function comparisonReport(
               rows: differing.map(({ name, first, second }) => [name, first, second]),
             } as const,
           ]),
-      headline({ cells, problems }, maxRegression),
+      verdictOf({ cells, problems }, maxRegression),
       ...problems.map(({ text, type }) => say(text, type === 'note' ? 'warning' : 'bad')),
       ...undecided(cells),
       ...cells.flatMap(cellBlocks),
@@ -72,7 +72,11 @@ function sameWords(
   return Object.fromEntries(figures.map((figure) => [figure, [worse, better]]));
 }
 
-function headline({ cells, problems }: Comparison, maxRegression: number): Block {
+/** The sentence that sums up a comparison, with its reservations. */
+export function verdictOf(
+  { cells, problems }: Comparison,
+  maxRegression: number,
+): Extract<Block, { type: 'sentence' }> {
   const bound = maxRegression === 0 ? '' : ` by more than ${Number((100 * maxRegression).toFixed(6))} %`;
   const deciding = cells.flatMap(({ figures }) => figures).filter(({ decides }) => decides);
   const regressed = deciding.filter((figure) => figure.regressed);
@@ -100,7 +104,27 @@ function headline({ cells, problems }: Comparison, maxRegression: number): Block
     );
   return better.length > 0
     ? say(`The second result is ${describeChange(better, 1)}.`, 'good')
-    : say(`The second result is not significantly worse${bound}.`, 'answer');
+    : say(
+        `The second result is not significantly worse${bound}${describeReach(cells, maxRegression)}.`,
+        'answer',
+      );
+}
+
+/** Says how large a regression of the main figure the samples leave open, if that is more than is tolerated. */
+function describeReach(cells: readonly ComparedCells[], maxRegression: number): string {
+  const [widest] = cells
+    .flatMap(({ figures }) => figures)
+    .flatMap(({ figure, statistic, a, interval }) => {
+      if (statistic !== 'mean' || interval === null || a <= 0) return [];
+      if (figure === 'elected') return [{ share: interval[1] / a, what: 'higher election latency' }];
+      return figure === 'writesPerSecond'
+        ? [{ share: Math.min(1, -interval[0] / a), what: 'lower throughput' }]
+        : [];
+    })
+    .toSorted((a, b) => b.share - a.share);
+  return widest === undefined || widest.share < maxRegression + 0.005
+    ? ''
+    : `, but the samples cannot rule out ${Math.round(100 * widest.share)} % ${widest.what}`;
 }
 
 /** Names the deciding figures that have too few samples for a verdict. */
@@ -108,7 +132,7 @@ function undecided(cells: readonly ComparedCells[]): Block[] {
   const open = cells.filter(({ figures }) => figures.some(isUndecided));
   const figures = open.flatMap((each) => each.figures.filter(isUndecided));
   const names = listed([...new Set(figures.map(({ figure }) => figureWords[figure].replace(/,.*/u, '')))]);
-  const text = `Not judged${namesOf(open)}: ${names}. Each side needs at least three elections, runs or repetitions.`;
+  const text = `Not judged${namesOf(open)}: ${names}. Each side needs at least three elections or runs, or three rounds if the machine drifts between them.`;
   return open.length === 0 ? [] : [say(text, 'warning')];
 }
 

@@ -85,3 +85,10 @@ test('Markdown has the same tables, and no name becomes markup in it', (t) => {
   t.true(text.startsWith('| Differences in setup | first | second |\n| --- | --- | --- |\n'));
   t.true(text.includes(String.raw`### \<b\>\|@<!-- -->all \`x\``));
 });
+
+test('a comparison that passes says how large a regression its samples leave open', (t) => {
+  t.regex(
+    renderMarkdown(reportOf(benchOf({}), benchOf({}))),
+    /not significantly worse, but the samples cannot rule out \d+ % higher election latency\./u,
+  );
+});

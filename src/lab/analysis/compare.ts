@@ -1,14 +1,19 @@
-/** Compares two results and determines which differences are statistically significant. No side effects. */
+/** Compares two results and determines which differences are statistically significant. */
 import { ElectorateError } from '../../base/errors.js';
 import type { Cell } from '../result/cell.js';
-import { differenceOf, differenceOfPairs, differenceOfRates, type Difference } from '../result/difference.js';
+import {
+  differenceOf,
+  differenceOfRates,
+  differenceOfRounds,
+  type Difference,
+} from '../result/difference.js';
 import { isFaultInduced, isStalled, type Election } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovP, minSamplesForP99 } from '../result/statistics.js';
 import { effectiveOptions } from '../run/varied.js';
 import { caseProblems, problemOf, type CaseProblem } from './case-problems.js';
 import { electionSamples, runSamples, type Figure, type Samples } from './figure-samples.js';
-import { incidentalOptions, pairCases } from './pair-cases.js';
+import { incidentalOptions, pairCases, type CasePair } from './pair-cases.js';
 
 /**
  * The confidence level of a whole comparison: two measurements of the same thing fail it at most once in a hundred
@@ -84,15 +89,18 @@ interface ComparedSide {
 
 /**
  * Compares two results case by case, at a confidence level of 99% for the whole comparison. Cases are paired by their
- * options, in any order. It covers elections after a fault, throughput runs and contention runs. A case that was
- * skipped on both sides is omitted.
+ * options, in any order, and the remaining ones by position. It covers elections after a fault, throughput runs and
+ * contention runs. A case that has none of these on both sides is omitted.
+ *
+ * An `ElectorateWarning` names each case that was paired by position, skipped, failed or unsafe, or that cannot support
+ * a verdict for another reason.
  *
  * @param a The baseline result.
  * @param b The result to compare with it.
  * @param maxRegression The tolerated regression, as a fraction of A's value: 0.05 allows 5%. With the default
  * 0, any significant regression sets `regressed`.
- * @throws {ElectorateError} `invalidOption` if a case is missing, skipped or unmeasured on one side, or failed or
- * violated safety on either. The message names these cases.
+ * @throws {ElectorateError} `invalidOption` if the results have different numbers of cases, or no case has comparable
+ * measurements. The message names the cases.
  * @example
  * ```js
  * import { compare, readResult } from 'electorate/lab';
@@ -108,7 +116,7 @@ export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[
 /**
  * Compares results that were measured alternately: `a[0]`, `b[0]`, `a[1]`, `b[1]` and so on. Machine noise
  * that affects both results of a pair cancels out, so this detects smaller differences than {@link compare}.
- * A significant difference needs at least three pairs.
+ * On a steady machine, each further pair makes the comparison more sensitive.
  *
  * @param a The baseline results, one per turn.
  * @param b The results to compare with them, one per turn.
@@ -130,7 +138,9 @@ export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[
 export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegression = 0): ComparedCells[] {
   const { cells, problems } = compareCases(a, b, maxRegression);
   const failing = problems.filter(({ type }) => type === 'unmeasured').map(({ text }) => text);
-  if (failing.length > 0) refuse(`to have measurements of the same benchmark cases. ${failing.join(' ')}`);
+  if (cells.length === 0 || a[0]?.cells.length !== b[0]?.cells.length)
+    refuse(`to have measurements of the same benchmark cases. ${failing.join(' ')}`);
+  for (const { text } of problems) process.emitWarning(text, 'ElectorateWarning');
   return cells;
 }
 
@@ -150,10 +160,14 @@ export function compareCases(a: readonly Result[], b: readonly Result[], maxRegr
     refuse(`to have the same number of repetitions (at least one), got ${a.length} and ${b.length}`);
   }
   const [ofA, ofB] = [repetitionsOf(a, 'first'), repetitionsOf(b, 'second')];
-  const pairs = pairCases(firstA, firstB).map(
+  const paired = pairCases(firstA, firstB);
+  const pairs = paired.map(
     ([first, second]) => [(first && ofA.get(first)) ?? [], (second && ofB.get(second)) ?? []] as const,
   );
-  const problems = pairs.flatMap(([first, second]) => caseProblems(first, second));
+  const problems = [
+    ...paired.flatMap((pair) => pairingProblem(pair, firstA, firstB)),
+    ...pairs.flatMap(([first, second]) => caseProblems(first, second)),
+  ];
   const tables = pairs.flatMap(([first, second]) =>
     (['election', 'run'] as const).flatMap((sampled) => tableOf(first, second, sampled) ?? []),
   );
@@ -170,8 +184,25 @@ export function compareCases(a: readonly Result[], b: readonly Result[], maxRegr
   const unfinished = Object.entries({ first: a, second: b })
     .filter(([, results]) => results.some(({ complete }) => complete === false))
     .map(([side]): CaseProblem => ({ type: 'weak', name: '', text: `The ${side} result ended early.` }));
-  const doubts = cells.flatMap((each) => suspicionOf(each, maxRegression));
+  const doubts = cells.flatMap((each, at) => [
+    ...suspicionOf(each, maxRegression),
+    ...hiddenByDrift(tables[at] as Table, each, maxRegression),
+  ]);
   return { cells, problems: [...unfinished, ...problems, ...tables.flatMap(oneSidedFigures), ...doubts] };
+}
+
+/** Cases at the same position are taken for one case before and after a change. Others are a guess, which cannot pass. */
+function pairingProblem([first, second, isLeftOver]: CasePair, a: Result, b: Result): CaseProblem[] {
+  if (first === null || second === null || !isLeftOver) return [];
+  const { name } = problemOf(second.cell, 'note', '');
+  const at = b.cells.indexOf(second);
+  const other = name === '' ? `case ${at + 1}` : `"${name}"`;
+  const what = `has no counterpart with the same options in the second result, so it is compared with ${other}`;
+  return [
+    a.cells[at] === first
+      ? problemOf(first.cell, 'note', `${what}, which has the same position`)
+      : problemOf(first.cell, 'weak', `${what}, which has none either`),
+  ];
 }
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
@@ -187,6 +218,29 @@ function suspicionOf({ b: side, figures }: ComparedCells, maxRegression: number)
   const what =
     'looks more than twice as bad in a figure that has too few samples to tell: measure it again with more';
   return figures.some(isSuspicious) ? [problemOf(side.cell, 'weak', what)] : [];
+}
+
+/** Drift can hide what every turn shows, but a figure that is this many times worse must not pass because of it. */
+const implausibleDrift = 1.5;
+
+/** Names a case that passes although a figure has regressed in each of its turns. */
+function hiddenByDrift(
+  table: Table,
+  { b: side, figures, level }: ComparedCells,
+  maxRegression: number,
+): CaseProblem[] {
+  if (figures.some(({ regressed }) => regressed)) return [];
+  const hidden = figures.filter(({ figure, statistic, decides }, at) => {
+    const turns = table.rows[at]?.turns ?? [];
+    const regresses = (turn: (typeof turns)[number]): boolean =>
+      judgeRow(table, { figure, statistic, turns: [turn] }, level, maxRegression).regressed;
+    return decides && turns.length > 1 && turns.every(regresses);
+  });
+  if (hidden.length === 0) return [];
+  const isFarWorse = hidden.some(({ a, b }) => Math.max(a, b) > implausibleDrift * Math.min(a, b));
+  const what =
+    'is worse in every round, but the rounds differ too much to rule out drift: measure more rounds';
+  return [problemOf(side.cell, isFarWorse ? 'weak' : 'note', what)];
 }
 
 function oneSidedFigures({ a, b }: Table): CaseProblem[] {
@@ -231,6 +285,8 @@ interface Table {
   readonly a: readonly CellResult[];
   readonly b: readonly CellResult[];
   readonly sampled: ComparedCells['sampled'];
+  /** Whether the samples are elections on a real machine, whose speed drifts within a run. */
+  readonly drifts: boolean;
   readonly rows: readonly (Pick<ComparedFigure, 'figure' | 'statistic'> & {
     readonly turns: readonly (readonly [Samples, Samples])[];
     /** False if all samples of both sides are equal, so that the figure cannot raise an alarm. */
@@ -246,21 +302,27 @@ function tableOf(a: Table['a'], b: Table['b'], sampled: Table['sampled']): Table
   const rows = [...(ofA[0]?.keys() ?? [])].flatMap((figure) => {
     const turns = ofA.map((each, at) => [each.get(figure) ?? none, ofB[at]?.get(figure) ?? none] as const);
     const all = turns.flat().map(({ values }) => values);
-    const count = Math.min(...all.map(({ length }) => length));
-    const varies = all.some((values) => values.some((value) => value !== all[0]?.[0]));
-    return (distributions.has(figure) ? (['mean', 'p50', 'p99'] as const) : (['mean'] as const))
-      .filter((statistic) => count >= (statistic === 'p99' ? minSamplesForP99 : 1))
-      .map((statistic) => ({ figure, statistic, turns, varies }));
+    const [sample] = all.find(({ length }) => length > 0) ?? [];
+    const varies = all.some((values) => values.some((value) => value !== sample));
+    return (distributions.has(figure) ? (['mean', 'p50', 'p99'] as const) : (['mean'] as const)).flatMap(
+      (statistic) => {
+        // A turn that lacks the samples for a figure must not hide what the other turns show.
+        const needed = statistic === 'p99' ? minSamplesForP99 : 1;
+        const usable = turns.filter((turn) => turn.every(({ values }) => values.length >= needed));
+        return usable.length === 0 ? [] : [{ figure, statistic, turns: usable, varies }];
+      },
+    );
   });
-  return rows.length === 0 ? null : { a, b, sampled, rows };
+  const drifts = sampled === 'election' && [...a, ...b].some(({ cell }) => cell.engine !== 'simulation');
+  return rows.length === 0 ? null : { a, b, sampled, drifts, rows };
 }
 
-function judgeTable({ a, b, sampled, rows }: Table, level: number, maxRegression: number): ComparedCells {
+function judgeTable(table: Table, level: number, maxRegression: number): ComparedCells {
+  const { a, b, sampled, rows, drifts } = table;
   const isOfRuns = sampled === 'run';
   const [electionsA, electionsB] = [a, b].map((turns) =>
     turns.map(({ elections }) => (isOfRuns ? [] : elections.filter(isFaultInduced))),
   ) as [Election[][], Election[][]];
-  const drifts = !isOfRuns && [...a, ...b].some(({ cell }) => cell.engine !== 'simulation');
   const sideOf = (turns: Table['a'], elections: readonly Election[], side: 0 | 1): ComparedSide => ({
     cell: (turns[0] as CellResult).cell,
     samples: isOfRuns
@@ -281,19 +343,25 @@ function judgeTable({ a, b, sampled, rows }: Table, level: number, maxRegression
     sampled,
     turns: a.length,
     level,
-    figures: rows.map(({ figure, statistic, turns }) => {
-      // Machine drift changes timings slightly, but cannot explain a failure to elect a leader.
-      const difference = differenceOver(
-        turns,
-        statistic,
-        level,
-        drifts && figure !== 'unelected' && figure !== 'unanswered',
-      );
-      return judge({ figure, statistic, ...difference }, maxRegression);
-    }),
+    figures: rows.map((row) => judgeRow(table, row, level, maxRegression)),
     distanceP: isOfRuns || a.length > 1 ? null : distancePOf(allA, allB),
-    undisturbed: isSeparable ? differenceOver(quiet, 'mean', level, drifts) : null,
+    undisturbed: isSeparable ? differenceOver(quiet, 'mean', level, { drifts, isCount: false }) : null,
   };
+}
+
+function judgeRow(
+  { drifts }: Table,
+  { figure, statistic, turns }: Omit<Table['rows'][number], 'varies'>,
+  level: number,
+  maxRegression: number,
+): ComparedFigure {
+  // Machine drift changes timings slightly, but cannot explain a failure to elect a leader.
+  const isFailure = figure === 'unelected' || figure === 'unanswered';
+  const difference = differenceOver(turns, statistic, level, {
+    drifts: drifts && !isFailure,
+    isCount: isFailure || turns.some(([{ exposure }]) => exposure !== undefined),
+  });
+  return judge({ figure, statistic, ...difference }, maxRegression);
 }
 
 function quietSamples(elections: readonly Election[]): Samples {
@@ -307,19 +375,21 @@ function distancePOf(a: readonly Election[], b: readonly Election[]): number {
 
 const shares = { mean: 'mean', p50: 0.5, p99: 0.99 } as const;
 
-/** Compares the samples of a single turn. With several turns, each turn's difference is one sample. */
+/** Compares the samples of each turn, and combines the turns. */
 function differenceOver(
   turns: Table['rows'][number]['turns'],
   statistic: ComparedFigure['statistic'],
   level: number,
-  drifts: boolean,
+  { drifts, isCount }: { readonly drifts: boolean; readonly isCount: boolean },
 ): Difference {
-  const differences = turns.map(([a, b]) =>
-    a.exposure === undefined || b.exposure === undefined
+  const rounds = turns.map(([a, b]) => ({
+    ...(a.exposure === undefined || b.exposure === undefined
       ? differenceOf(a.values, b.values, shares[statistic], level, drifts)
-      : differenceOfRates(a.values, b.values, [a.exposure, b.exposure], level),
-  );
-  return differences.length === 1 ? (differences[0] as Difference) : differenceOfPairs(differences, level);
+      : differenceOfRates(a.values, b.values, [a.exposure, b.exposure], level)),
+    weight: 1 / (1 / (a.exposure ?? a.values.length) + 1 / (b.exposure ?? b.values.length)),
+    degrees: a.exposure === undefined ? a.values.length + b.values.length - 2 : Infinity,
+  }));
+  return differenceOfRounds(rounds, level, isCount);
 }
 
 /** The metrics whose percentiles are compared too. */

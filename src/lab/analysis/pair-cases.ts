@@ -11,14 +11,17 @@ export const incidentalOptions: ReadonlySet<string> = new Set([
   'dataDir',
 ]);
 
+/** A case of each result, and whether they were paired only because neither has a counterpart. */
+export type CasePair = readonly [first: CellResult | null, second: CellResult | null, isLeftOver: boolean];
+
 /**
- * Returns each case of `a` with its counterpart in `b`, and then the other cases of `b`. A case without a counterpart
- * is paired with null.
+ * Returns each case of `a` with its counterpart in `b`, and then the other cases of `b`. If the results have equally
+ * many cases, those without a counterpart are paired in order. Otherwise they are paired with null.
  *
  * A case is identified by the options that vary within a result. An option that differs only between the results is
  * the change under test, so two results with one case each are always paired.
  */
-export function pairCases(a: Result, b: Result): (readonly [CellResult | null, CellResult | null])[] {
+export function pairCases(a: Result, b: Result): CasePair[] {
   const all = [...a.cells, ...b.cells];
   const options = new Map(all.map((each) => [each, effectiveOptions(each.cell)]));
   const valueOf = (each: CellResult, name: string): unknown => options.get(each)?.get(name) ?? null;
@@ -51,8 +54,10 @@ export function pairCases(a: Result, b: Result): (readonly [CellResult | null, C
       partners[at] = left.splice(found, 1)[0] ?? null;
     }
   }
-  return [
-    ...a.cells.map((each, at) => [each, partners[at] ?? null] as const),
-    ...left.map((each) => [null, each] as const),
-  ];
+  const pairs = a.cells.map((each, at): CasePair => {
+    const partner = partners[at] ?? null;
+    const isLeftOver = partner === null && a.cells.length === b.cells.length;
+    return [each, isLeftOver ? (left.shift() ?? null) : partner, isLeftOver];
+  });
+  return [...pairs, ...left.map((each): CasePair => [null, each, false])];
 }

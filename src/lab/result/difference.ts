@@ -70,12 +70,110 @@ export function differenceOfRates(
   return widened(result, studentQuantile(level, Infinity) * Math.sqrt(variance));
 }
 
-/** Compares measurements that were taken in pairs, by the mean of their differences. */
-export function differenceOfPairs(pairs: readonly Pick<Difference, 'a' | 'b'>[], level: number): Difference {
-  const result = between(mean(pairs.map(({ a }) => a)), mean(pairs.map(({ b }) => b)));
-  if (pairs.length < minSamples) return result;
-  const variance = sampleVariance(pairs.map(({ a, b }) => b - a)) / pairs.length;
-  return widened(result, studentQuantile(level, pairs.length - 1) * Math.sqrt(variance));
+/** The comparison of one round: a measurement of A and the measurement of B that followed it. */
+export interface Round extends Difference {
+  /** How much the round counts on a steady machine, in proportion to its samples. */
+  readonly weight: number;
+  /** The degrees of freedom of its interval. */
+  readonly degrees: number;
+}
+
+/**
+ * Combines the rounds of an alternating measurement. The samples within the rounds give a precise interval, but cannot
+ * see drift between rounds. The spread of the rounds covers any drift, but two or three rounds estimate it so poorly
+ * that it alone would hide what each of them shows. docs/compare.md has the power and the false alarms of the result.
+ * @param rounds At least one, each with its own interval at `level`.
+ * @param isCount Whether the figure counts events. Equal counts in all rounds are then no sign of precision.
+ */
+export function differenceOfRounds(rounds: readonly Round[], level: number, isCount: boolean): Difference {
+  const judged = rounds.filter(({ interval }) => interval !== null);
+  const [first] = judged;
+  if (first === undefined || 2 * weightOf(judged) < weightOf(rounds)) {
+    const { result, margin } = spreadOf(equallyWeighted(rounds), level);
+    return rounds.length < minSamples ? result : widened(result, margin);
+  }
+  if (judged.length === 1) return { ...between(first.a, first.b), interval: first.interval };
+  const { result, standardError, margin, pairedMargin } = spreadOf(judged, level);
+  const [below, above] = [pooledMargin(judged, 0), pooledMargin(judged, 1)];
+  const degrees = Math.max(...judged.map((round) => round.degrees));
+  const critical = studentQuantile(level, degrees);
+  const errorWithin = (below + above) / 2 / critical;
+  if (standardError > studentQuantile(driftLevel, degrees) * errorWithin)
+    return ofDriftingRounds(rounds, level);
+  // Drift that is too small to detect still widens the interval.
+  const forDrift = Math.min(margin, spreadShare * critical * standardError * Math.sqrt(judged.length));
+  const marginOf = (pooled: number): number =>
+    Math.min(Math.max(pooled, forDrift), isCount ? Infinity : pairedMargin);
+  return { ...result, interval: [result.difference - marginOf(below), result.difference + marginOf(above)] };
+}
+
+/**
+ * The machine has drifted if the standard error between rounds exceeds the margin within them at this level. Two rounds
+ * on a steady machine do so about once in a thousand times, and more rounds less often.
+ */
+const driftLevel = 0.99;
+
+/**
+ * Without drift, the spread of the rounds asks for at most this share of the margin that one round with that spread would
+ * have. Student's t asks for more with fewer than six rounds, which would make them less sensitive than a single one.
+ */
+const spreadShare = 0.6;
+
+function ofDriftingRounds(rounds: readonly Round[], level: number): Difference {
+  const { result, margin } = spreadOf(equallyWeighted(rounds), level);
+  // Two such rounds can show a very large difference, but never that there is none.
+  return rounds.length < minSamples && margin >= Math.abs(result.difference)
+    ? result
+    : widened(result, margin);
+}
+
+/**
+ * Treats each round as one sample of each side. The margin is the smaller of two t intervals that share the risk: the
+ * paired one cancels drift that both sides of a round have, and the unpaired one has twice the degrees of freedom.
+ */
+function spreadOf(
+  rounds: readonly Round[],
+  level: number,
+): { result: Difference; standardError: number; margin: number; pairedMargin: number } {
+  const [total, degrees] = [weightOf(rounds), Math.max(1, rounds.length - 1)];
+  const meanOf = (pick: (round: Round) => number): number =>
+    sum(rounds.map((round) => round.weight * pick(round))) / total;
+  const varianceOf = (pick: (round: Round) => number): number => {
+    const centre = meanOf(pick);
+    return meanOf((round) => (pick(round) - centre) ** 2) / degrees;
+  };
+  const standardError = Math.sqrt(varianceOf(({ a }) => a) + varianceOf(({ b }) => b));
+  const shared = (1 + level) / 2;
+  const pairedMargin =
+    rounds.length < minSamples
+      ? Infinity
+      : studentQuantile(shared, degrees) * Math.sqrt(varianceOf(({ a, b }) => b - a));
+  return {
+    result: between(
+      meanOf(({ a }) => a),
+      meanOf(({ b }) => b),
+    ),
+    standardError,
+    margin: Math.min(pairedMargin, studentQuantile(shared, 2 * degrees) * standardError),
+    pairedMargin,
+  };
+}
+
+/** The margin of the rounds' mean at the lower or upper end. Independent margins add up as standard errors do. */
+function pooledMargin(rounds: readonly Round[], end: 0 | 1): number {
+  const squares = rounds.map(
+    ({ weight, difference, interval }) => (weight * ((interval?.[end] ?? difference) - difference)) ** 2,
+  );
+  return Math.sqrt(sum(squares)) / weightOf(rounds);
+}
+
+function weightOf(rounds: readonly Round[]): number {
+  return sum(rounds.map(({ weight }) => weight));
+}
+
+/** Drift affects a long round as much as a short one. */
+function equallyWeighted(rounds: readonly Round[]): Round[] {
+  return rounds.map((round) => ({ ...round, weight: 1 }));
 }
 
 /** Sums of equal values differ by rounding errors, which must not pass for a difference. */

@@ -1,5 +1,10 @@
 import test from 'ava';
-import { compare, compareTurns, type ComparedCells } from '../../../src/lab/analysis/compare.js';
+import {
+  compare,
+  compareCases,
+  compareTurns,
+  type ComparedCells,
+} from '../../../src/lab/analysis/compare.js';
 import type { Election } from '../../../src/lab/result/election.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import type { Result } from '../../../src/lab/result/result.js';
@@ -203,7 +208,7 @@ test('in interleaved runs, machine noise that affects both sides cancels out', (
   const apart = compare(turns(0)[0] as Result, turns(5)[1] as Result);
   t.is(apart[0]?.figures[0]?.shown, 'none');
   const [few] = compareTurns(turns(0).slice(0, 2), turns(5).slice(0, 2));
-  t.is(few?.figures[0]?.interval, null, 'two turns tell nothing of a third');
+  t.is(few?.figures[0]?.shown, 'none');
 });
 
 test('interleaved runs are rejected if one side lacks a turn or the sides are mixed', (t) => {
@@ -214,4 +219,28 @@ test('interleaved runs are rejected if one side lacks a turn or the sides are mi
     message: /different options in repetition 2 of the first/u,
   });
   t.notThrows(() => compareTurns([first, second], [slower, slower]), 'seeds may differ');
+});
+
+const roundAt = (ms: number, count = 30): Result =>
+  resultWith(Array.from({ length: count }, (_, at) => electionOf(ms + ((7 * at) % 11))));
+const latencyOf = (a: Result[], b: Result[]): ComparedCells['figures'][number] | undefined =>
+  compareCases(a, b, 0).cells[0]?.figures[0];
+
+test('two rounds fail if each of them does, also if one is short or elected no leader', (t) => {
+  t.true(latencyOf([roundAt(150), roundAt(151)], [roundAt(250), roundAt(249)])?.regressed);
+  for (const count of [1, 3])
+    t.true(
+      latencyOf([roundAt(150, 300), roundAt(150, count)], [roundAt(160, 300), roundAt(160, count)])
+        ?.regressed,
+    );
+  t.true(latencyOf([roundAt(150), roundAt(150)], [roundAt(250), resultWith([unelected])])?.regressed);
+});
+
+const problemsAt = (factor: number): string[] =>
+  compareCases([roundAt(150), roundAt(250)], [roundAt(150 * factor), roundAt(250 * factor)], 0).problems.map(
+    ({ type }) => type,
+  );
+
+test('a regression that every round shows is named if drift hides it, and fails if it is large', (t) => {
+  t.deepEqual([1, 1.2, 1.65].map(problemsAt), [[], ['note'], ['weak']]);
 });

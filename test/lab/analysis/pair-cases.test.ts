@@ -76,19 +76,50 @@ const sizes = (...all: number[]): Result =>
   sweepOf(...all.map((nodes) => ({ name: `nodes ${nodes}`, cluster: { nodes } })));
 
 test('a case that one side lacks is named, and the others are still compared', (t) => {
-  const { cells, problems } = compareCases([sizes(3, 5)], [sizes(5, 7)], 0);
+  const { cells, problems } = compareCases([sizes(3, 5)], [sizes(5)], 0);
   t.deepEqual(cells.map(({ a, b }) => [a.cell.name, b.cell.name]), [['nodes 5', 'nodes 5']]); // prettier-ignore
-  t.deepEqual(
-    problems.map(({ text, type }) => [text, type]),
-    [
-      ['The case "nodes 3" is missing from the second result.', 'unmeasured'],
-      ['The case "nodes 7" is missing from the first result.', 'unmeasured'],
-    ],
-  );
-  t.throws(() => compare(sizes(3, 5), sizes(5, 7)), {
-    code: 'invalidOption',
-    message: /"nodes 3".*"nodes 7"/u,
-  });
+  t.like(problems, [{ type: 'unmeasured', text: 'The case "nodes 3" is missing from the second result.' }]);
+  t.throws(() => compare(sizes(3, 5), sizes(5)), { code: 'invalidOption', message: /"nodes 3"/u });
+});
+
+/** Returns the warnings that a function emits. */
+function warningsOf(run: () => unknown): string[] {
+  const { emitWarning } = process;
+  const warnings: string[] = [];
+  process.emitWarning = (warning) => void warnings.push(String(warning));
+  try {
+    run();
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+  return warnings;
+}
+
+test('cases without a counterpart are compared by position, with a warning', (t) => {
+  const [a, b] = [sweepOf(...timeouts(50, 150)), sweepOf(...timeouts(50, 200))];
+  for (const [first, second] of [
+    [a, b],
+    [asReleased(a), asReleased(b)],
+  ] as const) {
+    const warnings = warningsOf(() =>
+      t.deepEqual(
+        compare(first, second).map(({ figures }) => figures[0]?.regressed),
+        [false, true],
+      ),
+    );
+    t.regex(
+      warnings.join('|'),
+      /^[^|]* no counterpart .* (case 2|"electionTimeoutMs 200"), which has the same position\.$/u,
+    );
+  }
+  t.deepEqual(typesOf([sizes(3, 5)], [sizes(7, 9)]), ['note', 'note']);
+  t.throws(() => compareCases([a, b], [a, b], 0), { message: /different options in repetition 2/u });
+});
+
+test('a counterpart outranks the position, and the cases that remain are compared but do not pass', (t) => {
+  t.deepEqual(positions(sizes(3, 5), sizes(5, 7)), swapped);
+  t.deepEqual(typesOf([sizes(3, 5)], [sizes(5, 7)]), ['weak']);
+  t.regex(warningsOf(() => compare(sizes(3, 5), sizes(5, 7))).join(), /"nodes 3".*"nodes 7"/u);
 });
 
 function stressWith(runs: readonly Partial<Run>[], changes: Partial<CellResult> = {}): Result {
@@ -121,7 +152,7 @@ for (const [what, flawed, text] of [
     t.like(problem, { name: 'burners:2', type: 'unmeasured' });
     t.regex(problem?.text ?? '', text);
     t.deepEqual(others, []);
-    t.throws(() => compare(flawed, stressWith([{}])), { message: /"burners:2".* in the first result/u });
+    t.regex(warningsOf(() => compare(flawed, stressWith([{}]))).join(), /"burners:2".* in the first result/u);
   });
 }
 
@@ -140,10 +171,10 @@ test('a result that ended early, or whose contention had no effect, does not pas
   t.deepEqual(typesOf([sound], [idle]), ['weak']);
   t.deepEqual(typesOf([idle], [idle]), []);
   t.deepEqual(typesOf([sound, sound], [sound, { ...sound, complete: false }]), ['weak']);
-  t.notThrows(() => compare(sound, { ...idle, complete: false }));
+  t.is(warningsOf(() => compare(sound, { ...idle, complete: false })).length, 2);
 });
 
-const twice = (ms: number): Result[] => [sweepOf(...timeouts(ms)), sweepOf(...timeouts(ms))];
+const twice = (ms: number): Result[] => [1, 2].map(() => resultOf('bench', [cellOf({}, [electionOf(ms)])]));
 
 test('too few samples do not hide a figure that looks more than twice as bad', (t) => {
   t.deepEqual(typesOf(twice(150), twice(1500)), ['weak']);

@@ -1,10 +1,12 @@
 import test from 'ava';
 import { nextHeartbeatPhase } from '../../../src/lab/faults/heartbeat-phase.js';
-import { differenceOf, differenceOfPairs, differenceOfRates } from '../../../src/lab/result/difference.js';
+import { differenceOf, differenceOfRates, differenceOfRounds } from '../../../src/lab/result/difference.js';
 import {
+  countBound,
   kolmogorovSmirnov,
   kolmogorovSmirnovP,
   median,
+  shareBound,
   studentQuantile,
   summarize,
 } from '../../../src/lab/result/statistics.js';
@@ -151,9 +153,10 @@ const constant = (length: number): number[] => Array.from({ length }, () => 0.1)
 test('rounding errors in the mean of a constant are no difference', (t) => {
   t.is(differenceOf(constant(3), constant(1000), 'mean', 0.99).difference, 0);
   t.is(
-    differenceOfPairs(
-      [1, 2, 3].map((a) => ({ a, b: a + 1e-15 })),
+    differenceOfRounds(
+      [1, 2, 3].map((a) => ({ ...differenceOf([a], [a + 1e-15], 'mean', 0.99), weight: 1, degrees: 0 })),
       0.99,
+      false,
     ).difference,
     0,
   );
@@ -176,4 +179,15 @@ test('the p-value of a Kolmogorov–Smirnov distance: tables at 5 and 1 %, and t
   t.true(Math.abs(kolmogorovSmirnovP(1.628 / root, 10_000, 10_000) - 0.01) < 0.0005);
   t.is(kolmogorovSmirnovP(0, 10, 10), 1);
   t.true(kolmogorovSmirnovP(1, 100, 100) < 1e-9);
+});
+
+test('the bounds of counts and shares match their tables', (t) => {
+  t.deepEqual(
+    [0, 1, 10, 100].map((count) => countBound(count).toFixed(2)),
+    ['3.00', '4.74', '16.96', '118.08'],
+  );
+  t.deepEqual(
+    [0, 1, 5, 10].map((count) => shareBound(count, 10).toFixed(3)),
+    ['0.259', '0.394', '0.778', '1.000'],
+  );
 });
