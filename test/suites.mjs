@@ -13,6 +13,7 @@ const slow = [
   'cli/certificates',
   'cli/commands',
   'cli/exit',
+  'cli/ordinary-input',
   'cli/output',
   'cli/status',
   'cluster/exactly-once',
@@ -40,6 +41,7 @@ const slow = [
   'replica/replacement',
   'replica/signals',
   'replica/slow-links',
+  'storage/missing-addon',
   'replica/upgrades',
 ];
 

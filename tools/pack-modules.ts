@@ -37,10 +37,23 @@ export async function bundleModules(options: BuildOptions, urlOf: UrlOf): Promis
 export async function bundleAsCommonJs(folder: string, options: BuildOptions): Promise<void> {
   const banner = { js: "'use strict';const { pathToFileURL: __toUrl } = require('node:url');" };
   await bundleModules(
-    { ...options, format: 'cjs', banner },
+    { ...options, format: 'cjs', banner, plugins: [...(options.plugins ?? []), requireLevel] },
     (file) => `__toUrl(__dirname + ${JSON.stringify(`/${relative(folder, file).replaceAll('\\', '/')}`)})`,
   );
 }
+
+/** Turns the lazy import of LevelDB into a `require`, because `import` would wait for the thread pool. */
+const requireLevel: Plugin = {
+  name: 'require LevelDB',
+  setup: ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^classic-level$/ }, ({ kind, path }) =>
+      kind === 'dynamic-import' ? { path, namespace: 'required' } : null,
+    );
+    onLoad({ filter: /^/, namespace: 'required' }, () => ({
+      contents: 'export { ClassicLevel } from "classic-level";',
+    }));
+  },
+};
 
 /** Returns the specifier by which a module in `folder` imports `file`. */
 export function specifierOf(folder: string, file: string): string {

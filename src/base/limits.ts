@@ -218,3 +218,6 @@ export const maxRecordingBytes: number = 64 * 2 ** 20;
 
 /** A segment of the write-ahead log is full at this size. Compaction frees disk space in whole segments. */
 export const segmentBytes: number = 4 * 1024 * 1024;
+
+/** The maximum number of benchmark cases in one experiment. */
+export const maxCells = 1000;

@@ -3,12 +3,13 @@
  * other.
  */
 import { X509Certificate } from 'node:crypto';
-import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { makeFolder } from '../base/files.js';
+import { readSmallText } from '../base/text-file.js';
 import type { Authority } from '../network/certificates.js';
-import { checkCredentials } from '../network/credentials.js';
+import { checkCredentials, tidyPem } from '../network/credentials.js';
 import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { resolveMembers } from '../options/members.js';
 import { certificateStatus } from '../replica/renewal.js';
@@ -97,7 +98,7 @@ function readAuthority(out: string, certFile: string, keyFile: string): Authorit
   if (files.length === 1) refuseOption('out', out, 'to have both ca.pem and ca-key.pem, or neither');
   let authority: Authority;
   try {
-    authority = { cert: readFileSync(certFile, 'utf8'), key: readFileSync(keyFile, 'utf8') };
+    authority = { cert: tidyPem(readSmallText(certFile)), key: tidyPem(readSmallText(keyFile)) };
   } catch (error) {
     return refuseOption('out', out, `to contain a readable CA certificate and key (${messageOf(error)})`);
   }

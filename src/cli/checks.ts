@@ -30,6 +30,7 @@ import {
 import { planHistory, type HistorySettings } from '../simulation/checks/history.js';
 import { judgeInParts, type JudgedPartition } from '../simulation/verdicts.js';
 import { isRecord } from '../base/guards.js';
+import { counted } from '../text/format.js';
 import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';
 import { reserveStreams } from './destination.js';
@@ -140,7 +141,7 @@ const simulate: CommandSpec = {
         onProgress: ({ seeds: done, failedSeeds }, elapsedMs) => {
           progress.update(
             Math.max(done / seeds, elapsedMs / forMs),
-            () => `${done} histories, ${failedSeeds.length} failed`,
+            () => `${counted(done, 'history')}, ${failedSeeds.length} failed`,
           );
         },
       },
@@ -170,7 +171,7 @@ function printHistory(seed: number, settings: HistorySettings): void {
   const { result, lines } = traceHistory(planHistory(seed, settings), 200, false);
   const { nodes, steps, faults, hash } = result;
   process.stdout.write(`${lines.join('\n')}\n\n`);
-  const counts = `${nodes} nodes, ${steps.toLocaleString('en')} steps, ${faults} faults, trace ${hash}`;
+  const counts = `${counted(nodes, 'node')}, ${counted(steps, 'step')}, ${counted(faults, 'fault')}, trace ${hash}`;
   print({ title: '', cells: [], blocks: [say(`Seed ${seed} passed: ${counts}.`)] });
 }
 
@@ -195,7 +196,9 @@ const merge: CommandSpec = {
   run: async ([given], files) => {
     const { json } = resolveOutputs(given, '"schema":"electorate-histories/1"');
     const screen = reserveStreams(json);
-    const results = await Promise.all(files.map(readHistories));
+    const results = [];
+    // One at a time, because there may be more shards than file descriptors.
+    for (const file of files) results.push(await readHistories(file));
     const [first, ...rest] = results.toSorted((a, b) => a.options.firstSeed - b.options.firstSeed);
     if (first === undefined) return;
     const missing: string[] = [];
@@ -206,7 +209,7 @@ const merge: CommandSpec = {
       if (!isSame) refuseOption('results', files, 'to have the same `profile` and `nodes`');
       if (options.firstSeed < next)
         refuseOption('results', files, `to contain seed ${options.firstSeed} only once`);
-      if (options.firstSeed > next) missing.push(`${next} to ${options.firstSeed - 1}`);
+      if (options.firstSeed > next) missing.push([...new Set([next, options.firstSeed - 1])].join(' to '));
       next = options.firstSeed + seeds;
     }
     const merged = mergeHistories([first, ...rest]);
@@ -296,7 +299,7 @@ const exploration: CommandSpec = {
     while (part.done !== true) {
       if (part.value.depth > depth) {
         ({ depth } = part.value);
-        process.stderr.write(`depth ${depth}: ${part.value.states.toLocaleString('en')} states\n`);
+        process.stderr.write(`depth ${depth}: ${counted(part.value.states, 'state')}\n`);
       }
       // Yield to the event loop between batches, so that signal handlers can run.
       await setImmediate();
@@ -332,7 +335,7 @@ const scenarios: CommandSpec = {
     }
     if (cells.length === 0) signal.throwIfAborted();
     print(partitionsReport(cells));
-    process.stdout.write(`\nSeed ${seed}, ${seeds} runs per scenario and profile.\n`);
+    process.stdout.write(`\nSeed ${seed}, ${counted(seeds, 'run')} per scenario and profile.\n`);
     if (cells.some(({ outcome, expected }) => outcome !== expected)) process.exitCode = 1;
     signal.throwIfAborted();
   },

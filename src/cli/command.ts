@@ -4,8 +4,9 @@
  */
 import { Option, type Command } from 'commander';
 import { ElectorateError } from '../base/errors.js';
+import { maxCells } from '../base/limits.js';
 import { optionLines, refuseOption, type OptionLine, type OptionTable } from '../options/option-table.js';
-import { parseFlagValue } from './flag-values.js';
+import { parseFlagValue, unitWarning } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';
 
 /** The definition of one subcommand. */
@@ -94,7 +95,12 @@ function flagOf(
   if (flag === undefined) return null;
   const [long = ''] = flag.split(' ');
   if (!flag.includes('<')) return new Option(flag, about);
-  const parse = (text: string): unknown => parseFlagValue(flag, spec, text);
+  const parse = (text: string): unknown => {
+    const value = parseFlagValue(flag, spec, text);
+    const warning = unitWarning(flag, spec, text);
+    if (warning !== null) process.stderr.write(`warning: ${warning}\n`);
+    return value;
+  };
   // Assignments such as `n1=2,n2=1` are one value.
   const isList = (text: string): boolean =>
     takesLists === true &&
@@ -108,16 +114,23 @@ function flagOf(
       if (cumulative.includes(long)) return [earlier ?? [], text].flat();
       if (earlier !== undefined)
         process.stderr.write(`warning: ${long} is given more than once, and only the last value counts\n`);
-      return isList(text) ? new ValueList(text.split(',').map((word) => parse(word.trim()))) : parse(text);
+      return isList(text)
+        ? new ValueList(
+            long,
+            text.split(',').map((word) => parse(word.trim())),
+          )
+        : parse(text);
     },
   );
 }
 
 /** The comma-separated values given for a single-valued option. Each value becomes its own benchmark case. */
 class ValueList {
+  readonly flag: string;
   readonly values: readonly unknown[];
 
-  constructor(values: readonly unknown[]) {
+  constructor(flag: string, values: readonly unknown[]) {
+    this.flag = flag;
     this.values = values;
   }
 }
@@ -125,26 +138,56 @@ class ValueList {
 /**
  * Returns every combination of the list values, with the last list varying fastest. Each gets a name such as
  * `nodes 3, profile vanilla`.
+ *
+ * @throws {ElectorateError} `invalidOption` if there are too many.
  */
 function combinationsOf(flags: Options): Options[] {
+  checkSweep(Object.values(flags).filter((value) => value instanceof ValueList));
   return Object.entries(flags).reduce<Options[]>(
     (combinations, [flag, value]) => {
       if (!(value instanceof ValueList))
         return combinations.map((options) => ({ ...options, [flag]: value }));
       const glossary = flag.replaceAll(/[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`);
+      const words = wordsOf(value);
       return combinations.flatMap(({ name, ...options }) =>
-        value.values.map((one) => {
-          const word = typeof one === 'boolean' ? (one ? 'on' : 'off') : one;
+        value.values.map((one, at) => {
           return {
             ...options,
             [flag]: one,
-            name: `${name === undefined ? '' : `${name}, `}${glossary} ${word}`,
+            name: `${name === undefined ? '' : `${name}, `}${glossary} ${words[at]}`,
           };
         }),
       );
     },
     [{}],
   );
+}
+
+/** Counts the combinations before they are built, because millions of them would exhaust the memory. */
+function checkSweep(lists: readonly ValueList[]): void {
+  const cases = lists.reduce((product, { values }) => product * values.length, 1);
+  if (cases <= maxCells) return;
+  const sizes = lists.map(({ flag, values }) => `${values.length} of ${flag}`).join(' × ');
+  throw new ElectorateError(
+    'invalidOption',
+    `Expected the lists to give at most ${maxCells} cases, got ${cases.toLocaleString('en')} (${sizes}). ` +
+      'Shorten the lists, or split the sweep into several commands',
+    { details: { option: 'cells' } },
+  );
+}
+
+/** Names the values of a list. A repeated value, which shows the noise between equal cases, is numbered: `3 #2`. */
+function wordsOf({ flag, values }: ValueList): string[] {
+  const words = values.map((one) => (typeof one === 'boolean' ? (one ? 'on' : 'off') : String(one)));
+  return words.map((word, at) => {
+    if (words.indexOf(word) === words.lastIndexOf(word)) return word;
+    const count = words.slice(0, at + 1).filter((other) => other === word).length;
+    if (count === 2)
+      process.stderr.write(
+        `warning: ${flag} lists ${word} more than once, and each runs as a case of its own\n`,
+      );
+    return count === 1 ? word : `${word} #${count}`;
+  });
 }
 
 /**

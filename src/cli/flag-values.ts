@@ -2,6 +2,7 @@
  * Parses flag values. Accepts units, any letter case, and the typographic dashes that come from pasting
  * documentation.
  */
+import { ElectorateError } from '../base/errors.js';
 import { refuseOption, type OptionSpec } from '../options/option-table.js';
 
 const milliseconds: Units = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000 };
@@ -36,6 +37,13 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
     case 'number':
     case 'count':
       if ('or' in spec && /^[a-z]/iu.test(typed)) return typed.toLowerCase();
+      if (fitsAsSeconds(flag, spec, typed) && Number(typed) < (spec.min ?? 0)) {
+        throw new ElectorateError(
+          'invalidOption',
+          `Expected \`${flag}\` to be from ${spec.min} to ${spec.max}, got ${typed}. A number without a unit is in ` +
+            `milliseconds: for seconds, write ${typed}s`,
+        );
+      }
       return parseNumber(flag, typed) ?? refuseNumber(flag, text);
     case 'switch':
       if (/^(?:on|true|yes)$/iu.test(typed)) return true;
@@ -52,6 +60,21 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
     case 'group':
       return text;
   }
+}
+
+/** Returns a warning if the valid length of a run has no unit, and may have been meant in seconds. */
+export function unitWarning(flag: string, spec: OptionSpec, text: string): string | null {
+  const [typed, long] = [text.trim(), flag.split(' ')[0]];
+  return fitsAsSeconds(flag, spec, typed)
+    ? `${long} ${typed} is read as milliseconds. Write ${typed}ms, or ${typed}s for seconds`
+    : null;
+}
+
+/** Whether the text is a bare number for the length of a run, and would be valid as seconds. */
+function fitsAsSeconds(flag: string, spec: OptionSpec, typed: string): boolean {
+  if (spec.type !== 'number' || !/^--(?:duration|watch) <ms>$/u.test(flag)) return false;
+  const ms = number.exec(typed)?.groups?.['unit'] === '' ? 1000 * Number(typed) : Number.NaN;
+  return ms >= (spec.min ?? 0) && ms <= (spec.max ?? 0);
 }
 
 /** Splits assignments such as `n1=2,n2=1`, or returns null if the text has another form. */

@@ -35,7 +35,12 @@ try {
   const { loadProgram } = await import('./program.js');
   const program = await loadProgram((name) => process.argv.includes(name, 2));
   // Without arguments, show the help.
-  await program.parseAsync(process.argv.length > 2 ? process.argv : [...process.argv, '--help']);
+  const args = process.argv.length > 2 ? process.argv.slice(2) : ['--help'];
+  const [first, topic = 'help'] = args;
+  const names = ['help', ...program.commands.map((command) => command.name())];
+  // Commander suggests a similar command only for one that is run, not for one that follows `help`.
+  const isMistyped = first === 'help' && !topic.startsWith('-') && !names.includes(topic);
+  await program.parseAsync(isMistyped ? [topic] : args, { from: 'user' });
 } catch (error) {
   // Avoid `process.exit`, which could cut off pending output. The command has cleaned up, so the process
   // exits by itself.

@@ -15,7 +15,7 @@ import {
   writeFileSync,
   type Stats,
 } from 'node:fs';
-import { dirname, join, parse, resolve } from 'node:path';
+import { dirname, join, parse, resolve, sep } from 'node:path';
 import { makeFolder, putFile } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
 import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
@@ -38,7 +38,7 @@ const named = (flag: string, about: string): OptionSpec => ({ type: 'path', defa
 export const outputTable: Readonly<Record<Exclude<keyof OutputFlags, 'csv'>, OptionSpec>> = {
   json: named('--json <file>', 'write the full result as JSON; use - for stdout'),
   report: named('--report <file>', 'write a self-contained HTML report; use - for stdout'),
-  svg: named('--svg <folder>', 'write each chart to this folder as SVG'),
+  svg: named('--svg <folder>', 'write each chart to this folder as SVG, or all of them to one NAME.svg'),
   force: { type: 'switch', flag: '--force', about: 'overwrite files that this command did not create' },
 };
 
@@ -59,7 +59,10 @@ type Outputs = { readonly [K in 'json' | 'report' | 'svg' | 'csv']: string | nul
 export function resolveOutputs(given: OutputFlags, kind: string): Outputs {
   const pathOf = (option: keyof Outputs): string | null => {
     const path = given[option];
-    return path === undefined ? null : outputPath(checkValue(option, { type: 'path' }, path));
+    if (path === undefined) return null;
+    const resolved = outputPath(checkValue(option, { type: 'path' }, path));
+    // A final separator asks for a folder, whatever its name.
+    return option === 'svg' && /\.svg[/\\]$/iu.test(path) ? resolved + sep : resolved;
   };
   const outputs = { json: pathOf('json'), report: pathOf('report'), svg: pathOf('svg'), csv: pathOf('csv') };
   const taken = new Map<string, string>();
@@ -79,6 +82,11 @@ export function outputPath(given: string): string {
   return given === '-' ? given : resolve(given);
 }
 
+/** Whether `--svg` names one file for all charts instead of a folder. */
+export function isPictureFile(path: string): boolean {
+  return /\.svg$/iu.test(path) && statOf(path)?.isDirectory() !== true;
+}
+
 /** Whether an output is a file, which a later write replaces. Any other output must be written only once. */
 export function isFile(path: string): boolean {
   return destinationOf(path).type === 'file';
@@ -94,7 +102,7 @@ export function isFile(path: string): boolean {
 export function checkOutput(option: string, path: string, force: boolean, kind = ''): void {
   checkWritable(option, path);
   if (force || !isFile(path)) return;
-  for (const file of option === 'svg' ? picturesIn(path) : [path]) {
+  for (const file of option === 'svg' && !isPictureFile(path) ? picturesIn(path) : [path]) {
     if (readAt(file, 0) === '' || isOwnOutput(option, file, kind)) continue;
     refuseOption(
       option,
@@ -220,7 +228,7 @@ export async function writePictures(folder: string, pictures: ReadonlyMap<string
 
 function checkWritable(option: string, path: string): void {
   const destination = destinationOf(path);
-  const isFolder = option === 'svg';
+  const isFolder = option === 'svg' && !isPictureFile(path);
   if (destination.type === 'descriptor' && !isFolder) {
     if (!isWritableDescriptor(destination.fd))
       refuseOption(option, path, 'to be a descriptor that is open for writing');

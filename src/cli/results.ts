@@ -34,7 +34,7 @@ const explainTable = {
     default: null,
     defaultText: 'all',
     flag: '--cell <which>',
-    about: 'benchmark case, by number or by part of its name',
+    about: 'benchmark case, by its name, its number or a part of its name',
   },
 } as const;
 
@@ -87,10 +87,12 @@ const explain: CommandSpec = {
 };
 
 /**
- * Finds a benchmark case by its 1-based number or else by part of its name. The number wins, because names
- * can contain digits too.
+ * Finds a benchmark case by its exact name, or else by its 1-based number, or else by part of its name. A name may
+ * look like a number, and may be part of another name.
  */
 function cellNamed(cells: readonly CellResult[], which: string): CellResult {
+  const [named, namesake] = cells.filter(({ cell }) => cell.name === which);
+  if (named !== undefined && namesake === undefined) return named;
   const numbered = cells.find((_, at) => String(at + 1) === which);
   if (numbered !== undefined) return numbered;
   const found = cells.filter(({ cell }) => cell.name.includes(which));

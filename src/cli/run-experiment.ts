@@ -14,7 +14,7 @@ import { isMeasured } from '../report/conditions.js';
 import { csvOf } from '../report/csv.js';
 import { checkLimits } from '../report/limits.js';
 import { renderPage } from '../report/page.js';
-import { renderPictures } from '../report/pictures.js';
+import { renderPictures, renderSheet } from '../report/pictures.js';
 import { reportOf } from '../report/report.js';
 import { describeElection } from '../report/words.js';
 import type { Options } from './command.js';
@@ -23,6 +23,7 @@ import { untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
 import {
   besideEarlierOutput,
+  isPictureFile,
   resolveOutputs,
   writeDocument,
   writePage,
@@ -112,7 +113,11 @@ export async function runAndReport(
     report = reportOf(result);
     print(report, screen);
     const judged = { ...report, blocks: [...verdict.blocks, ...report.blocks] };
-    await keep('SVG charts', pathOf(svg), async (path) => writePictures(path, await renderPictures(report)));
+    await keep('SVG charts', pathOf(svg), async (path) =>
+      isPictureFile(path)
+        ? writePage(path, await renderSheet(report), signal)
+        : writePictures(path, await renderPictures(report)),
+    );
     await keep('HTML report', pathOf(file), async (path) =>
       writePage(path, await renderPage(judged), signal),
     );

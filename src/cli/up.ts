@@ -8,6 +8,8 @@ import { resolveCell } from '../lab/run/cell.js';
 import { burn } from '../contention/burners.js';
 import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { clusterOptionTable, type ClusterOptions } from '../options/cluster-options.js';
+import { warnOfIdleOptions } from '../options/idle-options.js';
+import { counted } from '../text/format.js';
 import { livePage } from '../live/page.js';
 import { methodsOf } from '../live/calls.js';
 import { unwritable } from '../lab/result/shape.js';
@@ -108,9 +110,10 @@ export const up: CommandSpec = {
     await using cluster = isSimulated
       ? new SimulatedCluster(resolveCell({ engine, cluster: started }), speed)
       : await Cluster.start(started, { signal });
+    if (isSimulated) warnOfIdleOptions([{ given: started, rules: cluster.options.rules }]);
     const { voters, electionTimeoutMs, heartbeatMs, keep, dataDir } = cluster.options;
     process.stdout.write(
-      `${voters.length} nodes, election timeout ${electionTimeoutMs} ms, heartbeat interval ${heartbeatMs} ms\n` +
+      `${counted(voters.length, 'node')}, election timeout ${electionTimeoutMs} ms, heartbeat interval ${heartbeatMs} ms\n` +
         (keep && dataDir !== null ? `Data folder (kept after exit): ${dataDir}\n` : ''),
     );
     if (html === null) return await watch(cluster, signal);

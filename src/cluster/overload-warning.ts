@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from 'node:os';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
+import { counted } from '../text/format.js';
 
 /** The CPU time that an idle node uses per heartbeat, in ms. Measured with 5 to 51 nodes. */
 const heartbeatCostMs = 0.7;
@@ -23,7 +24,7 @@ export function overloadWarning(
   if (taken <= cpus / 2) return null;
   const enoughMs = Math.ceil((nodes * heartbeatCostMs) / (cpus / 4) / 10) * 10;
   return (
-    `${nodes} nodes with a heartbeat every ${heartbeatMs} ms need about ${taken.toFixed(1)} of this machine's ${cpus} CPUs and may fail to ` +
+    `${nodes} nodes with a heartbeat every ${heartbeatMs} ms need about ${taken.toFixed(1)} of this machine's ${counted(cpus, 'CPU')} and may fail to ` +
     `elect a leader. A heartbeat every ${enoughMs} ms and an election timeout of ${5 * enoughMs} ms would use a quarter of the CPUs`
   );
 }

@@ -16,6 +16,7 @@ import { makeTemporaryDataDir, openDataDir, type DataDir } from '../supervision/
 import type { ClusterEvent } from '../supervision/events.js';
 import { checkNiceness } from '../supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';
+import { warnOfIdleOptions } from '../options/idle-options.js';
 import { overloadWarning } from './overload-warning.js';
 
 /** The second argument of {@link Cluster.start}. */
@@ -42,6 +43,8 @@ export async function startClient(
   const options = resolveClusterOptions(given);
   checkNiceness(options.niceness);
   checkVoteLog(options.voteLog);
+  // An experiment warns once for all of its clusters.
+  if (internals.isMeasured !== true) warnOfIdleOptions([{ given, rules: options.rules }]);
   await checkRuntime();
   const overload = options.hosts === null ? overloadWarning(options) : null;
   for (const warning of [raisedTimeoutWarning(given, options), overload])

@@ -8,7 +8,7 @@ import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs, maxFill, maxMegabytesPerSecond } from '../base/limits.js';
 import { refuseOption } from '../options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
-import { inMs } from '../text/format.js';
+import { counted, inMs } from '../text/format.js';
 import { spin } from './burn.js';
 import { burnInProcesses, burnInThreads, startNeighbours, type Neighbours } from './burners.js';
 import { allHave, eachOf, minShare, minBusyMs, waitEvidence, writeEvidence } from './evidence.js';
@@ -236,7 +236,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         },
         evaluate: ({ mailbox: { fullest, dropped } }) => ({
           exerted: dropped > 0 || fullest >= 0.8 * Math.min(1, fill),
-          evidence: `the fullest mailbox queue reached ${Math.round(100 * fullest)} % of its capacity, and ${dropped} messages were dropped`,
+          evidence: `the fullest mailbox queue reached ${Math.round(100 * fullest)} % of its capacity, and ${counted(dropped, 'message')} ${dropped === 1 ? 'was' : 'were'} dropped`,
         }),
       };
     },

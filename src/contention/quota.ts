@@ -1,5 +1,5 @@
 /** The `quota` contention: limits the CPU time of the cluster's process per period, as in a container. */
-import { inMs } from '../text/format.js';
+import { counted, inMs } from '../text/format.js';
 import type { LoadGenerator, HeldProcess, ExternalLoad } from './load-generator.js';
 import { failure, holdInCgroup, refusalOf, type Place } from './hold-in-cgroup.js';
 import { numberOf, refuse, type Level } from './level.js';
@@ -75,7 +75,7 @@ export async function holdInQuota(
       }
       const periods = after.throttledPeriods - before.throttledPeriods;
       const throttledMs = after.throttledMs - before.throttledMs;
-      const evidence = `the CPU quota throttled the process in ${periods} of ${after.periods - before.periods} periods, for ${inMs(throttledMs)} summed over all CPUs`;
+      const evidence = `the CPU quota throttled the process in ${periods} of ${counted(after.periods - before.periods, 'period')}, for ${inMs(throttledMs)} summed over all CPUs`;
       return { exerted: periods > 0, evidence };
     },
     [Symbol.asyncDispose]: async () => await cgroup[Symbol.asyncDispose](),

@@ -1,7 +1,7 @@
 /** Fills the thread pool of Node.js with password hashes, as a service does under a burst of logins. */
 import { pbkdf2 } from 'node:crypto';
 import { promisify } from 'node:util';
-import { inMs } from '../text/format.js';
+import { counted, inMs } from '../text/format.js';
 import type { Evidence } from './pressure.js';
 import { passed, type RunningLoad } from './running-load.js';
 
@@ -46,7 +46,7 @@ export function fillThreadPool(count: number): PoolLoad {
       const [median = 0, longest = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
       return {
         exerted: median >= minWaitMs,
-        evidence: `the thread pool computed ${hashes} hashes, and other jobs waited for it: p50 ${inMs(median)}, max ${inMs(longest)}`,
+        evidence: `the thread pool computed ${counted(hashes, 'hash')}, and other jobs waited for it: p50 ${inMs(median)}, max ${inMs(longest)}`,
       };
     },
   };

@@ -157,7 +157,10 @@ export async function readRecording(file: string): Promise<TimelineEvent[]> {
   const [, story] = (await readText(file)).split('id="story">');
   if (story === undefined)
     throw unreadable(file, `${file} is not a recording made by \`electorate up --record\` or \`record()\``);
-  const lines = story.split(/[\r\n]/u).filter((line) => line.startsWith('['));
+  const lines = story
+    .split(/[\r\n]/u)
+    .map((line) => line.trim())
+    .filter((line) => line.startsWith('['));
   const { moments: events } = readAs(
     recording,
     { moments: lines.flatMap((line) => parseJson(line, file)) },

@@ -1,11 +1,12 @@
 /** Reads and validates TLS credentials: a certificate, its private key, and the CA that all members trust. */
 import type { X509Certificate as Certificate } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { PeerCertificate } from 'node:tls';
 import { checkAddress, isAddress } from '../options/address.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { realDateNow } from '../base/real-timers.js';
+import { readSmallText } from '../base/text-file.js';
 import { refuseOption } from '../options/option-table.js';
 import type { CertifiedName } from './refusal.js';
 
@@ -58,6 +59,22 @@ export function checkCredentials(
   return nameIn(certificate.toLegacyObject());
 }
 
+/**
+ * Restores the layout that OpenSSL requires, which is lost when PEM is indented, pasted onto one line, or saved as
+ * UTF-16 and read as UTF-8. Text without a complete block is returned unchanged.
+ */
+export function tidyPem(text: string): string {
+  const plain = text.replaceAll(/\0|\\[rn]/gu, (found) => (found === '\0' ? '' : '\n'));
+  const blocks = [...plain.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/gu)].map(
+    ([, label, body = '']) => {
+      const lines = body.replaceAll(/\s/gu, '').match(/.{1,64}/gu) ?? [];
+      return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----`].join('\n');
+    },
+  );
+  const tidy = blocks.join('\n');
+  return tidy === '' || tidy === text ? text : `${tidy}\n`;
+}
+
 export function nameIn({ subject }: PeerCertificate): CertifiedName {
   return { id: String(subject?.CN ?? ''), group: String(subject?.O ?? '') };
 }
@@ -91,7 +108,7 @@ export function readCertificate(
   };
   const read = (file: string): string => {
     try {
-      return readFileSync(file, 'utf8');
+      return tidyPem(readSmallText(file));
     } catch (error) {
       return refuseOption(
         'certificate',

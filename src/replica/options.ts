@@ -3,7 +3,8 @@
  * node.
  */
 import { types } from 'node:util';
-import { certifiesHost, checkCredentials, type Credentials } from '../network/credentials.js';
+import { warnOfIdleOptions } from '../options/idle-options.js';
+import { certifiesHost, checkCredentials, tidyPem, type Credentials } from '../network/credentials.js';
 import { describeCertificate, wildcardHint } from '../network/refusal.js';
 import { checkAddress, isLoopback, type Address } from '../options/address.js';
 import {
@@ -284,6 +285,7 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
   });
   for (const rule of ['lease', 'quorumCheck', 'restartWait'] as const)
     if (!node.rules[rule]) refuseOption(`rules.${rule}`, false, 'to be true: the leader lease depends on it');
+  warnOfIdleOptions([{ given: options, rules: node.rules }]);
   const credentials = tls === null ? null : readCredentials(tls, { id, group, members });
   return {
     id: node.voters.find((voter) => voter === id) as NodeId,
@@ -355,7 +357,7 @@ export function readCredentials(
     const value: unknown = given[name];
     if (typeof value !== 'string' && !types.isUint8Array(value))
       return refuseOption(`tls.${name}`, value, 'to be a PEM string or buffer');
-    return typeof value === 'string' ? value : Buffer.from(value).toString();
+    return tidyPem(typeof value === 'string' ? value : Buffer.from(value).toString());
   };
   const credentials = { ca: textOf('ca'), cert: textOf('cert'), key: textOf('key') };
   const named = checkCredentials(credentials, (part) => `tls.${part}`);

@@ -106,7 +106,7 @@ export function warnings(result: Result): Block[] {
     ],
     [
       unelected > 0,
-      `After ${unelected} of ${countFaults(cells)} injected faults, no leader was elected before the measurement ended.`,
+      `After ${unelected} of ${counted(countFaults(cells), 'injected fault')}, no leader was elected before the measurement ended.`,
       'bad',
     ],
   ];

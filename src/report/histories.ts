@@ -3,13 +3,13 @@
  * partitions.
  */
 import { median } from '../lab/result/statistics.js';
-import { listed } from '../text/format.js';
+import { counted, listed } from '../text/format.js';
 import type { ExplorationResult } from '../simulation/checks/exploration/explore.js';
 import { situations } from '../simulation/situations.js';
 import type { BrokenHistory, HistoriesResult } from '../simulation/checks/histories.js';
 import { comparedProfiles, type JudgedPartition } from '../simulation/verdicts.js';
 import { say, type Block, type Report } from './blocks.js';
-import { counted, digits } from './words.js';
+import { digits } from './words.js';
 
 /**
  * Builds the report of the `simulate` and `merge` commands.
@@ -20,6 +20,8 @@ export function historiesReport(result: HistoriesResult, gap: string | null = nu
   const rest = gap === null ? '' : ` ${gap}`;
   const { options, seeds, elapsedMs, steps, failedSeeds, failures } = result;
   const [first, last, seconds] = [options.firstSeed, options.firstSeed + seeds - 1, elapsedMs / 1000];
+  const range = seeds === 0 ? 'No seeds' : seeds === 1 ? `Seed ${first}` : `Seeds ${first} to ${last}`;
+  const sizes = `${options.nodes.join(', ')} ${options.nodes.join() === '1' ? 'node' : 'nodes'}`;
   const minutes = Math.ceil(result.virtualMs / 60_000);
   return {
     title: 'Randomized fault simulation',
@@ -35,8 +37,8 @@ export function historiesReport(result: HistoriesResult, gap: string | null = nu
             'bad',
           ),
       say(
-        `Seeds ${first} to ${last}, ${options.profile} profile, ${options.nodes.join(', ')} nodes: ${count(result.faults)} faults, ` +
-          `${count(result.operations)} client operations and ${count(result.committed)} committed entries in ` +
+        `${range}, ${options.profile} profile, ${sizes}: ${counted(result.faults, 'fault')}, ` +
+          `${counted(result.operations, 'client operation')} and ${counted(result.committed, 'committed entry')} in ` +
           `${minutes < 100 ? counted(minutes, 'virtual minute') : `${count(minutes / 60)} virtual hours`}. Took ${seconds.toFixed(1)} s, ${count(steps / seconds)} steps/s.`,
       ),
       ...failures.flatMap((failure) => failureBlocks(failure, options)),
@@ -98,9 +100,9 @@ export function explorationReport(result: ExplorationResult, seconds: number): R
           ]),
       say(
         `${counted(bounds.nodes, 'node')}, starting ${bounds.from === 'fresh' ? 'with empty state' : 'with a stable leader in term 1'}. Bounds: ` +
-          `${bounds.maxTerm} terms, ${bounds.maxLogLength} entries, ${bounds.maxInFlight} messages in flight, ` +
+          `${counted(bounds.maxTerm, 'term')}, ${counted(bounds.maxLogLength, 'entry')}, ${counted(bounds.maxInFlight, 'message')} in flight, ` +
           `${listed([
-            `${bounds.crashes} ${bounds.crashes === 1 ? 'crash' : 'crashes'}`,
+            counted(bounds.crashes, 'crash'),
             counted(bounds.proposals, 'proposal'),
             counted(bounds.duplicates, 'duplicate'),
             ...(bounds.transfers === 0 ? [] : [counted(bounds.transfers, 'transfer')]),
@@ -108,7 +110,7 @@ export function explorationReport(result: ExplorationResult, seconds: number): R
           ])}.`,
       ),
       say(
-        `Reached term ${reached.term} and ${reached.committed} committed entries in ${seconds.toFixed(1)} s, over ` +
+        `Reached term ${reached.term} and ${counted(reached.committed, 'committed entry')} in ${seconds.toFixed(1)} s, over ` +
           `${counted(transitions, 'transition')}. Individual nodes had ${counted(local.states, 'distinct state')}.`,
       ),
     ],

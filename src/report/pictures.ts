@@ -10,21 +10,39 @@ const legendHeight = 24;
 const width = 640;
 const maxNameLength = 120;
 
-/**
- * Returns one SVG document per chart, keyed by the title in kebab case, e.g. `election-latency-distribution`.
- */
-export async function renderPictures({ title, blocks }: Report): Promise<Map<string, string>> {
+/** A drawing with its legend, and with a heading if it shares a document with other charts. */
+type Part = Pick<Drawn, 'legend'> & {
+  readonly svg: string;
+  readonly height: number;
+  readonly heading?: string;
+};
+
+async function drawCharts({ title, blocks }: Report): Promise<(readonly [string, readonly Part[]])[]> {
   const { draw } = await import('./draw/draw.js');
-  const pictures = unfolded(blocks).flatMap((block) => {
+  return unfolded(blocks).flatMap((block): (readonly [string, readonly Part[]])[] => {
     if (isChart(block)) {
       const { legend, drawings } = draw(block);
       const [{ svg, height }] = drawings as [Drawn['drawings'][number]];
-      return [[block.title, pictureOf(block.title, [{ legend, svg, height }])] as const];
+      return [[block.title, [{ legend, svg, height }]]];
     }
-    return block.type === 'course' ? [[title, pictureOf(title, drawTimeline(block.election))] as const] : [];
+    return block.type === 'course' ? [[title, drawTimeline(block.election)]] : [];
   });
+}
+
+/** Returns one SVG document with all charts, one below the other. */
+export async function renderSheet(report: Report): Promise<string> {
+  const parts = (await drawCharts(report)).flatMap(([heading, own]) =>
+    own.map((part, at) => (at === 0 ? { ...part, heading } : part)),
+  );
+  return pictureOf(report.title, parts);
+}
+
+/**
+ * Returns one SVG document per chart, keyed by the title in kebab case, e.g. `election-latency-distribution`.
+ */
+export async function renderPictures(report: Report): Promise<Map<string, string>> {
   const files = new Map<string, string>();
-  for (const [heading, picture] of pictures) {
+  for (const [heading, parts] of await drawCharts(report)) {
     const name =
       heading
         .toLowerCase()
@@ -34,22 +52,24 @@ export async function renderPictures({ title, blocks }: Report): Promise<Map<str
     // Titles contain the names of cases, which may differ only in signs that a file name drops.
     let free = name;
     for (let count = 2; files.has(free); count += 1) free = `${name}-${count}`;
-    files.set(free, picture);
+    files.set(free, pictureOf(heading, parts));
   }
   return files;
 }
 
 /** Stacks the parts into one SVG document, each below its own legend. */
-function pictureOf(
-  title: string,
-  parts: readonly (Pick<Drawn, 'legend'> & { svg: string; height: number })[],
-): string {
+function pictureOf(title: string, parts: readonly Part[]): string {
   let top = 40;
-  const content = parts.map(({ legend, svg, height }) => {
+  const content = parts.map(({ legend, svg, height, heading }) => {
+    if (heading !== undefined) top += 44;
+    const caption =
+      heading === undefined
+        ? ''
+        : `<text y="${top - 14}" font-size="15" font-weight="600">${escapeMarkup(heading)}</text>`;
     const head = layLegend(legend);
     const part = `<g transform="translate(0 ${top})">${head.content}</g><svg y="${top + head.height}" width="${width}" height="${height}" overflow="visible">${svg}</svg>`;
     top += head.height + height + 10;
-    return part;
+    return caption + part;
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${-margin} 0 ${width + 2 * margin} ${top}" width="${width + 2 * margin}" height="${top}" role="img" aria-labelledby="title" font-family="system-ui, sans-serif" font-size="13">
 <title id="title">${escapeMarkup(title)}</title>

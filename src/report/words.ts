@@ -117,7 +117,4 @@ export function percent(share: number): string {
   return `${value.toFixed(value === 0 || value >= 1 ? 0 : value < 0.1 ? 2 : 1)} %`;
 }
 
-/** Formats a count with its noun, e.g. `1 election` or `3 elections`. */
-export function counted(count: number, noun: string): string {
-  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
-}
+export { counted } from '../text/format.js';

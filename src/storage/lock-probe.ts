@@ -2,7 +2,7 @@
 import { lstat, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { ClassicLevel } from 'classic-level';
+import { loadLevel } from './load-level.js';
 import { unlessOpenHere } from './open-here.js';
 
 /** Whether any process has the existing store at `path` open. Other problems are left for the real open. */
@@ -30,8 +30,9 @@ async function isLockedElsewhere(path: string): Promise<boolean> {
 }
 
 async function failsOnLock(folder: string): Promise<boolean> {
+  const Level = await loadLevel();
   // With both options the open always fails, right after the lock and before any data is read.
-  const level = new ClassicLevel(folder, { createIfMissing: false, errorIfExists: true });
+  const level = new Level(folder, { createIfMissing: false, errorIfExists: true });
   const error: unknown = await level.open().catch((failure: Error) => failure.cause);
   return (error as { readonly code?: unknown } | undefined)?.code === 'LEVEL_LOCKED';
 }

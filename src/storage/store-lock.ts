@@ -4,12 +4,13 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
+import type { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { errnoOf } from '../base/errno.js';
 import { flushFolder, hasCode, removePath } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
 import { checkLevelFiles, hasNoRecords, isLevelDamage } from './format-1/level-files.js';
+import { loadLevel } from './load-level.js';
 import { openFailure } from './open-failure.js';
 import { markOpenHere, unlessOpenHere } from './open-here.js';
 import { draftFolderName, hasLog, makeStoreFolder } from './wal/create-log.js';
@@ -27,6 +28,7 @@ const otherFiles = new Set([logFolderName, draftFolderName, 'snapshot', 'snapsho
  * @throws {ElectorateError} `storeLocked`, `storeForeign`, `storeLost` or `dataDirUnusable`
  */
 export async function lockStore(path: string, founded: boolean): Promise<ClassicLevel> {
+  const Level = await loadLevel();
   try {
     const names = listOrCreate(path);
     const foreign = names.find((name) => !levelFile.test(name) && !otherFiles.has(name));
@@ -37,7 +39,7 @@ export async function lockStore(path: string, founded: boolean): Promise<Classic
         `\`${foreign}\` is not a file of an electorate store. Move it out of that folder, or choose another \`dataDir\``,
       );
     if (!names.includes(logFolderName)) checkLevelFiles(path, names, founded);
-    const level = await unlessOpenHere(path, () => openLevel(path, founded));
+    const level = await unlessOpenHere(path, () => openLevel(Level, path, founded));
     if (level === null) throw openFailure('storeLocked', path, 'it is already open in this process');
     return level;
   } catch (error) {
@@ -51,10 +53,10 @@ function listOrCreate(path: string): string[] {
   return readdirSync(path).filter((name) => !isSystemFile(name));
 }
 
-async function openLevel(path: string, founded: boolean): Promise<ClassicLevel> {
+async function openLevel(Level: typeof ClassicLevel, path: string, founded: boolean): Promise<ClassicLevel> {
   // With `createIfMissing`, classic-level first creates the folder, in two more jobs of the thread pool.
   const createIfMissing = !existsSync(join(path, 'CURRENT'));
-  const level = new ClassicLevel(path, { ...levelOptions, createIfMissing });
+  const level = new Level(path, { ...levelOptions, createIfMissing });
   try {
     await level.open();
     // Beside a log, an interrupted conversion may have left tables. LevelDB notices their damage only in a read.

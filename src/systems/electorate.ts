@@ -7,6 +7,7 @@ import { resolverFlags } from '../base/launch.js';
 import { coreOptions } from '../options/core-options.js';
 import type { ReplicaOptions } from '../replica/options.js';
 import { manifest } from '../base/version.js';
+import { loadLevel } from '../storage/load-level.js';
 import { portsFor } from './loopback.js';
 import type { System } from './system.js';
 
@@ -22,6 +23,8 @@ export const electorate: System = {
     `After the timeout, followers campaign in a fixed order, ${coreOptions().successorSlotMs} ms apart`,
 
   async start({ ids, electionTimeoutMs, heartbeatMs }, { folder, freePort, run, post }) {
+    // The members would fail in the same way, but the benchmark would wait for a leader first.
+    await loadLevel();
     const [client, peer] = [await portsFor(ids, freePort), await portsFor(ids, freePort)];
     for (const id of ids) {
       const options: ReplicaOptions = {

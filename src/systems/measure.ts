@@ -2,11 +2,12 @@
  * Implements `bench --system`: loads the adapters, rejects unsupported settings, and benchmarks the systems
  * in alternating runs.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { tmpdirVariable } from '../base/files.js';
 import type { CellOptions } from '../lab/run/cell.js';
+import { encodingOf } from '../base/text-file.js';
 import { resolveCells, runCells, type ExperimentRun } from '../lab/run/experiment.js';
 import type { Cell } from '../lab/result/cell.js';
 import type { Result } from '../lab/result/result.js';
@@ -92,10 +93,8 @@ async function load(word: string, signal: AbortSignal): Promise<System> {
       word,
       `to be electorate, etcd or the path of a module (there is no file ${resolve(word)})`,
     );
-  const { default: system } = await callModule<{ default?: System }>(
-    word,
-    signal,
-    () => import(pathToFileURL(word).href),
+  const { default: system } = await callModule<{ default?: System }>(word, signal, () =>
+    import(pathToFileURL(word).href).catch((error: unknown) => explainEncoding(word, error)),
   );
   if (
     typeof system?.name === 'string' &&
@@ -108,4 +107,11 @@ async function load(word: string, signal: AbortSignal): Promise<System> {
     word,
     'to be a module whose default export has a name, describe() and start()',
   );
+}
+
+/** Node.js reads every module as UTF-8, and reports another encoding only as an invalid token. */
+function explainEncoding(file: string, error: unknown): never {
+  if (error instanceof SyntaxError && encodingOf(readFileSync(file)) !== 'utf-8')
+    refuseOption('system', file, 'to be saved as UTF-8, because Node.js cannot load a module in UTF-16');
+  throw error;
 }

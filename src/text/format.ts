@@ -34,6 +34,16 @@ export function describeSilence(silence: Silence): string {
   return `${inMs(wallMs)} without a heartbeat${stalled}`;
 }
 
+/** Formats a count with its noun, e.g. `1 election`, `3 entries` or `2 crashes`. */
+export function counted(count: number, noun: string): string {
+  return `${count.toLocaleString('en')} ${count === 1 ? noun : pluralOf(noun)}`;
+}
+
+function pluralOf(noun: string): string {
+  if (/[^aeiou]y$/u.test(noun)) return `${noun.slice(0, -1)}ies`;
+  return /(?:s|x|ch|sh)$/u.test(noun) ? `${noun}es` : `${noun}s`;
+}
+
 /** Joins words into an English list: `n2`, `n2 and n3`, `n2, n3 and n4`. */
 export function listed(words: readonly string[]): string {
   const last = words.at(-1) ?? '';

@@ -5,6 +5,7 @@
 import { isStalled, isFaultInduced, isWon } from '../result/election.js';
 import type { AdviceTrial, CellResult, Costs } from '../result/result.js';
 import { median, summarize } from '../result/statistics.js';
+import { counted } from '../../text/format.js';
 
 /** Samples of message and write latency, in ms. */
 export interface KnownCosts {
@@ -74,7 +75,7 @@ function stallsIn({ elections, summary: { quietMs } }: CellResult): string[] {
   const stalled = struck.filter(isStalled).length;
   if (stalled === 0) return [];
   const rest = quietMs === null ? '' : `; without them the mean is ${quietMs.mean.toFixed(1)} ms`;
-  return [`The machine stalled during ${stalled} of ${struck.length} elections${rest}.`];
+  return [`The machine stalled during ${stalled} of ${counted(struck.length, 'election')}${rest}.`];
 }
 
 function otherCost(what: string, assumedMs: readonly number[], seenMs: readonly number[]): string[] {
@@ -87,5 +88,5 @@ function otherCost(what: string, assumedMs: readonly number[], seenMs: readonly 
 function otherSplits(expected: number, seen: number): string[] {
   // Allow three standard deviations of a Poisson count, plus one for very small counts.
   if (Math.abs(seen - expected) <= 3 * Math.sqrt(expected) + 1) return [];
-  return [`${seen} split votes occurred, but ${expected.toFixed(1)} were expected.`];
+  return [`${counted(seen, 'split vote')} occurred, but ${expected.toFixed(1)} were expected.`];
 }

@@ -8,6 +8,7 @@ import type { ClusterOptions } from '../../options/cluster-options.js';
 import type { Rules } from '../../raft/options.js';
 import { situations } from '../../simulation/situations.js';
 import { resolveCell, type CellOptions } from '../run/cell.js';
+import { warnOfIdleOptions } from '../../options/idle-options.js';
 import { partOf, resolveCells, runWithPool, type ExperimentRun } from '../run/experiment.js';
 import { SimulationPool } from '../run/simulation-pool.js';
 import type { Cell } from '../result/cell.js';
@@ -89,6 +90,7 @@ export async function ablate(options: CellOptions = {}, run: ExperimentRun = {})
     return { elections, ...delays, ...options, engine, name, cluster };
   });
   const cells = resolveCells(cellOptions);
+  warnOfIdleOptions(cells.map(({ cluster }) => ({ given: base, rules: cluster.rules })));
   await using pool = new SimulationPool();
   const result = await runWithPool(
     'ablate',

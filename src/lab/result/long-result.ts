@@ -3,8 +3,12 @@
  * elections, so large results have one election per line and are streamed.
  */
 import { createReadStream } from 'node:fs';
-import { createInterface } from 'node:readline';
+import { getHeapStatistics } from 'node:v8';
+import { oldSpaceBytes } from '../../base/heap.js';
+import { encodingOf } from '../../base/text-file.js';
+import { heapRemedy } from '../../text/exit-reasons.js';
 import type { Result } from './result.js';
+import { checkTextLength } from './shape.js';
 
 const opening = '"elections":[';
 /** A result with up to this many elections in total is written as a single line. */
@@ -48,13 +52,14 @@ export async function readLines(file: string): Promise<unknown> {
   let isInList = false;
   const lists: unknown[][] = [];
   let piece = '';
-  for await (const line of createInterface({ input: createReadStream(file) })) {
+  for await (const line of linesOf(file)) {
     const isElection: boolean = isInList && !line.startsWith(']');
     if (isElection) piece += line;
     if (isElection && piece.length < parsedLength) continue;
     if (isInList) lists.at(-1)?.push(...(JSON.parse(`[${piece.replace(/,$/u, '')}]`) as unknown[]));
     piece = '';
     if (isElection) continue;
+    checkTextLength(skeleton.length + line.length);
     skeleton += line;
     isInList = line.endsWith(opening);
     if (isInList) lists.push([]);
@@ -62,4 +67,25 @@ export async function readLines(file: string): Promise<unknown> {
   const result = JSON.parse(skeleton) as Pick<Result, 'cells'>;
   if (lists.length === 0) return result;
   return { ...result, cells: result.cells.map((cell, at) => ({ ...cell, elections: lists[at] })) };
+}
+
+/** Yields the lines of a JSON object, trimmed. It stops before a line or the caller's values exhaust the memory. */
+async function* linesOf(file: string): AsyncGenerator<string> {
+  const maxHeapBytes = 0.8 * oldSpaceBytes();
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let rest = '';
+  for await (const chunk of createReadStream(file, { highWaterMark: pieceLength }) as AsyncIterable<Buffer>) {
+    const isFirst = decoder === undefined;
+    decoder ??= new TextDecoder(encodingOf(chunk));
+    const text = decoder.decode(chunk, { stream: true });
+    if (isFirst && !/^\s*(?:\{|$)/u.test(text)) throw new RangeError('it is not an electorate result');
+    if (getHeapStatistics().used_heap_size > maxHeapBytes)
+      throw new RangeError(`it is too large for the heap. ${heapRemedy}`);
+    const [first = '', ...others] = text.split(/[\r\n]/u);
+    checkTextLength(rest.length + first.length);
+    const lines = [rest + first, ...others];
+    rest = lines.pop() ?? '';
+    yield* lines.map((line) => line.trim()).filter((line) => line !== '');
+  }
+  yield rest.trim();
 }

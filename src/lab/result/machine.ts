@@ -61,8 +61,8 @@ export const raisedNiceness = -5;
 
 /** Whether the nodes of a case write their logs to files on this machine. */
 export function writesLocalLogs({ engine, cluster }: Cell): boolean {
-  // The cluster of an external system has neither `store` nor `hosts`.
-  return engine === 'threads' && cluster.store !== 'memory' && !Array.isArray(cluster.hosts);
+  // The cluster of an external system has neither `store` nor `hosts`, and an edited result may lack the cluster.
+  return engine === 'threads' && cluster?.store !== 'memory' && !Array.isArray(cluster?.hosts);
 }
 
 /** Describes the machine without measuring {@link Machine.busy}, which takes time. */

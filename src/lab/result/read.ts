@@ -58,7 +58,9 @@ export async function readResult(file: string): Promise<Result> {
 }
 
 function refuseLong(file: string, cause: unknown): never {
-  const why = `${file} is too large to parse, and is not in the line-by-line layout that electorate writes: ${messageOf(cause)}`;
+  if (!(cause instanceof SyntaxError))
+    throw unreadable(file, `Cannot read ${file}: ${messageOf(cause)}`, cause);
+  const why = `${file} is too large to parse, and is not in the line-by-line layout that electorate writes, or is truncated. Use the file as electorate wrote it`;
   throw unreadable(file, why, cause);
 }
 

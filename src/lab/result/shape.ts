@@ -2,9 +2,12 @@
  * Validators for untrusted JSON files. A shape checks each known field and drops unknown ones. Values are
  * modified in place instead of copied, because a result can have millions of fields.
  */
-import { readFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
+import { constants } from 'node:buffer';
+import { createReadStream } from 'node:fs';
 import { ElectorateError, messageOf } from '../../base/errors.js';
+import { oldSpaceBytes } from '../../base/heap.js';
+import { decodeText, parseEditedJson } from '../../base/text-file.js';
+import { heapRemedy } from '../../text/exit-reasons.js';
 import { plainText } from '../../text/plain-text.js';
 import { isRecord } from '../../base/guards.js';
 
@@ -46,18 +49,37 @@ export function readAs<T>(shape: Shape<T>, value: unknown, source: string): T {
 
 /**
  * Reads a text file, or stdin for `-`.
- * @throws {ElectorateError} `resultUnreadable`
+ * @throws {ElectorateError} `resultUnreadable`, also if the input is endless or too large for memory.
  */
 export async function readText(file: string): Promise<string> {
   try {
-    const bytes = file === '-' ? await buffer(process.stdin) : await readFile(file);
-    // PowerShell writes redirected output as UTF-16, so check for a byte order mark.
-    const mark = bytes.toString('hex', 0, 2);
-    const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8';
-    return new TextDecoder(encoding).decode(bytes);
+    const input = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: 2 ** 20 });
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    for await (const chunk of input as AsyncIterable<Buffer>) {
+      chunks.push(chunk);
+      checkTextLength((bytes += chunk.length));
+    }
+    return decodeText(Buffer.concat(chunks));
   } catch (error) {
-    throw unreadable(file, `Cannot read ${file}: ${messageOf(error)}`, error);
+    throw unreadable(file, `Cannot read ${file === '-' ? 'stdin' : file}: ${messageOf(error)}`, error);
   }
+}
+
+/**
+ * Checks that a text fits in a string, and on the heap beside the values that it holds.
+ * @throws {RangeError}
+ */
+export function checkTextLength(length: number): void {
+  const maxLength = Math.min(constants.MAX_STRING_LENGTH, oldSpaceBytes() / 2);
+  if (length <= maxLength) return;
+  const remedy =
+    maxLength < constants.MAX_STRING_LENGTH
+      ? heapRemedy
+      : 'Check that it is the right input. A larger result must be a file, in the layout that electorate wrote';
+  throw new RangeError(
+    `it is too large, with over ${Math.round(maxLength / 2 ** 20)} MiB of text. ${remedy}`,
+  );
 }
 
 /**
@@ -66,7 +88,7 @@ export async function readText(file: string): Promise<string> {
  */
 export function parseJson(text: string, source: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseEditedJson(text);
   } catch (error) {
     const what = text.trim() === '' ? 'is empty' : 'is not valid JSON or is truncated';
     throw unreadable(source, `${source} ${what}`, error);

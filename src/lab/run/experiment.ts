@@ -6,7 +6,10 @@ import { randomInt } from 'node:crypto';
 import type { Cluster } from '../../cluster/cluster.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { ElectorateError } from '../../base/errors.js';
+import { warnOfIdleOptions } from '../../options/idle-options.js';
 import { refuseOption } from '../../options/option-table.js';
+import { maxCells } from '../../base/limits.js';
+import { oldSpaceBytes } from '../../base/heap.js';
 import { checkNotBundled } from '../../base/installation.js';
 import { manifest } from '../../base/version.js';
 import { resolveCell, type CellOptions } from './cell.js';
@@ -104,6 +107,11 @@ export async function runExperiment(
   run: ExperimentRun = {},
 ): Promise<Result> {
   const cells = resolveCells(options);
+  // Figure 16 sets its own options, and gives every profile the same.
+  if (experiment !== 'figure-16')
+    warnOfIdleOptions(
+      cells.map(({ cluster }, at) => ({ given: options[at]?.cluster, rules: cluster.rules })),
+    );
   // Worker threads that are still starting or compiling would disturb a measurement in real time.
   await using pool = cells.every(isSimulated) ? new SimulationPool() : new SimulationPool(1);
   return await runWithPool(experiment, cells, pool, run);
@@ -120,8 +128,23 @@ export async function runWithPool(
   run: ExperimentRun,
 ): Promise<Result> {
   const planned = cells.filter(isSimulated).reduce((sum, { elections }) => sum + (elections ?? 0), 0);
+  checkMemory(planned);
   if (planned >= manyElections) void pool.start();
   return await runCells(experiment, cells, (cell, task) => runnerOf(cell)(cell, task, pool), run);
+}
+
+/** A simulated election takes at least this much of the heap until the result is complete. */
+const minElectionBytes = 500;
+
+/** Refuses an experiment that would certainly run out of memory before it ends. */
+function checkMemory(elections: number): void {
+  const most = Math.floor(oldSpaceBytes() / minElectionBytes);
+  if (elections > most)
+    refuseOption(
+      'elections',
+      elections,
+      `to add up to at most ${most} in all cases, because they stay in memory (split the sweep, or raise \`--max-old-space-size\` in \`NODE_OPTIONS\`)`,
+    );
 }
 
 /** Like {@link runExperiment}, but the caller supplies the function that measures each turn. */
@@ -245,8 +268,6 @@ export function partOf(
   };
 }
 
-const maxCells = 1000;
-
 /**
  * Validates the cells and fills in defaults. Cells without a seed share one random seed, so that they get the
  * same fault timings.
@@ -254,7 +275,11 @@ const maxCells = 1000;
 export function resolveCells(options: readonly CellOptions[]): Cell[] {
   if (!Array.isArray(options)) refuseOption('cells', options, 'to be an array');
   if (options.length === 0 || options.length > maxCells) {
-    refuseOption('cells', options.length, `to have 1 to ${maxCells} entries`);
+    refuseOption(
+      'cells',
+      options.length,
+      `to have 1 to ${maxCells} entries, one per benchmark case (split a larger sweep)`,
+    );
   }
   const drawn = randomInt(2 ** 32);
   const cells = options.map((given) =>

@@ -323,7 +323,7 @@ function openLivePage(): void {
   speeds.value = rate;
   if (isRecording) {
     find('answer').textContent = 'This recording has no completed election.';
-    for (const line of recorded.split('\n')) (JSON.parse(line) as TimelineEvent[]).forEach(addEvent);
+    for (const line of recorded.split(/\s*\n\s*/u)) (JSON.parse(line) as TimelineEvent[]).forEach(addEvent);
     clock.sync(timeline.lastMs, performance.now(), 0);
     replaySlowly();
     if (prefersReducedMotion) clock.pause();

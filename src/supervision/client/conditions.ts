@@ -1,7 +1,7 @@
 /** Tracks the injected faults and the lifecycle of each node from the supervisor's events, and puts them in words. */
 import type { NodeStatus } from '../../actor/protocol.js';
 import type { NodeId } from '../../raft/brands.js';
-import { listed, named } from '../../text/format.js';
+import { counted, listed, named } from '../../text/format.js';
 import type { SupervisorEvent } from '../events.js';
 import type { Leader } from '../leader-view.js';
 import { dropsAll, isPerfect, type ResolvedLinkPolicy } from '../link.js';
@@ -144,7 +144,7 @@ export class Conditions {
     const quorum = Math.floor(voters.length / 2) + 1;
     const running = voters.filter((id) => this.isRunning(id));
     const able = running.filter((id) => !this.#isStalled(id));
-    const needs = `There is no leader: a quorum needs ${quorum} of the ${voters.length} voters`;
+    const needs = `There is no leader: a quorum needs ${voters.length === 1 ? 'the only voter' : `${quorum} of the ${counted(voters.length, 'voter')}`}`;
     if (running.length < quorum)
       return `${needs}, and ${running.length} ${running.length === 1 ? 'is' : 'are'} running.`;
     if (able.length < quorum) return `${needs}, and ${able.length} can write to a disk.`;

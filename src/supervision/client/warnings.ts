@@ -50,7 +50,7 @@ export class Warnings {
         // A script that crashes a node expects a torn write.
         if (this.#crashed.get(event.node) === event.incarnation - 1) return;
         return warn(
-          `Node ${event.node} has dropped ${event.bytes} bytes at offset ${event.offset} of ${event.file}. ` +
+          `Node ${event.node} has dropped ${event.bytes} ${event.bytes === 1 ? 'byte' : 'bytes'} at offset ${event.offset} of ${event.file}. ` +
             'After a crash or power loss, that is an unacknowledged write. Otherwise check the disk',
         );
       case 'crashed':

@@ -2,13 +2,14 @@
  * Reads and writes `electorate.json`, the identity file that says which cluster or replica owns a data
  * folder. Every write is atomic.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { putFileOnThread } from '../../base/file-writer.js';
 import { flushFolder, putFile, putFileAsync } from '../../base/files.js';
 import { isSystemFile } from '../../base/system-files.js';
+import { parseEditedJson, readSmallText } from '../../base/text-file.js';
 import { isPeerRecord, type PeerRecord } from '../../network/peer-history.js';
 import { isNodeId } from '../../options/members.js';
 import { refuseOption } from '../../options/option-table.js';
@@ -101,7 +102,7 @@ export function holdsIdentity(folder: string): boolean {
  */
 export function findIdentity(folder: string, nodes: readonly string[] = []): Identity | null {
   const present = readdirSync(folder);
-  if (present.includes(identityFileName)) return readIdentity(folder);
+  if (present.includes(identityFileName)) return readIdentity(folder, warnOfChange);
   // Ignore temporary files from a process that died while it wrote the identity file.
   const foreign = present
     .filter((name) => !name.startsWith(identityFileName) && !isSystemFile(name))
@@ -232,18 +233,32 @@ function checksumOf(identity: object): number {
   return crc32(JSON.stringify({ ...identity, nodes: undefined, removed: undefined }));
 }
 
-function readIdentity(folder: string): Identity {
+/** @param onChange Called if a file that was formatted anew does not match its checksum. */
+function readIdentity(folder: string, onChange?: (path: string) => void): Identity {
   const path = join(folder, identityFileName);
-  const text = readFileSync(path, 'utf8');
   try {
-    return parseIdentity(text);
+    return parseIdentity(readSmallText(path), () => onChange?.(path));
   } catch (error) {
-    throw new ElectorateError(
-      'storeForeign',
-      `${path} is damaged or was written by an incompatible version: ${plainText(messageOf(error))}. See "Damaged files" in docs/storage.md`,
-      { details: { path: folder }, cause: error },
-    );
+    if (isRecord(error) && 'syscall' in error) throw error;
+    const why = plainText(messageOf(error));
+    const message =
+      error instanceof SyntaxError
+        ? `Cannot parse ${path}: ${why}. If you have edited the file, correct it. Otherwise see`
+        : `${path} is damaged or was written by an incompatible version: ${why}. Only \`nodes\` and \`removed\` may be edited. See`;
+    throw new ElectorateError('storeForeign', `${message} "Damaged files" in docs/storage.md`, {
+      details: { path: folder },
+      cause: error,
+    });
   }
+}
+
+/** Such a file is still used, because a tool that sorts the fields, or an earlier release, has the same effect. */
+function warnOfChange(path: string): void {
+  process.emitWarning(
+    `${path} was formatted anew and no longer matches its checksum. If a value other than \`nodes\` and ` +
+      '`removed` was changed, stop and undo that change',
+    'ElectorateWarning',
+  );
 }
 
 const ofNodes = [
@@ -266,16 +281,20 @@ const rules: Readonly<Record<keyof Identity, readonly [rule: string, fits: (valu
   replica: ['null or the record of a replica', (value) => value === null || isReplicaRecord(value)],
 };
 
-function parseIdentity(text: string): Identity {
-  const parsed: unknown = JSON.parse(text);
+function parseIdentity(text: string, onChange: () => void): Identity {
+  const parsed = parseEditedJson(text);
   if (!isRecord(parsed)) throw new Error('expected a JSON object');
   for (const [name, [rule, fits]] of Object.entries(rules)) {
     const value = parsed[name];
-    if (!fits(value)) throw new Error(`expected \`${name}\` to be ${rule}, got ${JSON.stringify(value)}`);
+    if (fits(value)) continue;
+    const Mistake = name === 'nodes' || name === 'removed' ? SyntaxError : Error;
+    throw new Mistake(`expected \`${name}\` to be ${rule}, got ${JSON.stringify(value)}`);
   }
   const { checksum, ...identity } = parsed;
-  if (text.includes(checksumLine) && checksum !== checksumOf(identity))
-    throw new Error('its checksum does not match');
+  if (checksum !== checksumOf(identity)) {
+    if (text.includes(checksumLine)) throw new Error('its checksum does not match');
+    if (/\s"checksum"/u.test(text)) onChange();
+  }
   return identity as unknown as Identity;
 }
 

@@ -169,7 +169,7 @@ const ours = {
 };
 
 for (const [content, message] of [
-  ['', /electorate\.json is damaged or was written by an incompatible version: Unexpected end/u],
+  ['', /Cannot parse .*electorate\.json: Unexpected end/u],
   ['{', /JSON/u],
   ['null', /expected a JSON object/u],
   ['{"format":1}', /expected `group` to be a string, got undefined/u],
@@ -362,7 +362,7 @@ withFolder(
       try {
         t.like(findIdentity(folder), { group: expected?.group, voters: nodes, replica: { lives: 7 } });
       } catch (error) {
-        t.regex(String(error), /is damaged.*"Damaged files"/su);
+        t.regex(String(error), /(?:is damaged|Cannot parse).*"Damaged files"/su);
       }
     }
     // An earlier release keeps the outdated checksum, and a user may edit the list of nodes.
