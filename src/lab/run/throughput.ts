@@ -209,8 +209,8 @@ function isRefusal(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'mailboxFull';
 }
 
-/** The latency of an idle cluster is taken from at most this many requests at the start, and a tenth of all. */
-const maxIdleSamples = 10;
+/** The latency at the start and at the end of a run is taken from a tenth of the requests each, up to this many. */
+const maxEdgeSamples = 10;
 
 /** Records the latency and count of completed requests. */
 class TimedCalls {
@@ -237,16 +237,16 @@ class TimedCalls {
 
   /**
    * Returns the completed requests per second of an open loop that sent for `sendingMs`. Replies lag behind by the
-   * latency even if the cluster keeps up, so only a longer lag extends the time. The first requests met no queue, and
-   * show that latency.
+   * latency even if the cluster keeps up, so only a backlog extends the time. The first requests met no queue, and show
+   * that latency. A backlog delays all of the last requests beyond it, which varying link delays do not.
    */
   rateWhile(sendingMs: number): number {
     const count = this.#took.length;
-    const idleLatencyMs = Math.max(
-      0,
-      ...this.#took.slice(0, Math.min(maxIdleSamples, Math.ceil(count / 10))),
-    );
-    return (1000 * count) / Math.max(sendingMs, this.#lastMs - this.beganMs - idleLatencyMs);
+    const samples = Math.min(maxEdgeSamples, Math.ceil(count / 10));
+    const idleLatencyMs = Math.max(0, ...this.#took.slice(0, samples));
+    const hasBacklog = this.#took.slice(-samples).every((ms) => ms > idleLatencyMs);
+    const completingMs = hasBacklog ? this.#lastMs - this.beganMs - idleLatencyMs : 0;
+    return (1000 * count) / Math.max(sendingMs, completingMs);
   }
 
   result(): Calls {

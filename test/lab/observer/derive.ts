@@ -136,6 +136,7 @@ export interface Load {
   readonly sendingMs: number;
   /** The time from the first request to the last reply. */
   readonly totalMs: number;
+  /** The latency without a backlog. The second request may have had to wait for the first one's round trip. */
   readonly firstLatencyMs: number;
   /** The longest time between two replies, and the longest part of such a time in which a request was pending. */
   readonly betweenRepliesMs: number;
@@ -153,7 +154,7 @@ export function loadOf(requests: readonly Request[]): Load {
     pendingMs = Math.max(pendingMs, doneMs - Math.max(lastMs, sent[at] ?? 0));
     lastMs = doneMs;
   }
-  const firstLatencyMs = (requests[0]?.doneMs ?? 0) - (requests[0]?.sentMs ?? 0);
+  const firstLatencyMs = Math.max(...requests.slice(0, 2).map(({ sentMs, doneMs }) => doneMs - sentMs));
   return {
     sendingMs: (sent.at(-1) ?? 0) - beganMs,
     totalMs: lastMs - beganMs,

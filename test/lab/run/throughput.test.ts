@@ -129,6 +129,21 @@ test.serial(
   },
 );
 
+test.serial('at a fixed rate, one slow reply at the end is no backlog', async (t) => {
+  let made = 0;
+  const waiting: (() => void)[] = [];
+  // The first eleven requests complete together, so their latency falls from 500 ms to 0.
+  const call = async (): Promise<void> => {
+    made += 1;
+    if (made > 11) return await setTimeout(made === 12 ? 1000 : 0);
+    const answered = new Promise<void>((resolve) => waiting.push(resolve));
+    if (made === 11) for (const answer of waiting) answer();
+    return await answered;
+  };
+  const { perSecond, offeredPerSecond } = await callSteadily(20, 1, call, () => made >= 12);
+  t.is(perSecond, offeredPerSecond);
+});
+
 test.serial('regression: at a low rate, the time between two requests is no gap', async (t) => {
   const { longestGapMs, ms } = await callSteadily(2, 1, async () => {}, after(100));
   t.is(ms.count, 2);
