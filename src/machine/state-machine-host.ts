@@ -182,6 +182,12 @@ const bytesKind = 1;
 /** Marks a snapshot that was taken without a state machine. */
 const noKind = 2;
 
+/** Tells from the first byte of a snapshot's data in which form it holds the state of a state machine. */
+export function stateFormOf(firstByte: number | undefined): 'none' | 'json' | 'bytes' {
+  if (firstByte === noKind) return 'none';
+  return firstByte === bytesKind ? 'bytes' : 'json';
+}
+
 function haltOf(error: unknown): Halt | null {
   const isUnknown =
     typeof error === 'object' && error !== null && 'code' in error && error.code === 'unknownCommand';

@@ -2,28 +2,34 @@
  * The data folders of an experiment. Each cluster gets a new subfolder of the option `dataDir`, with a copy of the
  * data that was prepared in that folder.
  */
-import { constants, lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
+import { constants, existsSync, lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { chmod, copyFile, mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { isSystemFile } from '../../base/system-files.js';
+import { stateFormOf } from '../../machine/state-machine-host.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { refuseOption } from '../../options/option-table.js';
 import { freshSubfolder, whyUnfit } from '../../supervision/data-dir/benchmark-folders.js';
-import {
-  findIdentity,
-  holdsIdentity,
-  identityFileName,
-  type Members,
-} from '../../supervision/data-dir/identity.js';
+import { findIdentity, holdsIdentity, identityFileName } from '../../supervision/data-dir/identity.js';
+import type { Cell } from '../result/cell.js';
+
+/** Returns the URL of the state machine of a case with `writes`. */
+export function builtInMap(): string {
+  return new URL('../../machine/map.js', import.meta.url).href;
+}
 
 /**
  * Returns the folder for the next cluster of a case, with a copy of the prepared data if the case can use it.
  * @throws {ElectorateError} `dataDirUnusable`. Also throws the signal's reason. No partial copy is left.
  */
-export async function nextDataDir(dataDir: string, members: Members, signal?: AbortSignal): Promise<string> {
+export async function nextDataDir(
+  dataDir: string,
+  cluster: ResolvedClusterOptions,
+  signal?: AbortSignal,
+): Promise<string> {
   const folder = freshSubfolder(dataDir);
-  const { names } = await findPreparedData(dataDir, members);
+  const { names } = await findPreparedData(dataDir, cluster);
   if (names.length === 0) return folder;
   try {
     await mkdir(folder, { mode: 0o700 });
@@ -37,10 +43,11 @@ export async function nextDataDir(dataDir: string, members: Members, signal?: Ab
   }
 }
 
-/** Returns a warning if `dataDir` holds data from which this cluster cannot start, or else null. */
-export async function unusedDataWarning(cluster: ResolvedClusterOptions): Promise<string | null> {
+/** Returns a warning if `dataDir` holds data from which the clusters of this case cannot start, or else null. */
+export async function unusedDataWarning({ cluster, writes }: Cell): Promise<string | null> {
   if (cluster.dataDir === null) return null;
-  const { obstacle } = await findPreparedData(cluster.dataDir, cluster);
+  const stateMachine = writes === null ? cluster.stateMachine : builtInMap();
+  const { obstacle } = await findPreparedData(cluster.dataDir, { ...cluster, stateMachine });
   return (
     obstacle &&
     `The benchmark measures an empty cluster instead of the data in ${resolve(cluster.dataDir)}: ${obstacle}`
@@ -50,12 +57,14 @@ export async function unusedDataWarning(cluster: ResolvedClusterOptions): Promis
 /** Returns the names of the identity file and the stores, or the reason why they cannot be used. */
 async function findPreparedData(
   dataDir: string,
-  members: Members,
+  cluster: ResolvedClusterOptions,
 ): Promise<{ readonly names: readonly string[]; readonly obstacle: string | null }> {
   try {
     const identity = holdsIdentity(dataDir) ? findIdentity(dataDir) : null;
     if (identity === null) return { names: [], obstacle: null };
-    const obstacle = await whyUnfit(dataDir, identity, members);
+    const obstacle =
+      (await whyUnfit(dataDir, identity, cluster)) ??
+      (await whyUnrestorable(dataDir, identity.nodes, cluster));
     const known = new Set([identityFileName, ...identity.nodes, ...identity.removed]);
     return {
       names: obstacle === null ? (await readdir(dataDir)).filter((name) => known.has(name)) : [],
@@ -64,6 +73,24 @@ async function findPreparedData(
   } catch (error) {
     return { names: [], obstacle: messageOf(error) };
   }
+}
+
+/** Returns why the cluster's state machine cannot load a snapshot of these nodes, as far as its form tells, or null. */
+async function whyUnrestorable(
+  dataDir: string,
+  nodes: readonly string[],
+  { stateMachine }: ResolvedClusterOptions,
+): Promise<string | null> {
+  for (const path of nodes.map((id) => join(dataDir, id, 'snapshot')).filter((each) => existsSync(each))) {
+    const file = await open(path, 'r');
+    const { buffer } = await file.read(new Uint8Array(1), 0, 1, 0).finally(() => file.close());
+    const form = stateFormOf(buffer[0]);
+    if ((form === 'none') !== (stateMachine === null))
+      return `its snapshot was taken ${form === 'none' ? 'without a state machine' : 'with a state machine, and the case has none'}`;
+    if (form === 'json' && stateMachine === builtInMap())
+      return 'its snapshot is not one of the built-in map';
+  }
+  return null;
 }
 
 /** Copies a file or folder. It follows symbolic links, through which a cluster would change the original. */

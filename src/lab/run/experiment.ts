@@ -185,7 +185,7 @@ export async function runCells(
       const progress = (): ExperimentProgress => {
         return { cell: log.cell, share: logs.reduce((sum, { share }) => sum + share, 0) / logs.length };
       };
-      if (log.cell.system === undefined) warnOnce(await unusedDataWarning(log.cell.cluster));
+      if (log.cell.system === undefined) warnOnce(await unusedDataWarning(log.cell));
       onTurn?.(progress());
       const { seed } = log.cell.cluster;
       const untilShare = logs.length === 1 ? 1 : Math.min(1, log.share + 1 / 5);

@@ -16,6 +16,7 @@ import { Interruption } from './interruption.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { settleCase } from '../faults/settle.js';
 import { summarize } from '../result/statistics.js';
+import { builtInMap } from './data-folders.js';
 import { optionsToStart, startMeasured } from './threads.js';
 import { electionLimitMs, pauseUnless, within } from '../faults/waiting.js';
 
@@ -33,8 +34,7 @@ export async function measureThroughput(
   cell: Cell,
   { run, seed, signal, began, wrote }: Task,
 ): Promise<void> {
-  const stateMachine = new URL('../../machine/map.js', import.meta.url);
-  const options = { ...optionsToStart(cell.cluster, seed), stateMachine };
+  const options = { ...optionsToStart(cell.cluster, seed), stateMachine: builtInMap() };
   await using cluster = await startMeasured(options, { signal });
   using settings = new InjectedSettings(cluster);
   began(cluster);

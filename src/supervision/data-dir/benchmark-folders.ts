@@ -1,7 +1,10 @@
 /** The subfolders that an experiment creates in `dataDir`, one for each of its clusters. */
+import { once } from 'node:events';
 import { existsSync, readdirSync, renameSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { flushFolder } from '../../base/files.js';
+import { ownThreadOptions } from '../../base/launch.js';
 import { isSystemFile } from '../../base/system-files.js';
 import { describeMembers, hasStore, storePathOf, unusable } from './data-dir.js';
 import { findIdentity, holdsIdentity, identityFileName, type Identity, type Members } from './identity.js';
@@ -19,11 +22,15 @@ export async function whyUnfit(folder: string, identity: Identity, members: Memb
   if (identity.replica !== null) return 'it belongs to a replica';
   const [theirs, ours] = [describeMembers(identity), describeMembers(members)];
   if (theirs !== ours) return `it belongs to a cluster with ${theirs}, and not to one with ${ours}`;
-  // The probe loads LevelDB, which most starts do not need on this thread.
-  const { isStoreLocked } = await import('../../storage/lock-probe.js');
-  for (const path of identity.nodes.map((id) => storePathOf(folder, id)))
-    if (hasStore(path) && (await isStoreLocked(path))) return 'a running cluster uses it';
-  return null;
+  const paths = identity.nodes.map((id) => storePathOf(folder, id)).filter(hasStore);
+  // The probe needs LevelDB, which the application's thread never loads.
+  const probe = new Worker(new URL('../../../workers/lock-probe.js', import.meta.url), {
+    ...ownThreadOptions(),
+    workerData: { paths },
+    name: 'lock probe',
+  });
+  const [[isLocked]] = await Promise.all([once(probe, 'message'), once(probe, 'exit')]);
+  return isLocked === true ? 'a running cluster uses it' : null;
 }
 
 /**

@@ -86,6 +86,8 @@ const obstacles: Readonly<
   Record<string, (options: ClusterOptions & { readonly dataDir: string }) => Promise<Cluster | void>>
 > = {
   'it belongs to a cluster with voters n1, no learners': (options) => prepare({ ...options, nodes: 1 }),
+  'its snapshot was taken without a state machine': (options) =>
+    prepare({ ...options, stateMachine: undefined }),
   'a running cluster uses it': async (options) => await Cluster.start(options),
   'electorate.json': async (options) => {
     await prepare(options);
@@ -106,6 +108,23 @@ for (const [reason, arrange] of Object.entries(obstacles)) {
     t.is(await markOf({ ...options, dataDir: subfoldersOf(options.dataDir)[0] }), undefined);
   });
 }
+
+test.serial('cases that cannot load the prepared snapshot start empty, with a warning', async (t) => {
+  const [options, warnings] = [optionsIn(t), watchWarnings(t)];
+  const other = join(options.dataDir, '..', 'other.mjs');
+  writeFileSync(other, 'export default class { apply() {} snapshot() { return 0; } restore() {} }');
+  await prepare({ ...options, stateMachine: other });
+  const cluster = { ...options, stateMachine: undefined };
+  await runExperiment('bench', [{ elections: 1, fault: 'start', cluster }]);
+  await runExperiment('bench', [{ writes: true, runs: 1, durationMs: 500, clients: 1, cluster }]);
+  t.deepEqual(
+    warnings.map((text) => text.split(': ').at(-1)),
+    [
+      'its snapshot was taken with a state machine, and the case has none',
+      'its snapshot is not one of the built-in map',
+    ],
+  );
+});
 
 test.serial('an aborted copy leaves no subfolder', async (t) => {
   const options = optionsIn(t);
