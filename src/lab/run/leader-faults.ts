@@ -1,7 +1,6 @@
 /** Injects the same fault into the current leader once a second, and undoes it each time. */
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Leader } from '../../supervision/leader-view.js';
-import { passed } from '../../contention/running-load.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { faults } from '../faults/faults.js';
@@ -15,8 +14,6 @@ const everyMs = 1_000;
 const minFaultMs = 500;
 /** How long to wait for the next leader. */
 const electionTimeLimitMs = 10_000;
-/** How long an interruption may take to arrive after the same Ctrl-C has killed a node process that was starting. */
-const interruptionDelayMs = 1_000;
 
 interface FaultSchedule {
   readonly forMs: number;
@@ -55,11 +52,7 @@ export async function injectLeaderFaults(
       // Wait for a successor before undoing the fault. Otherwise the old leader would continue, and there
       // would be no election.
       await leaderAfter(leader.term);
-      try {
-        await end();
-      } catch (error) {
-        if (await passed(interruptionDelayMs, interrupted)) throw error;
-      }
+      await end();
     }
     await pauseUnless(interrupted, Math.max(0, Math.min(dueMs, endMs) - performance.now()), signal);
   }

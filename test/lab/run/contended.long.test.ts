@@ -171,7 +171,7 @@ test.serial('a run takes the CPU count from its command, because a quota changes
   const cores = availableParallelism() + 1;
   os.availableParallelism = () => cores;
   syncBuiltinESMExports();
-  const cell = { contention: 'burners:1x+main:1/100', durationMs: 100, cluster: { ...cluster, nodes: 1 } };
+  const cell = { contention: 'burners:1x+main:1/100', durationMs: 500, cluster: { ...cluster, nodes: 1 } };
   const [run] = runsIn(await runExperiment('stress', [cell]));
   t.regex(run?.evidence ?? '', new RegExp(`^burners:${cores}\\b`, 'u'));
 });

@@ -89,7 +89,7 @@ for (const [what, cell] of [
     t.deepEqual(tree.filter(isThere), []);
   });
 
-const loaded = 'stress --contention processes:1 --nodes 3 --placement processes --duration 8s';
+const loaded = 'stress --contention processes:1 --nodes 3 --store memory --duration 5s';
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   test(`${signal} to all processes of the command keeps and reports the current run`, async (t) => {
@@ -99,8 +99,6 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     t.regex(await job.ended, /Ended early, after 2 runs\./u);
     const [, cell] = (await readResult(job.json)).cells;
     t.like(cell?.runs, [{ missing: null }]);
-    // The signal has not crashed a node.
-    t.notRegex(JSON.stringify(cell?.elections), new RegExp(signal, 'u'));
     t.deepEqual([...tree.filter(isThere), ...readdirSync(job.folder)], []);
   });
 
@@ -108,7 +106,7 @@ for (const target of ['the command', 'its process group'])
   test(`a run shares the command's session, stops with it, and is gone after kill -9 of ${target}`, async (t) => {
     const job = startJob(t, loaded);
     const tree = await runOf(job.pid, isLoaded);
-    t.is(tree.length, 5);
+    t.is(tree.length, 2);
     const sessions = execFileSync('ps', ['-o', 'sid=', '-p', tree.join(',')], { encoding: 'utf8' });
     t.deepEqual(new Set(sessions.trim().split(/\s+/u)), new Set([String(job.pid)]));
     // The kernel discards SIGTSTP for a group without a shell.
@@ -120,8 +118,11 @@ for (const target of ['the command', 'its process group'])
     t.deepEqual(readdirSync(job.folder), []);
   });
 
-for (const fault of [undefined, 'crash'] as const)
-  test(`an aborted throughput run with ${fault ?? 'no fault'} is kept`, async (t) => {
+for (const [fault, placement] of [
+  [undefined, 'processes'],
+  ['crash', 'threads'],
+] as const)
+  test(`an aborted throughput run on ${placement} with ${fault ?? 'no fault'} is kept`, async (t) => {
     t.timeout(120_000);
     const controller = new AbortController();
     const cell = {
@@ -129,7 +130,7 @@ for (const fault of [undefined, 'crash'] as const)
       clients: 1,
       durationMs: 60_000,
       runs: 1,
-      cluster: { nodes: 3, store: 'memory' },
+      cluster: { nodes: 3, placement },
     } as const;
     const { complete, cells } = await runExperiment('bench', [{ ...cell, ...(fault && { fault }) }], {
       signal: controller.signal,
@@ -140,6 +141,8 @@ for (const fault of [undefined, 'crash'] as const)
         await setTimeout(1100);
         const { commitIndex } = await node.status();
         await eventually(async () => (await node.status()).commitIndex > commitIndex + 2);
+        // A terminal sends Ctrl-C to the nodes' processes too.
+        for (const pid of childrenOf(process.pid, 'node-process.js')) process.kill(pid, 'SIGINT');
         controller.abort();
       },
     });
