@@ -2,12 +2,15 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../src/index.js';
+import { runExperiment } from '../../src/lab/index.js';
 import { collectWarnings } from '../cluster/warnings.js';
 
 const large = { nodes: 3, placement: 'processes', maxValueBytes: 16_000_000 } as const;
 
 const starters = {
   'Cluster.start': (options: ClusterOptions, signal: AbortSignal) => Cluster.start(options, { signal }),
+  runExperiment: (cluster: ClusterOptions, signal: AbortSignal) =>
+    runExperiment('bench', [{ cluster }, { cluster, fault: 'hang' }], { signal }),
 };
 
 for (const [name, start] of Object.entries(starters))

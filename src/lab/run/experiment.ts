@@ -6,6 +6,8 @@ import { randomInt } from 'node:crypto';
 import type { Cluster } from '../../cluster/cluster.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { ElectorateError } from '../../base/errors.js';
+import { realImmediate } from '../../base/real-timers.js';
+import { raisedTimeoutWarning } from '../../options/cluster-options.js';
 import { warnOfIdleOptions } from '../../options/idle-options.js';
 import { refuseOption } from '../../options/option-table.js';
 import { maxCells } from '../../base/limits.js';
@@ -112,6 +114,8 @@ export async function runExperiment(
     warnOfIdleOptions(
       cells.map(({ cluster }, at) => ({ given: options[at]?.cluster, rules: cluster.rules })),
     );
+  const raised = cells.map(({ cluster }, at) => raisedTimeoutWarning(options[at]?.cluster ?? {}, cluster));
+  for (const text of new Set(raised)) if (text !== null) process.emitWarning(text, 'ElectorateWarning');
   // Worker threads that are still starting or compiling would disturb a measurement in real time.
   await using pool = cells.every(isSimulated) ? new SimulationPool() : new SimulationPool(1);
   return await runWithPool(experiment, cells, pool, run);
@@ -163,7 +167,7 @@ export async function runCells(
   };
   cells.flatMap(ineffectiveOptions).forEach(warnOnce);
   // Node.js prints a warning in the next tick, and a simulation could otherwise end first.
-  await new Promise((resolve) => process.nextTick(resolve));
+  await realImmediate();
   const logs = cells.map((cell) => new CellLog(cell, cells.length));
   const isReal = cells.some(({ engine }) => engine === 'threads');
   const machine = isReal ? await observeMachine(cells) : describeMachine();
