@@ -87,12 +87,16 @@ function electionRows({ cell, elections }: CellResult, from: number): Row[] {
 }
 
 function throughputRows({ throughput }: CellResult, from: number): Row[] {
-  return throughput.slice(from, from + rowsPerPiece).map(({ run, writes, reads, newTerms }) => ({
-    run,
-    ...columnsOf('write', writes),
-    ...columnsOf('read', reads),
-    newTerms,
-  }));
+  return throughput
+    .slice(from, from + rowsPerPiece)
+    .map(({ run, writes, reads, newTerms, handovers, outageMs }) => ({
+      run,
+      ...columnsOf('write', writes),
+      ...columnsOf('read', reads),
+      newTerms,
+      handovers,
+      outageMs,
+    }));
 }
 
 function contentionRows({ cell, runs, elections }: CellResult, from: number): Row[] {

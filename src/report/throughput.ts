@@ -1,7 +1,7 @@
 /** The throughput report: writes and reads per second and their latency, with one row per benchmark case. */
 import { faults } from '../lab/faults/faults.js';
-import type { Calls, CellResult, CellSummary, Result } from '../lab/result/result.js';
-import { median } from '../lab/result/statistics.js';
+import type { Calls, CellResult, CellSummary, Result, Throughput } from '../lab/result/result.js';
+import { median, summarize, type Summary } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice, warnings } from './conditions.js';
@@ -35,10 +35,10 @@ export function throughputReport(result: Result): Report {
           'read p50',
           'read p99',
         ],
-        rows: cells.map(({ cell, summary: { writes, reads } }) => [
+        rows: cells.map(({ cell, throughput, summary: { writes, reads } }) => [
           nameOf({ cell }),
           ...figuresOf(writes),
-          ...(hasLost ? [digits(writes?.longestGapMs.p50)] : []),
+          ...(hasLost ? [digits(outagesOf(throughput).p50)] : []),
           ...figuresOf(reads),
         ]),
         note:
@@ -128,11 +128,16 @@ function throughputTrends(cells: readonly CellResult[]): Block[] {
   ];
 }
 
+/** Summarises the write outages. Without a fault, or in results of earlier releases, the longest gap stands in. */
+function outagesOf(runs: readonly Throughput[]): Summary {
+  return summarize(runs.map(({ outageMs, writes }) => outageMs ?? writes.longestGapMs));
+}
+
 /** Reports the write outage after each injected fault. */
 function gapsOf(cells: readonly CellResult[]): ReturnType<typeof say>[] {
-  const gaps = cells.flatMap(({ cell, summary: { writes } }) => {
-    if (cell.fault === null || writes === null) return [];
-    const { count, p50, max } = writes.longestGapMs;
+  const gaps = cells.flatMap(({ cell, throughput }) => {
+    if (cell.fault === null) return [];
+    const { count, p50, max } = outagesOf(throughput);
     const name = cells.length === 1 ? '' : `${nameOf({ cell })}: `;
     const most = count === 1 ? '' : ` (p50; max ${inMs(max)})`;
     return [

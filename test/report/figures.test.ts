@@ -74,6 +74,14 @@ test('regression: neither the outage of a fault nor a slow load generator passes
   t.regex(starved, /load generator did not reach/u);
 });
 
+test('regression: the write outage of a fault is not the longest gap of the whole run', (t) => {
+  t.regex(
+    steadyReport('transfer', { longestGapMs: 400 }, { outageMs: 12 }),
+    /no write is acknowledged for 12.0 ms/u,
+  );
+  t.regex(steadyReport('transfer', { longestGapMs: 400 }), /no write is acknowledged for 400 ms/u);
+});
+
 test('regression: a handover during the writes is named, and is no unexplained term', (t) => {
   const text = steadyReport('transfer', {}, { newTerms: 2, handovers: 1 });
   t.regex(text, /include 1 handover/u);

@@ -290,6 +290,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
         writes: calls,
         reads: calls,
         newTerms: maybe(number),
+        outageMs: maybe(number),
         handovers: maybe(number),
         interrupted: maybe(boolean),
       }),

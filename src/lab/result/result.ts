@@ -101,6 +101,11 @@ export interface Throughput {
    * releases.
    */
   readonly handovers?: number | undefined;
+  /**
+   * The write outage after the injected fault, in ms: the longest time in which writes were pending and none completed,
+   * until the next leader had replied. Absent without a fault, and in results of earlier releases.
+   */
+  readonly outageMs?: number | undefined;
   /** True if an interruption ended the run early. Its rates and latencies then cover the shorter time. */
   readonly interrupted?: boolean | undefined;
 }

@@ -15,6 +15,7 @@ import type { Calls, Throughput } from '../result/result.js';
 import { Interruption } from './interruption.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
 import { settleCase } from '../faults/settle.js';
+import { WriteOutage } from '../faults/write-outage.js';
 import { summarize } from '../result/statistics.js';
 import { builtInMap } from './data-folders.js';
 import { optionsToStart, startMeasured } from './threads.js';
@@ -72,31 +73,37 @@ async function measure(
     perSecond === undefined
       ? callAgain(clients, call, isOver)
       : callSteadily(perSecond, clients, call, isOver);
-  const write = (client: number): Promise<unknown> => map.propose({ set: `client ${client}`, to });
+  const outage = new WriteOutage();
+  const write = (client: number): Promise<unknown> => {
+    const sent = map.propose({ set: `client ${client}`, to });
+    return fault === null ? sent : outage.watch(sent);
+  };
   const read = (client: number): Promise<unknown> => map.read({ get: `client ${client}` });
   await callUntil(write, after(Math.min(warmUpMs, durationMs / 2)));
   interruption.keepRun();
   let isWritten = interruption.shorten(after(durationMs));
-  const loseLeader = async (): Promise<void> => {
-    if (fault === null) return;
+  const loseLeader = async (): Promise<Pick<Throughput, 'outageMs'>> => {
+    if (fault === null) return {};
     isWritten = () => false;
     // An interrupted run gets its fault at once, because the report describes every run as having one.
     await pauseUnless(interruption.interrupted, durationMs / 2, signal);
     const { inject } = faults[fault];
     invariant(inject !== null, 'the fault can be injected into a running cluster');
-    const { id: leader } = await cluster.waitForLeader({ signal });
-    const { end } = await inject({ cluster, leader, settings });
+    const leader = await cluster.waitForLeader({ signal });
+    outage.expect(leader.term);
+    const { atMs, end } = await inject({ cluster, leader: leader.id, settings });
     // Keep writing for half the duration after the fault, however long the injection took.
     isWritten = interruption.shorten(after(durationMs / 2));
     await writing;
     await end();
+    return { outageMs: outage.longestMs(atMs) };
   };
   const writing = callUntil(write, () => isWritten());
-  const [written] = await Promise.all([writing, loseLeader()]);
+  const [written, lost] = await Promise.all([writing, loseLeader()]);
   await callUntil(read, after(Math.min(warmUpMs, durationMs / 2)));
   const reads = await callUntil(read, interruption.shorten(after(durationMs)));
   const last = await cluster.waitForLeader({ signal });
-  return { writes: written, reads, newTerms: last.term - term, handovers: handovers(last.term) };
+  return { writes: written, reads, newTerms: last.term - term, handovers: handovers(last.term), ...lost };
 }
 
 /** Returns a function that counts the handovers to a node with a higher priority, from now until a given term began. */

@@ -147,13 +147,10 @@ export interface Load {
 export function loadOf(requests: readonly Request[]): Load {
   const sent = requests.map(({ sentMs }) => sentMs).toSorted((a, b) => a - b);
   const [beganMs = 0] = sent;
-  let [betweenRepliesMs, pendingMs, lastMs] = [0, 0, beganMs];
-  for (const [at, { doneMs }] of requests.entries()) {
-    betweenRepliesMs = Math.max(betweenRepliesMs, doneMs - lastMs);
-    // After `at` replies, a request is pending once `at + 1` have been sent.
-    pendingMs = Math.max(pendingMs, doneMs - Math.max(lastMs, sent[at] ?? 0));
-    lastMs = doneMs;
-  }
+  const lastMs = requests.at(-1)?.doneMs ?? 0;
+  const gaps = gapsOf(requests);
+  const betweenRepliesMs = gaps.reduce((longest, gap) => Math.max(longest, gap.betweenRepliesMs), 0);
+  const pendingMs = longestPendingMs(gaps);
   const firstLatencyMs = Math.max(...requests.slice(0, 2).map(({ sentMs, doneMs }) => doneMs - sentMs));
   return {
     sendingMs: (sent.at(-1) ?? 0) - beganMs,
@@ -162,6 +159,45 @@ export function loadOf(requests: readonly Request[]): Load {
     betweenRepliesMs,
     pendingMs,
   };
+}
+
+/** Bounds the write outage of a fault. It ends after the election, and by the reply to a write that was sent after it. */
+export function writeOutageMs(
+  { writes }: Log,
+  { atMs, latencyMs }: Failover,
+  slackMs: number,
+): { readonly least: number; readonly most: number } {
+  const gaps = gapsOf(writes);
+  const until = (fromMs: number, last: Request | undefined): number =>
+    longestPendingMs(gaps.filter(({ doneMs }) => doneMs >= fromMs && doneMs <= (last?.doneMs ?? Infinity)));
+  return {
+    least:
+      until(
+        atMs + slackMs,
+        writes.find(({ doneMs }) => doneMs > atMs + latencyMs),
+      ) - slackMs,
+    most:
+      until(
+        atMs - slackMs,
+        writes.find(({ sentMs }) => sentMs > atMs + latencyMs),
+      ) + slackMs,
+  };
+}
+
+/** Returns the time before each reply since the previous one, and the part of it in which a request was pending. */
+function gapsOf(
+  requests: readonly Request[],
+): { doneMs: number; betweenRepliesMs: number; pendingMs: number }[] {
+  const sent = requests.map(({ sentMs }) => sentMs).toSorted((a, b) => a - b);
+  return requests.map(({ doneMs }, at) => {
+    const lastMs = requests[at - 1]?.doneMs ?? sent[0] ?? 0;
+    // After `at` replies, a request is pending once `at + 1` have been sent.
+    return { doneMs, betweenRepliesMs: doneMs - lastMs, pendingMs: doneMs - Math.max(lastMs, sent[at] ?? 0) };
+  });
+}
+
+function longestPendingMs(gaps: ReturnType<typeof gapsOf>): number {
+  return gaps.reduce((longest, { pendingMs }) => Math.max(longest, pendingMs), 0);
 }
 
 /** Counts the handovers to a node with a higher priority. */

@@ -3,7 +3,15 @@
  * so a busy machine changes the figures but not their agreement.
  */
 import type { CellResult } from '../../../src/lab/index.js';
-import { blockedLeaderMs, failoversOf, handoversOf, leaderlessMs, loadOf, type Failover } from './derive.js';
+import {
+  blockedLeaderMs,
+  failoversOf,
+  handoversOf,
+  leaderlessMs,
+  loadOf,
+  writeOutageMs,
+  type Failover,
+} from './derive.js';
 import { electionsPerCase, faultsOf, rate, type Observed } from './observe.js';
 import type { Log } from './probe.js';
 
@@ -266,14 +274,19 @@ function checkThroughput(
   const rates =
     result.cells.length === 1
       ? /Throughput: ([\d,.]+) writes/u
-      : new RegExp(`read p99 .*?${cell.name} ([\\d,.]+)`, 'u');
+      : new RegExp(`─ [^─]*?${cell.name} ([\\d,.]+)`, 'u');
   check.says(`${name}the writes per second`, rates, Number(run.writes.perSecond.toPrecision(3)));
   if (cell.fault !== null) {
     const sentence = new RegExp(
       `When the leader ${verbs[cell.fault]}, no write is acknowledged for ([\\d.]+)`,
       'u',
     );
-    check.says(`${name}the write outage`, sentence, run.writes.longestGapMs);
+    const { outageMs = run.writes.longestGapMs } = run;
+    check.says(`${name}the write outage`, sentence, outageMs);
+    for (const failover of failovers.filter(({ isClear }) => isClear)) {
+      const { least, most } = writeOutageMs(log, failover, clockSlackMs);
+      check.between(`${name}the write outage`, outageMs, least, most);
+    }
   }
   return states.every(Boolean) ? 'keptUp' : 'unknown';
 }

@@ -140,7 +140,7 @@ test.serial('at a fixed rate, one slow reply at the end is no backlog', async (t
     if (made === 11) for (const answer of waiting) answer();
     return await answered;
   };
-  const { perSecond, offeredPerSecond } = await callSteadily(20, 1, call, () => made >= 12);
+  const { perSecond, offeredPerSecond = 0 } = await callSteadily(20, 1, call, () => made >= 12);
   t.is(perSecond, offeredPerSecond);
 });
 
