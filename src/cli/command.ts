@@ -213,7 +213,8 @@ function withFlagNames(message: string, table: OptionTable): string {
   const lines = optionLines(table).map(({ option, spec }) => {
     return { path: `.${option}.`, flag: spec.flag ?? '' };
   });
-  return message.replaceAll(/`([\w.]+)`/gu, (quoted, option: string) => {
+  // A message may give the flag in parentheses after the name.
+  return message.replaceAll(/`([\w.]+)`(?: \(--[a-z-]+\))?/gu, (quoted, option: string) => {
     const named = lines.filter(
       ({ path, flag }) =>
         path.includes(`.${option}.`) ||
