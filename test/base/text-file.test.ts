@@ -109,3 +109,13 @@ test('a small file that is far too large is refused', async (t) => {
   writeFileSync(file, Buffer.alloc(2 ** 24 + 1));
   t.throws(() => readSmallText(file), { message: /larger than 16 MiB/u });
 });
+
+test('the phases of a result with sorted fields keep their order in time', async (t) => {
+  const file = join(await folderOf(t), 'result.json');
+  const sorted = JSON.stringify(result, (name, value: object) =>
+    name === 'phases' ? Object.fromEntries(Object.entries(value).toSorted()) : value,
+  );
+  writeFileSync(file, sorted);
+  const [read, written] = [await readResult(file), result].map(({ cells }) => cells[0]?.elections[0]?.phases);
+  t.deepEqual(Object.keys(read ?? {}), Object.keys(written ?? { missing: 0 }));
+});

@@ -167,6 +167,15 @@ const timeline: Shape<Timeline> = object({
   known: listOf(object({ node, leader: node, term, atMs: number })),
 });
 
+const phasesInAnyOrder: Shape<NonNullable<Election['phases']>> = object(sameFor(phaseNames, number));
+
+/** Reports list the phases in the order of their fields, which a tool that formats JSON may have sorted. */
+const phasesInOrder: typeof phasesInAnyOrder = (value) => {
+  const read = phasesInAnyOrder(value);
+  if (Object.keys(read).every((name, at) => name === phaseNames[at])) return read;
+  return Object.fromEntries(phaseNames.map((name) => [name, read[name]])) as typeof read;
+};
+
 /** If omitted, these fields are derived from the phases or taken from the cell. */
 const derived = ['fault', 'electedMs', 'readyMs', 'firstElectedMs'] as const;
 type Derived = (typeof derived)[number];
@@ -179,7 +188,7 @@ const election: Shape<ReadElection> = object<ReadElection>({
   leader: withDefault(null, orNull(node)),
   outcome: withDefault('elected', oneOf({ elected: 0, returned: 0, saved: 0, nobody: 0 })),
   winner: withDefault(null, orNull(node)),
-  phases: orNull(object(sameFor(phaseNames, number))),
+  phases: orNull(phasesInOrder),
   electedMs: maybe(numberOrNull),
   readyMs: maybe(numberOrNull),
   knownMs: withDefault(null, numberOrNull),
