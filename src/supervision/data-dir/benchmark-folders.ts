@@ -1,6 +1,6 @@
 /** The subfolders that an experiment creates in `dataDir`, one for each of its clusters. */
 import { once } from 'node:events';
-import { existsSync, readdirSync, renameSync, rmdirSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync, rmdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { flushFolder } from '../../base/files.js';
@@ -42,6 +42,8 @@ export async function whyUnfit(folder: string, identity: Identity, members: Memb
 export async function adoptLastBenchmark(dataDir: string, members: Members): Promise<void> {
   if (!existsSync(dataDir) || holdsIdentity(dataDir)) return;
   try {
+    // Opening the folder explains this mistake.
+    if (!statSync(dataDir).isDirectory()) return;
     const names = readdirSync(dataDir).filter((name) => !isSystemFile(name));
     const last = names
       .filter((name) => subfolderName.test(name))
