@@ -74,15 +74,23 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
   return command;
 }
 
-/** Prints the warnings of electorate like the command's own, with flag names. Node.js still prints all others. */
+/**
+ * Prints the warnings of electorate like the command's own, with flag names. Node.js still prints all others, and all
+ * of them if a flag says how. The listeners of a preloaded module get every warning.
+ */
 function printWarnings(table: OptionTable): void {
-  const listeners = process.listeners('warning');
   // Node.js has no listener if it runs with `--no-warnings`.
-  if (listeners.length === 0) return;
-  process.removeAllListeners('warning').on('warning', (warning) => {
+  const ofNode = process.listeners('warning').find(({ name }) => name === 'onWarning');
+  const flags = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
+  if (
+    ofNode === undefined ||
+    /--(?:redirect|trace)-warnings|--disable-warning[= ]ElectorateWarning/u.test(flags)
+  )
+    return;
+  process.off('warning', ofNode).prependListener('warning', (warning) => {
     if (warning.name === 'ElectorateWarning')
       process.stderr.write(`warning: ${withFlagNames(warning.message, table)}\n`);
-    else for (const listener of listeners) listener(warning);
+    else ofNode(warning);
   });
 }
 

@@ -94,6 +94,22 @@ test('a value that a list repeats runs twice, under two names and with a warning
   t.regex(stderr, /^warning: --nodes lists 3 more than once/u);
 });
 
+/** Runs a command that causes an `ElectorateWarning`, with a flag of Node.js. */
+const stderrWith = async (flag: string): Promise<string> =>
+  (await run(`export NODE_OPTIONS='${flag}'; ${simulated} --successor-slot 3 --profile vanilla`)).stderr;
+
+test('the warning flags of Node.js and a preloaded listener also apply to the warnings of electorate', async (t) => {
+  writeFileSync(pathOf('listen.cjs'), "process.on('warning', ({ name }) => console.error(`heard ${name}`));");
+  const [disabled, redirected, heard] = await Promise.all([
+    stderrWith('--disable-warning=ElectorateWarning'),
+    stderrWith('--redirect-warnings=warnings.txt'),
+    stderrWith('--require ./listen.cjs'),
+  ]);
+  t.notRegex(disabled + redirected, /has no effect/u);
+  t.regex(readFileSync(pathOf('warnings.txt'), 'utf8'), /has no effect/u);
+  t.regex(heard, /^warning: .* has no effect.*\nheard ElectorateWarning$/mu);
+});
+
 test('--svg NAME.svg writes all charts to one file, and replaces only its own', async (t) => {
   mkdirSync(pathOf('old.svg'));
   writeFileSync(pathOf('drawing.svg'), '<svg/>');
