@@ -8,6 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { treeOf } from '../../../src/base/process-tree.js';
 import { readResult, runExperiment } from '../../../src/lab/index.js';
+import { reportOf } from '../../../src/report/report.js';
 import { main } from '../../cli/electorate.js';
 import { eventually } from '../../cluster/support.js';
 import { isThere, stateOf } from '../../contention/process-state.js';
@@ -77,7 +78,9 @@ for (const [what, cell] of [
     const { controller, running } = interruptible(t, cell);
     const tree = await runOf(process.pid, 'fault' in cell ? isLoaded : (run) => stateOf(run) === 'T');
     controller.abort();
-    const { complete, cells } = await running;
+    const result = await running;
+    const { complete, cells } = result;
+    t.regex(JSON.stringify(reportOf(result)), /The last run[^.]* lasted [\d.]+ s of 3600 s\./u);
     t.false(complete);
     t.like(cells[0]?.runs, [{ missing: null }]);
     const durationMs = cells[0]?.runs[0]?.durationMs ?? 0;
