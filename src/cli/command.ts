@@ -6,6 +6,7 @@ import { Option, type Command } from 'commander';
 import { ElectorateError } from '../base/errors.js';
 import { maxCells } from '../base/limits.js';
 import { optionLines, refuseOption, type OptionLine, type OptionTable } from '../options/option-table.js';
+import { stderrLine } from './exit.js';
 import { parseFlagValue, unitWarning } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';
 
@@ -88,8 +89,10 @@ function printWarnings(table: OptionTable): void {
   )
     return;
   process.off('warning', ofNode).prependListener('warning', (warning) => {
+    // A progress bar may occupy the terminal's line.
+    if (process.stderr.isTTY) process.stderr.write('\r\u001B[K');
     if (warning.name === 'ElectorateWarning')
-      process.stderr.write(`warning: ${withFlagNames(warning.message, table)}\n`);
+      process.stderr.write(stderrLine(`warning: ${withFlagNames(warning.message, table)}`));
     else ofNode(warning);
   });
 }
@@ -106,7 +109,7 @@ function flagOf(
   const parse = (text: string): unknown => {
     const value = parseFlagValue(flag, spec, text);
     const warning = unitWarning(flag, spec, text);
-    if (warning !== null) process.stderr.write(`warning: ${warning}\n`);
+    if (warning !== null) process.stderr.write(stderrLine(`warning: ${warning}`));
     return value;
   };
   // Assignments such as `n1=2,n2=1` are one value.
@@ -121,7 +124,9 @@ function flagOf(
     (text: string, earlier: unknown) => {
       if (cumulative.includes(long)) return [earlier ?? [], text].flat();
       if (earlier !== undefined)
-        process.stderr.write(`warning: ${long} is given more than once, and only the last value counts\n`);
+        process.stderr.write(
+          stderrLine(`warning: ${long} is given more than once, and only the last value counts`),
+        );
       return isList(text)
         ? new ValueList(
             long,
@@ -192,7 +197,7 @@ function wordsOf({ flag, values }: ValueList): string[] {
     const count = words.slice(0, at + 1).filter((other) => other === word).length;
     if (count === 2)
       process.stderr.write(
-        `warning: ${flag} lists ${word} more than once, and each runs as a case of its own\n`,
+        stderrLine(`warning: ${flag} lists ${word} more than once, and each runs as a case of its own`),
       );
     return count === 1 ? word : `${word} #${count}`;
   });

@@ -84,6 +84,15 @@ export function exitStatusOf(
   return { line: debug ? inspect(error) : `error: ${message}${request}`, exitCode: isUsage ? 2 : 1 };
 }
 
+/**
+ * Formats a message as a line for stderr. It is wrapped only for a terminal: in a log file or a pipe, it stays on
+ * one line for grep.
+ */
+export function stderrLine(message: string): string {
+  const { isTTY, columns } = process.stderr;
+  return `${isTTY && columns > 0 ? wrapMessage(message, columns) : message}\n`;
+}
+
 /** Wraps an error message at spaces. A word longer than a line stays whole, so that paths and URLs can still be copied. */
 export function wrapMessage(message: string, columns: number): string {
   const line = new RegExp(`(.{1,${columns}}|\\S+)(?: +|$)`, 'gu');

@@ -2,7 +2,7 @@
 /** The command line's entry point. It turns every error into an exit code and a short message. */
 import { CommanderError } from 'commander';
 import { ElectorateError } from '../base/errors.js';
-import { exitStatusOf, wrapMessage } from './exit.js';
+import { exitStatusOf, stderrLine } from './exit.js';
 
 // Bound now, so that an error is still shown after a command has reserved stderr for a document.
 const printError = process.stderr.write.bind(process.stderr);
@@ -11,9 +11,7 @@ function reportError(error: unknown): number {
   // Commander has already printed its own error or help text.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const { line, exitCode } = exitStatusOf(error);
-  // Only wrap for a terminal: in a log file or a pipe, an error stays on one line for grep.
-  const { isTTY, columns } = process.stderr;
-  if (line !== '') printError(`${isTTY && columns > 0 ? wrapMessage(line, columns) : line}\n`);
+  if (line !== '') printError(stderrLine(line));
   return exitCode;
 }
 

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 import { manifest } from '../base/version.js';
 import type { CommandSpec } from './command.js';
+import { stderrLine } from './exit.js';
 
 /** Loads the module that defines a command, and returns all commands of that module. */
 type Load = () => Promise<readonly CommandSpec[]>;
@@ -56,6 +57,7 @@ const groups: Readonly<Record<string, readonly (readonly [name: string, load: Lo
 export async function loadProgram(isNeeded: (name: string) => boolean): Promise<Command> {
   const { version, description } = manifest;
   const program = new Command('electorate').description(description).version(version).exitOverride();
+  program.configureOutput({ outputError: (text, write) => write(stderrLine(text.trimEnd())) });
   program.configureHelp({ subcommandTerm: (command) => command.name() });
   for (const [heading, commands] of Object.entries(groups)) {
     program.commandsGroup(heading);

@@ -19,7 +19,7 @@ import { reportOf } from '../report/report.js';
 import { describeElection } from '../report/words.js';
 import type { Options } from './command.js';
 import { reserveStreams } from './destination.js';
-import { untilInterrupted } from './exit.js';
+import { stderrLine, untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
 import {
   besideEarlierOutput,
@@ -54,7 +54,7 @@ export async function runAndReport(
     csv,
   } = resolveOutputs(withTempFiles(name, flags), `"experiment":"${name}"`);
   const { limits, warnings } = parseLimits((flags['failAbove'] ?? []) as string[], name, combinations);
-  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
+  for (const warning of warnings) process.stderr.write(stderrLine(`warning: ${warning}`));
   if (flags['page'] === true && combinations.some(({ engine }) => engine === 'simulation'))
     refuseOption('page', true, 'to be omitted in a simulation (use `electorate up --page` to watch one)');
   if (flags['page'] === true && 'system' in flags) refuseOption('page', true, 'to be omitted with `system`');
@@ -62,7 +62,9 @@ export async function runAndReport(
   // This precedes the validation, so that it explains an error about `0,5` that was meant as one number.
   if (combinations.length > 1)
     process.stderr.write(
-      `Running ${combinations.length} ${name === 'stress' ? 'settings' : 'cases'}: ${listOf(combinations)}\n`,
+      stderrLine(
+        `Running ${combinations.length} ${name === 'stress' ? 'settings' : 'cases'}: ${listOf(combinations)}`,
+      ),
     );
   const signal = untilInterrupted();
   const progress = showProgress(process.stderr);

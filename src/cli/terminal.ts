@@ -1,6 +1,5 @@
 /** Prints reports and progress bars to the terminal. */
 import { styleText } from 'node:util';
-import { SingleBar } from 'cli-progress';
 import type { Report } from '../report/blocks.js';
 import { renderText } from '../report/text.js';
 
@@ -21,6 +20,9 @@ export function repeatHeadline(report: Report, stream: NodeJS.WriteStream = proc
   const answer = sentences.find(({ tone }) => tone === 'answer') ?? sentences[0];
   if (answer !== undefined) print({ ...report, blocks: [answer] }, stream);
 }
+
+/** Erases the terminal's line from the cursor on. */
+const eraseRest = '\u001B[K';
 
 interface ProgressLine {
   /**
@@ -49,21 +51,32 @@ export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
       stop: () => {},
     };
   }
-  const bar = new SingleBar({
-    stream,
-    clearOnComplete: true,
-    format: (_, { progress }, { endMs, latest }: { endMs?: number; latest?: () => string }) => {
-      const done = '█'.repeat(Math.round(20 * progress)).padEnd(20, '░');
-      const rest = endMs === undefined ? '' : `, ${timeUntil(endMs)} left`;
-      return `${done} ${Math.floor(100 * progress)} %${rest}${latest === undefined ? '' : `: ${latest()}`}`;
-    },
-  });
-  bar.start(1, 0);
+  let share = 0;
+  let status: (() => string) | undefined;
+  let drawn = '';
+  // The bar changes no mode of the terminal and returns to no saved position. Otherwise Ctrl-Z or a kill would
+  // leave the shell in that mode, and after `fg` the report would overwrite what the shell has printed.
+  const draw = (): void => {
+    const done = '█'.repeat(Math.round(20 * share)).padEnd(20, '░');
+    const line = `${done} ${Math.floor(100 * share)} %${status?.() ?? ''}`;
+    if (line === drawn) return;
+    drawn = line;
+    // The last columns stay empty, so that an echoed `^C` does not wrap the line.
+    stream.write(`\r${line.slice(0, (stream.columns || 80) - 3)}${eraseRest}`);
+  };
+  draw();
+  const timer = setInterval(draw, 200).unref();
   return {
-    // Hide the estimate below 5%, where it is unreliable: a one-minute run could start by showing an hour.
-    update: (share, latest) =>
-      bar.update(share, { latest, ...(share >= 0.05 ? { endMs: endOf(share) } : {}) }),
-    stop: () => bar.stop(),
+    update: (newShare, latest) => {
+      share = Math.min(1, newShare);
+      const endMs = endOf(share);
+      // Hide the estimate below 5%, where it is unreliable: a one-minute run could start by showing an hour.
+      status = () => `${share < 0.05 ? '' : `, ${timeUntil(endMs)} left`}: ${latest()}`;
+    },
+    stop: () => {
+      clearInterval(timer);
+      stream.write(`\r${eraseRest}`);
+    },
   };
 }
 
