@@ -57,7 +57,7 @@ export function failoversOf(log: Log): Failover[] {
           (event.type === 'steppedDown' &&
             event.from === 'leader' &&
             event.term >= term &&
-            fault !== 'remove')),
+            event.atMs < injection.atMs)),
     );
     return {
       fault,

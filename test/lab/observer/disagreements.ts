@@ -79,7 +79,7 @@ function matchFailovers(
   seen: readonly Failover[],
 ): Failover[] {
   const left = [...seen];
-  const slackMs = cell.fault === 'transfer' || cell.fault === 'shutdown' ? clockSlackMs : 0.01;
+  const slackMs = ['transfer', 'shutdown', 'remove'].includes(cell.fault ?? '') ? clockSlackMs : 0.01;
   const counted = elections
     .filter(({ fault }) => fault !== null)
     .flatMap(({ fault, leader, winner, electedMs, rounds }) => {
