@@ -74,6 +74,11 @@ export function resolveOutputs(given: OutputFlags, kind: string): Outputs {
     if (identity !== null) taken.set(identity, option);
     checkOutput(option, path, given.force === true, kind);
   }
+  if (outputs.svg !== null && isPictureFile(outputs.svg) && statOf(outputs.svg) === undefined)
+    process.emitWarning(
+      `\`--svg\` writes all charts to the file ${given.svg}. For the folder that earlier releases made, end the name with /`,
+      'ElectorateWarning',
+    );
   return outputs;
 }
 

@@ -9,7 +9,7 @@ import { setupDifferences } from '../report/setup-differences.js';
 import { comparisonReport, verdictOf } from '../report/compare.js';
 import { explanationReport } from '../report/explain.js';
 import { renderMarkdown } from '../report/markdown.js';
-import { flushWarnings } from '../report/storage.js';
+import { flushWarnings, preparedDataNotes } from '../report/storage.js';
 import type { CommandSpec } from './command.js';
 import { replay } from './replay.js';
 import { print, repeatHeadline } from './terminal.js';
@@ -161,7 +161,10 @@ const comparison: CommandSpec = {
     const { cells, problems } = compareCases(ofA, ofB, maxRegression / 100);
     const differing = setupDifferences(ofA, ofB);
     const compared = comparisonReport({ cells, problems }, maxRegression / 100, differing);
-    const report = { ...compared, blocks: [...compared.blocks, ...flushWarnings(...all)] };
+    const report = {
+      ...compared,
+      blocks: [...compared.blocks, ...preparedDataNotes(...all), ...flushWarnings(...all)],
+    };
     const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
     const passed = !regressed && problems.every(({ type }) => type === 'note');
     const { text: verdict } = verdictOf({ cells, problems }, maxRegression / 100);

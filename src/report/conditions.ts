@@ -16,7 +16,7 @@ import { areExternal, describeExternalMethod } from './external.js';
 import { describeMachine, withheldCpuWarnings } from './machine.js';
 import { describeNetwork } from './network.js';
 import { describeProtocol } from './protocol.js';
-import { describeLogs, flushWarnings } from './storage.js';
+import { describeLogs, flushWarnings, preparedDataNotes } from './storage.js';
 import { counted, percent } from './words.js';
 
 /**
@@ -111,6 +111,7 @@ export function warnings(result: Result): Block[] {
     ],
   ];
   return [
+    ...preparedDataNotes(result),
     ...flushWarnings(result),
     ...withheldCpuWarnings(machine),
     ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),

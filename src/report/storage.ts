@@ -13,6 +13,16 @@ export function describeLogs(cell: Cell, fileSystem: FileSystem | undefined): st
   return `logs ${fileSystem.inMemory ? 'in memory' : 'on disk'} (${fileSystem.type})`;
 }
 
+/** Says which cases started from prepared data, because a long log or a large snapshot changes the figures. */
+export function preparedDataNotes(...results: readonly Result[]): Block[] {
+  const cells = results.flatMap((result) => result.cells);
+  const prepared = cells.filter(({ hasPreparedData }) => hasPreparedData === true).length;
+  if (prepared === 0) return [];
+  const which =
+    prepared === cells.length ? 'Each cluster' : `In ${prepared} of ${cells.length} cases, each cluster`;
+  return [say(`${which} started from a copy of the data in \`--data-dir\`.`)];
+}
+
 /** Returns the warnings about flushes that apply to any of these results, each once. */
 export function flushWarnings(...results: readonly Result[]): Block[] {
   const texts = [...results.flatMap(flushesToMemory), ...unequalFlushes(results)];

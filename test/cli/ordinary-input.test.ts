@@ -113,8 +113,11 @@ test('the warning flags of Node.js and a preloaded listener also apply to the wa
 test('--svg NAME.svg writes all charts to one file, and replaces only its own', async (t) => {
   mkdirSync(pathOf('old.svg'));
   writeFileSync(pathOf('drawing.svg'), '<svg/>');
-  for (const path of ['all.svg', 'all.svg', 'old.svg', 'new.svg/'])
-    t.is((await run(`${simulated} --seed 1 --svg ${path}`)).code, 0, path);
+  for (const [at, path] of ['all.svg', 'all.svg', 'old.svg', 'new.svg/'].entries()) {
+    const { code, stderr } = await run(`${simulated} --seed 1 --svg ${path}`);
+    // Earlier releases made a folder of a new name.
+    t.deepEqual([code, stderr.includes('writes all charts')], [0, at === 0], path);
+  }
   const charts = readdirSync(pathOf('old.svg'));
   t.true(charts.length > 0);
   t.deepEqual(readdirSync(pathOf('new.svg')), charts);

@@ -151,12 +151,18 @@ function throughputSamples({ cell, throughput }: CellResult): Map<Figure, Sample
     ['writesPerSecond', of(({ writes }) => writes.perSecond)],
     ['writeP50', of(({ writes }) => writes.ms.p50)],
     ['writeP99', of(({ writes }) => writes.ms.p99)],
-    ['longestGap', of(({ writes }) => writes.longestGapMs)],
+    ['longestGap', of(({ outageMs, writes }) => outageMs ?? writes.longestGapMs)],
     ['readsPerSecond', of(({ reads }) => reads.perSecond)],
     ['readP50', of(({ reads }) => reads.ms.p50)],
     ['readP99', of(({ reads }) => reads.ms.p99)],
     ['refused', refused],
-    ['newTerms', { ...of(({ newTerms }) => newTerms), exposure: throughput.length }],
+    [
+      'newTerms',
+      {
+        ...of(({ newTerms, handovers = 0 }) => newTerms && newTerms - handovers),
+        exposure: throughput.length,
+      },
+    ],
   ]);
 }
 

@@ -308,6 +308,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   costs,
   summary,
   failure: maybe(object({ code: string, message: string })),
+  hasPreparedData: maybe(boolean),
 });
 
 const result: Shape<Result> = partly<Result>({

@@ -68,6 +68,8 @@ export interface CellResult {
    * measured until then is kept. Absent if the case did not fail.
    */
   readonly failure?: { readonly code: string; readonly message: string } | undefined;
+  /** True if the clusters started from copies of the data in `dataDir`. Absent if they started empty. */
+  readonly hasPreparedData?: boolean | undefined;
 }
 
 /** Samples of the operations that make up an election, in ms. */

@@ -56,6 +56,7 @@ export class CellLog {
   #faultInduced = 0;
   readonly runs: Run[] = [];
   readonly throughput: Throughput[] = [];
+  hasPreparedData = false;
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
   /** The time spent in completed turns, and the start of the current turn (null between turns). */
@@ -145,7 +146,8 @@ export class CellLog {
     const failure = this.#failure && {
       failure: { code: this.#failure.code, message: this.#failure.message },
     };
-    return { ...found, summary: summarizeCell(found), ...failure };
+    const prepared = this.hasPreparedData && { hasPreparedData: true };
+    return { ...found, summary: summarizeCell(found), ...failure, ...prepared };
   }
 
   #timeMs(): number {

@@ -43,15 +43,17 @@ export async function nextDataDir(
   }
 }
 
-/** Returns a warning if `dataDir` holds data from which the clusters of this case cannot start, or else null. */
-export async function unusedDataWarning({ cluster, writes }: Cell): Promise<string | null> {
-  if (cluster.dataDir === null) return null;
+/** Finds out whether the clusters of a case start from data in `dataDir`. The warning says why they cannot. */
+export async function inspectDataDir({
+  cluster,
+  writes,
+  system,
+}: Cell): Promise<{ readonly isPrepared: boolean; readonly warning: string | null }> {
+  if (cluster.dataDir === null || system !== undefined) return { isPrepared: false, warning: null };
   const stateMachine = writes === null ? cluster.stateMachine : builtInMap();
-  const { obstacle } = await findPreparedData(cluster.dataDir, { ...cluster, stateMachine });
-  return (
-    obstacle &&
-    `The benchmark measures an empty cluster instead of the data in ${resolve(cluster.dataDir)}: ${obstacle}`
-  );
+  const { names, obstacle } = await findPreparedData(cluster.dataDir, { ...cluster, stateMachine });
+  const instead = `The benchmark measures an empty cluster instead of the data in ${resolve(cluster.dataDir)}`;
+  return { isPrepared: names.length > 0, warning: obstacle && `${instead}: ${obstacle}` };
 }
 
 /** Returns the names of the identity file and the stores, or the reason why they cannot be used. */

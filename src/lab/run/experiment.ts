@@ -17,7 +17,7 @@ import { manifest } from '../../base/version.js';
 import { resolveCell, type CellOptions } from './cell.js';
 import { CellLog, type Task } from './cell-log.js';
 import { contend } from './contended.js';
-import { unusedDataWarning } from './data-folders.js';
+import { inspectDataDir } from './data-folders.js';
 import { ineffectiveOptions } from './ineffective-options.js';
 import type { Election } from '../result/election.js';
 import { describeMachine, observeMachine, watchWithheldCpu } from '../result/machine.js';
@@ -189,7 +189,9 @@ export async function runCells(
       const progress = (): ExperimentProgress => {
         return { cell: log.cell, share: logs.reduce((sum, { share }) => sum + share, 0) / logs.length };
       };
-      if (log.cell.system === undefined) warnOnce(await unusedDataWarning(log.cell));
+      const { isPrepared, warning } = await inspectDataDir(log.cell);
+      log.hasPreparedData ||= isPrepared;
+      warnOnce(warning);
       onTurn?.(progress());
       const { seed } = log.cell.cluster;
       const untilShare = logs.length === 1 ? 1 : Math.min(1, log.share + 1 / 5);

@@ -5,6 +5,7 @@ import {
   compareTurns,
   type ComparedCells,
 } from '../../../src/lab/analysis/compare.js';
+import { runSamples } from '../../../src/lab/analysis/figure-samples.js';
 import type { Election } from '../../../src/lab/result/election.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import type { Result } from '../../../src/lab/result/result.js';
@@ -243,4 +244,10 @@ const problemsAt = (factor: number): string[] =>
 
 test('a regression that every round shows is named if drift hides it, and fails if it is large', (t) => {
   t.deepEqual([1, 1.2, 1.65].map(problemsAt), [[], ['note'], ['weak']]);
+});
+
+test('compare judges the write outage and the new terms that the report shows', (t) => {
+  const run = { ...throughputOf(1000, 900), outageMs: 160, newTerms: 3, handovers: 2 };
+  const samples = runSamples(cellOf({ writes: true }, [], [], [run]));
+  t.deepEqual([samples.get('longestGap')?.values, samples.get('newTerms')?.values], [[160], [1]]);
 });

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { reportOf } from '../../../src/report/report.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { runExperiment, type CellOptions } from '../../../src/lab/index.js';
 import { nextDataDir } from '../../../src/lab/run/data-folders.js';
@@ -71,7 +72,9 @@ for (const [kind, cellsOf] of Object.entries(kinds)) {
     renameSync(join(options.dataDir, 'n1'), elsewhere);
     symlinkSync(elsewhere, join(options.dataDir, 'n1'), 'junction');
     const before = [options.dataDir, elsewhere].flatMap(filesOf);
-    await runExperiment('bench', cellsOf(options));
+    const result = await runExperiment('bench', cellsOf(options));
+    t.true(result.cells.every(({ hasPreparedData }) => hasPreparedData));
+    t.regex(JSON.stringify(reportOf(result)), /Each cluster started from a copy of the data/u);
     t.true([options.dataDir, elsewhere].flatMap(filesOf).join() === before.join());
     t.is(subfoldersOf(options.dataDir).length, 2);
     for (const dataDir of subfoldersOf(options.dataDir)) {
