@@ -55,10 +55,13 @@ export function checkLimits(
     const [shown, max] = formatApart(limit, Math.max(...values.map(({ value }) => value)));
     const where = cells.length > 1 ? ', in the worst case,' : '';
     const text = `${nameOf(limit)} of ${shown}${where} is within the limit of ${max}`;
-    const [weakest] = sound
-      .flatMap((measured) => reservationOf(measured, limit) ?? [])
-      .toSorted((a, b) => b.doubt - a.doubt);
-    return weakest === undefined ? say(`${text}.`, 'good') : say(`${text}, but ${weakest.text}.`, 'warning');
+    const reservations = sound.map((measured) => reservationOf(measured, limit));
+    const [weakest] = reservations.filter((each) => each !== null).toSorted((a, b) => b.doubt - a.doubt);
+    if (weakest === undefined) return say(`${text}.`, 'good');
+    // The reservation may concern another case than the one with the worst value.
+    const isShared = reservations.every((each) => each?.text === weakest.text);
+    const which = isShared ? '' : `in the case "${values[reservations.indexOf(weakest)]?.name}", `;
+    return say(`${text}, but ${which}${weakest.text}.`, 'warning');
   });
   const idle = sound.filter(
     ({ cell, runs }) => cell.contention !== 'none' && runs.some(({ exerted }) => !exerted),

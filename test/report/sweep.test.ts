@@ -379,3 +379,11 @@ for (const [what, result, limit, text] of [
     t.regex(verdict, text);
   });
 }
+
+test('a met limit names the case that its reservation concerns, which need not be the worst', (t) => {
+  const uneven = sweepOf([{ name: 'few' }, around(100, 3)], [{ name: 'slow' }, around(200)]);
+  t.is(
+    verdictOf(uneven, '500ms')[1],
+    'Election latency p50 of 200 ms, in the worst case, is within the limit of 500 ms, but in the case "few", it rests on 3 elections, and a reliable p50 needs 6.',
+  );
+});
