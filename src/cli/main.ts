@@ -34,10 +34,10 @@ try {
   const program = await loadProgram((name) => process.argv.includes(name, 2));
   // Without arguments, show the help.
   const args = process.argv.length > 2 ? process.argv.slice(2) : ['--help'];
-  const [first, topic = 'help'] = args;
+  const topic = (args[0] === 'help' ? args[1] : args[0]) ?? 'help';
   const names = ['help', ...program.commands.map((command) => command.name())];
-  // Commander suggests a similar command only for one that is run, not for one that follows `help`.
-  const isMistyped = first === 'help' && !topic.startsWith('-') && !names.includes(topic);
+  // Commander suggests a similar command only for one that is run, not for one whose help is requested.
+  const isMistyped = !topic.startsWith('-') && !names.includes(topic);
   await program.parseAsync(isMistyped ? [topic] : args, { from: 'user' });
 } catch (error) {
   // Avoid `process.exit`, which could cut off pending output. The command has cleaned up, so the process

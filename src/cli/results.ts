@@ -1,4 +1,5 @@
 /** The commands that read saved results: `explain`, `compare` and `replay`. */
+import { resolve } from 'node:path';
 import { compareCases } from '../lab/analysis/compare.js';
 import type { Election } from '../lab/result/election.js';
 import { readResult } from '../lab/result/read.js';
@@ -11,6 +12,7 @@ import { explanationReport } from '../report/explain.js';
 import { renderMarkdown } from '../report/markdown.js';
 import { flushWarnings, preparedDataNotes } from '../report/storage.js';
 import type { CommandSpec } from './command.js';
+import { stderrLine } from './exit.js';
 import { replay } from './replay.js';
 import { print, repeatHeadline } from './terminal.js';
 
@@ -155,6 +157,8 @@ const comparison: CommandSpec = {
         files.length,
         'to be an even number of files (baseline results, then as many new results)',
       );
+    warnOfRepeats(files.slice(0, files.length / 2));
+    warnOfRepeats(files.slice(files.length / 2));
     const all: Result[] = [];
     for (const file of files) all.push(await readResult(file));
     const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
@@ -180,5 +184,17 @@ const comparison: CommandSpec = {
     if (!passed) process.exitCode = 1;
   },
 };
+
+/** Warns if one side of a comparison lists a file twice, as overlapping shell patterns do. */
+function warnOfRepeats(files: readonly string[]): void {
+  const paths = files.map((file) => resolve(file));
+  const repeated = files.find((file, at) => paths.indexOf(resolve(file)) < at);
+  if (repeated !== undefined)
+    process.stderr.write(
+      stderrLine(
+        `warning: ${repeated} counts as more than one round, so the confidence intervals are too narrow. List each file once`,
+      ),
+    );
+}
 
 export const results: readonly CommandSpec[] = [explain, comparison, replay];

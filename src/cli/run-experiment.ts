@@ -19,7 +19,7 @@ import { reportOf } from '../report/report.js';
 import { describeElection } from '../report/words.js';
 import type { Options } from './command.js';
 import { reserveStreams } from './destination.js';
-import { stderrLine, untilInterrupted } from './exit.js';
+import { Interrupted, stderrLine, untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
 import {
   besideEarlierOutput,
@@ -68,6 +68,13 @@ export async function runAndReport(
     );
   const signal = untilInterrupted();
   const progress = showProgress(process.stderr);
+  // Completing the current run can take many seconds, in which the command must not look hung.
+  if (process.stderr.isTTY)
+    signal.addEventListener('abort', () => {
+      if (!(signal.reason instanceof Interrupted) || signal.reason.exitCode !== 130) return;
+      progress.stop();
+      process.stderr.write(stderrLine('Stopping. Press Ctrl-C again to exit at once, without a report.'));
+    });
   await using page = flags['page'] === true ? await showExperiment() : null;
   const resultFile = json === null ? null : new ResultFile(json, signal);
   const result = await measure({

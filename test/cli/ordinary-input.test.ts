@@ -47,6 +47,11 @@ for (const [line, message] of [
   ['$electorate explain zeros.json', /it is not an electorate result/u],
   ['$electorate explain one-line.json', /too large.*--max-old-space-size/u],
   ['$electorate compare many.json many.json', /too large.*--max-old-space-size/u],
+  [
+    '$electorate compare a.json ./a.json b.json c.json',
+    /^warning: \.\/a\.json counts as more than one round/u,
+  ],
+  ['$electorate bnech --help', /^error: unknown command 'bnech'\n\(Did you mean bench\?\)\n$/u],
   ['$electorate merge zeros.json', /too large/u],
   ['$electorate replay zeros.json', /too large/u],
   ['yes | $electorate explain -', /Cannot read stdin: it is too large/u],

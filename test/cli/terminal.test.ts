@@ -1,10 +1,11 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { repeatHeadline, showProgress } from '../../src/cli/terminal.js';
 import { say, type Report } from '../../src/report/blocks.js';
+import { testRequiring } from '../requirements.js';
 
 /** Returns what is repeated after a report of this many lines on a screen of ten lines. */
 function repeated(lines: number, screen: object = { isTTY: true }): string {
@@ -40,14 +41,18 @@ test('the progress bar fits its line and changes no terminal mode, so Ctrl-Z lea
   t.is(lines.at(-1), '');
 });
 
-// The arguments of `script` are those of util-linux.
-const onLinux = process.platform === 'linux' ? test : test.skip;
+const onLinux = testRequiring('linux', { program: 'script' });
 
-/** Runs a command in a terminal of 40 columns, and returns all that it writes there. */
-function inTerminal(args: string): string {
+/** Returns the arguments with which `script` runs a command in a terminal of 40 columns. */
+function scriptArguments(args: string): string[] {
   const main = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
-  const command = `stty cols 40; "${process.execPath}" "${main}" ${args}`;
-  return spawnSync('script', ['-qec', command, '/dev/null'], { encoding: 'utf8' }).stdout;
+  const command = `stty cols 40; exec "${process.execPath}" "${main}" ${args}`;
+  return ['-qec', command, '/dev/null'];
+}
+
+/** Runs a command in a terminal, and returns all that it writes there. */
+function inTerminal(args: string): string {
+  return spawnSync('script', scriptArguments(args), { encoding: 'utf8' }).stdout;
 }
 
 onLinux('warnings and errors about flags wrap at the width of a terminal', (t) => {
@@ -64,4 +69,17 @@ onLinux('a warning during an experiment replaces the progress bar instead of con
     'bench --engine simulation --elections 1 --profile vanilla --successor-slot 5 --json /dev/null --report /dev/null',
   );
   t.regex(output.replaceAll('\u001B[K', ''), /░ 0 %.*\rwarning: /su);
+});
+
+onLinux('Ctrl-C is acknowledged on a terminal', async (t) => {
+  const child = spawn(
+    'script',
+    scriptArguments('bench --nodes 3 --elections 1000 --json /dev/null --report /dev/null'),
+  );
+  let output = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
+  await once(child.stdout, 'data');
+  child.stdin.write('\u0003');
+  await once(child, 'close');
+  t.regex(output, /\^C.*Stopping\. Press Ctrl-C again/su);
 });
