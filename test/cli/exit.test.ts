@@ -20,7 +20,7 @@ for (const [line, env, expected] of [
   ],
   ['$electorate up', { TMPDIR: '/proc' }, 2],
   ['$electorate bench', { TMPDIR: '/none' }, 2],
-  ['$electorate stress --contention none --duration 500', { TMPDIR: '/none' }, 2],
+  ['$electorate stress --contention none --duration 500ms', { TMPDIR: '/none' }, 2],
 ] as const) {
   const need = line.includes('/dev/full')
     ? '/dev/full'
