@@ -13,6 +13,7 @@ import { counted, digits } from './words.js';
 export function throughputReport(result: Result): Report {
   const cells = result.cells.filter(({ throughput }) => throughput.length > 0);
   const hasLost = cells.some(({ cell }) => cell.fault !== null);
+  const fewestRuns = Math.min(...cells.map(({ throughput }) => throughput.length));
   return {
     title: 'Write and read throughput',
     cells: [],
@@ -42,7 +43,7 @@ export function throughputReport(result: Result): Report {
           ...figuresOf(reads),
         ]),
         note:
-          `Medians of ${counted(Math.min(...cells.map(({ throughput }) => throughput.length)), 'run')}; latencies in ms. ` +
+          `${fewestRuns === 1 ? 'One run' : `Medians of ${fewestRuns} runs`}; latencies in ms. ` +
           `${describeLoadModel(cells)} Reads are linearizable.`,
       },
       ...onPage(

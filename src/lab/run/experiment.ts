@@ -14,6 +14,7 @@ import { maxCells } from '../../base/limits.js';
 import { oldSpaceBytes } from '../../base/heap.js';
 import { checkNotBundled } from '../../base/installation.js';
 import { manifest } from '../../base/version.js';
+import { whyNoLeader } from '../analysis/no-leader.js';
 import { resolveCell, type CellOptions } from './cell.js';
 import { CellLog, type Task } from './cell-log.js';
 import { contend } from './contended.js';
@@ -166,6 +167,9 @@ export async function runCells(
     process.emitWarning(text, 'ElectorateWarning');
   };
   cells.flatMap(ineffectiveOptions).forEach(warnOnce);
+  // In real time, a case waits minutes for a leader before it gives the same reason.
+  for (const why of cells.filter((cell) => !isSimulated(cell)).map(whyNoLeader))
+    warnOnce(why && `A case may get no stable leader. ${why}`);
   // Node.js prints a warning in the next tick, and a simulation could otherwise end first.
   await realImmediate();
   const logs = cells.map((cell) => new CellLog(cell, cells.length));

@@ -98,3 +98,13 @@ test.serial('the command line names the flag in a warning, and reports a failed 
   ]);
   t.is(stderr.match(/None\s+of\s+the\s+first/gu)?.length, 1);
 });
+
+test.serial('a case on threads whose round trip exceeds the timeout warns before it starts', async (t) => {
+  const warnings = watchWarnings(t);
+  const linkDelay = { type: 'fixed', ms: 100 } as const;
+  await lab.runExperiment('bench', [{ linkDelay }], { signal: AbortSignal.abort() });
+  t.regex(
+    warnings.join(),
+    /^A case may get no stable leader\. The round trip to a quorum \(200 ms\) exceeds/u,
+  );
+});
