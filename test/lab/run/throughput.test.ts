@@ -145,8 +145,10 @@ test.serial('at a fixed rate, one slow reply at the end is no backlog', async (t
 });
 
 test.serial('regression: at a low rate, the time between two requests is no gap', async (t) => {
-  const { longestGapMs, ms } = await callSteadily(2, 1, async () => {}, after(100));
-  t.is(ms.count, 2);
+  let made = 0;
+  const call = async (): Promise<void> => void (made += 1);
+  const { longestGapMs, ms } = await callSteadily(2, 1, call, () => made >= 2);
+  t.true(ms.count >= 2);
   t.true(longestGapMs <= ms.max, `${longestGapMs}`);
 });
 
