@@ -239,7 +239,7 @@ function readIdentity(folder: string, onChange?: (path: string) => void): Identi
   try {
     return parseIdentity(readSmallText(path), () => onChange?.(path));
   } catch (error) {
-    if (isRecord(error) && 'syscall' in error) throw error;
+    if ('syscall' in Object(error)) throw error;
     const why = plainText(messageOf(error));
     const message =
       error instanceof SyntaxError
