@@ -24,10 +24,11 @@ import type { Halt, Machine } from '../machine/state-machine.js';
 import type { Store } from '../storage/store.js';
 import { waits } from '../text/waits.js';
 import { Applier, restoreSnapshot } from './applier.js';
-import type { Burdens } from './burdens/burdens.js';
+import type { BurdenDeps, Burdens } from './burdens/burdens.js';
 import { causeOf, type Cause } from './cause.js';
 import { NodeClock, nodeEventLoop, idleTickMsFor, tickMsFor } from '../base/clock.js';
 import type { Cancel, EventLoop } from '../base/event-loop.js';
+import { workerPlatform, type Platform } from '../base/platform.js';
 import { Control } from './control.js';
 import { FinalComparison } from './final-comparison.js';
 import { monitorGc, type GcMonitor } from './gc-monitor.js';
@@ -36,7 +37,6 @@ import { Interpreter } from './interpreter.js';
 import { needsDrain, laneOf, type LaneName, type Mail } from './mail.js';
 import { Mailbox } from './mailbox.js';
 import { openStore } from './open-store.js';
-import { osThreadId } from './os-thread.js';
 import { parseMessage } from './parse-message.js';
 import type { ActorEvent, Delivery, NodeInit, Reply, Strain, ToNode } from './protocol.js';
 import { Reporter } from './reporter.js';
@@ -49,21 +49,26 @@ import { isPrecise, Timers } from './timers.js';
 import { Transport } from './transport.js';
 import { openVoteLog, type VoteLog } from './vote-log.js';
 
-/** The actor's dependencies, which tests can replace. */
+/** The actor's dependencies, which the simulation, the warm-up and tests replace. */
 export interface Runtime {
+  readonly platform: Platform;
+  /** The clock and timers of the actor itself. The warm-up speeds them up on a real platform. */
   readonly loop: EventLoop;
   readonly step: typeof step;
   openVoteLog(init: NodeInit): VoteLog;
   openStore(init: NodeInit): Store | Promise<Store>;
   monitorGc(): GcMonitor;
+  createBurdens(deps: BurdenDeps): Promise<Burdens>;
 }
 
 const nodeRuntime: Runtime = {
+  platform: workerPlatform,
   loop: nodeEventLoop,
   step,
   openVoteLog,
   monitorGc,
   openStore,
+  createBurdens: async (deps) => (await import('./burdens/burdens.js')).createBurdens(deps),
 };
 
 /**
@@ -75,7 +80,7 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
   const runtime = { ...nodeRuntime, ...parts };
   // Measure now, because the thread is idle only until the other nodes learn that it has started.
   if (runtime.loop === nodeEventLoop) await learnTimerResolution(nodeEventLoop);
-  const transport = new Transport(init);
+  const transport = new Transport(init, runtime.platform);
   const reporter = new Reporter(runtime.loop, init.eventPort, init.id, init.incarnation, init.isReplica);
   try {
     const opened = await open(init, runtime);
@@ -85,7 +90,7 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
       const actor = new Actor(init, runtime, { ...opened, transport, reporter });
       // A replica must know the membership in its log before it contacts any other process.
       actor.reportStoredMembers();
-      transport.opened(osThreadId(), opened.store.initial.hardState.currentTerm);
+      transport.opened(runtime.platform.osThreadId(), opened.store.initial.hardState.currentTerm);
       await actor.run();
     }
   } finally {
@@ -110,7 +115,7 @@ async function open(init: NodeInit, runtime: Runtime): Promise<Opened | Electora
   try {
     voteLog = runtime.openVoteLog(init);
     store = await runtime.openStore(init);
-    return { voteLog, store, ...(await openMachine(init, store)) };
+    return { voteLog, store, ...(await openMachine(init, store, runtime.platform)) };
   } catch (error) {
     await store?.close();
     voteLog?.close();
@@ -128,8 +133,9 @@ async function open(init: NodeInit, runtime: Runtime): Promise<Opened | Electora
 async function openMachine(
   { id, stateMachine }: NodeInit,
   store: Store,
+  platform: Platform,
 ): Promise<Pick<Opened, 'machine' | 'halt'>> {
-  const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id);
+  const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id, platform);
   try {
     return { machine, halt: await restoreSnapshot(machine, store) };
   } catch (error) {
@@ -561,17 +567,10 @@ class Actor {
   }
 
   async #loadBurdens(): Promise<Burdens> {
-    const [{ Burdens }, { createFlood }] = await Promise.all([
-      import('./burdens/burdens.js'),
-      import('./burdens/flood.js'),
-    ]);
-    const { id: from, group, incarnation, mailbox, seed } = this.#init;
-    const { loop } = this.#runtime;
+    const { loop, createBurdens } = this.#runtime;
     // Flood messages bypass the core and the vote log. That is safe because receivers ignore them.
-    const flood = createFlood({ group, from, incarnation }, this.#peers, mailbox.control, (messages) =>
-      this.#resources.transport.send(messages, loop.nowMs()),
-    );
-    this.#burdens = new Burdens(loop, flood, seed);
+    const send: BurdenDeps['send'] = (messages) => this.#resources.transport.send(messages, loop.nowMs());
+    this.#burdens = await createBurdens({ loop, init: this.#init, peers: this.#peers, send });
     return this.#burdens;
   }
 

@@ -3,7 +3,8 @@
  * channel where the link has no faults, and revokes it by closing its gates. From that instant, neither end
  * sends or accepts a message, even one in flight.
  */
-import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
+import { workerPlatform, type Platform } from '../base/platform.js';
 import type { Envelope } from '../raft/messages.js';
 import { pack, unpack } from './packed.js';
 import type { Delivery, ChannelEnd, NodeInit } from './protocol.js';
@@ -16,8 +17,14 @@ export class DirectChannel {
   readonly #incoming: Gate;
   readonly #port: MessagePort;
   readonly #window: SendWindow;
+  readonly #platform: Platform;
 
-  constructor({ peer, incarnation, outgoing, incoming, port }: ChannelEnd, init: NodeInit) {
+  constructor(
+    { peer, incarnation, outgoing, incoming, port }: ChannelEnd,
+    init: NodeInit,
+    platform: Platform = workerPlatform,
+  ) {
+    this.#platform = platform;
     this.addresses = { group: init.group, from: peer, to: init.id, incarnation };
     this.#window = new SendWindow(init, 'to');
     this.#outgoing = new Gate(outgoing);
@@ -51,7 +58,7 @@ export class DirectChannel {
   /** Synchronously receives the next pending messages, if there are any. */
   take(): readonly Delivery[] | undefined {
     if (this.#incoming.inFlight === 0) return undefined;
-    const received = receiveMessageOnPort(this.#port);
+    const received = this.#platform.receive(this.#port);
     return received && this.#accept(received.message as Posted);
   }
 

@@ -2,10 +2,11 @@
  * Sends and receives a node's messages: over a direct channel if there is one, and otherwise through the
  * supervisor. Either way, a send window drops what the receiver has no room for.
  */
-import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import type { Failure } from '../base/failure.js';
 import { flattenMessage } from '../base/flat-entries.js';
 import { maxDrainedBatches } from '../base/limits.js';
+import { workerPlatform, type Platform } from '../base/platform.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
@@ -31,13 +32,15 @@ export class Transport {
   /** The type declarations of Node.js 20 lack `hasRef`. */
   readonly #port: MessagePort & { hasRef(): boolean };
   readonly #init: NodeInit;
+  readonly #platform: Platform;
   readonly #counters: SharedCounters;
   readonly #channels = new Map<NodeId, DirectChannel>();
   /** The window of the port to the supervisor. */
   readonly #window: SendWindow;
   #listener: Listener | null = null;
 
-  constructor(init: NodeInit) {
+  constructor(init: NodeInit, platform: Platform = workerPlatform) {
+    this.#platform = platform;
     this.#init = init;
     this.#port = init.raftPort as MessagePort & { hasRef(): boolean };
     this.#counters = new SharedCounters(init.counters);
@@ -59,7 +62,7 @@ export class Transport {
   /** Adds a direct channel to a peer, and closes the previous one. */
   join(end: ChannelEnd): void {
     this.#channels.get(end.peer)?.close();
-    const channel = new DirectChannel(end, this.#init);
+    const channel = new DirectChannel(end, this.#init, this.#platform);
     this.#channels.set(end.peer, channel);
     channel.listen((deliveries) => {
       this.#listener?.onDirect(deliveries, channel.addresses);
@@ -73,7 +76,7 @@ export class Transport {
    */
   drain(): void {
     for (let batch = 0; batch < maxDrainedBatches; batch += 1) {
-      const received = receiveMessageOnPort(this.#port);
+      const received = this.#platform.receive(this.#port);
       if (received === undefined) break;
       this.#receive(received.message as ToNode);
     }

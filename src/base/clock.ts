@@ -44,6 +44,7 @@ export const callerEventLoop: EventLoop = {
  * the last milliseconds, because `after` truncates fractions and fires late.
  */
 export function alarmAt(loop: EventLoop, dueMs: number, callback: () => void): Cancel {
+  if (loop.at !== undefined) return loop.at(dueMs, callback);
   const wait = (): void => {
     const leftMs = dueMs - loop.nowMs();
     const sleepMs = leftMs - 1 - (loop.slackMs?.() ?? 0);

@@ -10,6 +10,8 @@ export interface EventLoop {
    * Calls `run` once after about `delayMs`: up to a millisecond early or late, and much later after a stall.
    */
   after(delayMs: number, run: () => void): Cancel;
+  /** Calls `run` exactly at `dueMs`. Only a virtual clock can do that without polling. */
+  at?(dueMs: number, run: () => void): Cancel;
   /** How much later still `after` may call back, because the system's timers are coarse. Absent means 0. */
   slackMs?(): number;
   /** Calls `run` once after pending I/O, like `setImmediate`. */

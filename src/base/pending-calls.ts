@@ -4,7 +4,8 @@
  */
 import type { ElectorateError } from './errors.js';
 import { maxDurationMs } from './limits.js';
-import { realTimeout } from './real-timers.js';
+import { callerEventLoop } from './clock.js';
+import type { EventLoop } from './event-loop.js';
 
 export interface RaceOptions {
   /** Aborting the signal rejects the call with the signal's reason. */
@@ -88,9 +89,9 @@ export function onAbort(signal: AbortSignal | undefined, end: () => void): () =>
 /**
  * Like `AbortSignal.timeout`, but accepts fractions and any length, and ignores fake timers.
  */
-export function timeLimit(ms: number): AbortSignal {
+export function timeLimit(ms: number, loop: EventLoop = callerEventLoop): AbortSignal {
   const limit = new AbortController();
-  realTimeout(Math.min(Math.ceil(ms), maxDurationMs), () =>
+  loop.after(Math.min(Math.ceil(ms), maxDurationMs), () =>
     limit.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
   );
   return limit.signal;

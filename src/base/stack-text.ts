@@ -3,7 +3,7 @@
 const frame = /\n +at .*/gu;
 /** The frames of Node.js, and of the code that calls a state machine. */
 const foreignFrame =
-  /[( ]node:|[/\\](?:workers[/\\](?:bundled[/\\].*|state-machine)|src[/\\]machine[/\\](?:state-machine-host|sessions|load-class|compile|typescript-hooks))\.[cm]?[jt]s:/u;
+  /[( ]node:|[/\\](?:workers[/\\](?:bundled[/\\].*|state-machine)|src[/\\]machine[/\\](?:state-machine-host|serve-machine|sessions|load-class|compile|typescript-hooks)|src[/\\]cluster[/\\]virtual[/\\]\w+)\.[cm]?[jt]s:/u;
 
 /** Returns the frames of a thrown value, each after a line break. They are empty if it has no stack. */
 export function framesOf(thrown: unknown): string {

@@ -3,7 +3,6 @@
  * the injected faults.
  */
 import type { NodeStatus } from '../actor/protocol.js';
-import { sharedNowMs } from '../base/clock.js';
 import { ElectorateError } from '../base/errors.js';
 import { PendingCalls } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
@@ -19,6 +18,7 @@ import { removeTemporary, type DataDir } from '../supervision/data-dir/data-dir.
 import { newGroup } from '../supervision/data-dir/identity.js';
 import { measuresWarmNodes } from '../supervision/measured.js';
 import type { FromSupervisor } from '../supervision/supervised.js';
+import type { Engine } from './engine.js';
 import { Membership } from './membership.js';
 import type { ClusterNode, ClusterStatus, SupervisorInit } from './protocol.js';
 import type { Supervisor } from './supervisor/supervisor.js';
@@ -39,16 +39,25 @@ let codeCache: CodeCache | undefined;
 
 export class ClusterClient {
   readonly options: ResolvedClusterOptions;
+  readonly engine: Engine;
   readonly nodes: Nodes;
   readonly members: Membership;
-  readonly conditions: Conditions = new Conditions(sharedNowMs);
+  readonly conditions: Conditions;
   readonly #dataDir: DataDir | null;
   readonly #thread: SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>;
   readonly #waits = new PendingCalls();
   #stopped: Promise<void> | null = null;
 
-  constructor(options: ResolvedClusterOptions, dataDir: DataDir | null, internals: Internals) {
+  constructor(
+    options: ResolvedClusterOptions,
+    engine: Engine,
+    dataDir: DataDir | null,
+    internals: Internals,
+  ) {
+    const { platform } = engine;
     this.options = options;
+    this.engine = engine;
+    this.conditions = new Conditions(() => platform.nowMs());
     this.#dataDir = dataDir;
     const { group, founded, nodes, removed } = dataDir?.identity ?? {
       group: newGroup(),
@@ -73,19 +82,24 @@ export class ClusterClient {
       },
       internals.supervisor ?? null,
       { onMessage: (message) => this.#receive(message), onExited: (error) => this.#end(error) },
+      platform,
     );
-    this.nodes = new Nodes(options, this.#thread.keepAlive);
-    this.members = new Membership(nodeIds, this.nodes, (invoke) => this.call(invoke));
+    this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform);
+    this.members = new Membership(nodeIds, this.nodes, (invoke) => this.#call(invoke));
     if (founded) this.members.recover(removed.map(asNodeId));
   }
 
   /** Starts the nodes. */
   async start(): Promise<void> {
-    await this.#thread.call((supervisor) => supervisor.start());
+    await this.engine.during(this.#thread.call((supervisor) => supervisor.start()));
   }
 
   /** Calls a method of the supervisor. Rejects early if the cluster stops or the signal aborts. */
   async call<T>(invoke: SupervisorCall<T, Supervisor>, limit?: CallOptions): Promise<T> {
+    return await this.engine.during(this.#call(invoke, limit));
+  }
+
+  async #call<T>(invoke: SupervisorCall<T, Supervisor>, limit?: CallOptions): Promise<T> {
     return await this.nodes.race(() => this.#thread.call(invoke), limit);
   }
 
@@ -99,22 +113,35 @@ export class ClusterClient {
    * reason. It asks no node, so it adds no delay.
    */
   explained<T>(what: string, options: CallOptions, run: LimitedWork<T>): Promise<T> {
-    return limitedCall(options, run, () => this.#describe(what, null));
+    const { engine } = this;
+    return engine.during(
+      limitedCall(options, run, () => this.#describe(what, null), engine.platform, engine.timeoutMs),
+    );
   }
 
   /** Like `explained`, but after a timeout it first asks the running nodes for their state. */
   diagnosed<T>(what: string | (() => string), options: CallOptions, run: LimitedWork<T>): Promise<T> {
-    return limitedCall(options, run, async (isTimeout) => {
+    return this.engine.during(this.diagnosedInBackground(what, options, run));
+  }
+
+  /** Like `diagnosed`, but does not make virtual time advance. */
+  diagnosedInBackground<T>(
+    what: string | (() => string),
+    options: CallOptions,
+    run: LimitedWork<T>,
+  ): Promise<T> {
+    const describe = async (isTimeout: boolean): Promise<string> => {
       const running = this.members.nodeIds.filter((id) => this.conditions.isRunning(id));
       return this.#describe(
         typeof what === 'string' ? what : what(),
         isTimeout ? await this.nodes.peek(running) : null,
       );
-    });
+    };
+    return limitedCall(options, run, describe, this.engine.platform, this.engine.timeoutMs);
   }
 
   async status(): Promise<ClusterStatus> {
-    const { nodes, ...rest } = await this.call((supervisor) => supervisor.status());
+    const { nodes, ...rest } = await this.#call((supervisor) => supervisor.status());
     // Events reveal a leader, but a node reports a candidacy only if there is a listener.
     const unsettled = nodes.filter(
       ({ id, lifecycle, term }) =>
@@ -136,7 +163,7 @@ export class ClusterClient {
   }
 
   stop(): Promise<void> {
-    this.#stopped ??= this.#thread.keepAlive.during(this.#stop());
+    this.#stopped ??= this.engine.during(this.#thread.keepAlive.during(this.#stop()));
     return this.#stopped;
   }
 
@@ -161,7 +188,7 @@ export class ClusterClient {
     const voters =
       [...(statuses?.values() ?? [])].find(({ configuration }) => configuration.voters.length > 0)
         ?.configuration.voters ?? nodeIds.filter((id) => !this.options.learners.includes(id));
-    return `${what} ${this.conditions.describe({ nodeIds, voters, leader: this.nodes.current, statuses })}`;
+    return `${what} ${this.conditions.describe({ nodeIds, voters, leader: this.nodes.current, statuses })}${this.engine.origin}`;
   }
 
   #receive(message: FromSupervisor): void {

@@ -264,7 +264,9 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    */
   async sleep(ms: number, options: CallOptions = {}): Promise<void> {
     checkValue('ms', { type: 'number', min: 0 }, ms);
-    await this.#client.explained(`The sleep of ${ms} ms had not ended.`, options, (limit) =>
+    // A sleep always ends, so it needs no default time limit.
+    const limits = { signal: options?.signal, timeoutMs: options?.timeoutMs ?? Infinity };
+    await this.#client.explained(`The sleep of ${ms} ms had not ended.`, limits, (limit) =>
       sleep(this.#client, ms, limit),
     );
   }

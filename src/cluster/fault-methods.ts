@@ -378,6 +378,12 @@ export abstract class FaultMethods {
   async burden(id: string, burden: BurdenInput | null): Promise<void> {
     const known = this.#client.members.known(id);
     const resolved = burden === null ? null : resolveBurden(burden);
+    if (resolved?.type === 'memory' && this.#client.options.engine === 'simulation')
+      refuseOption(
+        'burden.type',
+        'memory',
+        "to be 'hog' or 'flood' in a simulation, whose nodes have no heaps of their own",
+      );
     await this.#client.call((supervisor) => supervisor.burden(known, resolved));
   }
 

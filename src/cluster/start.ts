@@ -17,6 +17,7 @@ import type { ClusterEvent } from '../supervision/events.js';
 import { checkNiceness } from '../supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';
 import { warnOfIdleOptions } from '../options/idle-options.js';
+import { threadsEngine } from './engine.js';
 import { overloadWarning } from './overload-warning.js';
 
 /** The second argument of {@link Cluster.start}. */
@@ -45,13 +46,18 @@ export async function startClient(
   checkVoteLog(options.voteLog);
   // An experiment warns once for all of its clusters.
   if (internals.isMeasured !== true) warnOfIdleOptions([{ given, rules: options.rules }]);
-  await checkRuntime();
-  const overload = options.hosts === null ? overloadWarning(options) : null;
-  for (const warning of [raisedTimeoutWarning(given, options), overload])
-    if (warning !== null) process.emitWarning(warning, 'ElectorateWarning');
-  const dataDir = await prepareDataDir(options);
-  const used = Object.freeze({ ...options, dataDir: dataDir?.path ?? null });
-  const client = new ClusterClient(used, dataDir, internals);
+  warn(raisedTimeoutWarning(given, options));
+  let engine = threadsEngine;
+  let dataDir: DataDir | null = null;
+  if (options.engine === 'simulation') {
+    engine = await (await import('./virtual/simulation.js')).createSimulation(options);
+  } else {
+    await checkRuntime();
+    if (options.hosts === null) warn(overloadWarning(options));
+    dataDir = await prepareDataDir(options);
+  }
+  const used = Object.freeze({ engine: 'threads' as const, ...options, dataDir: dataDir?.path ?? null });
+  const client = new ClusterClient(used, engine, dataDir, internals);
   const removeListener = onAbort(signal, () => void client.stop());
   try {
     if (onEvent !== undefined) client.nodes.subscribe(onEvent);
@@ -64,6 +70,10 @@ export async function startClient(
   } finally {
     removeListener();
   }
+}
+
+function warn(text: string | null): void {
+  if (text !== null) process.emitWarning(text, 'ElectorateWarning');
 }
 
 async function prepareDataDir(options: ResolvedClusterOptions): Promise<DataDir | null> {

@@ -39,7 +39,7 @@ export async function transfer(nodes: Nodes, wanted: NodeId | null, options: Cal
  * election, because a failed transfer must not prevent the shutdown.
  */
 export async function tryTransfer(nodes: Nodes, options: ResolvedClusterOptions): Promise<void> {
-  const limit = timeLimit(2 * longestTimeout(options));
+  const limit = timeLimit(2 * longestTimeout(options), nodes.platform);
   try {
     await transferFrom(nodes, await nodes.wait({ signal: limit }), null, { signal: limit });
   } catch (error) {

@@ -39,7 +39,7 @@ export function waitFor(
       reject(error);
     });
   });
-  wait.onAwaited = () => void client.nodes.race(() => next).catch(() => {});
+  wait.onAwaited = () => void client.engine.during(client.nodes.race(() => next)).catch(() => {});
   return wait;
 }
 
@@ -56,7 +56,7 @@ async function nextEvent(
     node === undefined || client.members.nodeIds.some((id) => id === node) ? '' : ` ${node} is not a member.`;
   const what = (): string =>
     `No ${kind} event${node === undefined ? '' : ` of ${node}`} had arrived since the call.${stranger()}`;
-  return await client.diagnosed(what, withDefaultTimeout(options), async (limit) => {
+  return await client.diagnosedInBackground(what, withDefaultTimeout(options), async (limit) => {
     let unsubscribe: (() => void) | undefined;
     const found = new Promise<ClusterEvent>((resolve, reject) => {
       unsubscribe = client.nodes.observe((event) => {

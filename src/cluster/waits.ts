@@ -16,7 +16,10 @@ const maxPauseMs = 32;
 export async function sleep({ nodes }: ClusterClient, ms: number, limit: CallOptions): Promise<void> {
   let cancel: (() => void) | undefined;
   try {
-    await nodes.race(() => new Promise<void>((resolve) => (cancel = setDeadline(ms, resolve))), limit);
+    await nodes.race(
+      () => new Promise<void>((resolve) => (cancel = setDeadline(nodes.platform, ms, resolve))),
+      limit,
+    );
   } finally {
     cancel?.();
   }

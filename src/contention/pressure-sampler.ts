@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../base/clock.js';
-import { osThreadId } from '../actor/os-thread.js';
+import { osThreadId } from '../base/os-thread.js';
 import { ownCgroup, throttlingFiles } from './cgroup.js';
 import { samplesPerSteal, type Pressure, type PressureSample, type ThreadPressure } from './pressure.js';
 import { parseSchedstat, parseStealMs, parseThrottledMs, Reading, type ThreadTimes } from './readings.js';

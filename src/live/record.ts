@@ -1,5 +1,4 @@
 /** `record(cluster)`: the elections, the log and the replayable page of a script's own run. */
-import { sharedNowMs } from '../base/clock.js';
 import { clientOf, type Cluster } from '../cluster/cluster.js';
 import { ElectionHistory, type RecordedElection } from '../lab/analysis/election-history.js';
 import { checkMethods } from '../options/arguments.js';
@@ -56,9 +55,9 @@ const maxPolls = 5;
  * ```
  */
 export function record<M>(cluster: Cluster<M>): Recording {
-  const { nodes, conditions } = clientOf(cluster);
+  const { nodes, conditions, engine } = clientOf(cluster);
   nodes.checkRunning();
-  const startMs = sharedNowMs();
+  const startMs = engine.platform.nowMs();
   const since = timeSince(startMs);
   const history = new ElectionHistory(cluster, startMs);
   const first = nodes.current;
@@ -125,7 +124,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
     for (let polls = 1; polls <= maxPolls; polls += 1) {
       if (!isRecording) break;
       scene.poll();
-      await nodes.peek(cluster.nodeIds.filter((id) => conditions.isRunning(id)));
+      await engine.during(nodes.peek(cluster.nodeIds.filter((id) => conditions.isRunning(id))));
       // A node can reply to the first poll before it posts the events of the same turn.
       if (polls > 1 && history.elections(nodes.current?.term).at(-1)?.election.knownMs !== null) break;
     }

@@ -3,6 +3,7 @@
  * can read even while that thread is in an endless loop. The timeout applies to one call, so a long queue of
  * quick calls does not reach it.
  */
+import type { Cancel, EventLoop } from '../base/event-loop.js';
 import type { Method, StuckListener } from './state-machine.js';
 
 const methods = [null, 'apply', 'query', 'snapshot', 'restore'] as const;
@@ -49,15 +50,17 @@ const checksPerTimeout = 20;
 
 /** Checks on the node's thread that the state machine makes progress while requests wait for it. */
 export class CallWatch {
+  readonly #loop: EventLoop;
   readonly #call: CurrentCall;
   readonly #intervalMs: number;
   readonly #listener: StuckListener;
-  #timer: NodeJS.Timeout | null = null;
+  #cancel: Cancel | null = null;
   #isWaiting = false;
   #count = 0;
   #checksWithoutProgress = 0;
 
-  constructor(call: CurrentCall, timeoutMs: number, listener: StuckListener) {
+  constructor(loop: EventLoop, call: CurrentCall, timeoutMs: number, listener: StuckListener) {
+    this.#loop = loop;
     this.#call = call;
     this.#intervalMs = Math.ceil(timeoutMs / checksPerTimeout);
     this.#listener = listener;
@@ -66,7 +69,7 @@ export class CallWatch {
   /** Records that a request waits for the state machine. */
   expect(): void {
     this.#isWaiting = true;
-    this.#timer ??= setInterval(() => this.#check(), this.#intervalMs).unref();
+    this.#cancel ??= this.#loop.after(this.#intervalMs, () => this.#check());
   }
 
   /** Records a reply. `isWaiting` says whether further requests wait. */
@@ -76,14 +79,16 @@ export class CallWatch {
   }
 
   close(): void {
-    clearInterval(this.#timer ?? undefined);
-    this.#timer = null;
+    this.#cancel?.();
+    this.#cancel = null;
   }
 
   #check(): void {
     const { count, method } = this.#call;
     // The timer outlives a reply by one interval, because a timer for each request would slow every write.
-    if (!this.#isWaiting) return this.close();
+    this.#cancel = null;
+    if (!this.#isWaiting) return;
+    this.expect();
     if (count !== this.#count) {
       this.#count = count;
       return this.#progress();

@@ -1,7 +1,8 @@
-/** Loads the user's state machine class, on the state machine's thread. */
+/** Loads the user's state machine class, on the state machine's thread or, in a simulation, on the caller's. */
 import nodeModule, { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isMainThread } from 'node:worker_threads';
 import { messageOf } from '../base/errors.js';
 import { application, restoreEnvironment, type Application } from '../base/launch.js';
 import { loadModule } from '../base/load-module.js';
@@ -30,6 +31,15 @@ export async function loadClass({ module }: MachineInit): Promise<MachineClass> 
   const app = application();
   restoreEnvironment(app);
   redirectOutput();
+  return await importClass(module, app);
+}
+
+/**
+ * Imports the module on the current thread.
+ *
+ * @throws if the module fails to load, or its default export is not a class
+ */
+export async function importClass(module: string, app: Application = application()): Promise<MachineClass> {
   const url = module.startsWith('file:') ? findSource(module, module) : module;
   let loaded: unknown;
   try {
@@ -45,10 +55,13 @@ export async function loadClass({ module }: MachineInit): Promise<MachineClass> 
   return loaded as MachineClass;
 }
 
+/** This thread's module hooks, which are registered only once. */
+let hooks: Promise<void> | undefined;
+
 async function importModule(url: string, app: Application): Promise<unknown> {
   const tsx = findTsx(app);
   const require = createRequire(import.meta.url);
-  if (tsx !== null) await registerTsx(tsx);
+  if (tsx !== null) await (hooks ??= registerTsx(tsx));
   else if (isTypeScript(url)) {
     // A preload such as `ts-node/register` teaches only `require` to compile.
     if ('.ts' in require.extensions && app.flags.some((flag) => /^--require=.*register/u.test(flag)))
@@ -57,7 +70,7 @@ async function importModule(url: string, app: Application): Promise<unknown> {
       } catch (error) {
         if (codeOf(error) !== 'ERR_REQUIRE_ESM') throw error;
       }
-    addHooks(app);
+    hooks ??= Promise.resolve(addHooks(app));
   }
   return await loadModule(url);
 }
@@ -74,6 +87,7 @@ function findTsx({ flags }: Application): string | null {
 
 /** On Node.js 20, the preload of tsx registers its hooks on the main thread only. */
 async function registerTsx(from: string): Promise<void> {
+  if (isMainThread) return;
   // The CommonJS build of this API does not find its own hooks.
   const api = createRequire(from)
     .resolve('tsx/esm/api')

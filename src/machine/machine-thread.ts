@@ -4,6 +4,7 @@
  */
 import { FailureError, failureOf, type Failure } from '../base/failure.js';
 import { flattenEntries, type Flat } from '../base/flat-entries.js';
+import { workerPlatform, type Platform } from '../base/platform.js';
 import type { Entry } from '../raft/log.js';
 import { CallWatch, CurrentCall } from './call-watch.js';
 import { lengthOf } from './large-result.js';
@@ -59,6 +60,7 @@ const lastRepliesMs = 50;
 export class MachineThread implements Machine {
   readonly #module: string;
   readonly #node: string;
+  readonly #platform: Platform;
   readonly #currentCall = new CurrentCall();
   #worker: MachineWorker<FromMachine>;
   #watch: CallWatch | null = null;
@@ -74,7 +76,8 @@ export class MachineThread implements Machine {
   #ended: Error | null = null;
 
   /** @param module the URL of a module whose default export is the state machine class */
-  constructor(module: string, node: string) {
+  constructor(module: string, node: string, platform: Platform = workerPlatform) {
+    this.#platform = platform;
     this.#module = module;
     this.#node = node;
     this.#worker = this.#start();
@@ -86,7 +89,7 @@ export class MachineThread implements Machine {
   }
 
   query(json: string): Promise<QueryResult> {
-    if (this.#queries.length === 0) setImmediate(() => this.#flushQueries());
+    if (this.#queries.length === 0) this.#platform.soon(() => this.#flushQueries());
     return new Promise((resolve, reject) => this.#queries.push({ json, resolve, reject }));
   }
 
@@ -100,7 +103,7 @@ export class MachineThread implements Machine {
 
   watch(timeoutMs: number, listener: StuckListener): void {
     this.#listener = listener;
-    this.#watch = new CallWatch(this.#currentCall, timeoutMs, {
+    this.#watch = new CallWatch(this.#platform, this.#currentCall, timeoutMs, {
       stuck: (method) => {
         listener.stuck(method);
         this.#releaseQueries(timeoutMs);
@@ -116,7 +119,7 @@ export class MachineThread implements Machine {
   }
 
   #start(): MachineWorker<FromMachine> {
-    const worker = new MachineWorker<FromMachine>(this.#module, this.#node, {
+    const worker = new MachineWorker<FromMachine>(this.#platform, this.#module, this.#node, {
       onMessage: (message) => this.#receive(message),
       onEnded: (error) => {
         if (this.#isClosed) return this.#end(error);
@@ -229,7 +232,7 @@ export class MachineThread implements Machine {
       stack: error.message,
       isFatal: true,
     });
-    setTimeout(() => this.#end(error), lastRepliesMs);
+    this.#platform.after(lastRepliesMs, () => this.#end(error));
   }
 
   #end(error: Error): void {

@@ -1,11 +1,12 @@
 /** Starts and stops the worker thread of a user's state machine. `MachineThread` decides what is sent to it. */
 import { basename } from 'node:path';
 import { unescape } from 'node:querystring';
-import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import { isError, messageOf } from '../base/errors.js';
 import { FailureError, machineFailure } from '../base/failure.js';
 import { ownThreadOptions, userThreadOptions } from '../base/launch.js';
 import { isPnp, isPreload } from '../base/node-flags.js';
+import type { Platform, Thread } from '../base/platform.js';
 import { userFramesOf } from '../base/stack-text.js';
 import { heapRemedy } from '../text/exit-reasons.js';
 import { describe } from './results.js';
@@ -36,16 +37,16 @@ interface Listener<M> {
 export class MachineWorker<M extends object> {
   /** The port for requests. They are queued while the user's module loads. */
   readonly port: MessagePort;
-  readonly #worker: Worker;
+  readonly #worker: Thread;
   #isStopped = false;
 
-  constructor(module: string, node: string, listener: Listener<M>) {
-    const { port1, port2 } = new MessageChannel();
+  constructor(platform: Platform, module: string, node: string, listener: Listener<M>) {
+    const { port1, port2 } = platform.createChannel();
     this.port = port1;
     // The built-in map needs none of the application's loaders.
     const isOurs = /\/dist\/src\/machine\/map\.c?js$/u.test(module);
     const options = isOurs ? ownThreadOptions() : userThreadOptions();
-    this.#worker = new Worker(new URL('../../workers/state-machine.js', import.meta.url), {
+    this.#worker = platform.startThread('stateMachine', {
       ...options,
       name: `${node} state machine`,
       workerData: { module, port: port2 } satisfies MachineInit,
@@ -63,7 +64,7 @@ export class MachineWorker<M extends object> {
     });
     this.#worker.once('exit', (code) => {
       // The thread's last messages may still be waiting in the port.
-      for (let next; (next = receiveMessageOnPort(port1)) !== undefined;) receive(next.message as M);
+      for (let next; (next = platform.receive(port1)) !== undefined;) receive(next.message as M);
       port1.close();
       const error = thrown ?? new Error(`the state machine thread exited with code ${code}`);
       const why = this.#isStopped ? error.message : explain(error, module, options.execArgv);

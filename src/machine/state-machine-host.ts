@@ -168,7 +168,7 @@ function runQuery(machine: AnyMachine, json: string): unknown {
   return machine.query(JSON.parse(json));
 }
 
-function isThenable(value: unknown): value is PromiseLike<unknown> {
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
 }
 

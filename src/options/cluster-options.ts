@@ -11,6 +11,7 @@ import {
   type ResolvedOptions,
 } from './option-table.js';
 import { checkRules, checkTimes, coreOptions, coreTable, timeoutsFrom } from './core-options.js';
+import { checkSimulated, engineTable } from './engine.js';
 import { checkMembers, checkPriorities, membersFrom, memberTable } from './members.js';
 import type { NodeId } from '../raft/brands.js';
 import { standardRules, vanillaRules, type CoreOptions } from '../raft/options.js';
@@ -21,7 +22,7 @@ const table: typeof memberTable & typeof coreTable & typeof clusterTable = {
   ...clusterTable,
 };
 
-/** All cluster options in one table, for the command line and the reference. */
+/** The cluster options that commands, benchmark cases and replicas share: all but `engine`. */
 export const clusterOptionTable: OptionTable = table;
 
 /**
@@ -29,7 +30,11 @@ export const clusterOptionTable: OptionTable = table;
  * folder.
  */
 export interface ClusterOptions
-  extends OptionsOf<typeof memberTable>, OptionsOf<typeof coreTable>, OptionsOf<typeof clusterTable> {}
+  extends
+    OptionsOf<typeof memberTable>,
+    OptionsOf<typeof coreTable>,
+    OptionsOf<typeof clusterTable>,
+    OptionsOf<typeof engineTable> {}
 
 /** A named set of protocol features: `'standard'` or `'vanilla'`. */
 export type Profile = NonNullable<ClusterOptions['profile']>;
@@ -40,6 +45,8 @@ export type RestartLimits = Required<NonNullable<ResolvedOptions<typeof clusterT
 /** {@link ClusterOptions} after validation, with all defaults filled in. The object is frozen. */
 export interface ResolvedClusterOptions
   extends CoreOptions, Omit<ResolvedOptions<typeof clusterTable>, 'seed' | 'restart' | 'stateMachine'> {
+  /** What runs the cluster. The options of a benchmark case or a replica do not have it. */
+  readonly engine?: 'threads' | 'simulation';
   /** Ids of the voters with which the cluster was started. */
   readonly voters: readonly NodeId[];
   /** Ids of the learners with which the cluster was started. */
@@ -60,7 +67,13 @@ export interface ResolvedClusterOptions
  * @throws {ElectorateError} `invalidOption`, with `details` `{ option, rule, value }`.
  */
 export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClusterOptions {
-  const { nodes, learners: learning, ...given } = resolveOptions(table, options);
+  const {
+    nodes,
+    learners: learning,
+    engine,
+    ...given
+  } = resolveOptions({ ...table, ...engineTable }, options);
+  if (engine === 'simulation') checkSimulated(given);
   const voters = membersFrom('nodes', nodes, 0);
   const learners = membersFrom('learners', learning, voters.length);
   checkMembers('nodes', voters, learners);
@@ -106,6 +119,7 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     seed: given.seed ?? crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
     stateMachine: moduleFrom(given.stateMachine),
     restart: restartLimits(given.restart),
+    ...(options.engine === undefined ? {} : { engine }),
     ...(options.snapshotAfter === undefined ? {} : { isSnapshotAfterGiven: true as const }),
   });
 }

@@ -29,10 +29,15 @@ export function createJournal(maxBytes: number = memoryStoreMb * 1024 * 1024): S
 
 /**
  * Opens a node's store on a journal from `createJournal`.
+ * @param pause Yields to the event loop.
  * @throws ElectorateError `storeForeign` if the journal belongs to another node, `storeLost` if it is
  * corrupt, or `storeFailed` if it is full, because the node would only fail again
  */
-export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): Store {
+export function openMemoryStore(
+  buffer: SharedArrayBuffer,
+  owner: StoreOwner,
+  pause: () => Promise<void> = setImmediate,
+): Store {
   const journal = new Journal(buffer);
   const [first, ...records] = journal.read();
   if (first === undefined) journal.append([JSON.stringify(owner)]);
@@ -62,7 +67,7 @@ export function openMemoryStore(buffer: SharedArrayBuffer, owner: StoreOwner): S
     async saveSnapshot(snapshot, parts): Promise<void> {
       if (snapshot.bytes > pieceBytes) {
         // It becomes part of the journal with the compaction that follows. Until then the log covers its entries.
-        content.saved = await draftSnapshot(journal, owner, snapshot, parts);
+        content.saved = await draftSnapshot(journal, owner, snapshot, parts, pause);
         return;
       }
       const next = { snapshot, data: Buffer.concat(parts) };
@@ -84,6 +89,7 @@ async function draftSnapshot(
   owner: StoreOwner,
   snapshot: Snapshot,
   parts: readonly Uint8Array[],
+  pause: () => Promise<void>,
 ): Promise<Saved> {
   const saved = { snapshot, data: new Uint8Array(snapshot.bytes) };
   const fill = journal.draft([JSON.stringify(owner), JSON.stringify({ snapshot })], saved.data);
@@ -93,7 +99,7 @@ async function draftSnapshot(
       const piece = part.subarray(at, at + pieceBytes);
       saved.data.set(piece, filled);
       fill(filled, (filled += piece.length));
-      await setImmediate();
+      await pause();
     }
   }
   return saved;

@@ -1,12 +1,14 @@
 /** The supervisor's handle to the worker thread of one incarnation of a node, and to its ports. */
-import { MessageChannel, Worker, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import type { Burden, WriteDelay } from '../actor/burden.js';
 import { SendWindow } from '../actor/send-window.js';
 import { SharedCounters } from '../actor/shared-counters.js';
 import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from '../actor/protocol.js';
 import type { ErrorCode } from '../base/errors.js';
+import type { Cancel } from '../base/event-loop.js';
 import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';
 import { oldGenerationMb, startTimeoutMs, stopGraceMs, youngGenerationMb } from '../base/limits.js';
+import { workerPlatform, type Platform, type Thread } from '../base/platform.js';
 import { framesOf } from '../base/stack-text.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
@@ -84,7 +86,8 @@ export class NodeThread {
    */
   readonly counters: SharedCounters;
 
-  readonly #worker: Worker;
+  readonly #platform: Platform;
+  readonly #worker: Thread;
   readonly #raftPort: MessagePort;
   readonly #window: SendWindow;
   /** Holds 1 while the thread must hang, and 0 otherwise. */
@@ -92,7 +95,7 @@ export class NodeThread {
   #threadId: number | null = null;
   /** The first known cause of the exit. */
   #failure: Failure | null = null;
-  #stopTimer: NodeJS.Timeout | undefined;
+  #cancelStop: Cancel | undefined;
   /**
    * True once the supervisor has closed the Raft port itself, so that `close` does not mean that the thread
    * died.
@@ -108,13 +111,15 @@ export class NodeThread {
     entry: string | null,
     listener: NodeThreadListener,
     codeCache?: CodeCache,
+    platform: Platform = workerPlatform,
   ) {
+    this.#platform = platform;
     this.id = settings.id;
     this.incarnation = settings.incarnation;
-    const raft = new MessageChannel();
-    const control = new MessageChannel();
-    const requests = new MessageChannel();
-    const events = new MessageChannel();
+    const raft = platform.createChannel();
+    const control = platform.createChannel();
+    const requests = platform.createChannel();
+    const events = platform.createChannel();
     this.controlPort = control.port1;
     this.requestPort = requests.port1;
     this.eventPort = events.port1;
@@ -141,10 +146,8 @@ export class NodeThread {
         maxOldGenerationSizeMb: oldGenerationMb,
       },
     };
-    if (entry !== null) this.#worker = new Worker(new URL(entry), options);
-    else if (codeCache === undefined)
-      this.#worker = new Worker(new URL('../../workers/raft-node.js', import.meta.url), options);
-    else this.#worker = new Worker(new URL('../../workers/cached-node.js', import.meta.url), options);
+    const own = codeCache === undefined ? 'node' : 'cachedNode';
+    this.#worker = platform.startThread(entry === null ? own : new URL(entry), options);
     this.opened = this.#listen(listener, startTimeoutMs(settings.stateMachineTimeoutMs));
     // Prevent an unhandled rejection if the start fails before the supervisor awaits it.
     this.opened.catch(() => undefined);
@@ -242,21 +245,21 @@ export class NodeThread {
    * hold the store open.
    */
   #terminateSoon(): void {
-    this.#stopTimer ??= setTimeout(
-      () => void this.terminate('it did not stop in time and was terminated'),
+    this.#cancelStop ??= this.#platform.after(
       stopGraceMs,
+      () => void this.terminate('it did not stop in time and was terminated'),
     );
   }
 
   #listen(listener: NodeThreadListener, limitMs: number): NodeThread['opened'] {
     return new Promise((resolve, reject) => {
       let refused: FailureError | null = null;
-      const openTimer = setTimeout(() => {
+      const cancelLimit = this.#platform.after(limitMs, () => {
         const why = slowStart(limitMs);
         // Treat the timeout as permanent, because a restart would take just as long.
         refused = startError(this.id, failureOf('node', why));
         void this.terminate(why);
-      }, limitMs);
+      });
       const receive = (message: FromNode): void => {
         switch (message.type) {
           case 'outgoing':
@@ -267,11 +270,11 @@ export class NodeThread {
           case 'storeFailed':
             return listener.onStoreFailed(message.failure);
           case 'opened':
-            clearTimeout(openTimer);
+            cancelLimit();
             this.#threadId = message.threadId;
             return resolve({ threadId: message.threadId, term: message.term });
           case 'openFailed':
-            clearTimeout(openTimer);
+            cancelLimit();
             this.#failure ??= message.failure;
             refused = startError(this.id, message.failure, message.failure.code);
             return reject(refused);
@@ -293,10 +296,10 @@ export class NodeThread {
         this.#failure ??= uncaughtFailure(error);
       });
       this.#worker.once('exit', (exitCode) => {
-        clearTimeout(openTimer);
-        clearTimeout(this.#stopTimer);
+        cancelLimit();
+        this.#cancelStop?.();
         // The thread's last messages may still be waiting in the port.
-        drain(this.#raftPort, receive);
+        drain(this.#raftPort, receive, this.#platform);
         this.#closing = true;
         this.#raftPort.close();
         const failure =

@@ -2,8 +2,8 @@
  * Opens a direct MessagePort channel between two node threads, and can revoke it instantly through shared
  * memory.
  */
-import { MessageChannel } from 'node:worker_threads';
 import { Gate } from '../actor/direct-channel.js';
+import { workerPlatform, type Platform } from '../base/platform.js';
 import type { NodeId } from '../raft/brands.js';
 import type { NodeThread } from './node-thread.js';
 
@@ -12,12 +12,17 @@ type End = Pick<NodeThread, 'id' | 'incarnation' | 'join'>;
 export class PortChannels {
   /** The gate for each direction of each open channel, keyed by sender and receiver. */
   readonly #gates = new Map<string, Gate>();
+  readonly #platform: Platform;
+
+  constructor(platform: Platform = workerPlatform) {
+    this.#platform = platform;
+  }
 
   /** Opens a channel between two nodes, unless they already have one. */
   open(a: End, b: End): void {
     if (this.#gates.has(keyOf(a.id, b.id))) return;
     const [there, back] = [this.#createGate(a.id, b.id), this.#createGate(b.id, a.id)];
-    const { port1, port2 } = new MessageChannel();
+    const { port1, port2 } = this.#platform.createChannel();
     a.join({ peer: b.id, incarnation: b.incarnation, outgoing: there, incoming: back, port: port1 });
     b.join({ peer: a.id, incarnation: a.incarnation, outgoing: back, incoming: there, port: port2 });
   }

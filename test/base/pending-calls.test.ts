@@ -85,7 +85,7 @@ test('a timeout may be any number of milliseconds, as computed timeouts are', as
   }
   // The first value is a computed timeout with a rounding error. The second exceeds the timer range and must not expire
   // at once.
-  const limits = [28_389.999999999996, 1e12].map(timeLimit);
+  const limits = [28_389.999999999996, 1e12].map((ms) => timeLimit(ms));
   await elapse(5);
   t.deepEqual(
     limits.map(({ aborted }) => aborted),

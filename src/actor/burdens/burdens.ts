@@ -6,12 +6,14 @@ import { drawGapMs } from '../../options/delay.js';
 import { maxDurationMs, maxKeptMb } from '../../base/limits.js';
 import { seedOf, streamOf } from '../../base/random-streams.js';
 import { drawBetween, type RandomState } from '../../raft/random.js';
+import type { NodeId } from '../../raft/brands.js';
+import type { Message } from '../../raft/messages.js';
 import type { Burden } from '../burden.js';
 import type { Cancel, EventLoop } from '../../base/event-loop.js';
 import { DiskStall } from './disk-stall.js';
-import type { Flood } from './flood.js';
+import { createFlood, type Flood } from './flood.js';
 import { allocate, megabytesOf } from './garbage.js';
-import type { Strain } from '../protocol.js';
+import type { NodeInit, Strain } from '../protocol.js';
 import { Spans } from '../spans.js';
 
 const allocationMs = 10;
@@ -19,6 +21,28 @@ const allocationMs = 10;
 const retainEvery = 4;
 const retainMs = 500;
 const floodMs = 100;
+
+/** Blocks the thread until a time on its clock. */
+type Spin = (loop: EventLoop, untilMs: number) => void;
+
+/** What the load injector needs of its node. */
+export interface BurdenDeps {
+  readonly loop: EventLoop;
+  readonly init: NodeInit;
+  readonly peers: ReadonlySet<NodeId>;
+  send(messages: readonly Message[]): void;
+}
+
+/** Creates the load injector of a node. */
+export function createBurdens({ loop, init, peers, send }: BurdenDeps, spin?: Spin): Burdens {
+  const { id: from, group, incarnation, mailbox, seed } = init;
+  return new Burdens(
+    loop,
+    createFlood({ group, from, incarnation }, peers, mailbox.control, send),
+    seed,
+    spin,
+  );
+}
 
 interface Retained {
   readonly cells: object | null;
@@ -30,7 +54,7 @@ export class Burdens {
   readonly disk: DiskStall;
   readonly #loop: EventLoop;
   readonly #flood: Flood;
-  readonly #spin: (loop: EventLoop, untilMs: number) => void;
+  readonly #spin: Spin;
   readonly #random: RandomState;
   readonly #active = new Map<Burden['type'], Cancel>();
   readonly #spans = new Spans();
@@ -44,12 +68,7 @@ export class Burdens {
    * @param spin Blocks the event loop until `untilMs`. Tests replace it, because their virtual time would
    * never advance.
    */
-  constructor(
-    loop: EventLoop,
-    flood: Flood,
-    seed: number,
-    spin: (loop: EventLoop, untilMs: number) => void = computeUntil,
-  ) {
+  constructor(loop: EventLoop, flood: Flood, seed: number, spin: Spin = computeUntil) {
     this.#loop = loop;
     this.#flood = flood;
     this.disk = new DiskStall(loop, seedOf(seed, 'disk faults'));

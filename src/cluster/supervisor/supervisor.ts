@@ -2,11 +2,10 @@
  * The supervisor starts and restarts the nodes, routes their messages, and injects faults. It runs on its own
  * thread, so that a busy main thread cannot stall the cluster.
  */
-import { availableParallelism } from 'node:os';
 import type { MessagePort } from 'node:worker_threads';
-import { sharedNowMs } from '../../base/clock.js';
+import { alarmAt } from '../../base/clock.js';
+import { workerPlatform, type Platform } from '../../base/platform.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
-import { osThreadId } from '../../actor/os-thread.js';
 import { serveCalls } from '../../actor/remote-calls.js';
 import { Throttle } from '../../actor/throttle.js';
 import type { StoreInit } from '../../actor/protocol.js';
@@ -23,13 +22,14 @@ import type {
 } from '../../supervision/events.js';
 import {
   NodeThread,
+  type Channels,
   type NodeIncarnation,
   type NodeSettings,
   type NodeThreadListener,
 } from '../../supervision/node-thread.js';
-import { alarmsOn } from '../../supervision/delay-queue.js';
 import type { ResolvedLinkPolicy } from '../../supervision/link.js';
 import { NodeSupervisor } from '../../supervision/node-supervisor.js';
+import { PortChannels } from '../../supervision/port-channels.js';
 import { checkNiceness, setThreadPriority } from '../../supervision/priority.js';
 import type { SupervisorInit, SupervisorStatus } from '../protocol.js';
 import type { FromSupervisor } from '../../supervision/supervised.js';
@@ -42,8 +42,11 @@ import { StoreLocks } from './store-locks.js';
 type Hosting = import('../hosts/node-process.js').Hosting;
 
 /** The entry point of the supervisor thread. The thread exits when the main thread closes its ports. */
-export async function runSupervisor(init: SupervisorInit): Promise<void> {
-  serveCalls(init.controlPort, new Supervisor(init, await hostingFor(init)));
+export async function runSupervisor(
+  init: SupervisorInit,
+  platform: Platform = workerPlatform,
+): Promise<void> {
+  serveCalls(init.controlPort, new Supervisor(init, platform, await hostingFor(init)));
 }
 
 /**
@@ -84,26 +87,33 @@ export class Supervisor {
   readonly #locks: StoreLocks | null;
   readonly #router: Router<NodeIncarnation>;
   readonly #hosting: Hosting | null;
-  readonly #threadId = osThreadId();
+  readonly #platform: Platform;
+  readonly #threadId: number | null;
   readonly #rejectionReports = new Map<NodeId, Throttle>();
   #lastEventId = 0;
   #stopping = false;
 
   /** @param hosting Runs the nodes as processes. With null, they are threads of this process. */
-  constructor(init: SupervisorInit, hosting: Hosting | null = null) {
+  constructor(init: SupervisorInit, platform: Platform, hosting: Hosting | null) {
+    this.#platform = platform;
+    this.#threadId = platform.osThreadId();
     this.#init = init;
     this.#hosting = hosting;
     this.#records = init.dataDir === null ? null : new StartRecords(init.dataDir, init);
     this.#locks =
       init.isTemporary && init.dataDir !== null && hosting === null ? new StoreLocks(init.dataDir) : null;
+    const direct: Channels<unknown> = hosting?.channels ?? new PortChannels(platform);
     // The router's seed is derived at the position after those of the initial nodes.
-    this.#router = new Router(init.nodes, deriveSeed(init.options.seed, init.nodes.length, 0), {
-      nowMs: sharedNowMs,
-      setAlarm: alarmsOn(sharedNowMs),
-      onRejected: (id, reason, detail) => this.#reportRejection(id, reason, detail),
-      ...(hosting === null ? {} : { channels: hosting.channels }),
-      ...(init.options.routing === 'supervisor' ? { channels: noChannels } : {}),
-    });
+    this.#router = new Router<NodeIncarnation>(
+      init.nodes,
+      deriveSeed(init.options.seed, init.nodes.length, 0),
+      {
+        nowMs: () => platform.nowMs(),
+        setAlarm: (dueMs, callback) => alarmAt(platform, dueMs, callback),
+        onRejected: (id, reason, detail) => this.#reportRejection(id, reason, detail),
+        channels: init.options.routing === 'supervisor' ? noChannels : direct,
+      },
+    );
     this.#links = new LinkFaults({
       router: this.#router,
       isMember: (id) => this.#nodes.has(id),
@@ -144,7 +154,7 @@ export class Supervisor {
         begins.push(begin);
       }
     };
-    await Promise.all(Array.from({ length: 4 * availableParallelism() }, launchNext));
+    await Promise.all(Array.from({ length: 4 * this.#platform.cpus() }, launchNext));
     return begins;
   }
 
@@ -169,7 +179,7 @@ export class Supervisor {
   }
 
   stallDisk(id: NodeId, forMs: number | null): { readonly atMs: number } {
-    return this.#node(id).stallDisk(forMs === null ? null : sharedNowMs() + forMs);
+    return this.#node(id).stallDisk(forMs === null ? null : this.#platform.nowMs() + forMs);
   }
 
   slowDisk(id: NodeId, delay: WriteDelay): void {
@@ -181,7 +191,7 @@ export class Supervisor {
   }
 
   isolate(id: NodeId, direction: Direction): { readonly atMs: number } {
-    const atMs = sharedNowMs();
+    const atMs = this.#platform.nowMs();
     this.#links.isolate(id, direction);
     const { incarnation } = this.#node(id).status;
     this.#emit({ type: 'isolated', direction }, { node: id, incarnation, atMs });
@@ -189,7 +199,7 @@ export class Supervisor {
   }
 
   partition(groups: readonly (readonly NodeId[])[]): void {
-    const atMs = sharedNowMs();
+    const atMs = this.#platform.nowMs();
     this.#links.partition(groups);
     this.#emit({ type: 'partitioned', groups }, { atMs });
   }
@@ -298,29 +308,33 @@ export class Supervisor {
     this.#stores.set(id, foundedOf(store));
     const removed = this.#removed.get(id);
     this.#removed.delete(id);
-    const node = new NodeSupervisor(id, {
-      previousIncarnations: removed?.status.incarnation ?? 0,
-      router: this.#router,
-      restart: options.restart,
-      exitNotice: options.rules.exitNotice,
-      createIncarnation: (settings, listener) => this.#createIncarnation(settings, listener),
-      settingsOf: (incarnation) =>
-        // From the second incarnation on, the store must already exist.
-        this.#settingsOf(id, position, incarnation, incarnation > 1 ? foundedOf(store) : store),
-      recordRestart: async () => await this.#records?.recordRestart(id),
-      // A store on a remote host cannot be checked here. The next incarnation detects its loss.
-      isStoreLost: () => store.kind === 'disk' && options.hosts === null && !hasStore(store.path),
-      emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
-      publishPorts: ({ incarnation, controlPort, requestPort, eventPort }) =>
-        this.#post({ type: 'incarnation', node: id, incarnation, controlPort, requestPort, eventPort }, [
-          controlPort,
-          requestPort,
-          eventPort,
-        ]),
-      notifyExit: (incarnation, term) => {
-        for (const other of this.#others(id)) this.#node(other).peerExited(id, incarnation, term);
+    const node = new NodeSupervisor(
+      id,
+      {
+        previousIncarnations: removed?.status.incarnation ?? 0,
+        router: this.#router,
+        restart: options.restart,
+        exitNotice: options.rules.exitNotice,
+        createIncarnation: (settings, listener) => this.#createIncarnation(settings, listener),
+        settingsOf: (incarnation) =>
+          // From the second incarnation on, the store must already exist.
+          this.#settingsOf(id, position, incarnation, incarnation > 1 ? foundedOf(store) : store),
+        recordRestart: async () => await this.#records?.recordRestart(id),
+        // A store on a remote host cannot be checked here. The next incarnation detects its loss.
+        isStoreLost: () => store.kind === 'disk' && options.hosts === null && !hasStore(store.path),
+        emit: (observation, about) => this.#emit(observation, { node: id, ...about }),
+        publishPorts: ({ incarnation, controlPort, requestPort, eventPort }) =>
+          this.#post({ type: 'incarnation', node: id, incarnation, controlPort, requestPort, eventPort }, [
+            controlPort,
+            requestPort,
+            eventPort,
+          ]),
+        notifyExit: (incarnation, term) => {
+          for (const other of this.#others(id)) this.#node(other).peerExited(id, incarnation, term);
+        },
       },
-    });
+      this.#platform,
+    );
     if (removed !== undefined) node.inheritFaults(removed);
     this.#nodes.set(id, node);
     return node;
@@ -330,7 +344,7 @@ export class Supervisor {
     const { id, store } = settings;
     const node =
       this.#hosting?.createIncarnation(settings, listener) ??
-      new NodeThread(settings, this.#init.nodeEntry, listener, this.#init.codeCache);
+      new NodeThread(settings, this.#init.nodeEntry, listener, this.#init.codeCache, this.#platform);
     const marks = store.kind === 'disk' ? store.marks : undefined;
     // This callback runs before the `NodeSupervisor` sees that the store is open. The `NodeSupervisor` also
     // handles a rejection.
@@ -366,7 +380,7 @@ export class Supervisor {
   #reportRejection(id: NodeId, reason: RejectionReason, detail: string): void {
     const reports = this.#rejectionReports.get(id) ?? new Throttle();
     this.#rejectionReports.set(id, reports);
-    const times = reports.count(sharedNowMs());
+    const times = reports.count(this.#platform.nowMs());
     if (times === 0) return;
     const { incarnation } = this.#node(id).status;
     this.#emit(
@@ -391,7 +405,7 @@ export class Supervisor {
   ): number {
     this.#lastEventId += 1;
     const id = this.#lastEventId;
-    const stamp = { id, cause: null, node: null, incarnation: 0, atMs: sharedNowMs(), ...about };
+    const stamp = { id, cause: null, node: null, incarnation: 0, atMs: this.#platform.nowMs(), ...about };
     this.#post({ type: 'event', event: { ...observation, ...stamp } }, []);
     return id;
   }

@@ -3,10 +3,11 @@
  * into the leader's mailbox. Further calls wait here in order, and the excess is refused before it is copied to any
  * other thread.
  */
+import { callerEventLoop } from '../../base/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
+import type { EventLoop } from '../../base/event-loop.js';
 import { maxLaneBytes } from '../../base/limits.js';
 import { onAbort } from '../../base/pending-calls.js';
-import { realImmediate } from '../../base/real-timers.js';
 import type { ResultWindow } from './result-window.js';
 
 interface AdmissionLimits {
@@ -38,6 +39,7 @@ const maxRunningBytes = 2 * 2 ** 20;
 export class Admission {
   readonly #limits: AdmissionLimits;
   readonly #overloaded: () => ElectorateError;
+  readonly #loop: EventLoop;
   #running = 0;
   #runningBytes = 0;
   /** The size of the values of all running and waiting calls. */
@@ -58,7 +60,8 @@ export class Admission {
   #refusal: Promise<never> | null = null;
 
   /** @param overloaded Creates the error for refused calls. */
-  constructor(limits: AdmissionLimits, overloaded: () => ElectorateError) {
+  constructor(limits: AdmissionLimits, overloaded: () => ElectorateError, loop: EventLoop = callerEventLoop) {
+    this.#loop = loop;
     this.#limits = limits;
     this.#overloaded = overloaded;
   }
@@ -104,7 +107,7 @@ export class Admission {
   refuse(signal: AbortSignal | undefined): Promise<never> {
     if (signal?.aborted === true) return Promise.reject(signal.reason);
     this.#isOverloaded ||= this.isFull;
-    return (this.#refusal ??= realImmediate().then(() => {
+    return (this.#refusal ??= new Promise<void>((resolve) => this.#loop.soon(resolve)).then(() => {
       this.#refusal = null;
       throw this.#overloaded();
     }));
@@ -143,7 +146,7 @@ export class Admission {
   #wait<T>(bytes: number, signal: AbortSignal | undefined, call: () => Promise<T>): Promise<T> {
     if (this.#waiting === 0 && !this.#isBurst) {
       this.#isBurst = true;
-      void realImmediate().then(() => (this.#isBurst = false));
+      this.#loop.soon(() => (this.#isBurst = false));
     }
     return new Promise<T>((resolve, reject) => {
       const previous = this.#last;

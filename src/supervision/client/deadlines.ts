@@ -2,31 +2,35 @@
  * The deadlines of calls in the caller's thread. Thousands of calls a second may have the same timeout, so they share
  * one timer. Their deadlines are then in the order of the calls.
  */
-import { sharedNowMs } from '../../base/clock.js';
+import type { EventLoop } from '../../base/event-loop.js';
 import { maxDurationMs } from '../../base/limits.js';
-import { realTimeout } from '../../base/real-timers.js';
 
 interface Deadline {
   readonly atMs: number;
   readonly run: () => void;
 }
 
-const queues = new Map<number, Set<Deadline>>();
+/** The deadlines on one clock, by their delay. */
+type Queues = Map<number, Set<Deadline>>;
+
+const queuesByLoop = new WeakMap<EventLoop, Queues>();
 
 /** Calls `run` after at least `delayMs`, without keeping the process alive. Returns a function that cancels it. */
-export function setDeadline(delayMs: number, run: () => void): () => void {
+export function setDeadline(loop: EventLoop, delayMs: number, run: () => void): () => void {
   const wholeMs = Math.ceil(delayMs);
-  const queue = queues.get(wholeMs) ?? openQueue(wholeMs);
-  const deadline = { atMs: sharedNowMs() + wholeMs, run };
+  let queues = queuesByLoop.get(loop);
+  if (queues === undefined) queuesByLoop.set(loop, (queues = new Map()));
+  const queue = queues.get(wholeMs) ?? openQueue(loop, queues, wholeMs);
+  const deadline = { atMs: loop.nowMs() + wholeMs, run };
   queue.add(deadline);
   return () => void queue.delete(deadline);
 }
 
-function openQueue(delayMs: number): Set<Deadline> {
+function openQueue(loop: EventLoop, queues: Queues, delayMs: number): Set<Deadline> {
   const queue = new Set<Deadline>();
-  const wakeAfter = (ms: number): void => void realTimeout(Math.min(ms, maxDurationMs), expire);
+  const wakeAfter = (ms: number): void => void loop.after(Math.min(ms, maxDurationMs), expire);
   const expire = (): void => {
-    const nowMs = sharedNowMs();
+    const nowMs = loop.nowMs();
     for (const deadline of queue) {
       if (deadline.atMs > nowMs) return wakeAfter(deadline.atMs - nowMs);
       queue.delete(deadline);

@@ -97,7 +97,7 @@ async function untilReplaced<T>(
 /** Waits until a quorum has confirmed the leader, but no longer than the other nodes need to replace it. */
 async function awaitConfirmation(nodes: Nodes, node: RemoteNode, attempt: CallOptions): Promise<void> {
   const { options } = nodes;
-  const signal = timeLimit(2 * (longestTimeout(options) + options.electionJitterMs));
+  const signal = timeLimit(2 * (longestTimeout(options) + options.electionJitterMs), nodes.platform);
   // A leader that steps down meanwhile may still get a successor, whose election ends the attempt.
   const confirm = (): Promise<unknown> =>
     node.readIndex(attempt).catch(() => nodes.until(() => null, attempt));

@@ -1,6 +1,8 @@
 /** Runs a public call within its `timeoutMs` and `signal`, and adds a diagnosis to the error of either. */
 import { inspect } from 'node:util';
 import { ElectorateError, isError } from '../../base/errors.js';
+import type { EventLoop } from '../../base/event-loop.js';
+import { callerPlatform } from '../../base/platform.js';
 import { onAbort } from '../../base/pending-calls.js';
 import { isSignal, isTimeoutMs } from '../../options/arguments.js';
 import type { CallOptions } from './call-options.js';
@@ -23,10 +25,12 @@ export function limitedCall<T>(
   options: CallOptions | null,
   run: LimitedWork<T>,
   describe: Describe,
+  loop: EventLoop = callerPlatform,
+  defaultMs: number = Infinity,
 ): Promise<T> {
   const signal = isSignal(options?.signal) ? options.signal : undefined;
-  const timeoutMs = isTimeoutMs(options?.timeoutMs) ? options.timeoutMs : Infinity;
-  const call = timeoutMs === Infinity ? run({ signal }) : runInTime(timeoutMs, signal, run, describe);
+  const timeoutMs = isTimeoutMs(options?.timeoutMs) ? options.timeoutMs : defaultMs;
+  const call = timeoutMs === Infinity ? run({ signal }) : runInTime(loop, timeoutMs, signal, run, describe);
   if (signal === undefined) return call;
   return call.catch(async (error: unknown) => {
     const reason: unknown = signal.reason;
@@ -40,6 +44,7 @@ export function limitedCall<T>(
 }
 
 async function runInTime<T>(
+  loop: EventLoop,
   timeoutMs: number,
   signal: AbortSignal | undefined,
   run: LimitedWork<T>,
@@ -48,7 +53,7 @@ async function runInTime<T>(
   signal?.throwIfAborted();
   const limit = new AbortController();
   let late = null as Error | null;
-  const cancel = setDeadline(timeoutMs, () =>
+  const cancel = setDeadline(loop, timeoutMs, () =>
     limit.abort((late = new Error(`Timed out after ${timeoutMs} ms`))),
   );
   const forget = onAbort(signal, () => limit.abort(signal?.reason));

@@ -3,11 +3,10 @@
  * leader. A call to the leader waits until there is one, and is retried at the next leader as long as it had
  * no effect.
  */
-import { sharedNowMs } from '../../base/clock.js';
 import type { NodeEvent, NodeStatus } from '../../actor/protocol.js';
 import { ElectorateError } from '../../base/errors.js';
 import { maxDurationMs, maxProposalsAtOnce, maxWaitingCalls } from '../../base/limits.js';
-import { realSleep, realTimeout } from '../../base/real-timers.js';
+import { callerPlatform, type Platform } from '../../base/platform.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { toJson } from '../../options/json.js';
 import { refuseOption } from '../../options/option-table.js';
@@ -34,6 +33,7 @@ export const peekMs = 100;
 
 export class Nodes {
   readonly options: ResolvedClusterOptions;
+  readonly platform: Platform;
   readonly #keepAlive: KeepAlive;
   readonly #localId: NodeId | null;
   /** The calls that must fail when the supervisor thread exits. */
@@ -61,12 +61,18 @@ export class Nodes {
    * @param localId The node of a replica. Its candidacy makes pending proposals fail with `outcomeUnknown`, so
    * all of them must be proposed with `retry`.
    */
-  constructor(options: ResolvedClusterOptions, keepAlive: KeepAlive, localId: NodeId | null = null) {
+  constructor(
+    options: ResolvedClusterOptions,
+    keepAlive: KeepAlive,
+    localId: NodeId | null = null,
+    platform: Platform = callerPlatform,
+  ) {
+    this.platform = platform;
     this.#localId = localId;
     this.#failures = new Failures(localId);
     this.options = options;
     this.#keepAlive = keepAlive;
-    this.#subscribers = new Subscribers(keepAlive);
+    this.#subscribers = new Subscribers(keepAlive, platform);
     this.#proposals = this.#admissionOf('proposals', options.mailbox.data);
     this.#reads = this.#admissionOf('reads', options.mailbox.data);
   }
@@ -89,11 +95,16 @@ export class Nodes {
     const { node } = ports;
     this.#remotes.get(node)?.end(nodeDown(node));
     ports.eventPort.postMessage(this.#subscribers.count);
-    const remote = new RemoteNode(ports, this.#keepAlive, {
-      onEvents: (events) => this.publish(events),
-      onResult: (length) => this.#proposals.recordResult(length),
-      onClosed: () => onClosed(remote, this.#remotes.get(node) === remote),
-    });
+    const remote = new RemoteNode(
+      ports,
+      this.#keepAlive,
+      {
+        onEvents: (events) => this.publish(events),
+        onResult: (length) => this.#proposals.recordResult(length),
+        onClosed: () => onClosed(remote, this.#remotes.get(node) === remote),
+      },
+      this.platform,
+    );
     if (this.#pending.ended !== null) remote.end(this.#pending.ended);
     this.#remotes.set(node, remote);
   }
@@ -119,7 +130,9 @@ export class Nodes {
     const statuses = new Map<NodeId, NodeStatus>();
     if (ids.length === 0) return statuses;
     const ask = async (id: NodeId): Promise<void> => void statuses.set(id, await this.remote(id).peek());
-    await this.race(() => Promise.allSettled(ids.map(ask)), { signal: timeLimit(peekMs) }).catch(() => {});
+    await this.race(() => Promise.allSettled(ids.map(ask)), {
+      signal: timeLimit(peekMs, this.platform),
+    }).catch(() => {});
     return statuses;
   }
 
@@ -217,7 +230,7 @@ export class Nodes {
     this.#pending.end(error);
     for (const remote of this.#remotes.values()) remote.end(error);
     if (error.code === 'clusterStopped') return;
-    const about = { id: 0, cause: null, node: null, incarnation: 0, atMs: sharedNowMs() };
+    const about = { id: 0, cause: null, node: null, incarnation: 0, atMs: this.platform.nowMs() };
     this.publish([{ type: 'clusterFailed', reason: error.message, ...about }]);
     this.#subscribers.release();
   }
@@ -319,12 +332,17 @@ export class Nodes {
     // Proposals and reads each get half of the leader's data lane. Even a smaller lane takes one whole batch.
     const maxRunning = Math.max(maxProposalsAtOnce, Math.floor(laneSize / 2));
     const hasResults = kind === 'proposals' && this.options.stateMachine !== null;
-    const window = hasResults ? new ResultWindow(sharedNowMs) : undefined;
-    return new Admission({ maxRunning, maxPending: laneSize + maxWaitingCalls[kind], window }, () => {
+    const window = hasResults ? new ResultWindow(() => this.platform.nowMs()) : undefined;
+    const overloaded = (): ElectorateError => {
       const why = `The request was rejected because too many ${kind} are pending (see the \`mailbox.data\` option). Retry when earlier requests have completed`;
       const leader = this.#view.elected;
       return new ElectorateError('mailboxFull', why, { details: leader === null ? {} : { node: leader.id } });
-    });
+    };
+    return new Admission(
+      { maxRunning, maxPending: laneSize + maxWaitingCalls[kind], window },
+      overloaded,
+      this.platform,
+    );
   }
 
   /**
@@ -365,7 +383,7 @@ export class Nodes {
       this.checkQuorum();
       let leader = this.#view.proposedTo;
       if (leader === null) {
-        leaderlessSinceMs ??= sharedNowMs();
+        leaderlessSinceMs ??= this.platform.nowMs();
         leader = await (isRetry
           ? this.#findInTime(options, leaderlessSinceMs)
           : this.#findProposalTarget(options));
@@ -392,7 +410,7 @@ export class Nodes {
     const withinMs = Math.min(maxDurationMs, 100 * longestTimeout(this.options));
     const late = new AbortController();
     const end = (): void => late.abort(signal?.reason);
-    const cancel = realTimeout(sinceMs + withinMs - sharedNowMs(), () =>
+    const cancel = this.platform.after(sinceMs + withinMs - this.platform.nowMs(), () =>
       late.abort(new Error(`No node became leader within ${withinMs} ms`)),
     );
     const removeListener = onAbort(signal, end);
@@ -459,7 +477,10 @@ export class Nodes {
    * down.
    */
   async nextHeartbeat({ signal }: CallOptions): Promise<void> {
-    await this.race(() => realSleep(this.options.heartbeatMs), { signal });
+    const { platform, options } = this;
+    await this.race(() => new Promise<void>((resolve) => platform.after(options.heartbeatMs, resolve)), {
+      signal,
+    });
   }
 }
 

@@ -16,6 +16,7 @@ import type { Entry, Proposal, Ticket } from '../../raft/log.js';
 import { drain } from '../drain.js';
 import type { KeepAlive } from './keep-alive.js';
 import { PendingCalls, timeLimit, type RaceOptions } from '../../base/pending-calls.js';
+import { callerPlatform, type Platform } from '../../base/platform.js';
 import { isHeld, Requests, type NodeReply } from './requests.js';
 import { SliceFetcher } from './slice-fetcher.js';
 
@@ -96,6 +97,7 @@ export class RemoteNode {
   readonly #calls: ReturnType<typeof callsTo<NodeControl>>;
   readonly #ports: readonly MessagePort[];
   readonly #keepAlive: KeepAlive;
+  readonly #platform: Platform;
   readonly #requests: Requests;
   readonly #slices: SliceFetcher;
   readonly #onResult: ((length: number) => void) | undefined;
@@ -124,7 +126,9 @@ export class RemoteNode {
        */
       onClosed(): void;
     },
+    platform: Platform = callerPlatform,
   ) {
+    this.#platform = platform;
     const { node, incarnation, controlPort, requestPort, eventPort } = origin;
     this.#id = node;
     this.incarnation = incarnation;
@@ -133,12 +137,12 @@ export class RemoteNode {
     this.#ports = [controlPort, requestPort, eventPort];
     eventPort.on('message', (events: readonly NodeEvent[]) => listener.onEvents(events));
     this.#calls = callsTo<NodeControl>(controlPort);
-    this.#requests = new Requests(requestPort, keepAlive);
+    this.#requests = new Requests(requestPort, keepAlive, platform);
     this.#slices = new SliceFetcher(this.#requests);
     // Deliver pending events along with each reply. A client may retry at once, and must know by then that
     // this node has transferred leadership.
     requestPort.on('message', () =>
-      drain(eventPort, (events: readonly NodeEvent[]) => listener.onEvents(events)),
+      drain(eventPort, (events: readonly NodeEvent[]) => listener.onEvents(events), platform),
     );
     // The reason for the exit comes from the supervisor, unless the supervisor has exited too.
     controlPort.once('close', () => listener.onClosed());
@@ -288,7 +292,7 @@ export class RemoteNode {
   /** Has a leader compare its results with its followers. It also works after `end`, and never fails. */
   async compareOutcomes(limitMs: number): Promise<void> {
     const comparing = this.#calls((node) => node.compareOutcomes(limitMs));
-    await new PendingCalls().race(comparing, { signal: timeLimit(limitMs) }).catch(() => {});
+    await new PendingCalls().race(comparing, { signal: timeLimit(limitMs, this.#platform) }).catch(() => {});
   }
 
   /**

@@ -14,7 +14,6 @@ import {
   type Stuck,
 } from '../../actor/protocol.js';
 import { Outbox } from '../../actor/outbox.js';
-import { callerEventLoop } from '../../base/clock.js';
 import { pushPayload } from '../../base/flat-entries.js';
 import { maxLaneBytes } from '../../base/limits.js';
 import type { MachineResult } from '../../machine/state-machine.js';
@@ -24,7 +23,7 @@ import { bytesOf, type Proposal } from '../../raft/log.js';
 import { drain } from '../drain.js';
 import type { KeepAlive } from './keep-alive.js';
 import { onAbort } from '../../base/pending-calls.js';
-import { realImmediate } from '../../base/real-timers.js';
+import { callerPlatform, type Platform } from '../../base/platform.js';
 
 /**
  * A node's reply: either the log index, the term (0 for a read) and the state machine's result, or a refusal.
@@ -59,19 +58,19 @@ export function isHeld(result: MachineResult | HeldResult): result is HeldResult
 export class Requests {
   readonly #port: MessagePort;
   readonly #keepAlive: KeepAlive;
+  readonly #platform: Platform;
   #waiting = new Map<number, Waiting>();
   readonly #outboxes: Readonly<Record<Batch['type'], Outbox>>;
   #lastId = 0;
   #bytes = 0;
   #release: () => void = () => {};
 
-  constructor(port: MessagePort, keepAlive: KeepAlive) {
+  constructor(port: MessagePort, keepAlive: KeepAlive, platform: Platform = callerPlatform) {
+    this.#platform = platform;
     this.#port = port;
     this.#keepAlive = keepAlive;
     const outbox = (type: Batch['type']): Outbox =>
-      new Outbox(callerEventLoop, (rows) =>
-        port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch),
-      );
+      new Outbox(platform, (rows) => port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch));
     this.#outboxes = {
       propose: outbox('propose'),
       readIndex: outbox('readIndex'),
@@ -88,7 +87,8 @@ export class Requests {
   propose(proposal: Proposal, signal: AbortSignal | undefined): Promise<NodeReply> {
     const bytes = bytesOf({ payload: proposal });
     // Refuse in the next event loop iteration, or a caller that retries at once would keep the replies out.
-    if (this.#bytes + bytes > maxLaneBytes) return realImmediate().then(() => ({ type: 'mailboxFull' }));
+    if (this.#bytes + bytes > maxLaneBytes)
+      return new Promise((resolve) => this.#platform.soon(() => resolve({ type: 'mailboxFull' })));
     const { rows } = this.#outboxes.propose;
     const reply = this.#wait(bytes, 'proposal', signal);
     rows.push(this.#lastId);
@@ -131,7 +131,7 @@ export class Requests {
   /** Settles pending requests with `outcomeUnknown`: all, those that only a leader can serve, or the proposals. */
   abandon(which: 'all' | 'forLeader' | 'proposals'): void {
     // The node's last replies may still be waiting in the port.
-    drain(this.#port, (replies: Replies) => this.#settle(replies));
+    drain(this.#port, (replies: Replies) => this.#settle(replies), this.#platform);
     for (const [id, { kind }] of this.#waiting)
       if (which === 'all' || kind === 'proposal' || (which === 'forLeader' && kind === 'read'))
         this.#take(id)?.({ type: 'outcomeUnknown' });

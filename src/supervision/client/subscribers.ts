@@ -2,7 +2,7 @@
  * The event listeners of a cluster. Each keeps the process alive until it is removed or no more events can
  * arrive.
  */
-import { sharedNowMs } from '../../base/clock.js';
+import type { Platform } from '../../base/platform.js';
 import type { NodeEvent } from '../../actor/protocol.js';
 import type { ClusterEvent, SupervisorEvent } from '../events.js';
 import type { KeepAlive } from './keep-alive.js';
@@ -11,10 +11,12 @@ export class Subscribers {
   /** The number of listeners, in shared memory, so that node threads see a new listener immediately. */
   readonly count: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #keepAlive: KeepAlive;
+  readonly #platform: Platform;
   readonly #listeners = new Map<(event: ClusterEvent) => void, () => void>();
   #wallClockOffsetMs = 0;
 
-  constructor(keepAlive: KeepAlive) {
+  constructor(keepAlive: KeepAlive, platform: Platform) {
+    this.#platform = platform;
     this.#keepAlive = keepAlive;
   }
 
@@ -61,7 +63,7 @@ export class Subscribers {
    * jitter from the 1 ms resolution of `Date.now()`.
    */
   #readWallClockOffset(): number {
-    const offsetMs = Date.now() - sharedNowMs();
+    const offsetMs = this.#platform.wallClockMs() - this.#platform.nowMs();
     if (Math.abs(offsetMs - this.#wallClockOffsetMs) > 2) this.#wallClockOffsetMs = offsetMs;
     return this.#wallClockOffsetMs;
   }

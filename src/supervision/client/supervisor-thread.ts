@@ -1,12 +1,12 @@
 /** The client side of the supervisor thread: starts it, calls it, and receives its messages. */
-import { MessageChannel, Worker, type MessagePort } from 'node:worker_threads';
+import type { MessagePort } from 'node:worker_threads';
 import type { Remote } from 'comlink';
 import { callsTo } from '../../actor/remote-calls.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { ownThreadOptions } from '../../base/launch.js';
 import { supervisorStopMs } from '../../base/limits.js';
 import { OutputRelay } from '../../machine/output.js';
-import { realTimeout } from '../../base/real-timers.js';
+import { callerPlatform, type Platform, type Thread } from '../../base/platform.js';
 import { drain } from '../drain.js';
 import { KeepAlive } from './keep-alive.js';
 import { PendingCalls } from '../../base/pending-calls.js';
@@ -36,7 +36,8 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
   readonly keepAlive: KeepAlive;
   readonly #pending = new PendingCalls();
   readonly #output = new OutputRelay();
-  readonly #worker: Worker;
+  readonly #platform: Platform;
+  readonly #worker: Thread;
   readonly #calls: ReturnType<typeof callsTo<S>>;
   readonly #controlPort: MessagePort;
   readonly #eventPort: MessagePort;
@@ -44,9 +45,15 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
   readonly #exited: Promise<void>;
 
   /** @param entry The URL of a replacement entry point, or null for the cluster's supervisor. */
-  constructor(init: Omit<I, keyof Ports>, entry: string | null, listener: Listener<M>) {
-    const control = new MessageChannel();
-    const events = new MessageChannel();
+  constructor(
+    init: Omit<I, keyof Ports>,
+    entry: string | null,
+    listener: Listener<M>,
+    platform: Platform = callerPlatform,
+  ) {
+    this.#platform = platform;
+    const control = platform.createChannel();
+    const events = platform.createChannel();
     const workerData = { ...init, controlPort: control.port2, eventPort: events.port2 };
     const { execArgv, env } = ownThreadOptions();
     const options = {
@@ -57,10 +64,7 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
       env: { ...env, ...this.#output.env },
     };
     try {
-      this.#worker =
-        entry === null
-          ? new Worker(new URL('../../../workers/supervisor.js', import.meta.url), options)
-          : new Worker(new URL(entry), options);
+      this.#worker = platform.startThread(entry === null ? 'supervisor' : new URL(entry), options);
     } catch (error) {
       this.#output.close();
       // `new URL` throws in a CommonJS bundle, which has no `import.meta.url`.
@@ -95,7 +99,7 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
   }
 
   async #stop(): Promise<void> {
-    const cancel = realTimeout(supervisorStopMs, () => void this.#worker.terminate());
+    const cancel = this.#platform.after(supervisorStopMs, () => void this.#worker.terminate());
     try {
       await this.call((supervisor) => supervisor.stop());
     } catch (error) {
@@ -132,7 +136,7 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
    * loop may serve later.
    */
   #drain(): void {
-    drain(this.#eventPort, (message: M) => this.#listener.onMessage(message));
+    drain(this.#eventPort, (message: M) => this.#listener.onMessage(message), this.#platform);
   }
 }
 

@@ -1,0 +1,70 @@
+/**
+ * The seam between the runtime and the machine. The client, the supervisor, the router and the actors get their clock,
+ * timers, channels and threads only from a {@link Platform}, so the same code runs on real threads and in virtual time.
+ */
+import { availableParallelism } from 'node:os';
+import {
+  MessageChannel,
+  receiveMessageOnPort,
+  Worker,
+  type MessagePort,
+  type WorkerOptions,
+} from 'node:worker_threads';
+import { callerEventLoop, nodeEventLoop } from './clock.js';
+import type { EventLoop } from './event-loop.js';
+import { osThreadId } from './os-thread.js';
+
+/** The entry points of a cluster's threads. A `cachedNode` shares compiled code with the other nodes. */
+export type ThreadEntry = 'supervisor' | 'node' | 'cachedNode' | 'stateMachine';
+
+/** The part of a `Worker` that the runtime uses. */
+export interface Thread {
+  on(event: 'error', listener: (error: Error) => void): unknown;
+  once(event: 'exit', listener: (exitCode: number) => void): unknown;
+  terminate(): Promise<unknown>;
+  ref(): void;
+  unref(): void;
+}
+
+/** What the code on one thread may ask of the machine. */
+export interface Platform extends EventLoop {
+  /** Reads the wall clock, in ms since 1970. */
+  wallClockMs(): number;
+  /** Returns the operating system's id of this thread, or null if it has none. */
+  osThreadId(): number | null;
+  cpus(): number;
+  createChannel(): MessageChannel;
+  /** Takes the next message of a port without waiting for the event loop, like `receiveMessageOnPort`. */
+  receive(port: MessagePort): { readonly message: unknown } | undefined;
+  /** Starts a thread, which ends when this one does. A URL names an entry point that exists only on real threads. */
+  startThread(entry: ThreadEntry | URL, options: WorkerOptions): Thread;
+}
+
+const machine: Omit<Platform, keyof EventLoop> = {
+  wallClockMs: () => Date.now(),
+  osThreadId,
+  cpus: () => availableParallelism(),
+  createChannel: () => new MessageChannel(),
+  receive: receiveMessageOnPort,
+  startThread(entry, options) {
+    // Bundlers and file tracers recognize only this literal form.
+    switch (entry) {
+      case 'supervisor':
+        return new Worker(new URL('../../workers/supervisor.js', import.meta.url), options);
+      case 'node':
+        return new Worker(new URL('../../workers/raft-node.js', import.meta.url), options);
+      case 'cachedNode':
+        return new Worker(new URL('../../workers/cached-node.js', import.meta.url), options);
+      case 'stateMachine':
+        return new Worker(new URL('../../workers/state-machine.js', import.meta.url), options);
+      default:
+        return new Worker(entry, options);
+    }
+  },
+};
+
+/** The platform of a real thread that runs only our code. */
+export const workerPlatform: Platform = { ...nodeEventLoop, ...machine };
+
+/** The platform of the caller's real thread. It ignores fake timers, and `after` does not keep the process alive. */
+export const callerPlatform: Platform = { ...callerEventLoop, ...machine };

@@ -1,0 +1,20 @@
+/** What runs a cluster: real threads, or the simulation in `virtual/`. */
+import { callerPlatform, type Platform } from '../base/platform.js';
+
+export interface Engine {
+  /** The platform of the caller's thread. */
+  readonly platform: Platform;
+  /** The time limit of a call that has no `timeoutMs`, on the platform's clock. */
+  readonly timeoutMs: number;
+  /** The end of each diagnosis. It is empty, or starts with a line break. */
+  readonly origin: string;
+  /** Returns `call`, and keeps the cluster's clock running until it settles. */
+  during<T>(call: Promise<T>): Promise<T>;
+}
+
+export const threadsEngine: Engine = {
+  platform: callerPlatform,
+  timeoutMs: Infinity,
+  origin: '',
+  during: (call) => call,
+};

@@ -1,0 +1,138 @@
+/** A `MessagePort` in virtual time, with the behavior that the runtime and comlink rely on. */
+import { EventEmitter } from 'node:events';
+
+/** The virtual thread that holds a port. */
+export interface PortHolder {
+  /** The open ports, which close when the thread ends. */
+  readonly ports: Set<VirtualPort>;
+  /** Runs a task after the time that a message needs to wake the thread. */
+  wake(run: () => void): void;
+  /** Runs a task without any delay. */
+  next(run: () => void): void;
+}
+
+type EventListener = (event: { data: unknown; origin: string; stopImmediatePropagation(): void }) => void;
+
+/** As with a real port, `receive` sees a message at once, and only the `message` event takes time. */
+export class VirtualPort extends EventEmitter {
+  #holder: PortHolder | null = null;
+  /** Null once either end is closed. */
+  #peer: VirtualPort | null = null;
+  #inbox: unknown[] = [];
+  #isScheduled = false;
+  #isClosed = false;
+
+  static pair(holder: PortHolder): { readonly port1: VirtualPort; readonly port2: VirtualPort } {
+    const [port1, port2] = [new VirtualPort(), new VirtualPort()];
+    [port1.#peer, port2.#peer] = [port2, port1];
+    transfer([port1, port2], holder);
+    return { port1, port2 };
+  }
+
+  moveTo(holder: PortHolder | null): void {
+    this.#holder?.ports.delete(this);
+    this.#holder = holder;
+    holder?.ports.add(this);
+  }
+
+  postMessage(message: unknown, transferList: readonly unknown[] = []): void {
+    const peer = this.#peer;
+    transfer(transferList, peer === null ? null : peer.#holder);
+    if (peer === null) return;
+    peer.#inbox.push(copyOf(message));
+    peer.#schedule('wake');
+  }
+
+  receive(): { readonly message: unknown } | undefined {
+    if (this.#inbox.length === 0) return undefined;
+    const message = this.#inbox.shift();
+    this.#schedule('wake');
+    return { message };
+  }
+
+  override on(event: string, listener: (value: never) => void): this {
+    super.on(event, listener as (value: unknown) => void);
+    this.#schedule('wake');
+    return this;
+  }
+
+  /** comlink listens in this form. */
+  addEventListener(event: 'message', listener: EventListener): void {
+    this.on(event, (data: unknown) => listener({ data, origin: '', stopImmediatePropagation: () => {} }));
+  }
+
+  /** Drops the messages that wait at this end. The other end still gets its messages, and then closes. */
+  close(): void {
+    const peer = this.#peer;
+    this.#inbox = [];
+    this.#peer = null;
+    this.#schedule('wake');
+    if (peer === null) return;
+    peer.#peer = null;
+    peer.#schedule('wake');
+  }
+
+  /** Closes the port of a thread that has ended. comlink may hold on to it, so it must keep nothing else alive. */
+  discard(): void {
+    this.moveTo(null);
+    this.close();
+    this.removeAllListeners();
+  }
+
+  hasRef(): boolean {
+    return !this.#isClosed;
+  }
+
+  ref(): void {}
+
+  unref(): void {}
+
+  get #hasEvent(): boolean {
+    if (this.#inbox.length > 0) return this.listenerCount('message') > 0;
+    return this.#peer === null && !this.#isClosed;
+  }
+
+  #schedule(when: 'wake' | 'next'): void {
+    if (this.#isScheduled || !this.#hasEvent) return;
+    this.#isScheduled = true;
+    this.#holder?.[when](this.#dispatch);
+  }
+
+  readonly #dispatch = (): void => {
+    this.#isScheduled = false;
+    if (!this.#hasEvent) return;
+    if (this.#inbox.length > 0) {
+      this.emit('message', this.#inbox.shift());
+      this.#schedule('next');
+    } else {
+      this.#isClosed = true;
+      this.emit('close');
+      this.discard();
+    }
+  };
+}
+
+/** Moves the ports of a transfer list to a thread, or closes them if there is none. */
+export function transfer(transferList: readonly unknown[], holder: PortHolder | null): void {
+  for (const item of transferList)
+    if (item instanceof VirtualPort) {
+      if (holder === null) item.discard();
+      else item.moveTo(holder);
+    }
+}
+
+/**
+ * Copies a message as a structured clone does, so that no two threads share a mutable object. Plain data is copied here,
+ * because `structuredClone` takes several times as long and does not know virtual ports.
+ */
+export function copyOf<T>(value: T): T {
+  if (typeof value !== 'object' || value === null)
+    return typeof value === 'function' ? structuredClone(value) : value;
+  if (Array.isArray(value)) return value.map(copyOf) as T;
+  if (Object.getPrototypeOf(value) === Object.prototype) {
+    const copy = { ...value };
+    for (const key in copy) copy[key] = copyOf(copy[key]);
+    return copy;
+  }
+  return value instanceof VirtualPort || value instanceof SharedArrayBuffer ? value : structuredClone(value);
+}

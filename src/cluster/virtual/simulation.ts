@@ -1,0 +1,141 @@
+/**
+ * The engine `'simulation'`: runs the real supervisor, nodes and state machines of one cluster on virtual threads. The
+ * main functions here take the place of the entry points in `workers/`.
+ */
+import { runActor } from '../../actor/actor.js';
+import { createBurdens } from '../../actor/burdens/burdens.js';
+import type { NodeInit } from '../../actor/protocol.js';
+import { openVoteLog } from '../../actor/vote-log.js';
+import { importClass, type MachineClass } from '../../machine/load-class.js';
+import type { MachineInit } from '../../machine/machine-worker.js';
+import { serveMachine } from '../../machine/serve-machine.js';
+import { isThenable } from '../../machine/state-machine-host.js';
+import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
+import { invariant } from '../../raft/invariant.js';
+import { longestTimeout } from '../../raft/options.js';
+import { openMemoryStore } from '../../storage/memory-store.js';
+import { ownerOf, type Store } from '../../storage/store.js';
+import type { Engine } from '../engine.js';
+import type { SupervisorInit } from '../protocol.js';
+import { runSupervisor } from '../supervisor/supervisor.js';
+import { Scheduler } from './scheduler.js';
+import { VirtualThread, type Mains } from './thread.js';
+
+/** A call without `timeoutMs` rejects after this much virtual time, or this many election timeouts if that is longer. */
+const callLimit = { ms: 60_000, timeouts: 200 };
+/** How much real time an asynchronous method of a state machine gets before virtual time goes on, in ms. */
+const maxPauseMs = 1_000;
+/** A flush of the simulated disk takes two such times, in ms. The write is durable after the first. */
+const halfFlushMs = [0.1, 0.4] as const;
+
+/** Creates the engine of one cluster. A state machine that fails to load makes each node fail to start. */
+export async function createSimulation(options: ResolvedClusterOptions): Promise<Engine> {
+  const { seed, stateMachine, stateMachineTimeoutMs } = options;
+  const scheduler = new Scheduler(seed, Math.min(maxPauseMs, stateMachineTimeoutMs));
+  // Loading takes real time, so it must be over before virtual time starts.
+  const loaded = stateMachine === null ? null : importClass(stateMachine);
+  await loaded?.catch(() => {});
+
+  const node = (init: NodeInit, thread: VirtualThread): Promise<void> =>
+    runNode(init, thread, (store) =>
+      options.store === 'disk' ? withFlushes(store, thread, scheduler) : store,
+    );
+  let hasWarned = false;
+  const onLate = (): void => {
+    if (!hasWarned)
+      process.emitWarning(
+        `A method of the state machine took more than ${Math.min(maxPauseMs, stateMachineTimeoutMs)} ms of real ` +
+          `time, so virtual time went on without it, and seed ${seed} may not repeat this run`,
+        'ElectorateWarning',
+      );
+    hasWarned = true;
+  };
+  const mains: Mains = {
+    async supervisor(init: SupervisorInit, thread) {
+      const closed = new Promise((resolve) => init.controlPort.once('close', resolve));
+      await runSupervisor(init, thread);
+      await closed;
+    },
+    node,
+    cachedNode: node,
+    async stateMachine({ port }: MachineInit, thread) {
+      const Machine = (await loaded) as MachineClass;
+      serveMachine(port, inVirtualTime(new Machine(), thread, scheduler, onLate));
+      await new Promise((resolve) => port.once('close', resolve));
+    },
+  };
+  return {
+    platform: new VirtualThread(scheduler, mains),
+    timeoutMs: Math.max(callLimit.ms, callLimit.timeouts * longestTimeout(options)),
+    origin: `\nThe cluster ran in virtual time with seed ${seed}.`,
+    during(call) {
+      const release = scheduler.hold();
+      call.then(release, release);
+      return call;
+    },
+  };
+}
+
+function runNode(init: NodeInit, thread: VirtualThread, wrap: (store: Store) => Store): Promise<void> {
+  const gate = new Int32Array(init.hangGate);
+  // The scheduler runs no task of a hung node, so the actor never gets to block the real thread on this gate.
+  thread.isHung = () => gate[0] === 1;
+  return runActor(init, {
+    loop: thread,
+    platform: thread,
+    monitorGc: () => ({ overlapMs: () => 0, close: () => {} }),
+    openVoteLog: () => openVoteLog(init, ''),
+    openStore({ store, group, id }) {
+      invariant(store.kind === 'memory', 'a simulated cluster has no data folder');
+      const pause = (): Promise<void> => new Promise((resolve) => thread.soon(resolve));
+      return wrap(openMemoryStore(store.journal, ownerOf(group, id), pause));
+    },
+    createBurdens: (deps) => Promise.resolve(createBurdens(deps, (_, untilMs) => thread.block(untilMs))),
+  });
+}
+
+/** Makes a memory store behave like a disk. A node that crashes during a flush may or may not lose that write. */
+function withFlushes(store: Store, thread: VirtualThread, scheduler: Scheduler): Store {
+  const halfFlush = (): Promise<void> =>
+    new Promise((resolve) => thread.at(thread.nowMs() + scheduler.draw(halfFlushMs), resolve));
+  let last: Promise<unknown> = Promise.resolve();
+  const flush = (write: () => Promise<void>): Promise<void> => {
+    const flushed = last.then(halfFlush).then(write).then(halfFlush);
+    last = flushed.catch(() => {});
+    return flushed;
+  };
+  return {
+    ...store,
+    write: (batch) => flush(() => store.write(batch)),
+    saveSnapshot: (snapshot, parts) => flush(() => store.saveSnapshot(snapshot, parts)),
+  };
+}
+
+/**
+ * Stops virtual time while an asynchronous method runs, because it may wait for real timers or I/O. Its caller then
+ * continues in a task of the thread, and so never after a crash.
+ */
+function inVirtualTime(
+  instance: InstanceType<MachineClass>,
+  thread: VirtualThread,
+  scheduler: Scheduler,
+  onLate: () => void,
+): InstanceType<MachineClass> {
+  const settled = (result: unknown): unknown => {
+    if (!isThenable(result)) return result;
+    const resume = scheduler.pause();
+    return new Promise((resolve, reject) => {
+      const continueWith = (settle: (value: unknown) => void) => (value: unknown) => {
+        thread.next(() => settle(value));
+        if (!resume()) onLate();
+      };
+      Promise.resolve(result).then(continueWith(resolve), continueWith(reject));
+    });
+  };
+  return {
+    apply: (command) => settled(instance.apply(command)),
+    snapshot: () => settled(instance.snapshot()) as ReturnType<typeof instance.snapshot>,
+    restore: (snapshot) => settled(instance.restore(snapshot)),
+    ...(instance.query && { query: (query) => settled(instance.query?.(query)) }),
+  };
+}

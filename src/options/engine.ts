@@ -1,0 +1,37 @@
+/** The option `engine` of `Cluster.start`, and the options that the simulation cannot honor. */
+import { checkOption } from './option-table.js';
+
+export const engineTable = {
+  /**
+   * What runs the cluster. `'simulation'` runs the same client, supervisor and nodes on the caller's thread in virtual
+   * time. It is much faster, and the same `seed`, options and calls repeat a run exactly. Its time advances only while
+   * a call of the cluster is pending.
+   *
+   * @default 'threads'
+   */
+  engine: {
+    type: 'choice',
+    of: ['threads', 'simulation'],
+    default: 'threads',
+    about: 'threads (real worker threads) or simulation (repeatable, in virtual time)',
+  },
+} as const;
+
+/** The options that need a real machine, each with its default and with what the simulation lacks. */
+export const realMachineOptions = {
+  hosts: [null, 'network'],
+  placement: ['threads', 'processes'],
+  dataDir: [null, 'files'],
+  keep: [false, 'files'],
+  voteLog: [null, 'files'],
+  niceness: [0, 'threads of the operating system'],
+} as const;
+
+/** @throws {ElectorateError} `invalidOption` for the first option that needs a real machine. */
+export function checkSimulated(given: Readonly<Record<keyof typeof realMachineOptions, unknown>>): void {
+  for (const [option, [unset, lacking]] of Object.entries(realMachineOptions)) {
+    const value: unknown = Reflect.get(given, option);
+    const rule = `to be left out when \`engine\` is 'simulation', which has no ${lacking}`;
+    checkOption(option, value, value === unset, rule);
+  }
+}

@@ -1,0 +1,35 @@
+/** A state machine whose commands say how it behaves. Its module counts what all instances do. */
+import { setTimeout } from 'node:timers/promises';
+
+export const seen = { instances: 0, applied: [] as string[] };
+
+export default class Machine {
+  #values: string[] = [];
+
+  constructor() {
+    seen.instances += 1;
+  }
+
+  apply(command: string): number | Promise<number> {
+    seen.applied.push(command);
+    const length = this.#values.push(command);
+    if (command === 'throw') throw new Error('as commanded');
+    if (command === 'never') return new Promise(() => {});
+    if (command === 'late') return setTimeout(300, length);
+    // The real time differs from run to run.
+    return command === 'timer' ? setTimeout(5 * Math.random(), length) : Promise.resolve(length);
+  }
+
+  query(): string[] {
+    return this.#values;
+  }
+
+  async snapshot(): Promise<string[]> {
+    return this.#values;
+  }
+
+  async restore(values: string[]): Promise<void> {
+    await setTimeout(5 * Math.random());
+    this.#values = values;
+  }
+}
