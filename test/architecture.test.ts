@@ -72,11 +72,38 @@ test('no random stream is seeded by an offset, because two offsets can be equal 
 });
 
 test('embedding a cluster loads comlink and no other package', (t) => {
-  const loaded = loadedWith('src/index.ts', importsOf);
+  const loaded = loadedWith('src/index.ts', (code) => importsOf(code.replace("import('./virtual/", '')));
+  t.false(
+    [...loaded].some((file) => file.startsWith('src/cluster/virtual/')),
+    'the simulation loads lazily',
+  );
   t.true(loaded.has('src/cluster/cluster.ts'));
   t.deepEqual(
     [...loaded].filter((file) => !file.startsWith('src/')),
     ['comlink'],
+  );
+});
+
+test('the runtime that the simulation runs gets its clock, timers, channels and threads from its platform', (t) => {
+  const runtime = /^src\/(?:actor|machine|cluster(?!\/(?:hosts|virtual)\/)|supervision(?!\/data-dir\/))\//u;
+  const real =
+    /\b(?:set(?:Timeout|Interval|Immediate)|real(?:Timeout|Sleep|Immediate)|sharedNowMs|Date\.now|Math\.random|receiveMessageOnPort|new (?:Worker|MessageChannel))\(|\btimeLimit\(\w+\)/u;
+  const comments = /\/\*[^]*?\*\/|\/\/.*/gu;
+  t.deepEqual(
+    sources
+      .filter(({ path, text }) => runtime.test(path) && real.test(text.replaceAll(comments, '')))
+      .map(({ path }) => path)
+      .toSorted(),
+    // The simulation replaces these files, or does not reach that code.
+    [
+      'src/actor/gc-monitor.ts',
+      'src/cluster/supervisor/start-records.ts',
+      'src/machine/output.ts',
+      'src/supervision/client/check-runtime.ts',
+      'src/supervision/fast-forward-loop.ts',
+      'src/supervision/run-node.ts',
+      'src/supervision/warm-up.ts',
+    ],
   );
 });
 

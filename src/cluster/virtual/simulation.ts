@@ -80,6 +80,7 @@ function runNode(init: NodeInit, thread: VirtualThread, wrap: (store: Store) => 
   const gate = new Int32Array(init.hangGate);
   // The scheduler runs no task of a hung node, so the actor never gets to block the real thread on this gate.
   thread.isHung = () => gate[0] === 1;
+  const pause = (): Promise<void> => new Promise((resolve) => thread.soon(resolve));
   return runActor(init, {
     loop: thread,
     platform: thread,
@@ -87,7 +88,6 @@ function runNode(init: NodeInit, thread: VirtualThread, wrap: (store: Store) => 
     openVoteLog: () => openVoteLog(init, ''),
     openStore({ store, group, id }) {
       invariant(store.kind === 'memory', 'a simulated cluster has no data folder');
-      const pause = (): Promise<void> => new Promise((resolve) => thread.soon(resolve));
       return wrap(openMemoryStore(store.journal, ownerOf(group, id), pause));
     },
     createBurdens: (deps) => Promise.resolve(createBurdens(deps, (_, untilMs) => thread.block(untilMs))),
@@ -124,13 +124,13 @@ function inVirtualTime(
   const settled = (result: unknown): unknown => {
     if (!isThenable(result)) return result;
     const resume = scheduler.pause();
-    return new Promise((resolve, reject) => {
-      const continueWith = (settle: (value: unknown) => void) => (value: unknown) => {
-        thread.next(() => settle(value));
-        if (!resume()) onLate();
-      };
-      Promise.resolve(result).then(continueWith(resolve), continueWith(reject));
-    });
+    return Promise.resolve(result).finally(
+      () =>
+        new Promise<void>((resolve) => {
+          thread.next(resolve);
+          if (!resume()) onLate();
+        }),
+    );
   };
   return {
     apply: (command) => settled(instance.apply(command)),
