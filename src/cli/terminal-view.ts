@@ -7,7 +7,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { styleText } from 'node:util';
 import { createLogUpdate } from 'log-update';
-import { sharedNowMs } from '../base/clock.js';
 import type { NodeStatus } from '../actor/protocol.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
@@ -19,6 +18,7 @@ import { callCluster } from '../live/calls.js';
 import { Interrupted } from './exit.js';
 import { timeWidth } from '../live/event-text.js';
 import { logEvents } from '../live/log-events.js';
+import { clockOf } from '../live/watch-elections.js';
 
 /** The minimum time between redraws. Without events, the view is refreshed every `idleMs`. */
 const frameMs = 50;
@@ -85,7 +85,7 @@ export async function showLive(
     try {
       if (action !== undefined) await callCluster(cluster, action.call(selected, unusedName(used)));
     } catch (error) {
-      addLine(`${' '.repeat(timeWidth)}${action?.name}: ${messageOf(error)}`, sharedNowMs());
+      addLine(`${' '.repeat(timeWidth)}${action?.name}: ${messageOf(error)}`, clockOf(cluster).nowMs());
     }
   };
   // A resize reflows the old lines to unknown positions, so clear the whole screen.
@@ -111,7 +111,12 @@ export async function showLive(
   try {
     while (!end.aborted) {
       idle = new AbortController();
-      const nodes = (await nodesOf(cluster)).map((node) => ({ ...node, isolated: isolated.has(node.id) }));
+      // In slow motion a status takes long, and quitting must not wait for it.
+      const found = await nodesOf(cluster, end).catch((error: unknown) => {
+        if (!end.aborted) throw error;
+      });
+      if (found === undefined) break;
+      const nodes = found.map((node) => ({ ...node, isolated: isolated.has(node.id) }));
       shown = nodes.map(({ id }) => id);
       if (!shown.includes(selected)) selected = shown[0] ?? '';
       const logLines = lines.map(({ line }) => line);
@@ -142,8 +147,8 @@ type Node = SupervisedNode & { readonly status: NodeStatus | null; readonly isol
  * Fetches the status of every node. A node that crashes, joins or leaves during the request gets a null
  * status.
  */
-async function nodesOf(cluster: Cluster): Promise<Node[]> {
-  const { nodes } = await cluster.status();
+async function nodesOf(cluster: Cluster, end: AbortSignal): Promise<Node[]> {
+  const { nodes } = await cluster.status({ signal: end });
   const signal = AbortSignal.timeout(idleMs);
   return Promise.all(
     nodes.map(async (node) => {

@@ -2,13 +2,12 @@
 import { PassThrough } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import { Cluster } from '../cluster/cluster.js';
+import { startWith, type Cluster } from '../cluster/cluster.js';
 import { ElectorateError } from '../base/errors.js';
-import { resolveCell } from '../lab/run/cell.js';
 import { burn } from '../contention/burners.js';
 import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { clusterOptionTable, type ClusterOptions } from '../options/cluster-options.js';
-import { warnOfIdleOptions } from '../options/idle-options.js';
+import { engineTable } from '../options/engine.js';
 import { counted } from '../text/format.js';
 import { livePage } from '../live/page.js';
 import { methodsOf } from '../live/calls.js';
@@ -22,20 +21,12 @@ import { checkOutput, outputPath, outputTable } from './output.js';
 import { writeStream } from './stream-output.js';
 import { recordFeed } from '../live/recording.js';
 import { servePage } from '../live/server.js';
-import { SimulatedCluster } from '../live/simulated-cluster.js';
 import { startFeed, type EventFeed } from '../live/feed.js';
 import { TimeOrder } from '../live/time-order.js';
-import type { WatchedCluster } from '../live/watch-elections.js';
+import { clockOf } from '../live/watch-elections.js';
 import { startWriteLoad } from '../live/write-load.js';
 
-const engineTable = {
-  engine: {
-    type: 'choice',
-    of: ['threads', 'simulation'],
-    flag: '--engine <name>',
-    default: 'threads',
-    about: 'threads (real worker threads) or simulation (virtual time, at any --speed)',
-  },
+const speedTable = {
   speed: {
     type: 'number',
     above: 0,
@@ -48,7 +39,8 @@ const engineTable = {
 
 const upTable = {
   ...clusterOptionTable,
-  ...engineTable,
+  engine: { ...engineTable.engine, flag: '--engine <name>' },
+  ...speedTable,
   page: {
     type: 'switch',
     flag: '--page',
@@ -66,7 +58,7 @@ const upTable = {
 export const up: CommandSpec = {
   usage: 'up',
   description:
-    'Starts a cluster on worker threads and shows its state live. Use the keyboard to crash, hang, ' +
+    'Starts a cluster on worker threads or in virtual time, and shows it live. Use the keyboard to crash, hang, ' +
     'isolate, restart, add and remove nodes. Without a terminal, prints one line per event. Runs ' +
     'until interrupted, then removes its temporary files.',
   examples: [
@@ -91,26 +83,24 @@ export const up: CommandSpec = {
     '--store',
     '--data-dir',
   ],
-  defaultTexts: { '--exit-notice': 'on; off with --page or the vanilla profile' },
-  run: async ([{ page, record: file, force, engine: engineName, speed: factor, ...options }]) => {
+  defaultTexts: { '--exit-notice': 'on; off with --page, a simulation or the vanilla profile' },
+  run: async ([{ page, record: file, force, speed: factor, ...options }]) => {
     const recorded = typeof file === 'string' ? outputPath(file) : null;
     if (recorded !== null) checkOutput('record', recorded, force === true);
     reserveStreams(recorded);
     const signal = untilInterrupted();
-    // The page demonstrates failure detection by timeout, which exit notices would bypass, so they default to
-    // off.
-    const rules = page === true ? { exitNotice: false, ...(options['rules'] as object) } : options['rules'];
+    const isSimulated = options['engine'] === 'simulation';
+    // The page and slow motion demonstrate failure detection by timeout, which exit notices would bypass.
+    const rules =
+      page === true || isSimulated
+        ? { exitNotice: false, ...(options['rules'] as object) }
+        : options['rules'];
     const started = { ...options, ...(rules === undefined ? {} : { rules }) } as ClusterOptions;
-    const { engine, speed } = resolveOptions(engineTable, { engine: engineName, speed: factor });
-    const isSimulated = engine === 'simulation';
+    const { speed } = resolveOptions(speedTable, { speed: factor });
     if (!isSimulated && speed !== 1)
       refuseOption('speed', speed, 'to be omitted unless `engine` is `simulation`');
-    const methods = methodsOf((isSimulated ? SimulatedCluster : Cluster).prototype);
-    const html = page === true || recorded !== null ? await livePage(methods, speed) : null;
-    await using cluster = isSimulated
-      ? new SimulatedCluster(resolveCell({ engine, cluster: started }), speed)
-      : await Cluster.start(started, { signal });
-    if (isSimulated) warnOfIdleOptions([{ given: started, rules: cluster.options.rules }]);
+    const html = page === true || recorded !== null ? await livePage(methodsOf(started), speed) : null;
+    await using cluster = await startWith(started, { speed }, { signal });
     const { voters, electionTimeoutMs, heartbeatMs, keep, dataDir } = cluster.options;
     process.stdout.write(
       `${counted(voters.length, 'node')}, election timeout ${electionTimeoutMs} ms, heartbeat interval ${heartbeatMs} ms\n` +
@@ -164,13 +154,10 @@ async function recordDuring(
   }
 }
 
-/**
- * Shows the interactive terminal view. Without a terminal, or for a simulated cluster, prints one line per
- * event instead.
- */
-async function watch(cluster: Cluster | SimulatedCluster, signal: AbortSignal): Promise<void> {
+/** Shows the interactive terminal view. Without a terminal, prints one line per event instead. */
+async function watch(cluster: Cluster, signal: AbortSignal): Promise<void> {
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
-  if (!isTerminal || cluster instanceof SimulatedCluster) return await printEvents(cluster, signal);
+  if (!isTerminal) return await printEvents(cluster, signal);
   // Imported lazily, because its rendering library would add about a third to the startup time of other
   // commands.
   const { showLive } = await import('./terminal-view.js');
@@ -182,13 +169,13 @@ async function watch(cluster: Cluster | SimulatedCluster, signal: AbortSignal): 
  * or `clusterFailed`.
  */
 export async function printEvents(
-  cluster: WatchedCluster,
+  cluster: Cluster,
   signal: AbortSignal,
   stdout: NodeJS.WritableStream = process.stdout,
 ): Promise<never> {
   const failure = new AbortController();
   const end = AbortSignal.any([signal, failure.signal]);
-  const lines = new TimeOrder((line) => void stdout.write(`${line}\n`));
+  const lines = new TimeOrder(clockOf(cluster), (line) => void stdout.write(`${line}\n`));
   const flush = (): void => lines.flush();
   // An uncaught exception exits without ending the wait below.
   process.once('exit', flush);

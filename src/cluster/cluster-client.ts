@@ -4,6 +4,7 @@
  */
 import type { NodeStatus } from '../actor/protocol.js';
 import { ElectorateError } from '../base/errors.js';
+import type { Cancel } from '../base/event-loop.js';
 import { PendingCalls } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
@@ -30,6 +31,8 @@ export interface Internals {
   readonly supervisor?: string;
   /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
   readonly isMeasured?: boolean;
+  /** Makes virtual time run at this multiple of real time between the start and `stop`. Threads ignore it. */
+  readonly speed?: number;
 }
 
 /** How long `stop` waits at most for the leader to compare the latest results with its followers, in ms. */
@@ -46,6 +49,8 @@ export class ClusterClient {
   readonly #dataDir: DataDir | null;
   readonly #thread: SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>;
   readonly #waits = new PendingCalls();
+  readonly #speed: number | undefined;
+  #endPacing: Cancel | undefined;
   #stopped: Promise<void> | null = null;
 
   constructor(
@@ -59,6 +64,7 @@ export class ClusterClient {
     this.engine = engine;
     this.conditions = new Conditions(() => platform.nowMs());
     this.#dataDir = dataDir;
+    this.#speed = internals.speed;
     const { group, founded, nodes, removed } = dataDir?.identity ?? {
       group: newGroup(),
       founded: false,
@@ -92,6 +98,8 @@ export class ClusterClient {
   /** Starts the nodes. */
   async start(): Promise<void> {
     await this.engine.during(this.#thread.call((supervisor) => supervisor.start()));
+    if (this.#speed !== undefined && this.#stopped === null)
+      this.#endPacing = this.engine.pace?.(this.#speed);
   }
 
   /** Calls a method of the supervisor. Rejects early if the cluster stops or the signal aborts. */
@@ -163,6 +171,7 @@ export class ClusterClient {
   }
 
   stop(): Promise<void> {
+    if (this.#stopped === null) this.#endPacing?.();
     this.#stopped ??= this.engine.during(this.#thread.keepAlive.during(this.#stop()));
     return this.#stopped;
   }

@@ -1,4 +1,5 @@
 /** What runs a cluster: real threads, or the simulation in `virtual/`. */
+import type { Cancel } from '../base/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
 
 export interface Engine {
@@ -10,6 +11,11 @@ export interface Engine {
   readonly origin: string;
   /** Returns `call`, and keeps the cluster's clock running until it settles. */
   during<T>(call: Promise<T>): Promise<T>;
+  /**
+   * Runs a virtual clock at `speed` times real time, whether or not a call is pending, until the returned function is
+   * called once.
+   */
+  pace?(speed: number): Cancel;
 }
 
 export const threadsEngine: Engine = {

@@ -112,7 +112,9 @@ export class Membership {
   #unknownNode(id: string): ElectorateError {
     const shown = typeof id === 'string' ? `'${id}'` : `${inspect(id)} (expected its id, a string)`;
     const why = `Unknown node ${shown}. The cluster's nodes are ${this.nodeIds.join(', ')}`;
-    return new ElectorateError('unknownNode', why, { details: { node: String(id) } });
+    return new ElectorateError('unknownNode', why, {
+      details: { node: typeof id === 'string' ? id : inspect(id) },
+    });
   }
 
   /**

@@ -5,14 +5,11 @@
 import { inspect } from 'node:util';
 import type { Cluster } from '../cluster/cluster.js';
 import { burn } from '../contention/burners.js';
-import { toJson } from '../options/json.js';
+import type { ClusterOptions } from '../options/cluster-options.js';
 import { refuseOption } from '../options/option-table.js';
 import type { Call } from './browser/actions.js';
 
-/**
- * The `Cluster` methods that a user may call; none of them stops the cluster. A simulated cluster implements
- * only some, and the page of a running benchmark allows none.
- */
+/** The `Cluster` methods that a user may call. None of them stops the cluster. */
 const methods = [
   'crash',
   'shutDown',
@@ -47,39 +44,23 @@ const nodeCounts: Readonly<Record<string, number>> = {
 /** Calls that load the whole machine rather than one node. They affect the nodes that run on this machine. */
 const machineMethods: Readonly<Record<string, (...args: never[]) => unknown>> = { burn };
 
-/** Returns the names of the calls that this cluster supports. */
-export function methodsOf(cluster: object): string[] {
-  const clusterMethods = methods.filter((name) => name in cluster);
-  return clusterMethods.includes('burden')
-    ? [...clusterMethods, ...Object.keys(machineMethods)]
-    : clusterMethods;
+/** Returns the names of the calls that a cluster supports. Load on the machine does not affect a simulated one. */
+export function methodsOf({ engine }: Pick<ClusterOptions, 'engine'>): string[] {
+  return [...methods, ...(engine === 'simulation' ? [] : Object.keys(machineMethods))];
 }
 
 /**
- * Parses a call sent by the browser. Node ids and proposed values are validated here because a simulated
- * cluster does not validate them. The methods check their other arguments.
+ * Parses a call sent by the browser. The method itself checks its arguments.
  *
- * @throws {ElectorateError} `invalidOption` if the method or a node id is invalid.
+ * @throws {ElectorateError} `invalidOption` if the method is not allowed.
  * @throws {SyntaxError} If the text is not JSON.
  */
-export function parseCall(cluster: Pick<Cluster, 'nodeIds'>, text: string): Call {
+export function parseCall(allowed: readonly string[], text: string): Call {
   const sent: unknown = JSON.parse(text);
   if (!Array.isArray(sent))
     return refuseOption('call', sent, 'to be an array of a method name and its arguments');
   const call = sent as unknown as Call;
-  const [method, first] = call;
-  const methodsHere = methodsOf(cluster);
-  if (!methodsHere.includes(method)) refuseOption('method', method, `to be one of ${methodsHere.join(', ')}`);
-  // Without a target, the leader picks its own successor.
-  if (method === 'transferLeadership' && call.length === 1) return call;
-  const nodes = cluster.nodeIds.join(', ');
-  const isNode = (id: unknown): boolean => cluster.nodeIds.some((known) => known === id);
-  for (const id of nodesOf(call))
-    if (id !== '*' && !isNode(id)) refuseOption('node', id, `to be one of ${nodes}`);
-  const isGroup = (group: unknown): boolean => Array.isArray(group) && group.every(isNode);
-  if (method === 'partition' && !(Array.isArray(first) && first.every(isGroup)))
-    refuseOption('groups', first, `to be an array of arrays of node ids (${nodes})`);
-  if (method === 'propose') toJson(first, Number.POSITIVE_INFINITY);
+  if (!allowed.includes(call[0])) refuseOption('method', call[0], `to be one of ${allowed.join(', ')}`);
   return call;
 }
 

@@ -20,11 +20,7 @@ interface ExperimentPage extends AsyncDisposable {
 export async function showExperiment(): Promise<ExperimentPage> {
   const listeners: EventFeed['listeners'] = new Set();
   const startMs = sharedNowMs();
-  const served = await servePage(
-    { nodeIds: [] },
-    { listeners, nowMs: () => 0, emit: () => {} },
-    await livePage(),
-  );
+  const served = await servePage(null, { listeners, nowMs: () => 0, emit: () => {} }, await livePage());
   process.stderr.write(`Live page: ${served.address}\n\n`);
   openBrowser(served.address);
   let feed: EventFeed | null = null;

@@ -1,18 +1,16 @@
 /** Streams the timeline events of a running cluster, for the live page and for `up --record`. */
+import type { Cluster } from '../cluster/cluster.js';
 import type { WatchedElection } from '../lab/analysis/election-history.js';
 import { explanationMarkup } from '../report/page.js';
 import type { TimelineEvent } from './browser/timeline.js';
 import type { LogLine } from './condensed-log.js';
 import { timeWidth } from './event-text.js';
 import { logEvents } from './log-events.js';
-import { followNodes, pollMs, timeSince, type PolledCluster } from './node-changes.js';
-import { nowOf, type WatchedCluster } from './watch-elections.js';
+import { followNodes, pollMs, timeSince } from './node-changes.js';
+import { clockOf } from './watch-elections.js';
 
 /** The delay between polling and delivering a batch. Only a busy node takes longer to reply. */
 const statusWaitMs = 15;
-
-/** The part of the cluster API that the feed needs. */
-export interface FeedCluster extends WatchedCluster, PolledCluster {}
 
 /** A running stream of timeline events. Dispose of it to stop polling the cluster. */
 export interface EventFeed extends Disposable {
@@ -34,14 +32,15 @@ export interface EventFeed extends Disposable {
  * @param startMs The time at which that timeline began.
  */
 export function startFeed(
-  cluster: FeedCluster,
+  cluster: Cluster,
   listeners: EventFeed['listeners'] = new Set(),
-  startMs: number = nowOf(cluster),
+  startMs: number = clockOf(cluster).nowMs(),
 ): EventFeed {
-  const since = timeSince(startMs, Math.max(startMs, nowOf(cluster)));
-  const nowMs = (): number => since(nowOf(cluster));
+  const clock = clockOf(cluster);
+  const since = timeSince(startMs, Math.max(startMs, clock.nowMs()));
+  const nowMs = (): number => since(clock.nowMs());
   let pending: TimelineEvent[] = [];
-  const nodes = followNodes(cluster, since, (event) => pending.push(event));
+  const nodes = followNodes(cluster, clock, since, (event) => pending.push(event));
   const flush = (): void => {
     const batch = pending;
     pending = [];

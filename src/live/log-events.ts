@@ -1,9 +1,10 @@
 /** Logs the notable events of a running cluster as they happen. */
+import type { Cluster } from '../cluster/cluster.js';
 import type { WatchedElection } from '../lab/analysis/election-history.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { describeLatency, eventDescriber, timeColumn } from './event-text.js';
 import { describeLinks, isLinkChange, type LinkChange } from './link-text.js';
-import { nowOf, watchElections, type WatchedCluster } from './watch-elections.js';
+import { clockOf, watchElections } from './watch-elections.js';
 
 /** How long a link change waits for others that can share its line, in ms. */
 const linkWaitMs = 30;
@@ -17,9 +18,10 @@ const linkWaitMs = 30;
  * @returns A function that stops logging.
  */
 export function logEvents(
-  cluster: WatchedCluster,
+  cluster: Cluster,
   onLine: (line: string, atMs: number, election: WatchedElection | null) => void,
 ): () => void {
+  const clock = clockOf(cluster);
   let startMs: number | null = null;
   const emitLine = (atMs: number, text: string, election: WatchedElection | null = null): void => {
     startMs ??= atMs;
@@ -35,10 +37,10 @@ export function logEvents(
   let newestTerm = 0;
   let isOver = false;
   const logLeader = ({ id, term }: Leader): void => {
-    if (!isOver && term > newestTerm) emitLine(nowOf(cluster), `${id} is elected in term ${term}`);
+    if (!isOver && term > newestTerm) emitLine(clock.nowMs(), `${id} is elected in term ${term}`);
   };
   // The first election may have finished before this function subscribed.
-  void cluster.waitForLeader?.().then(logLeader, () => {});
+  void cluster.waitForLeader().then(logLeader, () => {});
   const stops = [
     cluster.subscribe((event) => {
       if (event.type === 'elected') newestTerm = Math.max(newestTerm, event.term);
@@ -48,7 +50,7 @@ export function logEvents(
       logLinks();
       emitLine(event.atMs, text);
     }),
-    watchElections(cluster, (election) => emitLine(nowOf(cluster), describeLatency(election), election)),
+    watchElections(cluster, (election) => emitLine(clock.nowMs(), describeLatency(election), election)),
   ];
   return () => {
     isOver = true;

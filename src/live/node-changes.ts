@@ -1,11 +1,11 @@
 /** Turns a cluster's events and polled statuses into the changes and messages that the page draws. It sets no timer. */
-import type { NodeStatus, Strain } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/protocol.js';
+import type { EventLoop } from '../base/event-loop.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { breaksLink, isLinkEvent } from '../lab/analysis/broken-links.js';
 import { isOfNode } from '../lab/analysis/recorder.js';
 import type { NodeId } from '../raft/brands.js';
 import { initialNodeView, type TimelineEvent, type NodeView } from './browser/timeline.js';
-import { nowOf, type WatchedCluster } from './watch-elections.js';
 
 /** Rounds to 0.01 ms, which is enough to order two replies that arrive almost together. */
 const toHundredth = (ms: number): number => Math.round(100 * ms) / 100;
@@ -24,18 +24,9 @@ const toleranceMs = 5;
 const roleEventPriorityMs = 1000;
 
 /** The part of the cluster API that polling needs. */
-export interface PolledCluster extends Pick<WatchedCluster, 'nodeIds' | 'nowMs'> {
-  node(id: NodeId): { status(): Promise<FeedStatus> };
-}
-
-interface FeedStatus extends Pick<
-  NodeStatus,
-  'role' | 'term' | 'leaderId' | 'electionTimeoutMs' | 'lastContactMs'
-> {
-  readonly lastLogIndex: number;
-  readonly commitIndex: number;
-  readonly snapshotIndex: number;
-  readonly strain: Pick<Strain, 'heartbeatGaps'>;
+interface PolledCluster {
+  readonly nodeIds: readonly NodeId[];
+  node(id: NodeId): { status(): Promise<NodeStatus> };
 }
 
 /**
@@ -50,6 +41,7 @@ export function timeSince(startMs: number, beginMs: number = startMs): (atMs: nu
 /** Emits the initial state of each node. The caller passes every event to `see`, and decides when to `poll`. */
 export function followNodes(
   cluster: PolledCluster,
+  clock: Pick<EventLoop, 'nowMs'>,
   since: (atMs: number) => number,
   emit: (event: TimelineEvent) => void,
 ): { readonly see: (event: ClusterEvent) => void; readonly poll: () => void } {
@@ -133,9 +125,9 @@ export function followNodes(
     if (polling.has(id)) return;
     polling.add(id);
     try {
-      const requestedMs = nowOf(cluster);
+      const requestedMs = clock.nowMs();
       const status = await cluster.node(id).status();
-      const atMs = nowOf(cluster);
+      const atMs = clock.nowMs();
       const { role, term, leader, ...log } = viewOf(status);
       const isOld = requestedMs < (roleChangedMs.get(id) ?? Number.NEGATIVE_INFINITY) + roleEventPriorityMs;
       const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
@@ -173,7 +165,7 @@ export function followNodes(
       if (cluster.nodeIds.includes(id)) continue;
       shown.delete(id);
       lastViews.delete(id);
-      emit({ atMs: since(nowOf(cluster)), node: id, change: null });
+      emit({ atMs: since(clock.nowMs()), node: id, change: null });
     }
     pollAll();
   };
@@ -216,7 +208,7 @@ function changeOf(event: ClusterEvent): Partial<NodeView> | null {
   }
 }
 
-function viewOf(status: FeedStatus): Omit<NodeView, 'state'> {
+function viewOf(status: NodeStatus): Omit<NodeView, 'state'> {
   return {
     role: status.role,
     term: status.term,
@@ -258,7 +250,7 @@ function messageOf(event: ClusterEvent): NonNullable<TimelineEvent['message']> |
  * the last known heartbeat time narrows it down.
  */
 function heartbeatTimesOf(
-  { lastContactMs, electionTimeoutMs, strain }: FeedStatus,
+  { lastContactMs, electionTimeoutMs, strain }: NodeStatus,
   requestedMs: number,
   answeredMs: number,
   knownMs: number,

@@ -87,6 +87,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
       // Unlike `status`, this leaves the counters to the script and does not keep the process alive.
       node: (id) => ({ status: () => nodes.remote(id).peek() }),
     },
+    engine.platform,
     since,
     (event) => isRecording && timeline.add(event),
   );

@@ -10,7 +10,7 @@ import { listen, makeServer } from '../network/server.js';
 import { plainText } from '../text/plain-text.js';
 import { ClusterTimeline, type TimelineEvent } from './browser/timeline.js';
 import { serializeEvents } from './page.js';
-import { callCluster, parseCall, scriptOf } from './calls.js';
+import { callCluster, methodsOf, parseCall, scriptOf } from './calls.js';
 import { removeRedirectFile } from './open-browser.js';
 import type { EventFeed } from './feed.js';
 
@@ -35,11 +35,12 @@ interface ServedPage extends AsyncDisposable {
 /**
  * Serves the live page on a free loopback port until disposed.
  *
+ * @param cluster The target of the page's calls, or null for a read-only page.
  * @param feed The cluster's events, from its start.
  * @param page The HTML returned by `livePage`.
  */
 export async function servePage(
-  cluster: Pick<Cluster, 'nodeIds'>,
+  cluster: Cluster | null,
   feed: Omit<EventFeed, 'flush' | typeof Symbol.dispose>,
   page: string,
 ): Promise<ServedPage> {
@@ -96,7 +97,8 @@ export async function servePage(
         response.setHeader('connection', 'close');
         return reject(response, 413, `The request body exceeds the limit of ${maxCallBytes} bytes.`);
       }
-      const call = parseCall(cluster, text);
+      if (cluster === null) return reject(response, 400, 'This page is read-only.');
+      const call = parseCall(methodsOf(cluster.options), text);
       const atMs = feed.nowMs();
       await callCluster(cluster, call);
       feed.emit({ atMs, script: scriptOf(call) });

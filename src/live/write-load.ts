@@ -2,11 +2,12 @@
  * The open-loop client behind the live page: it writes at a fixed interval without waiting for earlier
  * writes.
  */
-import type { JsonValue } from '../base/json-value.js';
+import type { Cluster } from '../cluster/cluster.js';
 import type { EventFeed } from './feed.js';
+import { clockOf } from './watch-elections.js';
 
 /**
- * The time between writes. This is the resolution at which outages are visible, and it adds 50 log entries
+ * The time between writes, on the cluster's clock. This is the resolution at which outages are visible, and it adds 50 log entries
  * per second.
  */
 const intervalMs = 20;
@@ -15,13 +16,8 @@ const maxPendingWrites = 100;
 /** The interval at which acknowledgement times are sent to the feed. */
 const reportIntervalMs = 200;
 
-interface WritableCluster {
-  readonly speed?: number;
-  propose(value: JsonValue, options: { readonly signal: AbortSignal }): Promise<unknown>;
-}
-
 /** Starts the client and returns a function that stops it. */
-export function startWriteLoad(cluster: WritableCluster, feed: EventFeed): () => void {
+export function startWriteLoad(cluster: Cluster, feed: EventFeed): () => void {
   const ended = new AbortController();
   let waiting = 0;
   let answeredMs: number[] = [];
@@ -36,15 +32,19 @@ export function startWriteLoad(cluster: WritableCluster, feed: EventFeed): () =>
     }
     waiting -= 1;
   };
-  const timers = [
-    setInterval(() => void write(), intervalMs / (cluster.speed ?? 1)),
-    setInterval(() => {
-      if (answeredMs.length > 0) feed.emit({ answeredMs });
-      answeredMs = [];
-    }, reportIntervalMs),
-  ];
+  const clock = clockOf(cluster);
+  const tick = (): void => {
+    cancelTick = clock.after(intervalMs, tick);
+    void write();
+  };
+  let cancelTick = clock.after(intervalMs, tick);
+  const reports = setInterval(() => {
+    if (answeredMs.length > 0) feed.emit({ answeredMs });
+    answeredMs = [];
+  }, reportIntervalMs);
   return () => {
     ended.abort();
-    for (const timer of timers) clearInterval(timer);
+    cancelTick();
+    clearInterval(reports);
   };
 }

@@ -7,6 +7,7 @@ import type { Cluster } from '../../src/cluster/cluster.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
+import { fakeCluster } from '../live/fake-cluster.js';
 
 /** Sets up a fake terminal that the test types into and reads, and a stub cluster that records its calls. */
 function setUp(): {
@@ -34,7 +35,7 @@ function setUp(): {
     calls.push(id === undefined ? name : `${name} ${id}`);
     return Promise.resolve();
   };
-  const cluster = {
+  const cluster = fakeCluster({
     options: resolveClusterOptions({ nodes: 3 }),
     get nodeIds() {
       return nodes.ids;
@@ -79,7 +80,7 @@ function setUp(): {
       listeners.add(added);
       return () => listeners.delete(added);
     },
-  } as unknown as Cluster;
+  });
 
   const stdin = new PassThrough();
   const stdout = Object.assign(new PassThrough(), { columns: 80, rows: 24 });

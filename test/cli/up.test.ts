@@ -13,6 +13,7 @@ import { printEvents } from '../../src/cli/up.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { explode } from '../cluster/entries/bomb.js';
 import { eventually, quick, temporaryFolder } from '../cluster/support.js';
+import { fakeCluster } from '../live/fake-cluster.js';
 import { testRequiring } from '../requirements.js';
 import { main } from './electorate.js';
 
@@ -80,7 +81,7 @@ function piped(): {
     return () => {};
   };
   const [stdout, ended] = [new PassThrough(), new AbortController()];
-  const printing = printEvents({ subscribe, nodeIds: [] } as unknown as Cluster, ended.signal, stdout);
+  const printing = printEvents(fakeCluster({ subscribe }), ended.signal, stdout);
   return {
     emit: (node, atMs) => listeners.forEach((listener) => listener({ type: 'crashed', node, atMs })),
     stdout,
@@ -111,6 +112,28 @@ test('a piped event is printed without a later one, and a late report keeps the 
   emit('n3', 1200);
   t.is((await end()).at(-1), '    0.500  n3 crashed (at 0.200, reported late)');
 });
+
+for (const [flags, rules] of [
+  ['--nodes 1 --store memory --speed 10', '{ exitNotice: false }'],
+  [
+    '--exit-notice on --store disk --placement threads --routing supervisor --niceness 0',
+    '{ exitNotice: true }',
+  ],
+] as const)
+  test.serial(`up --engine simulation ${flags} elects a leader, and records its script`, async (t) => {
+    const args = `up --engine simulation --record - ${flags}`.split(' ');
+    const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'ignore'] });
+    const closed = once(child, 'close');
+    let story = '';
+    for await (const chunk of child.stdout) {
+      story += String(chunk);
+      if (/id="story">[^]*is elected/u.test(story)) child.kill('SIGINT');
+    }
+    await closed;
+    const script = /"script":"([^"]*)"/u.exec(story)?.[1] ?? '';
+    t.true(script.includes("engine: 'simulation'") && script.includes(`rules: ${rules}`), script);
+    t.false(script.includes('speed'));
+  });
 
 /** Runs `up --page` as on a desktop. A script replaces the program that opens the browser. */
 async function upWithScreen(makeHome: boolean): Promise<{

@@ -6,6 +6,7 @@ import type { ClusterEvent } from '../../src/supervision/events.js';
 import { startFeed } from '../../src/live/feed.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { isReplicationEvent, type TimelineEvent } from '../../src/live/browser/timeline.js';
+import { fakeCluster } from './fake-cluster.js';
 
 /**
  * Returns the timeline events produced by these events of `n1` followed by its status. Further batches work the same
@@ -21,19 +22,22 @@ async function storyOf(
   let current = status;
   const moments: TimelineEvent[] = [];
   let nowMs = 100;
-  using told = startFeed({
-    options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
-    nodeIds: [asNodeId('n1')],
-    nowMs: () => (nowMs += 1),
-    subscribe: (listener) => {
-      listeners.push(listener);
-      return () => {};
-    },
-    node: () => ({
-      status: async () =>
-        ({ strain: { heartbeatGaps: [] }, lastContactMs: null, ...current }) as unknown as NodeStatus,
-    }),
-  });
+  using told = startFeed(
+    fakeCluster(
+      {
+        nodeIds: [asNodeId('n1')],
+        subscribe: (listener: (event: ClusterEvent) => void) => {
+          listeners.push(listener);
+          return () => {};
+        },
+        node: () => ({
+          status: async () =>
+            ({ strain: { heartbeatGaps: [] }, lastContactMs: null, ...current }) as unknown as NodeStatus,
+        }),
+      },
+      () => (nowMs += 1),
+    ),
+  );
   told.listeners.add((news) => void moments.push(...news));
   const happen = (event: object): void => {
     const seen = { node: 'n1', incarnation: 1, id: 1, atMs: 100, at: new Date(), ...event };

@@ -1,18 +1,16 @@
 import test from 'ava';
-import type { Cluster } from '../../src/cluster/cluster.js';
 import { logEvents } from '../../src/live/log-events.js';
+import { fakeCluster } from './fake-cluster.js';
 
 /** Returns the lines printed for these events. */
 function linesOf(events: readonly object[]): string[] {
   const lines: string[] = [];
-  const cluster = {
-    nodeIds: [],
-    options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
+  const cluster = fakeCluster({
     subscribe: (listener: (event: object) => void) => {
       events.forEach((event) => listener(event));
       return () => {};
     },
-  } as unknown as Cluster;
+  });
   logEvents(cluster, (line) => lines.push(line));
   return lines;
 }

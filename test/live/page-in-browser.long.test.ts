@@ -8,10 +8,8 @@ import type { Page } from 'playwright-core';
 import { recordFeed } from '../../src/live/recording.js';
 import { methodsOf } from '../../src/live/calls.js';
 import { servePage } from '../../src/live/server.js';
-import { SimulatedCluster } from '../../src/live/simulated-cluster.js';
 import { startFeed, type EventFeed } from '../../src/live/feed.js';
-import { Cluster } from '../../src/cluster/cluster.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
+import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import type { TimelineEvent } from '../../src/live/browser/timeline.js';
 import { livePage } from '../../src/live/page.js';
@@ -20,7 +18,7 @@ import { testRequiring } from '../requirements.js';
 
 const inBrowser = testRequiring('chromium');
 
-const html = await livePage(methodsOf(Cluster.prototype));
+const html = await livePage(methodsOf({}));
 
 /** The timeouts are long enough for a busy machine, so only a click causes an election. */
 const calm: ClusterOptions = {
@@ -185,20 +183,21 @@ inBrowser.serial(
 );
 
 inBrowser.serial('a simulated cluster runs at one twentieth speed and accepts faults', async (t) => {
-  const cell = resolveCell({ engine: 'simulation', cluster: { seed: 1 } });
-  await using cluster = new SimulatedCluster(cell, 0.05);
+  const options = { engine: 'simulation', seed: 1, rules: { exitNotice: false } } as const;
+  await using cluster = await startWith(options, { speed: 0.05 });
   using told = startFeed(cluster);
-  await using served = await servePage(cluster, told, await livePage(methodsOf(cluster), cluster.speed));
+  await using served = await servePage(cluster, told, await livePage(methodsOf(options), 0.05));
   await using shown = await openPage(served.address);
   const { page, errors } = shown;
   await page.locator('#now', { hasText: 'at 1/20' }).waitFor();
-  t.is(await page.locator('[data-key=x], [data-slide=disk]').count(), 0);
+  t.is(await page.locator('[data-slide=burn]').count(), 0);
+  t.is(await page.locator('[data-slide=disk]').count(), 1);
   const first = await idOf(page, '.node.leader');
   await page.locator('#next').click();
   // There is no leader for three seconds, which is long enough to observe.
   await page.locator('#next', { hasText: 'Restart' }).waitFor();
   await page.locator('#answer', { hasText: `timed out on leader ${first}` }).waitFor();
-  t.true(cluster.nowMs() < 5000);
+  t.true(told.nowMs() < 5000);
   t.deepEqual(errors, []);
 });
 
@@ -258,11 +257,7 @@ inBrowser.serial('a recording shows all its contents, from its first event', asy
 
 inBrowser.serial('an hour of twenty-five nodes: frames stay short, and memory bounded', async (t) => {
   const listeners: EventFeed['listeners'] = new Set();
-  await using served = await servePage(
-    { nodeIds: [] },
-    { listeners: listeners, nowMs: () => 0, emit: () => {} },
-    html,
-  );
+  await using served = await servePage(null, { listeners: listeners, nowMs: () => 0, emit: () => {} }, html);
   await using shown = await openPage(served.address);
   const { page, errors } = shown;
   const devtools = await page.context().newCDPSession(page);

@@ -6,9 +6,8 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { checkOutput } from '../../src/cli/output.js';
 import { recordFeed } from '../../src/live/recording.js';
-import { SimulatedCluster } from '../../src/live/simulated-cluster.js';
+import { startWith } from '../../src/cluster/cluster.js';
 import { startFeed, type EventFeed } from '../../src/live/feed.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
 import { maxRecordingBytes } from '../../src/base/limits.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { isReplicationEvent, ClusterTimeline, type TimelineEvent } from '../../src/live/browser/timeline.js';
@@ -58,20 +57,14 @@ function momentsOf(file: string): TimelineEvent[] {
 test.serial('a recording omits most log appends, and still shows the state of each node', async (t) => {
   await using folder = await temporaryFolder();
   const file = join(folder.path, 'cluster.html');
-  await using cluster = new SimulatedCluster(resolveCell({ engine: 'simulation', cluster: { seed: 1 } }), 10);
+  await using cluster = await startWith({ engine: 'simulation', seed: 1 }, { speed: 10 });
   using told = startFeed(cluster);
   let ofLogs = 0;
   told.listeners.add((moments) => void (ofLogs += moments.filter(isReplicationEvent).length));
   using recorded = recordFeed(told, file, '');
   const write = async (values: number): Promise<void> => {
-    for (let left = values; left > 0; left -= 1) {
-      await eventually(() =>
-        cluster.propose(left).then(
-          () => true,
-          () => false,
-        ),
-      );
-    }
+    for (let left = values; left > 0; left -= 1)
+      await Promise.all([cluster.propose(left), cluster.sleep(20)]);
   };
   await write(300);
   for (const id of [asNodeId('n1'), asNodeId('n2')]) {

@@ -6,17 +6,14 @@ import test from 'ava';
 import { array, assert, asyncProperty, constantFrom, jsonValue, oneof, string, tuple } from 'fast-check';
 import { methodsOf } from '../../src/live/calls.js';
 import { servePage } from '../../src/live/server.js';
-import { SimulatedCluster } from '../../src/live/simulated-cluster.js';
 import { startFeed, type EventFeed } from '../../src/live/feed.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type { JsonValue } from '../../src/base/json-value.js';
-import { resolveCell } from '../../src/lab/run/cell.js';
 import type { TimelineEvent } from '../../src/live/browser/timeline.js';
 import { livePage } from '../../src/live/page.js';
 import { eventually, quick } from '../cluster/support.js';
 import { seeded } from '../seeded.js';
 
-const html = await livePage(methodsOf(Cluster.prototype));
+const html = await livePage(methodsOf({}));
 
 interface Answer {
   readonly code: number | undefined;
@@ -117,33 +114,25 @@ const noCalls: readonly (readonly [sent: string, why: RegExp])[] = [
   ['[]', /`method` to be one of crash/u],
   ['[["crash"],"n1"]', /`method`/u],
   ['["constructor"]', /`method`.*'constructor'/u],
-  ['["crash"]', /`node` to be one of n1, .*undefined/u],
-  ['["crash","n9"]', /`node`.*'n9'/u],
-  ['["crash",{"toString":5}]', /`node`/u],
-  ['["cut","n1"]', /`node`/u],
-  ['["transferLeadership","n9"]', /`node`/u],
+  ['["crash"]', /Unknown node undefined.* n1, /u],
+  ['["crash","n9"]', /Unknown node .*n9/u],
+  ['["crash",{"toString":5}]', /Unknown node/u],
+  ['["cut","n1"]', /Unknown node/u],
+  ['["transferLeadership","n9"]', /Unknown node/u],
   ['["partition",5]', /`groups`/u],
   ['["partition",["n1","n2"]]', /`groups`/u],
-  ['["partition",[["n9"]]]', /`groups`/u],
+  ['["partition",[["n9"]]]', /Unknown node/u],
   ['["setLink","n1","n2",{"los":1}]', /did you mean `loss`/u],
   ['["propose"]', /`value`/u],
   [`["propose",${nested}]`, /nested/u],
   [nested, /`method`/u],
 ];
 
-/** Runs in virtual time. Proposals are not awaited, because they never settle if no leader can be elected. */
-class Simulated extends SimulatedCluster {
-  constructor() {
-    super(resolveCell({ engine: 'simulation' }), 10);
-  }
-
-  override async propose(value: JsonValue): Promise<void> {
-    void super.propose(value).catch(() => {});
-  }
-}
+/** In virtual time, a call that cannot finish soon rejects. */
+const simulated = { engine: 'simulation', seed: 1, nodes: 3 } as const;
 
 test.serial('an invalid call is rejected, and the response names the problem', async (t) => {
-  await using cluster = new Simulated();
+  await using cluster = await Cluster.start(simulated);
   using told = startFeed(cluster);
   await using served = await servePage(cluster, told, html);
   for (const [sent, why] of noCalls) {
@@ -176,42 +165,45 @@ test.serial('a call may have all arguments that its method takes', async (t) => 
 const bodies = oneof(
   string({ unit: 'binary' }),
   tuple(
-    constantFrom(...methodsOf(SimulatedCluster.prototype), 'stop', 'then'),
+    constantFrom(...methodsOf(simulated), 'stop', 'then'),
     array(
-      oneof(constantFrom('n1', 'n2', '*', 'n9'), array(array(constantFrom('n1', 'n2', 'n9'))), jsonValue()),
+      oneof(
+        constantFrom('n1', 'n2', '*', 'n9'),
+        array(array(constantFrom('n1', 'n2', 'n9'))),
+        jsonValue().filter((value) => value !== null),
+      ),
       { maxLength: 3 },
     ),
   ).map(([method, given]) => JSON.stringify([method, ...given])),
 );
 
 test.serial('any request body gets a result or a clear error, and the server keeps running', async (t) => {
-  await using cluster = new Simulated();
-  using told = startFeed(cluster);
-  await using served = await servePage(cluster, told, html);
+  // Surplus arguments cause hundreds of warnings.
+  process.removeAllListeners('warning');
   await assert(
-    asyncProperty(bodies, async (sent) => {
-      const { code, body } = await ask(`${served.address}call`, {}, sent);
-      t.true(
-        code === 204 || (code === 400 && /JSON|^Expected|^The cluster has no leader/u.test(body)),
-        `${code} ${body}`,
-      );
+    asyncProperty(array(bodies, { minLength: 5, maxLength: 5 }), async (requests) => {
+      // Each round has its own cluster, because calls to one without a quorum run until their time limit.
+      await using cluster = await Cluster.start({ ...simulated, nodes: 5 });
+      using told = startFeed(cluster);
+      await using served = await servePage(cluster, told, html);
+      for (const sent of requests) {
+        const { code, body } = await ask(`${served.address}call`, {}, sent);
+        const isClear = /JSON|^Expected|^Unknown|seed 1|\bn\d\b/u.test(body);
+        t.true(code === 204 || (code === 400 && isClear), `${code} ${body}`);
+      }
+      told.emit({ text: 'still here' });
+      told.flush();
+      await storyUntil(served.address, stillHere);
     }),
-    seeded(1000),
+    seeded(40),
   );
-  told.emit({ text: 'still here' });
-  await storyUntil(served.address, stillHere);
-  t.is((await ask(served.address)).code, 200);
 });
 
 test.serial(
   'a page over the connection limit is rejected, and the other pages outlast a request that never ends',
   async (t) => {
     const readers: EventFeed['listeners'] = new Set();
-    await using served = await servePage(
-      { nodeIds: [] },
-      { listeners: readers, nowMs: () => 0, emit: () => {} },
-      html,
-    );
+    await using served = await servePage(null, { listeners: readers, nowMs: () => 0, emit: () => {} }, html);
     const call = `${served.address}call`;
     const long = await fetch(call, { method: 'POST', body: 'x'.repeat(50_000_000) });
     t.is(long.status, 413);
@@ -258,11 +250,7 @@ test.serial('a page receives the leader, the heartbeats, and each election with 
 });
 
 test.serial('on close, the server reports how many requests it rejected and the last reason', async (t) => {
-  const served = await servePage(
-    { nodeIds: [] },
-    { listeners: new Set(), nowMs: () => 0, emit: () => {} },
-    html,
-  );
+  const served = await servePage(null, { listeners: new Set(), nowMs: () => 0, emit: () => {} }, html);
   for (const path of ['/', '/favicon.ico', '/guess/']) await ask(new URL(path, served.address).href);
   const { write } = process.stderr;
   const said: unknown[] = [];

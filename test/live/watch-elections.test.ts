@@ -1,6 +1,6 @@
 import test from 'ava';
-import type { Cluster } from '../../src/cluster/cluster.js';
 import { watchElections } from '../../src/live/watch-elections.js';
+import { fakeCluster } from './fake-cluster.js';
 
 let id = 0;
 
@@ -27,15 +27,14 @@ async function toldOf(
 ): Promise<[number, string][]> {
   const told: [number, string][] = [];
   await new Promise<void>((resolve) => {
-    const cluster = {
-      options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
+    const cluster = fakeCluster({
       nodeIds: ['n1', 'n2', 'n3'],
       ...(first === undefined ? {} : { waitForLeader: () => Promise.resolve(first) }),
       subscribe: (listener: (event: object) => void) => {
         setImmediate(() => events.forEach((each) => listener(each)));
         return () => {};
       },
-    } as unknown as Cluster;
+    });
     const stop = watchElections(cluster, ({ election: { electedMs, explanation } }) => {
       told.push([electedMs, explanation]);
       if (told.length < elections) return;

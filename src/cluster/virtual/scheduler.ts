@@ -25,10 +25,9 @@ interface Task extends Scheduled {
   run: (() => void) | null;
 }
 
-/** The real event loop serves its timers and I/O after this many tasks. */
-const tasksPerIteration = 64;
-
 export class Scheduler {
+  /** The real event loop serves its timers and I/O after this many tasks. */
+  tasksPerIteration = 64;
   readonly #queue = new EventQueue<Task>();
   readonly #random: RandomState;
   /** The overdue tasks of each blocked thread. */
@@ -93,7 +92,7 @@ export class Scheduler {
     if (this.#turns > 0 || this.#holds === 0) return;
     if (this.#pauses.size > 0) this.#cancelPauseLimit ??= this.#limitPauses();
     else if (this.#queue.size > 0)
-      for (; this.#turns < tasksPerIteration; this.#turns += 1) void realImmediate().then(this.#turn);
+      for (; this.#turns < this.tasksPerIteration; this.#turns += 1) void realImmediate().then(this.#turn);
   }
 
   readonly #turn = (): void => {

@@ -18,6 +18,7 @@ import { ownerOf, type Store } from '../../storage/store.js';
 import type { Engine } from '../engine.js';
 import type { SupervisorInit } from '../protocol.js';
 import { runSupervisor } from '../supervisor/supervisor.js';
+import { pace } from './pace.js';
 import { Scheduler } from './scheduler.js';
 import { VirtualThread, type Mains } from './thread.js';
 
@@ -64,11 +65,22 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
       await new Promise((resolve) => port.once('close', resolve));
     },
   };
+  const platform = new VirtualThread(scheduler, mains);
+  let isPaced = false;
   return {
-    platform: new VirtualThread(scheduler, mains),
+    platform,
     timeoutMs: Math.max(callLimit.ms, callLimit.timeouts * longestTimeout(options)),
     origin: `\nThe cluster ran in virtual time with seed ${seed}.`,
+    pace(speed) {
+      const cancel = pace(scheduler, platform, speed);
+      isPaced = true;
+      return () => {
+        cancel();
+        isPaced = false;
+      };
+    },
     during(call) {
+      if (isPaced) return call;
       const release = scheduler.hold();
       call.then(release, release);
       return call;

@@ -253,10 +253,7 @@ type Observation = CoreEvent | ActorEvent;
  * Returns an observer that passes simulated events to `see`, in the same form as events from threads.
  * @param isFull Whether to include writes and the input that caused each event.
  */
-export function observerOf(
-  isFull: boolean,
-  see: (event: Observation, stamp: EventStamp) => void,
-): WorldObserver {
+function observerOf(isFull: boolean, see: (event: Observation, stamp: EventStamp) => void): WorldObserver {
   const emit = (node: SimulatedNode, id: number, event: Observation, atMs: number): void => {
     const cause = isFull ? causeOf(node.handled, node.lastInputId, node.handledNs / 1e6) : unknownCause;
     see(event, { id, cause, node: node.id, incarnation: node.state.incarnation, atMs });

@@ -6,6 +6,10 @@ import type { ClusterTimeline } from './timeline.js';
  * draws them.
  */
 const bufferMs = 300;
+/** It also lags by this many ms of the cluster's own time, for which a node may hold its events back. */
+const batchMs = 4;
+/** Events that are older than this many ms of real time on arrival show that the cluster's clock has fallen behind. */
+const maxBehindMs = 1000;
 
 export class PlaybackClock {
   /** The playback position on the timeline, in ms. */
@@ -27,12 +31,16 @@ export class PlaybackClock {
   /** Synchronizes with the cluster's clock: an event with time `atMs` arrived at browser time `nowMs`. */
   sync(atMs: number, nowMs: number, rate: number): void {
     this.#rate = rate;
-    if (atMs >= this.#presentAt(nowMs)) this.#newest = { atMs, nowMs };
+    // A simulation does not catch up after a pause, so the page goes back to it.
+    const behindMs = this.#presentAt(nowMs) - atMs;
+    if (behindMs <= 0 || behindMs > maxBehindMs * rate + batchMs) this.#newest = { atMs, nowMs };
   }
 
   /** Returns the latest timeline position that can be shown. */
   endMs(nowMs: number): number {
-    return this.#rate === 0 ? this.#timeline.lastMs : this.#presentAt(nowMs) - bufferMs * this.#rate;
+    return this.#rate === 0
+      ? this.#timeline.lastMs
+      : this.#presentAt(nowMs) - bufferMs * this.#rate - batchMs;
   }
 
   /** Advances the playback position. `passedMs` is the real time since the previous call. */
