@@ -3,6 +3,7 @@
  * identity (`npm run mutations -- identity`). They are listed by source area in `mutants/`.
  */
 import { actor } from './mutants/actor.js';
+import { client } from './mutants/client.js';
 import { machine } from './mutants/machine.js';
 import { mandate } from './mutants/mandate.js';
 import type { Mutant, MutantsByFile } from './mutants/mutant.js';
@@ -19,6 +20,7 @@ import { storage } from './mutants/storage.js';
 
 export const mutants: MutantsByFile = merge([
   actor,
+  client,
   machine,
   mandate,
   network,

@@ -22,6 +22,7 @@ const slow = [
   'cluster/host',
   'cluster/members',
   'cluster/old-copy',
+  'cluster/random-calls',
   'cluster/state-machine',
   'judges/porcupine',
   'lab/every-option',

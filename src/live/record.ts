@@ -152,8 +152,9 @@ export function record<M>(cluster: Cluster<M>): Recording {
       return history.elections().map(({ election }) => election);
     },
     async log() {
-      const { wrap } = await import('../report/text.js');
+      // An import takes real time. If it came first, the virtual time of the poll would differ from run to run.
       await catchUp();
+      const { wrap } = await import('../report/text.js');
       const indent = `\n${' '.repeat(timeWidth)}`;
       return lines()
         .map(({ atMs, text }) => timeColumn(atMs - startMs) + wrap(text, columns - timeWidth).join(indent))
@@ -162,8 +163,8 @@ export function record<M>(cluster: Cluster<M>): Recording {
     async save(file) {
       if (file instanceof URL ? file.protocol !== 'file:' : typeof file !== 'string' || file === '')
         refuseOption('file', file, 'to be a path or a `file:` URL');
-      const { savePage } = await import('./save-page.js');
       await catchUp();
+      const { savePage } = await import('./save-page.js');
       await savePage(file, timeline, lines(), since);
     },
     stop,

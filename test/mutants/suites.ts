@@ -34,6 +34,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     (name) => `network/${name}.test.js`,
   ),
   replica: ['replica/replacement.test.js'],
+  supervision: ['cluster/random-calls/random-calls.test.js'],
   storage: [
     ...'wal/segment wal/log-writer wal/read-log wal/create-log snapshot-file memory-store'.split(' '),
     ...'writer-thread open-here disk-store format-1/level-files format-1/level-records format-1/journal'.split(

@@ -52,7 +52,9 @@ export async function followLeader<T>(
     } catch (error) {
       signal?.throwIfAborted();
       if (!(error instanceof ElectorateError)) throw error;
-      if (error.code === 'leaderUnconfirmed') await nodes.nextHeartbeat({ signal });
+      // These requests are rare, so they wait out a flood of proposals or reads instead of sharing its refusal.
+      if (error.code === 'leaderUnconfirmed' || error.code === 'mailboxFull')
+        await nodes.nextHeartbeat({ signal });
       else if (mayRetryElsewhere(error, leader)) nodes.retire(leader);
       else throw error;
     }

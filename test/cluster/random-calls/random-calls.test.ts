@@ -1,0 +1,66 @@
+/**
+ * Random public calls on a simulated cluster, in any order and concurrently. `docs/correctness.md` lists the checks.
+ * `SCENARIO='…' npx ava FILE` replays the scenario that a failure prints.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import * as fc from 'fast-check';
+import { seeded } from '../../seeded.js';
+import { calls } from './calls.js';
+import { runScenario } from './run.js';
+import { scenarios, type Scenario } from './scenario.js';
+
+/** What the runs must have reached, besides a success of each call. */
+const expected = [
+  'check: recovery',
+  'check: working leader',
+  ...['aborted', 'timedOut', 'clusterStopped', 'outcomeUnknown', 'commandFailed'].map(
+    (code) => `propose: ${code}`,
+  ),
+  'read: queryFailed',
+  'read: stateMachineFailed',
+  'nodePropose: notLeader',
+  'addNode: changeInProgress',
+  'restart: stateMachineFailed',
+  'transferLeadership: transferFailed',
+];
+
+test('random calls settle as documented, apply once and read linearizably, and the healed cluster recovers', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'electorate-random-calls-'));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  const replay = async (scenario: Scenario): Promise<void> => {
+    const { trace, problems } = await runScenario(scenario, folder);
+    t.log(trace.join('\n'));
+    t.log(
+      `SCENARIO='${JSON.stringify(scenario)}' npx ava dist/test/cluster/random-calls/random-calls.test.js`,
+    );
+    t.deepEqual(problems, []);
+  };
+  const { SCENARIO: given } = process.env;
+  if (given !== undefined) return await replay(JSON.parse(given) as Scenario);
+
+  const counts = new Map<string, number>();
+  const parameters = seeded(200);
+  t.timeout(1_000 * parameters.numRuns);
+  const property = fc.asyncProperty(scenarios, async (scenario) => {
+    const { problems, covered } = await runScenario(scenario, folder);
+    for (const key of covered) counts.set(key, (counts.get(key) ?? 0) + 1);
+    return problems.length === 0;
+  });
+  const { counterexample, numRuns } = await fc.check(property, parameters);
+  if (counterexample !== null) {
+    t.log(`Scenario ${numRuns} failed. This is its shrunk form, and the command that replays it:`);
+    await replay(counterexample[0]);
+    t.fail('The failure did not repeat');
+  }
+
+  const successes = Object.keys(calls).map((call) => `${call}: resolved`);
+  t.deepEqual(
+    [...expected, ...successes].filter((key) => !counts.has(key)),
+    [],
+  );
+  const total = [...counts].reduce((sum, [key, count]) => sum + (key.startsWith('check') ? 0 : count), 0);
+  t.log(`${numRuns} scenarios, ${total} calls, ${counts.size} kinds of outcome`);
+});

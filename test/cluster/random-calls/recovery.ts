@@ -1,0 +1,123 @@
+/** The liveness checks that follow the steps of a scenario: first with its faults in place, then without them. */
+import assert from 'node:assert/strict';
+import { ElectorateError, type Leader } from '../../../src/index.js';
+import type { Caller, Pending } from './caller.js';
+import { calls, type Context } from './calls.js';
+import { repair, shared } from './machine.js';
+
+/** The time for a failover, and the time for anything that can finish at all, in virtual ms. */
+const failoverMs = 700;
+const patienceMs = 10_000;
+const limit = { timeoutMs: patienceMs };
+
+/**
+ * Checks that no call waits while one leader keeps committing writes.
+ *
+ * @returns Whether there were such calls and such a leader.
+ */
+export async function checkWorkingLeader(context: Context, caller: Caller): Promise<boolean> {
+  const waiting = (): Pending[] =>
+    [...caller.pending].filter(({ call }) => calls[call].waitsFor === 'leader');
+  if (await waitUntil(context, 10, () => waiting().length === 0)) return false;
+  const isDone = await waitUntil(context, failoverMs, () => waiting().length === 0);
+  if (isDone) return true;
+  const leader = await workingLeader(context);
+  if (leader === null) return false;
+  if (await waitUntil(context, patienceMs, () => waiting().length === 0)) return true;
+  if ((await workingLeader(context))?.term !== leader.term) return false;
+  return assert.fail(`${labelsOf(waiting())} waited beside the working leader ${leader.id}`);
+}
+
+/** Removes all faults as a user would, and checks that the cluster then serves every kind of call. */
+export async function checkRecovery(context: Context, caller: Caller): Promise<void> {
+  const { cluster, history } = context;
+  repair();
+  await cluster.heal();
+  // These two wait for something that need not happen.
+  const waiting = (): Pending[] =>
+    [...caller.pending].filter(
+      ({ call }) => calls[call].waitsFor !== 'files' && call !== 'waitFor' && call !== 'waitForNextLeader',
+    );
+  // A pending call may still stop a node, so each round revives the nodes again.
+  const isQuiet = await waitUntil(context, patienceMs, async () => {
+    const wasIdle = waiting().length === 0;
+    return (await reviveNodes(context)) && wasIdle;
+  });
+  assert.ok(isQuiet, `the healed cluster has nodes that are down, or pending calls: ${labelsOf(waiting())}`);
+
+  caller.note('all nodes run');
+  await history.write('plain', (command) => cluster.propose(command, limit));
+  let members: string[] = [];
+  const agrees = await waitUntil(context, patienceMs, async () => {
+    const { id } = await cluster.settle(limit);
+    const status = await cluster.node(id).status(limit).catch(ignoreRefusal);
+    const { voters = [], learners = [], oldVoters } = status?.configuration ?? {};
+    members = [...voters, ...learners].toSorted();
+    return oldVoters === null && String(members) === String(cluster.nodeIds.toSorted());
+  });
+  assert.ok(agrees, `nodeIds is ${String(cluster.nodeIds)}, but the members are ${String(members)}`);
+
+  caller.note('the members agree');
+  await cluster.replaceNode(members[0] ?? '', 'last', limit);
+  const { nodes } = await cluster.status();
+  for (const ids of [cluster.nodeIds, nodes.map(({ id }) => id)])
+    assert.deepEqual(ids.toSorted(), ['last', ...members.slice(1)]);
+  await history.write('plain', (command) => cluster.propose(command, limit));
+  const all = await history.read('linearizable', () => cluster.read('plain', limit));
+  assert.deepEqual(all, shared.applied);
+  for (const id of cluster.nodeIds)
+    await history.read('linearizable', async () => (await cluster.node(id).read('plain', limit)).answer);
+}
+
+/** Asks every node to commit a write, because the client's own view of the leader is under test. */
+async function workingLeader({ cluster, history }: Context): Promise<Leader | null> {
+  const attempts = cluster.nodeIds.map(async (id) => {
+    const { term } = await history.write(
+      'plain',
+      (command) => cluster.node(id).propose(command, { timeoutMs: 150 }),
+      'node',
+    );
+    return { id, term };
+  });
+  return await Promise.any(attempts).catch(() => null);
+}
+
+/** Resumes or restarts each node that needs it, and returns whether none did. A healthy leader stays in office. */
+async function reviveNodes({ cluster }: Context): Promise<boolean> {
+  const { nodes } = await cluster.status();
+  const revived = nodes.map(async ({ id, lifecycle }) => {
+    if (lifecycle === 'hung') await cluster.resume(id);
+    else if (lifecycle === 'down' || lifecycle === 'failed') await cluster.restart(id, limit);
+    else if (lifecycle === 'up') {
+      if (!(await cluster.node(id).status(limit)).waitsFor) return true;
+      await cluster.restart(id, limit);
+    }
+    return false;
+  });
+  return (await Promise.all(revived.map((node) => node.catch(ignoreRefusal)))).every(Boolean);
+}
+
+/** A pending call may stop or remove a node at any time, and a start may have met a defect before its repair. */
+function ignoreRefusal(error: unknown): undefined {
+  const codes = ['nodeDown', 'unknownNode', 'startFailed', 'stateMachineFailed'];
+  if (!(error instanceof ElectorateError && codes.includes(error.code))) throw error;
+}
+
+/** Lets the cluster run until the condition holds, or for about `withinMs`. Returns whether it holds. */
+async function waitUntil(
+  { cluster }: Context,
+  withinMs: number,
+  holds: () => boolean | Promise<boolean>,
+): Promise<boolean> {
+  for (let waitedMs = 0; !(await holds());) {
+    if (waitedMs >= withinMs) return false;
+    const pauseMs = Math.min(2 + waitedMs, 100);
+    await cluster.sleep(pauseMs);
+    waitedMs += pauseMs;
+  }
+  return true;
+}
+
+export function labelsOf(pending: readonly Pending[]): string {
+  return pending.map(({ label }) => label).join(', ');
+}
