@@ -112,3 +112,20 @@ test.serial('a warning suggests the likely form, once for each mistake', async (
     t.true(warnings.pop()?.includes(expected), expected);
   }
 });
+
+test.serial('regression: null in the place of options causes a warning, and no TypeError', async (t) => {
+  await using cluster = await Cluster.start({ engine: 'simulation', nodes: 3 });
+  const warnings = collectWarnings(t);
+  const calls = [
+    ['waitForLeader'],
+    ['propose', 1],
+    ['addNode', 'n4'],
+    ['slowDisk', 'n1', 1],
+    ['cut', 'n1', 'n2'],
+    ['isolate', 'n1'],
+  ] as const;
+  for (const [method, ...values] of calls) await Reflect.apply(cluster[method], cluster, [...values, null]);
+  await setImmediate();
+  t.is(warnings.length, calls.length);
+  await t.throwsAsync(cluster.changeMembers(null as never), { code: 'invalidOption' });
+});

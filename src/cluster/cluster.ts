@@ -389,7 +389,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     options: CallOptions = {},
   ): Promise<void> {
     await this.#client.diagnosed(changeUnfinished, options, (limit) =>
-      this.#client.members.change(members, limit),
+      this.#client.members.change(Object(members), limit),
     );
   }
 

@@ -55,6 +55,9 @@ export function checked<F extends AnyFunction>(
       if (signature.refusal === 'throws') throw error;
       return Promise.reject(error);
     }
+    // A default parameter does not replace null, and reading an option from it would throw a TypeError.
+    for (const [at, value] of values.entries())
+      if (value === null && typeof signature.parameters[at] === 'object') values[at] = undefined;
     return Reflect.apply(run, this, values);
   }
   return Object.defineProperties(call, {

@@ -167,11 +167,7 @@ const bodies = oneof(
   tuple(
     constantFrom(...methodsOf(simulated), 'stop', 'then'),
     array(
-      oneof(
-        constantFrom('n1', 'n2', '*', 'n9'),
-        array(array(constantFrom('n1', 'n2', 'n9'))),
-        jsonValue().filter((value) => value !== null),
-      ),
+      oneof(constantFrom('n1', 'n2', '*', 'n9'), array(array(constantFrom('n1', 'n2', 'n9'))), jsonValue()),
       { maxLength: 3 },
     ),
   ).map(([method, given]) => JSON.stringify([method, ...given])),
