@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
+import { exampleTests } from './apps/example-tests.js';
 import { toolsFolder } from './apps/tools.js';
 import { freePorts } from './network/support.js';
 
@@ -99,28 +100,27 @@ async function sizeOf(folder: string): Promise<{ packages: number; megabytes: nu
   };
 }
 
-/** Runs the installed examples of elections under both test runners, and in both placements. */
+/** Runs the installed examples under both test runners, in both placements and in the simulation. */
 async function runElectionExamples(t: ExecutionContext, cwd: string): Promise<void> {
-  const examples = join(cwd, 'node_modules/electorate/examples/elections');
-  const names = await readdir(examples);
-  t.is(names.length, 5);
+  const texts = await exampleTests(join(cwd, 'node_modules/electorate'));
+  t.is(texts.length, 6);
+  for (const text of texts) t.true(text.trimEnd().split('\n').length <= 15, text);
   await symlink(join(root, 'node_modules/ava'), join(cwd, 'node_modules/ava'), 'dir');
   await writeFile(
     join(cwd, 'ava.config.mjs'),
     "export default { failWithoutAssertions: false, timeout: '2m' };",
   );
   const ava = join(root, 'node_modules/ava/entrypoints/cli.mjs');
-  const files = names.map((name) => name.replace('.js', '.test.mjs'));
-  for (const option of ['', "placement: 'processes',"]) {
+  const files = texts.map((_, at) => `example-${at}.test.mjs`);
+  for (const option of ['', "placement: 'processes',", "engine: 'simulation',"]) {
     for (const runner of ['--test', ava]) {
-      for (const name of names) {
-        const text = (await readFile(join(examples, name), 'utf8')).replace('start({', `$& ${option}`);
-        t.true(text.trimEnd().split('\n').length <= 15, name);
+      for (const [at, original] of texts.entries()) {
+        const text = original.replace('start({', `$& ${option}`);
         const adapted =
           runner === ava ? text.replace('node:test', 'ava').replace('t.after', 't.teardown') : text;
-        await writeFile(join(cwd, name.replace('.js', '.test.mjs')), adapted);
+        await writeFile(join(cwd, `example-${at}.test.mjs`), adapted);
       }
-      t.regex((await run(process.execPath, [runner, ...files], { cwd })).stdout, /pass 5|5 tests passed/u);
+      t.regex((await run(process.execPath, [runner, ...files], { cwd })).stdout, /pass 6|6 tests passed/u);
     }
   }
 }

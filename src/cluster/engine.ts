@@ -1,6 +1,10 @@
 /** What runs a cluster: real threads, or the simulation in `virtual/`. */
+import { fileURLToPath } from 'node:url';
+import { runInThisContext } from 'node:vm';
+import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
+import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 
 export interface Engine {
   /** The platform of the caller's thread. */
@@ -24,3 +28,28 @@ export const threadsEngine: Engine = {
   origin: '',
   during: (call) => call,
 };
+
+/**
+ * Loads the simulation, and creates the engine of one cluster.
+ *
+ * @throws {ElectorateError} `startFailed` if a bundler has packed the package.
+ */
+export async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine> {
+  checkNotBundled();
+  const isSandboxed = runInThisContext('Object') !== Object;
+  const { createSimulation } = isSandboxed
+    ? requireOutsideSandbox()
+    : await import('./virtual/simulation.js');
+  return await createSimulation(options);
+}
+
+/**
+ * Jest runs tests in a context whose loader cannot import a state machine. The nodes therefore run in the main context
+ * with the loader of Node.js, as they do on threads.
+ */
+function requireOutsideSandbox(): typeof import('./virtual/simulation.js') {
+  const file = fileURLToPath(new URL('./virtual/simulation.js', import.meta.url));
+  return (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module').createRequire(file)(
+    file,
+  );
+}

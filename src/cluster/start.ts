@@ -17,14 +17,14 @@ import type { ClusterEvent } from '../supervision/events.js';
 import { checkNiceness } from '../supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';
 import { warnOfIdleOptions } from '../options/idle-options.js';
-import { threadsEngine } from './engine.js';
+import { simulationEngine, threadsEngine } from './engine.js';
 import { overloadWarning } from './overload-warning.js';
 
 /** The second argument of {@link Cluster.start}. */
 export interface StartOptions {
   /**
-   * An event listener, as for {@link Cluster.subscribe}, that also receives the events of the startup. It
-   * keeps the process alive until the cluster is stopped.
+   * An event listener, as for {@link Cluster.subscribe}, that also receives the events of the startup. On
+   * threads, it keeps the process alive until the cluster is stopped.
    */
   readonly onEvent?: ((event: ClusterEvent) => void) | undefined;
   /** Cancels the startup. `start()` then rejects with the signal's reason and leaves nothing running. */
@@ -50,7 +50,7 @@ export async function startClient(
   let engine = threadsEngine;
   let dataDir: DataDir | null = null;
   if (options.engine === 'simulation') {
-    engine = await (await import('./virtual/simulation.js')).createSimulation(options);
+    engine = await simulationEngine(options);
   } else {
     await checkRuntime();
     if (options.hosts === null) warn(overloadWarning(options));

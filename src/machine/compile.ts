@@ -38,9 +38,13 @@ function withRolldown(path: string): string | null {
 
 /** esbuild is the compiler of tsx and of earlier versions of Vite. */
 function withEsbuild(path: string): string | null {
-  // Otherwise esbuild keeps a thread and a process for each state machine. Only this thread sees the variable.
+  // Otherwise esbuild keeps a thread and a process for each state machine. It reads the variable as it loads.
+  const before = process.env['ESBUILD_WORKER_THREADS'];
   process.env['ESBUILD_WORKER_THREADS'] = '0';
   const esbuild = installed<Esbuild>(path, ['tsx', 'vitest', 'vite'], 'esbuild');
+  // In a simulation, this is the application's own environment.
+  if (before === undefined) delete process.env['ESBUILD_WORKER_THREADS'];
+  else process.env['ESBUILD_WORKER_THREADS'] = before;
   const target = `node${process.versions.node}`;
   const options = { entryPoints: [path], write: false, format: 'esm', target, logLevel: 'silent' };
   return esbuild?.buildSync(options).outputFiles[0].text ?? null;

@@ -64,7 +64,10 @@ async function importModule(url: string, app: Application): Promise<unknown> {
   if (tsx !== null) await (hooks ??= registerTsx(tsx));
   else if (isTypeScript(url)) {
     // A preload such as `ts-node/register` teaches only `require` to compile.
-    if ('.ts' in require.extensions && app.flags.some((flag) => /^--require=.*register/u.test(flag)))
+    const hasRequireHook =
+      Symbol.for('ts-node.register.instance') in process ||
+      app.flags.some((flag) => /^--require=.*register/u.test(flag));
+    if ('.ts' in require.extensions && hasRequireHook)
       try {
         return require(fileURLToPath(url));
       } catch (error) {

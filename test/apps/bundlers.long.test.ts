@@ -21,6 +21,7 @@ import { runExperiment } from 'electorate/lab';
 const replica = { id: 'a', group: 'g', members: { a: '127.0.0.1:7400' }, dataDir: 'data' };
 const calls = {
   cluster: () => Cluster.start({ nodes: 1 }).then((cluster) => cluster.propose(1).finally(() => cluster.stop())),
+  simulation: () => Cluster.start({ engine: 'simulation' }).then((cluster) => cluster.propose(1).finally(() => cluster.stop())),
   lab: () => runExperiment('bench', [{ engine: 'simulation', elections: 1 }]),
   replica: () => Replica.start(replica).then((started) => started.stop()),
 };
@@ -108,22 +109,22 @@ for (const [name, { tool, pack }] of Object.entries(bundlers)) {
   test(`a bundle of ${name} is refused with the remedy, in place and moved away`, async (t) => {
     const project = await projectWith(t, tool);
     const bundle = await pack(project, []);
-    const refusals = /^(?:startFailed .*mark it as external.*\n){3}$/u;
-    t.regex(await project.run(`node out/${bundle} cluster replica lab`), refusals);
+    const refusals = /^(?:startFailed .*mark it as external.*\n){4}$/u;
+    t.regex(await project.run(`node out/${bundle} cluster simulation replica lab`), refusals);
     t.false((await readdir(project.path)).includes('data'));
 
     const elsewhere = await mkdtemp(join(tmpdir(), 'electorate-moved-'));
     t.teardown(() => rm(elsewhere, { recursive: true }));
     await cp(join(project.path, 'out'), elsewhere, { recursive: true });
     await rm(project.path, { recursive: true });
-    const command = [bundle, 'cluster', 'replica', 'lab'];
+    const command = [bundle, 'cluster', 'simulation', 'replica', 'lab'];
     t.regex((await promisify(execFile)(process.execPath, command, { cwd: elsewhere })).stdout, refusals);
   });
 
   test(`a bundle of ${name} works with the package marked as external`, async (t) => {
     const project = await projectWith(t, tool);
     const bundle = await pack(project, ['electorate', 'electorate/lab']);
-    t.is(await project.run(`node out/${bundle} cluster lab`), 'works\nworks\n');
+    t.is(await project.run(`node out/${bundle} cluster simulation lab`), 'works\nworks\nworks\n');
   });
 }
 

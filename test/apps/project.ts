@@ -59,10 +59,10 @@ export class Installation implements AsyncDisposable {
   async project(node: string, tool: Tool | null, files: Readonly<Record<string, string>>): Promise<Project> {
     const path = await mkdtemp(join(this.#folder, 'app-'));
     await cp(join(this.#folder, 'template'), path, { recursive: true, verbatimSymlinks: true });
-    if (tool !== null)
-      await linkMissing(join(await toolsFolder(tool), 'node_modules'), join(path, 'node_modules'));
+    const project = new Project(path, node);
+    if (tool !== null) await project.add(tool);
     for (const [name, text] of Object.entries(files)) await writeFile(join(path, name), text);
-    return new Project(path, node);
+    return project;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -116,6 +116,11 @@ export class Project {
           : reject(new Error(`${command} failed:\n${stdout}${stderr}`)),
       );
     });
+  }
+
+  /** Makes the packages and commands of a tool available. */
+  async add(tool: Tool): Promise<void> {
+    await linkMissing(join(await toolsFolder(tool), 'node_modules'), join(this.path, 'node_modules'));
   }
 
   /** Adds the types of Node.js, which every TypeScript project has. */

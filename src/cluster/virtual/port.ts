@@ -129,7 +129,9 @@ export function copyOf<T>(value: T): T {
   if (typeof value !== 'object' || value === null)
     return typeof value === 'function' ? structuredClone(value) : value;
   if (Array.isArray(value)) return value.map(copyOf) as T;
-  if (Object.getPrototypeOf(value) === Object.prototype) {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  // Under Jest, the client's objects have the `Object.prototype` of another context.
+  if (prototype === Object.prototype || (prototype !== null && Object.getPrototypeOf(prototype) === null)) {
     const copy = { ...value };
     for (const key in copy) copy[key] = copyOf(copy[key]);
     return copy;

@@ -6,7 +6,8 @@ import { runActor } from '../../actor/actor.js';
 import { createBurdens } from '../../actor/burdens/burdens.js';
 import type { NodeInit } from '../../actor/protocol.js';
 import { openVoteLog } from '../../actor/vote-log.js';
-import { importClass, type MachineClass } from '../../machine/load-class.js';
+import { startTimeoutMs } from '../../base/limits.js';
+import type { MachineClass } from '../../machine/load-class.js';
 import type { MachineInit } from '../../machine/machine-worker.js';
 import { serveMachine } from '../../machine/serve-machine.js';
 import { isThenable } from '../../machine/state-machine-host.js';
@@ -18,6 +19,7 @@ import { ownerOf, type Store } from '../../storage/store.js';
 import type { Engine } from '../engine.js';
 import type { SupervisorInit } from '../protocol.js';
 import { runSupervisor } from '../supervisor/supervisor.js';
+import { importMachine } from './import-machine.js';
 import { pace } from './pace.js';
 import { Scheduler } from './scheduler.js';
 import { VirtualThread, type Mains } from './thread.js';
@@ -34,7 +36,8 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
   const { seed, stateMachine, stateMachineTimeoutMs } = options;
   const scheduler = new Scheduler(seed, Math.min(maxPauseMs, stateMachineTimeoutMs));
   // Loading takes real time, so it must be over before virtual time starts.
-  const loaded = stateMachine === null ? null : importClass(stateMachine);
+  const loaded =
+    stateMachine === null ? null : importMachine(stateMachine, startTimeoutMs(stateMachineTimeoutMs));
   await loaded?.catch(() => {});
 
   const node = (init: NodeInit, thread: VirtualThread): Promise<void> =>
