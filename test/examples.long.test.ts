@@ -1,6 +1,6 @@
 /** The examples run unchanged and type-check, and acknowledged writes survive the leader crash in each of them. */
 import { execFile } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { ReplicaProcess } from '../bench/support/replica-process.js';
 import { Cluster, ElectorateError, type StateMachine } from '../src/index.js';
+import { runProgram, writeProgram } from './apps/program.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -91,11 +92,44 @@ test.serial('a value written to one replica of the store is read from another', 
   await Promise.all(children.map((child) => child.ends()));
 });
 
+/** Copies the example of the simulation into a project, with five seeds and a changed state machine. */
+function simulationExample(t: ExecutionContext, change: (text: string) => string): string {
+  const script = readFileSync(`${root}examples/simulation/random-faults.js`, 'utf8');
+  const machine = readFileSync(`${root}examples/simulation/tickets.js`, 'utf8');
+  t.true((script + machine).trimEnd().split('\n').length <= 50);
+  return writeProgram(t, {
+    'package.json': '{ "type": "module" }',
+    'random-faults.js': script.replace('length: 50', 'length: 5'),
+    'tickets.js': change(machine),
+  });
+}
+
+test.serial('a correct state machine passes under random faults', async (t) => {
+  const folder = simulationExample(t, (text) => text);
+  const output = await runProgram(folder, [process.execPath, 'random-faults.js']);
+  t.deepEqual(output, { stdout: 'Seeds passed: 5\n', stderr: '' });
+});
+
+test.serial(
+  'a snapshot that forgets a field fails with a seed that repeats, and with its recording',
+  async (t) => {
+    const folder = simulationExample(t, (text) => text.replace('next: this.state.next, ', ''));
+    const first = await runProgram(folder, [process.execPath, 'random-faults.js']);
+    const [, seed = ''] =
+      /^Seed (\d+) failed\. Its recording is in seed-\1\.html\./mu.exec(first.stderr) ?? [];
+    t.regex(first.stderr, /AssertionError[^]*- +next: /u);
+    t.is(first.stdout, '');
+    t.regex(readFileSync(join(folder, `seed-${seed}.html`), 'utf8'), /snapshotInstalled|crashed/u);
+    const again = await runProgram(folder, [process.execPath, 'random-faults.js', seed]);
+    t.is(again.stderr.replaceAll(/node:\d+/gu, ''), first.stderr.replaceAll(/node:\d+/gu, ''));
+  },
+);
+
 test('the examples type-check', async (t) => {
   const examples = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.js'))
     .map((name) => `examples/${name}`);
-  t.is(examples.length, 12);
+  t.is(examples.length, 14);
   const options = '--ignoreConfig --noEmit --checkJs --noImplicitAny false --target es2022 --module nodenext';
   const tsc = ['node_modules/typescript/bin/tsc', ...options.split(' '), '--types', 'node', ...examples];
   await t.notThrowsAsync(promisify(execFile)(process.execPath, tsc, { cwd: root }));
