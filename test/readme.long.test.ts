@@ -51,3 +51,7 @@ test.serial('the map example of docs/scripts.md prints what its comments say', a
 test.serial('the experiment of the README prints a median for each case', async (t) => {
   t.regex(await run(codeBlock('experiment')), /^default [\d.]+ ms\nshort [\d.]+ ms\n$/u);
 });
+
+test.serial('the simulated script of the README prints exactly what the README shows', async (t) => {
+  t.is(await run(codeBlock('simulation')), codeBlock('simulation output'));
+});

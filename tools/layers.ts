@@ -30,7 +30,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   simulation: {
     contents:
-      'the same core and mailbox in virtual time; `checks/` adds random faults, safety checks and the model checker',
+      '`World`: the core and mailbox in virtual time; `checks/` adds random faults, safety checks and the model checker',
     imports: ['mandate', 'network'],
   },
   'index.ts': { contents: 'the main entry point', imports: ['cluster', 'replica'] },
@@ -39,7 +39,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: ['supervision', 'mandate'],
   },
   cluster: {
-    contents: '`Cluster`, its supervisor, node processes and remote hosts',
+    contents:
+      '`Cluster`, its supervisor, node processes and remote hosts; `virtual/` runs a cluster in virtual time',
     imports: ['supervision'],
   },
   supervision: {
@@ -68,7 +69,10 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   options: { contents: 'option tables and input validation', imports: ['base'] },
   text: { contents: 'formatting of durations, lists and reasons', imports: ['raft'] },
-  base: { contents: 'errors, limits, clocks, atomic file writes and type guards', imports: ['raft'] },
+  base: {
+    contents: 'errors, limits, clocks, the `Platform`, atomic file writes and type guards',
+    imports: ['raft'],
+  },
   raft: { contents: 'the protocol, as the pure function `step(state, input, time) → effects`', imports: [] },
   workers: { contents: 'entry points of threads and processes', imports: ['systems'] },
   bench: { contents: 'benchmarks', imports: ['cli', 'replica'] },

@@ -65,6 +65,10 @@ export function clientOf<M>(cluster: Cluster<M>): ClusterClient {
  * Pending calls and subscriptions keep the process alive, but an idle cluster does not. A script that forgets
  * `stop()` therefore still exits, and its temporary data folder is removed.
  *
+ * With `engine: 'simulation'`, time advances only while a call is pending, and a subscription does not keep the
+ * process alive. A call that has no time limit on threads rejects with `timedOut` after 60 virtual seconds or 200
+ * election timeouts, whichever is longer.
+ *
  * Fault methods that return `atMs` report when the fault was injected, on the same monotonic clock as the
  * `atMs` of events.
  *
@@ -174,8 +178,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
 
   /**
    * Resolves with the leader of the highest known term, once that leader is running and has committed an
-   * entry of its own term. Without `timeoutMs` there is no time limit. The error of a timeout says what
-   * each node was doing.
+   * entry of its own term. Without `timeoutMs`, only a simulation has a time limit. The error of a timeout
+   * says what each node was doing.
    *
    * An isolated leader still counts until it steps down or another node is elected. After `isolate` or
    * `partition`, pass `afterTerm` to wait for its successor.
@@ -450,8 +454,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   }
 
   /**
-   * Calls `listener` with every future event of the nodes and the supervisor. A subscription keeps the
-   * process alive until it is removed or the cluster stops.
+   * Calls `listener` with every future event of the nodes and the supervisor. On threads, a subscription keeps
+   * the process alive until it is removed or the cluster stops. In a simulation, it does not advance time.
    *
    * @param listener Receives each event. An exception that it throws is emitted as a process warning.
    * @returns A function that removes the listener.

@@ -30,7 +30,7 @@ export const clusterTable = {
   /**
    * URL or absolute path of a module whose default export is a class that implements `StateMachine`, such as
    * `new URL('./counter.js', import.meta.url)` or `require.resolve('./counter.js')`. Each node runs one instance
-   * in a separate thread.
+   * in a separate thread, or in a simulation on the caller's.
    *
    * @default null: committed values are only kept in the log
    */

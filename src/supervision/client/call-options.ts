@@ -13,7 +13,7 @@ export interface CallOptions {
    * Cancels the call after this time, in ms on the cluster's clock. The call then rejects with `timedOut`, and the
    * message says what the nodes were doing. A proposal may reject with `outcomeUnknown`, as after a `signal`.
    *
-   * @default 30000 for `waitFor`, `settle` and `campaign`; otherwise Infinity
+   * @default 30000 for `waitFor`, `settle` and `campaign`; otherwise Infinity, or in a simulation at least 60000
    */
   readonly timeoutMs?: number | undefined;
 }
