@@ -119,7 +119,7 @@ test.serial(
       /^Seed (\d+) failed\. Its recording is in seed-\1\.html\./mu.exec(first.stderr) ?? [];
     t.regex(first.stderr, /AssertionError[^]*- +next: /u);
     t.is(first.stdout, '');
-    t.regex(readFileSync(join(folder, `seed-${seed}.html`), 'utf8'), /snapshotInstalled|crashed/u);
+    t.regex(readFileSync(join(folder, `seed-${seed}.html`), 'utf8'), /installs the leader's snapshot/u);
     const again = await runProgram(folder, [process.execPath, 'random-faults.js', seed]);
     t.is(again.stderr.replaceAll(/node:\d+/gu, ''), first.stderr.replaceAll(/node:\d+/gu, ''));
   },

@@ -13,6 +13,7 @@ for (const seed of seeds) {
   // The faults must come from the seed too, or the run would not repeat.
   let random = seed;
   const pick = (list) => list[(random = (random * 48_271 + 1) % 2_147_483_647) % list.length];
+  /** @type {Cluster<import('./tickets.js').default>} */
   const cluster = await Cluster.start({ ...options, engine: 'simulation', seed });
   const recording = record(cluster);
   const expected = { next: 1, owners: {} };
