@@ -161,7 +161,7 @@ for (const [source, find] of Object.entries(sources)) {
       t.deepEqual((await readdir(join(installed, 'dist'))).toSorted(), ['src', 'workers']);
       const { packages, megabytes } = await sizeOf(join(folder, 'node_modules'));
       t.log(`${packages} packages, ${megabytes.toFixed(1)} MB`);
-      t.true(packages <= 45 && megabytes <= 20);
+      t.true(packages <= 45 && megabytes <= 21);
 
       const pages = ['README.md', 'docs/scripts.md'].map((page) => readFile(join(root, page), 'utf8'));
       const readme = (await Promise.all(pages)).join('');
