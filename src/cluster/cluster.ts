@@ -4,7 +4,6 @@ import { checkMethods, isSignal, isTimeoutMs } from '../options/arguments.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../options/cluster-options.js';
 import { checkNames, checkValue, refuseOption } from '../options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
-import { limitedCall } from '../supervision/client/limited-call.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
 import type { Applied } from '../supervision/client/remote-node.js';
 import type { ClusterEvent } from '../supervision/events.js';
@@ -137,12 +136,9 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     if (!isTimeoutMs(timeoutMs))
       refuseOption('timeoutMs', timeoutMs, 'to be a number of milliseconds, at least 0');
     if (signal !== null && !isSignal(signal)) refuseOption('signal', signal, 'to be an AbortSignal');
-    const client = await limitedCall(
-      start,
-      (limit) => startClient(options, {}, { onEvent, ...limit }),
-      () => 'The cluster had not finished starting.',
+    return new Cluster<M>(
+      await startClient(options, {}, { onEvent, timeoutMs, signal: signal ?? undefined }),
     );
-    return new Cluster<M>(client);
   }
 
   /**

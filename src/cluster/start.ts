@@ -10,6 +10,7 @@ import {
 } from '../options/cluster-options.js';
 import { refuseOption } from '../options/option-table.js';
 import { checkRuntime } from '../supervision/client/check-runtime.js';
+import { limitedCall } from '../supervision/client/limited-call.js';
 import { checkListener } from '../supervision/client/nodes.js';
 import { adoptLastBenchmark } from '../supervision/data-dir/benchmark-folders.js';
 import { makeTemporaryDataDir, openDataDir, type DataDir } from '../supervision/data-dir/data-dir.js';
@@ -17,7 +18,7 @@ import type { ClusterEvent } from '../supervision/events.js';
 import { checkNiceness } from '../supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';
 import { warnOfIdleOptions } from '../options/idle-options.js';
-import { simulationEngine, threadsEngine } from './engine.js';
+import { simulationEngine, threadsEngine, type Engine } from './engine.js';
 import { overloadWarning } from './overload-warning.js';
 
 /** The second argument of {@link Cluster.start}. */
@@ -37,9 +38,10 @@ export interface StartOptions {
 export async function startClient(
   given: ClusterOptions,
   internals: Internals,
-  { onEvent, signal }: StartOptions = {},
+  start: StartOptions = {},
 ): Promise<ClusterClient> {
-  signal?.throwIfAborted();
+  const { onEvent } = start;
+  start.signal?.throwIfAborted();
   if (onEvent !== undefined) checkListener('onEvent', onEvent);
   const options = resolveClusterOptions(given);
   checkNiceness(options.niceness);
@@ -47,11 +49,23 @@ export async function startClient(
   // An experiment warns once for all of its clusters.
   if (internals.isMeasured !== true) warnOfIdleOptions([{ given, rules: options.rules }]);
   warn(raisedTimeoutWarning(given, options));
-  let engine = threadsEngine;
+  const engine = options.engine === 'simulation' ? await simulationEngine(options) : threadsEngine;
+  return await limitedCall(
+    start,
+    ({ signal }) => startOn(engine, options, internals, { onEvent, signal }),
+    () => `The cluster had not finished starting.${engine.origin}`,
+    engine.platform,
+  );
+}
+
+async function startOn(
+  engine: Engine,
+  options: ResolvedClusterOptions,
+  internals: Internals,
+  { onEvent, signal }: StartOptions,
+): Promise<ClusterClient> {
   let dataDir: DataDir | null = null;
-  if (options.engine === 'simulation') {
-    engine = await simulationEngine(options);
-  } else {
+  if (engine === threadsEngine) {
     await checkRuntime();
     if (options.hosts === null) warn(overloadWarning(options));
     dataDir = await prepareDataDir(options);
