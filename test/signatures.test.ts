@@ -28,7 +28,7 @@ test.serial('every public signature reports a surplus argument and an unknown op
       node: main.NodeHandle, Replica: typeof main.Replica, replica: main.Replica, recording: functions.Recording;`,
   );
   const typeOf = (symbol: Declared) => symbol.getTypeAtLocation(source);
-  const cluster = await Cluster.start({ nodes: 1, store: 'memory' });
+  const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
   const [node, recording] = [cluster.node('n1'), lab.record(cluster)];
   await cluster.stop();
   const warnings = collectWarnings(t);
@@ -44,11 +44,13 @@ test.serial('every public signature reports a surplus argument and an unknown op
       if (parameters === undefined || typeof method !== 'function') continue;
       walked += 1;
       const name = `${holderName}.${member.getName()}`.replace('lab.', '');
+      // `ablate` reads a number as the default options, and would run all of its cases.
+      const invalid = name === 'ablate' ? { elections: -1 } : -1;
       /** Calls with this value at one position. The invalid values before it keep the call from doing any work. */
       const complaintOf = async (position: number, value: unknown): Promise<string> => {
         const before = parameters
           .slice(0, position)
-          .map((each) => (optionsOf(each).length > 0 && refusing.test(name) ? undefined : -1));
+          .map((each) => (optionsOf(each).length > 0 && refusing.test(name) ? undefined : invalid));
         const call = async (): Promise<unknown> => Reflect.apply(method, holder, [...before, value]);
         const error = await call().then(
           () => null,
@@ -85,7 +87,7 @@ test.serial('every public signature reports a surplus argument and an unknown op
 });
 
 test.serial('a warning suggests the likely form, once for each mistake', async (t) => {
-  const cluster = await Cluster.start({ nodes: 1, store: 'memory' });
+  const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
   await cluster.stop();
   const warnings = collectWarnings(t);
   const stop = new AbortController();
