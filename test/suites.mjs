@@ -16,7 +16,6 @@ const slow = [
   'cli/ordinary-input',
   'cli/output',
   'cli/status',
-  'cluster/exactly-once',
   'cluster/full-disk',
   'cluster/sessions',
   'cluster/host',

@@ -1,5 +1,5 @@
 /**
- * The adaptive election timeout on real threads: it rises on all nodes when the leader is late, then returns to its
+ * The adaptive election timeout in a cluster: it rises on all nodes when the leader is late, then returns to its
  * minimum.
  */
 import test from 'ava';
@@ -7,11 +7,11 @@ import type { Cluster } from '../../src/cluster/cluster.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import { shareCluster } from './shared.js';
-import { eventually, quick } from './support.js';
+import { poll, simulated } from './support.js';
 
 const floorMs = 250;
 const adaptive: ClusterOptions = {
-  ...quick,
+  ...simulated,
   electionTimeoutMs: 'adaptive',
   // A short memory lets the test see the timeout fall again.
   adaptiveTimeout: { minMs: floorMs, maxMs: 5000, holdMs: 500, halfLifeMs: 100 },
@@ -35,13 +35,13 @@ test.serial(
     const raised = await rise;
     t.true(raised.gapMs > 50 && raised.seenBy !== null);
     t.true(raised.toMs >= 1.25 * floorMs && raised.toMs <= 5000);
-    await eventually(async () => {
+    await poll(cluster, async () => {
       const [first = 0, ...others] = await timeoutsOf(cluster);
       return first > floorMs && others.every((timeoutMs) => timeoutMs === first);
     });
 
     await cluster.heal();
-    await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
+    await poll(cluster, async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
     while (watch.all('timeoutChanged').at(-1)?.toMs !== floorMs) await cluster.waitFor('timeoutChanged');
   },
 );
@@ -54,8 +54,10 @@ test.serial('slow links raise the election timeout for as long as they are slow'
     if (id !== leader.id) await cluster.setLink(leader.id, id, { delay: fixedDelay(120) });
   }
   await t.notThrowsAsync(rise);
-  await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs >= 50 + 3 * 120));
+  await poll(cluster, async () =>
+    (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs >= 50 + 3 * 120),
+  );
   await cluster.heal();
-  await eventually(async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
+  await poll(cluster, async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
   while (watch.all('timeoutChanged').at(-1)?.toMs !== floorMs) await cluster.waitFor('timeoutChanged');
 });

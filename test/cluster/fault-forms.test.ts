@@ -1,35 +1,13 @@
-/** The short forms of the fault methods, and faults that are repeated. */
+/** Wrong arguments of the fault methods, and faults that are repeated. */
 import test from 'ava';
 import { Cluster } from '../../src/index.js';
-import { quick, Watch } from './support.js';
+import { simulated, Watch } from './support.js';
 import { collectWarnings } from './warnings.js';
-
-test.serial('short forms give the events of the long ones, and no warning', async (t) => {
-  await using cluster = await Cluster.start(quick);
-  const [watch, warnings] = [new Watch(cluster), collectWarnings(t)];
-  const delay = { type: 'fixed', ms: 20 };
-  await cluster.setLink('*', '*', { delay: 20, messages: 'voteReply' });
-  t.is(watch.all('linkSet').length, 6);
-  t.like(watch.all('linkSet'), [{ from: 'n1', to: 'n2', policy: { delay, messages: ['voteReply'] } }]);
-  await cluster.cut('*', '*');
-  t.is(watch.all('linkCut').length, 3);
-  await cluster.isolate('n1', 'out');
-  t.like(watch.all('isolated'), [{ direction: 'out' }]);
-  await cluster.slowDisk('n1', 20);
-  t.like(watch.all('diskSlowed'), [{ delay: { delay } }]);
-  await cluster.stallDisk('n1', 20);
-  t.is(typeof watch.all('diskStalled')[0]?.untilMs, 'number');
-  await cluster.burden('n1', { type: 'hog', forMs: 1, everyMs: 100 });
-  t.like(watch.all('burdened'), [{ burden: { random: false } }]);
-  await cluster.heal('n1');
-  t.like(watch.all('nodeHealed'), [{ node: 'n1' }]);
-  t.deepEqual([watch.all('healed'), warnings], [[], []]);
-});
 
 test.serial(
   'a wrong argument causes a warning if a release accepted it, and is otherwise refused',
   async (t) => {
-    await using cluster = await Cluster.start(quick);
+    await using cluster = await Cluster.start(simulated);
     const [watch, warnings] = [new Watch(cluster), collectWarnings(t)];
     await cluster.isolate('n1').then(cluster.heal.bind(cluster));
     await cluster.heal('n9');
@@ -50,15 +28,15 @@ test.serial(
 test.serial(
   'regression: a second disk fault replaces the first for a write that already waits',
   async (t) => {
-    await using cluster = await Cluster.start({ ...quick, nodes: 1 });
+    await using cluster = await Cluster.start({ ...simulated, nodes: 1 });
     await cluster.propose(0);
     for (const fault of ['slowDisk', 'stallDisk'] as const) {
       await cluster[fault]('n1', 3_600_000);
-      await t.throwsAsync(cluster.propose(1, { signal: AbortSignal.timeout(100) }), {
+      await t.throwsAsync(cluster.propose(1, { timeoutMs: 100 }), {
         code: 'outcomeUnknown',
       });
       await cluster[fault]('n1', 1);
-      await t.notThrowsAsync(cluster.propose(2, { signal: AbortSignal.timeout(20_000) }), fault);
+      await t.notThrowsAsync(cluster.propose(2, { timeoutMs: 20_000 }), fault);
     }
   },
 );
@@ -66,7 +44,7 @@ test.serial(
 test.serial(
   'regression: a node that is added during a partition of all nodes joins the leader',
   async (t) => {
-    await using cluster = await Cluster.start(quick);
+    await using cluster = await Cluster.start(simulated);
     const { id } = await cluster.waitForLeader();
     const [near = '', far = ''] = cluster.nodeIds.filter((other) => other !== id);
     await cluster.partition([[far], [id, near]]);

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { followersOf, quick, temporaryFolder, valuesAt, Watch } from './support.js';
+import { quick, simulated, temporaryFolder, valuesAt } from './support.js';
 
 const { store: _, ...onDisk } = quick;
 
@@ -56,47 +56,10 @@ test.serial(
   },
 );
 
-test.serial('a removed leader transfers leadership, so no node waits for an election timeout', async (t) => {
-  await using cluster = await Cluster.start(quick);
-  const watch = new Watch(cluster);
-  const leader = await cluster.settle();
-  const handedOver = cluster.waitFor('handedOver', { node: leader.id });
-  await cluster.removeNode(leader.id);
-  t.false(cluster.nodeIds.includes(leader.id));
-  const next = await cluster.waitForLeader({ afterTerm: leader.term });
-  t.true(cluster.nodeIds.includes(next.id));
-  await handedOver;
-  t.deepEqual(watch.all('suspected', { leaderId: leader.id }), []);
-  await cluster.propose('by two');
-
-  await cluster.addNode(leader.id);
-  const again = await cluster.transferLeadership(leader.id, { signal: AbortSignal.timeout(20_000) });
-  t.is(again.id, leader.id, 'once it is back, it can lead again');
-});
-
-test.serial(
-  'a membership change that would leave no live quorum is rejected, and its new node is stopped',
-  async (t) => {
-    await using cluster = await Cluster.start(quick);
-    const leader = await cluster.settle();
-    const [dead, other] = await followersOf(cluster, leader.id);
-    await cluster.crash(dead);
-    await t.throwsAsync(cluster.removeNode(other), { code: 'newQuorumMissing' });
-    await t.throwsAsync(cluster.changeMembers({ voters: [dead, 'n4'] }), {
-      code: 'newQuorumMissing',
-    });
-    t.deepEqual(cluster.nodeIds.toSorted().map(String), ['n1', 'n2', 'n3']);
-    // The dead one can be replaced: the other two and the new one are a quorum.
-    await cluster.replaceNode(dead, 'n4');
-    await cluster.addNode('n5');
-    t.is(cluster.nodeIds.length, 4);
-  },
-);
-
 test.serial(
   'a membership change is rejected up front for no voters, a duplicate node, or ids that differ only in case',
   async (t) => {
-    await using cluster = await Cluster.start({ ...quick, nodes: 1 });
+    await using cluster = await Cluster.start({ ...simulated, nodes: 1 });
     const refused = { code: 'invalidOption' };
     await t.throwsAsync(cluster.removeNode('n1'), refused);
     await t.throwsAsync(cluster.changeMembers({ voters: ['n1', 'n1'] }), refused);

@@ -5,7 +5,7 @@ import type { Leader } from '../../src/supervision/leader-view.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import { Watch } from './support.js';
 
-interface Calm<M> {
+export interface Calm<M = undefined> {
   readonly cluster: Cluster<M>;
   /** Records only events from now on. */
   readonly watch: Watch;

@@ -1,4 +1,4 @@
-/** Tests starting and stopping a cluster, and every way in which a start can fail. */
+/** The data folder of a starting cluster, and every way in which a start on threads can fail. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -9,91 +9,9 @@ import { tmpdirVariable } from '../../src/base/files.js';
 import { isStoreLocked } from '../../src/storage/lock-probe.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { damageRecord, segmentsOf } from './log-files.js';
-import { eventually, quick, temporaryFolder, Watch } from './support.js';
+import { quick, temporaryFolder } from './support.js';
 
 const run = promisify(execFile);
-
-test.serial('every node is running when start resolves, and its exit is emitted on stop', async (t) => {
-  const cluster = await Cluster.start({ ...quick, nodes: ['a', 'b'], learners: ['c'], seed: 7 });
-  t.is(cluster.nodeIds.join(), 'a,b,c');
-  t.is(cluster.options.seed, 7);
-  const { nodes } = await cluster.status();
-  t.true(nodes.every(({ lifecycle, incarnation }) => lifecycle === 'up' && incarnation === 1));
-  await cluster.settle();
-  const { index } = await cluster.propose('for the learner too');
-  await cluster.settle();
-  t.true((await cluster.node('c').status()).commitIndex >= index);
-  t.like(await cluster.node('c').status(), { learner: true, role: 'follower', electionTimeoutMs: 500 });
-
-  const watch = new Watch(cluster);
-  const beforeMs = Date.now();
-  const stopped = cluster.stop();
-  t.is(cluster.stop(), stopped);
-  await stopped;
-  t.deepEqual(
-    watch.all('exited').map(({ planned }) => planned),
-    [true, true, true],
-  );
-  const times = watch.all('exited').map(({ at }) => at.getTime());
-  t.true(
-    times.every((ms) => ms >= beforeMs - 5 && ms <= Date.now() + 5),
-    'events have the time of the calendar',
-  );
-  await cluster.stop();
-});
-
-test.serial('after stop, and during it, every call is refused with clusterStopped', async (t) => {
-  const cluster = await Cluster.start({ ...quick, nodes: 1 });
-  const leader = await cluster.waitForLeader();
-  const waiting = [cluster.waitForLeader({ afterTerm: leader.term + 100 }), cluster.node('n1').status()].map(
-    (call) => t.throwsAsync(call, { code: 'clusterStopped' }),
-  );
-  const stopped = cluster.stop();
-  await Promise.all(waiting);
-  await t.throwsAsync(cluster.status(), { code: 'clusterStopped' });
-  await stopped;
-  await t.throwsAsync(cluster.crash('n1'), { code: 'clusterStopped' });
-  await t.throwsAsync(cluster.propose('x'), { code: 'clusterStopped' });
-  await t.throwsAsync(cluster.waitForLeader(), { code: 'clusterStopped' });
-  t.throws(() => cluster.subscribe(() => undefined), { code: 'clusterStopped' });
-});
-
-function refused(option: string) {
-  return { code: 'invalidOption', message: new RegExp(`\`${option}\``, 'u') };
-}
-
-test.serial('an invalid argument is rejected with its name', async (t) => {
-  const wrong = 5 as never;
-  await t.throwsAsync(Cluster.start(quick, { onEvent: wrong }), refused('onEvent'));
-  await t.throwsAsync(Cluster.start(quick, { onEvents: wrong } as object), refused('onEvents'));
-  await t.throwsAsync(Cluster.start({ ...quick, nodes: Array(3) }), refused('nodes\\[0\\]'));
-  await using cluster = await Cluster.start({ ...quick, nodes: 1 });
-  t.throws(() => cluster.subscribe(wrong), refused('listener'));
-  await t.throwsAsync(cluster.partition(wrong), refused('groups'));
-  await t.throwsAsync(cluster.partition(['n1'] as never), refused('groups'));
-  await t.throwsAsync(cluster.crash(Symbol('n1') as never), { code: 'unknownNode' });
-});
-
-test.serial(
-  'a listener that throws causes a warning, and the other listeners still get the event',
-  async (t) => {
-    const cluster = await Cluster.start({ ...quick, nodes: 1 });
-    const warnings: unknown[] = [];
-    const { emitWarning } = process;
-    process.emitWarning = (warning) => void warnings.push(warning);
-    const mine = new Error('mine');
-    const end = cluster.subscribe(() => {
-      end();
-      throw mine;
-    });
-    const watch = new Watch(cluster);
-    await cluster.crash('n1');
-    process.emitWarning = emitWarning;
-    await cluster.stop();
-    t.deepEqual(warnings, [mine]);
-    t.is(watch.all('crashed').length, 1);
-  },
-);
 
 test.serial('a temporary folder is used and removed; a kept one stays', async (t) => {
   const going = await Cluster.start({ ...quick, nodes: 1, store: 'disk' });
@@ -248,17 +166,16 @@ test.serial(
   'a start that is aborted rejects with the reason of the signal, and leaves nothing running',
   async (t) => {
     await using folder = await temporaryFolder();
-    const options = { ...quick, nodes: 20, store: 'disk', dataDir: join(folder.path, 'data') } as const;
+    const options = { ...quick, nodes: 5, store: 'disk', dataDir: join(folder.path, 'data') } as const;
     const reason = new Error('enough');
     await t.throwsAsync(Cluster.start(options, { signal: AbortSignal.abort(reason) }), { is: reason });
     const controller = new AbortController();
-    const starting = Cluster.start(options, { signal: controller.signal });
-    // By then its first nodes are opening their stores.
-    await eventually(async () => existsSync(join(options.dataDir, 'n1')));
-    controller.abort(reason);
-    await t.throwsAsync(starting, { is: reason });
+    // At the first event, one node has opened its store and the others are still starting.
+    const onEvent = (): void => controller.abort(reason);
+    await t.throwsAsync(Cluster.start(options, { signal: controller.signal, onEvent }), { is: reason });
+    t.true(existsSync(join(options.dataDir, 'n1')));
     // The aborted start has closed its stores.
     await using again = await Cluster.start(options);
-    t.is(again.nodeIds.length, 20);
+    t.is(again.nodeIds.length, 5);
   },
 );

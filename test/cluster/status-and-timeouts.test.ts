@@ -4,50 +4,26 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { eventually, quick, temporaryFolder } from './support.js';
-
-const options = { ...quick, nodes: 3 } as const;
-
-test.serial(
-  'status has the leader and each role and term, also of a hung leader and a crashed node',
-  async (t) => {
-    await using cluster = await Cluster.start(options);
-    await eventually(async () => {
-      const { leader, nodes } = await cluster.status();
-      return nodes.every(
-        ({ id, role, term }) => term === leader?.term && role === (id === leader.id ? 'leader' : 'follower'),
-      );
-    });
-    const old = await cluster.waitForLeader();
-    await cluster.hang(old.id);
-    const next = await cluster.waitForLeader({ afterTerm: old.term });
-    await cluster.crash(next.id);
-    const { leader, nodes } = await cluster.status();
-    t.is(leader, null);
-    t.like(
-      nodes.find(({ id }) => id === old.id),
-      { lifecycle: 'hung', role: 'leader', term: old.term },
-    );
-    t.like(
-      nodes.find(({ id }) => id === next.id),
-      { role: null, term: next.term },
-    );
-  },
-);
+import { poll, quick, temporaryFolder } from './support.js';
 
 test.serial(
   'status shows a candidate without a listener, and leaves its counters to node.status()',
   async (t) => {
-    await using cluster = await Cluster.start({ nodes: 3, store: 'memory', profile: 'vanilla' });
+    await using cluster = await Cluster.start({
+      engine: 'simulation',
+      seed: 1,
+      nodes: 3,
+      profile: 'vanilla',
+    });
     const { id, term } = await cluster.waitForLeader();
     const other = cluster.nodeIds.find((each) => each !== id) ?? '';
     // A contact after the first is recorded as a heartbeat gap.
     for (let count = 0; count < 3; count += 1) await cluster.propose(count);
     const answered = async (): Promise<number> =>
       (await cluster.node(id).status()).peers.find((peer) => peer.id === other)?.heartbeatsAnswered ?? 0;
-    await eventually(async () => (await answered()) >= 3);
+    await poll(cluster, async () => (await answered()) >= 3);
     await cluster.isolate(other);
-    await eventually(async () =>
+    await poll(cluster, async () =>
       (await cluster.status()).nodes.some(
         (node) => node.id === other && node.role === 'candidate' && node.term > term,
       ),
@@ -62,12 +38,12 @@ test.serial(
 test.serial(
   "an aborted call rejects with the signal's reason, which says what the nodes were doing",
   async (t) => {
-    await using cluster = await Cluster.start(options);
+    await using cluster = await Cluster.start(quick);
     await cluster.waitForLeader();
     await cluster.isolate('n3');
     await cluster.crash('n1');
     await cluster.hang('n2');
-    await eventually(async () => (await cluster.status()).leader === null);
+    await poll(cluster, async () => (await cluster.status()).leader === null);
     const calls: readonly ((signal: AbortSignal) => Promise<unknown>)[] = [
       (signal) => cluster.waitForLeader({ signal }),
       (signal) => cluster.read(null as never, { signal }),

@@ -1,4 +1,4 @@
-/** Helpers for tests on real threads: small, fast clusters, and what they have emitted and stored. */
+/** Helpers for tests of clusters: small, fast clusters, and what they have emitted and stored. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,6 +25,9 @@ export const quick: ClusterOptions = {
   voteTimeoutMs: 100,
   seed: 67_663,
 };
+
+/** The same cluster in virtual time. */
+export const simulated: ClusterOptions = { ...quick, engine: 'simulation' };
 
 /** Fields that an event has to have, by name. */
 type Fields = Readonly<Record<string, unknown>>;
@@ -58,6 +61,15 @@ export async function eventually(holds: () => Promise<boolean>): Promise<void> {
   }
 }
 
+/** Polls a cluster on its own clock, for a state that no event announces. */
+export async function poll<M>(cluster: Cluster<M>, holds: () => boolean | Promise<boolean>): Promise<void> {
+  const stepMs = 5;
+  for (let waitedMs = 0; !(await holds()); waitedMs += stepMs) {
+    if (waitedMs > boundMs) throw new Error(`Never held: ${holds.toString()}`);
+    await cluster.sleep(stepMs);
+  }
+}
+
 /** Counts the pending timers of this process. */
 export function timersLeft(): number {
   return process.getActiveResourcesInfo().filter((type) => type === 'Timeout').length;
@@ -86,6 +98,22 @@ export async function valuesAt<M>(cluster: Cluster<M>, id: string): Promise<unkn
     entries.push(...page);
   }
   return entries.flatMap((entry) => (entry.type === 'command' ? [entry.value] : []));
+}
+
+/** The index of a proposal is known only once it has resolved, and a follower may have committed it by then. */
+export async function commitOf(
+  cluster: Cluster,
+  watch: Watch,
+  node: NodeId,
+  index: number,
+): Promise<EventOf<'committed'>> {
+  const [past] = watch.all('committed', { node, index });
+  return past ?? (await cluster.waitFor('committed', { node, where: (event) => event.index === index }));
+}
+
+/** The writes of entries by one node, in order. */
+export function writesOf(watch: Watch, node: NodeId): EventOf<'written'>[] {
+  return watch.all('written', { node }).filter(({ entries }) => entries > 0);
 }
 
 function like(event: ClusterEvent, fits: Fields): boolean {

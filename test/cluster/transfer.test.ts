@@ -2,37 +2,9 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { shareCluster } from './shared.js';
-import { eventually, followersOf, quick, valuesAt } from './support.js';
+import { followersOf, simulated } from './support.js';
 
-const calm = shareCluster(quick);
-
-test.serial('leadership is transferred to the named node, and clients wait only briefly', async (t) => {
-  const { cluster, watch, leader: old } = await calm();
-  const [, heir] = await followersOf(cluster, old.id);
-
-  const steppedDown = cluster.waitFor('steppedDown', {
-    node: old.id,
-    where: (event) => event.from === 'leader',
-  });
-  const takingOver = cluster.waitFor('takingOver', { node: heir });
-  const values = Array.from({ length: 200 }, (_, value) => value);
-  const before = values.slice(0, 100).map((value) => cluster.propose(value));
-  const transfer = cluster.transferLeadership(heir);
-  const after = values.slice(100).map((value) => cluster.propose(value));
-  const next = await transfer;
-  t.deepEqual(next, { id: heir, term: old.term + 1 } as typeof next);
-  // No proposal has an unknown outcome, and none is applied twice.
-  await Promise.all([...before, ...after]);
-  const found = await valuesAt(cluster, heir);
-  t.deepEqual(
-    found.toSorted((a, b) => Number(a) - Number(b)),
-    values,
-  );
-
-  t.like(await steppedDown, { reason: 'handedOver' });
-  t.like(await takingOver, { leaderId: old.id, term: old.term });
-  t.deepEqual([...watch.all('suspected'), ...watch.all('voteRefused')], []);
-});
+const calm = shareCluster(simulated);
 
 test.serial(
   'a transfer without a target picks another node, and a transfer to the leader does nothing',
@@ -63,7 +35,7 @@ test.serial(
 );
 
 test.serial('a sole voter cannot transfer leadership, but still shuts down', async (t) => {
-  await using cluster = await Cluster.start({ ...quick, nodes: 1, learners: 1 });
+  await using cluster = await Cluster.start({ ...simulated, nodes: 1, learners: 1 });
   await cluster.settle();
   await t.throwsAsync(cluster.transferLeadership(), { code: 'transferFailed' });
   await t.throwsAsync(cluster.transferLeadership('n2'), { code: 'transferFailed' });
@@ -74,9 +46,10 @@ test.serial('the node with the highest priority eventually leads', async (t) => 
   const priorities = { n1: 1, n2: 1, n3: 2 };
   const seen = new Set<string>();
   await using cluster = await Cluster.start(
-    { ...quick, priorities },
+    { ...simulated, priorities },
     { onEvent: ({ type }) => seen.add(type) },
   );
-  await eventually(async () => (await cluster.waitForLeader()).id === 'n3');
+  let leader = await cluster.waitForLeader();
+  while (leader.id !== 'n3') leader = await cluster.waitForLeader({ afterTerm: leader.term });
   t.false(seen.has('transferFailed'));
 });

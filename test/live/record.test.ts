@@ -6,13 +6,13 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { record } from '../../src/lab/index.js';
 import { ClusterTimeline } from '../../src/live/browser/timeline.js';
 import { readRecording } from '../../src/live/recording.js';
-import { quick, temporaryFolder } from '../cluster/support.js';
+import { quick, simulated, temporaryFolder } from '../cluster/support.js';
 
 test.serial(
   'a recording has the election, a short log and the page after its cluster has stopped',
   async (t) => {
     await using folder = await temporaryFolder();
-    await using cluster = await Cluster.start(quick);
+    await using cluster = await Cluster.start(simulated);
     const recording = record(cluster);
     const { id, term } = await cluster.waitForLeader();
     await cluster.setLink('*', '*', { delay: 1 });
@@ -50,7 +50,7 @@ test.serial(
 );
 
 test.serial('a recording has only the elections between its start and its stop', async (t) => {
-  await using cluster = await Cluster.start(quick);
+  await using cluster = await Cluster.start(simulated);
   await cluster.waitForLeader();
   const recording = record(cluster);
   const leaders = [await cluster.transferLeadership(), await cluster.transferLeadership()];

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import ReplicatedMap from '../../src/machine/map.js';
-import { quick } from '../cluster/support.js';
+import { simulated } from '../cluster/support.js';
 
 test('set, delete and get', (t) => {
   const map = new ReplicatedMap();
@@ -26,17 +26,20 @@ test('with `if`, a command applies only if the current value matches, and null m
   t.deepEqual(map.query({ list: '' }), {});
 });
 
-test('a compare-and-set whose `if` is undefined is refused, and does not become a plain write', async (t) => {
-  const stateMachine = import.meta.resolve('../../src/machine/map.js');
-  await using cluster = await Cluster.start<ReplicatedMap>({ ...quick, nodes: 1, stateMachine });
-  await cluster.propose({ set: 'lock', to: 'a' });
-  for (const command of [{ set: 'lock', to: 'b' }, { delete: 'lock' }])
-    await t.throwsAsync(cluster.propose({ ...command, if: undefined } as never), {
-      code: 'invalidOption',
-      message: /^Expected `value\.if` .*null for a missing key.*got undefined$/u,
-    });
-  t.deepEqual(await cluster.read({ get: 'lock' }), { lock: 'a' });
-});
+test.serial(
+  'a compare-and-set whose `if` is undefined is refused, and does not become a plain write',
+  async (t) => {
+    const stateMachine = import.meta.resolve('../../src/machine/map.js');
+    await using cluster = await Cluster.start<ReplicatedMap>({ ...simulated, nodes: 1, stateMachine });
+    await cluster.propose({ set: 'lock', to: 'a' });
+    for (const command of [{ set: 'lock', to: 'b' }, { delete: 'lock' }])
+      await t.throwsAsync(cluster.propose({ ...command, if: undefined } as never), {
+        code: 'invalidOption',
+        message: /^Expected `value\.if` .*null for a missing key.*got undefined$/u,
+      });
+    t.deepEqual(await cluster.read({ get: 'lock' }), { lock: 'a' });
+  },
+);
 
 test('list returns the keys with a prefix, also on a map restored from a snapshot', (t) => {
   const map = new ReplicatedMap<number>();
@@ -71,7 +74,7 @@ test('a malformed command is refused and changes nothing', (t) => {
 
 test.serial('a cluster runs the map under its public module name', async (t) => {
   const stateMachine = import.meta.resolve('electorate/map');
-  await using cluster = await Cluster.start<ReplicatedMap<string>>({ ...quick, stateMachine });
+  await using cluster = await Cluster.start<ReplicatedMap<string>>({ ...simulated, stateMachine });
   await cluster.propose({ set: 'color', to: 'red' });
   const { result } = await cluster.propose({ set: 'color', to: 'blue', if: 'green' });
   const { color } = await cluster.read({ get: 'color' });

@@ -41,7 +41,12 @@ for (const [what, length] of [
   ['errors', -100_000],
 ] as const)
   test.serial(`a burst of proposals with large ${what} leaves few of them in the session`, async (t) => {
-    await using cluster = await Cluster.start<LargeResults>({ nodes: 1, stateMachine });
+    await using cluster = await Cluster.start<LargeResults>({
+      engine: 'simulation',
+      seed: 1,
+      nodes: 1,
+      stateMachine,
+    });
     const outcomes = await Promise.allSettled(Array.from({ length: 80 }, () => cluster.propose(length)));
     for (const outcome of outcomes)
       t.is(

@@ -1,0 +1,96 @@
+/** Campaigns, transfers and membership changes. */
+import test from 'ava';
+import { Cluster, type ClusterOptions } from '../../../src/index.js';
+import type { Calm } from '../shared.js';
+import { followersOf, valuesAt } from '../support.js';
+
+/** No node campaigns by itself. */
+const staged = { electionTimeoutMs: 60_000, rules: { promptStart: false } } as const;
+
+export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>): void {
+  test.serial('the chosen node wins, and voters that hear it then refuse another candidate', async (t) => {
+    await using cluster = await Cluster.start({ ...quick, ...staged, learners: ['n4'] });
+    await cluster.cut('n3', 'n1');
+    t.like(await cluster.campaign('n3'), { outcome: 'won', term: 1, phase: 'vote', granted: ['n3', 'n2'] });
+    await cluster.heal();
+    t.like(await cluster.settle(), { id: 'n3', term: 1 });
+    t.like(await cluster.campaign('n3'), { outcome: 'alreadyLeader', term: 1, phase: null });
+    await t.throwsAsync(cluster.campaign('n4'), { code: 'invalidOption', message: /voter/u });
+    await cluster.cut('n3', 'n1');
+    t.like(await cluster.campaign('n1'), {
+      outcome: 'lost',
+      term: 2,
+      phase: 'preVote',
+      granted: ['n1'],
+      refused: { n2: 'leaseLive' },
+    });
+    t.like(await cluster.settle(), { id: 'n3', term: 1 });
+  });
+
+  test.serial('leadership is transferred to the named node, and clients wait only briefly', async (t) => {
+    const { cluster, watch, leader: old } = await calm();
+    const [, heir] = await followersOf(cluster, old.id);
+    const earlier = await valuesAt(cluster, heir);
+
+    const steppedDown = cluster.waitFor('steppedDown', {
+      node: old.id,
+      where: (event) => event.from === 'leader',
+    });
+    const takingOver = cluster.waitFor('takingOver', { node: heir });
+    const values = Array.from({ length: 200 }, (_, value) => value);
+    const before = values.slice(0, 100).map((value) => cluster.propose(value));
+    const transfer = cluster.transferLeadership(heir);
+    const after = values.slice(100).map((value) => cluster.propose(value));
+    const next = await transfer;
+    t.deepEqual(next, { id: heir, term: old.term + 1 } as typeof next);
+    // No proposal has an unknown outcome, and none is applied twice.
+    await Promise.all([...before, ...after]);
+    const found = (await valuesAt(cluster, heir)).slice(earlier.length);
+    t.deepEqual(
+      found.toSorted((a, b) => Number(a) - Number(b)),
+      values,
+    );
+
+    t.like(await steppedDown, { reason: 'handedOver' });
+    t.like(await takingOver, { leaderId: old.id, term: old.term });
+    t.deepEqual([...watch.all('suspected'), ...watch.all('voteRefused')], []);
+  });
+
+  test.serial(
+    'a removed leader transfers leadership, so no node waits for an election timeout',
+    async (t) => {
+      const { cluster, watch, leader } = await calm();
+      const handedOver = cluster.waitFor('handedOver', { node: leader.id });
+      await cluster.removeNode(leader.id);
+      t.false(cluster.nodeIds.includes(leader.id));
+      const next = await cluster.waitForLeader({ afterTerm: leader.term });
+      t.true(cluster.nodeIds.includes(next.id));
+      await handedOver;
+      t.deepEqual(watch.all('suspected', { leaderId: leader.id }), []);
+      await cluster.propose('by two');
+
+      await cluster.addNode(leader.id);
+      const again = await cluster.transferLeadership(leader.id, { timeoutMs: 20_000 });
+      t.is(again.id, leader.id, 'once it is back, it can lead again');
+    },
+  );
+
+  test.serial(
+    'a membership change that would leave no live quorum is rejected, and its new node is stopped',
+    async (t) => {
+      await using cluster = await Cluster.start(quick);
+      const leader = await cluster.settle();
+      const [dead, other] = await followersOf(cluster, leader.id);
+      await cluster.crash(dead);
+      await t.throwsAsync(cluster.removeNode(other), { code: 'newQuorumMissing' });
+      await t.throwsAsync(cluster.changeMembers({ voters: [dead, 'n4'] }), {
+        code: 'newQuorumMissing',
+      });
+      t.deepEqual(cluster.nodeIds.toSorted().map(String), ['n1', 'n2', 'n3']);
+      // The dead one can be replaced: the other two and the new one are a quorum.
+      await cluster.replaceNode(dead, 'n4');
+      await cluster.addNode('n5');
+      t.is(cluster.nodeIds.length, 4);
+    },
+  );
+}
