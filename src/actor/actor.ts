@@ -325,7 +325,7 @@ class Actor {
         entries: this.#interpreter.flushedFrom(from, limit),
         commitIndex: this.#lastTurn.commitIndex,
       }),
-      query: (requestId, json, index) => this.#applier.query(requestId, json, index),
+      query: (...query) => this.#applier.query(...query),
       enqueue: (request) => {
         const refusal = this.#refusalOf(request);
         if (refusal !== null) return refusal;

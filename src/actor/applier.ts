@@ -70,7 +70,12 @@ export class Applier {
   /** Committed proposals that are not applied yet, by log index. */
   #proposals = new Map<number, { readonly requestId: number; readonly outcome: Committed }>();
   /** Queries that wait until this node has committed a given index. */
-  readonly #readers: { readonly requestId: number; readonly json: string; readonly index: number }[] = [];
+  readonly #readers: {
+    readonly requestId: number;
+    readonly json: string;
+    readonly index: number;
+    readonly isForThisNode: boolean;
+  }[] = [];
   /** False once the node has stopped participating. It then commits nothing more. */
   #participating = true;
   /** The index of the last entry submitted to the state machine. `#appliedIndex` trails it. */
@@ -126,10 +131,15 @@ export class Applier {
    * exists, the reply makes clients retry.
    */
   get refusal(): Reply | null {
+    const refusal = this.#ownRefusal;
+    return refusal !== null && this.#deps.hasSuccessor() ? { type: 'leaderUnconfirmed' } : refusal;
+  }
+
+  get #ownRefusal(): Reply | null {
     const waitsFor = this.#waitsFor;
     const { stuck } = this;
-    if (waitsFor !== null) return this.#retryOr({ type: 'mailboxFull', waitsFor });
-    return stuck === null ? null : this.#retryOr({ type: 'mailboxFull', stuck });
+    if (waitsFor !== null) return { type: 'mailboxFull', waitsFor };
+    return stuck === null ? null : { type: 'mailboxFull', stuck };
   }
 
   /** The number of committed entries that are not applied yet. */
@@ -199,12 +209,14 @@ export class Applier {
   /**
    * Runs a query after the entry at `index` has been applied. That entry may not be committed on this node
    * yet.
+   *
+   * @param isForThisNode Whether the caller has chosen this node, so that a successor cannot serve the query.
    */
-  query(requestId: number, json: string, index: number): void {
-    const { refusal } = this;
+  query(requestId: number, json: string, index: number, isForThisNode = false): void {
+    const refusal = isForThisNode ? this.#ownRefusal : this.refusal;
     if (refusal !== null) return this.#deps.reply(requestId, refusal);
     if (index > this.#submittedIndex) {
-      if (this.#participating) this.#readers.push({ requestId, json, index });
+      if (this.#participating) this.#readers.push({ requestId, json, index, isForThisNode });
       else this.#deps.reply(requestId, { type: 'storeFailed' });
       return;
     }
@@ -212,7 +224,7 @@ export class Applier {
     const reply = (result: QueryResult): void => {
       if (result === deferred) this.#deps.reply(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
       // The halt or the stuck call is already recorded, so the repeated call refuses the query.
-      else if (isHalt(result)) this.query(requestId, json, index);
+      else if (isHalt(result)) this.query(requestId, json, index, isForThisNode);
       else this.#deps.reply(requestId, { type: 'answered', index: readIndex, result });
     };
     this.#run(this.#deps.machine.query(json).then(reply));
@@ -231,10 +243,6 @@ export class Applier {
     this.#log = null;
     this.#cancelSubmit?.();
     this.#snapshots.close();
-  }
-
-  #retryOr(refusal: Reply): Reply {
-    return this.#deps.hasSuccessor() ? { type: 'leaderUnconfirmed' } : refusal;
   }
 
   /** Submits committed entries as far as there is room. */
@@ -313,7 +321,8 @@ export class Applier {
 
   #wakeReaders(): void {
     // `query` requeues the readers that still have to wait.
-    for (const { requestId, json, index } of this.#readers.splice(0)) this.query(requestId, json, index);
+    for (const { requestId, json, index, isForThisNode } of this.#readers.splice(0))
+      this.query(requestId, json, index, isForThisNode);
   }
 
   /**

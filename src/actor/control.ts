@@ -36,7 +36,7 @@ interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
   /** Puts a request in the mailbox. Returns the refusal if it was dropped, or null if it was queued. */
   enqueue(request: Request): Reply | null;
   /** Queries the state machine after it has applied the log up to `index`. */
-  query(requestId: number, json: string, index: LogIndex): void;
+  query(requestId: number, json: string, index: LogIndex, isForThisNode: boolean): void;
 }
 
 /**
@@ -87,7 +87,7 @@ export class Control {
     const query = this.#queries.get(requestId);
     if (query !== undefined) {
       this.#queries.delete(requestId);
-      if (reply.type === 'readable') return this.#controlled.query(requestId, query, reply.index);
+      if (reply.type === 'readable') return this.#controlled.query(requestId, query, reply.index, false);
     }
     const isWhole = this.#wantWhole.size > 0 && this.#wantWhole.delete(requestId);
     if (requestId < 0) {
@@ -176,7 +176,7 @@ export class Control {
     for (let at = 0; at < rows.length; at += queryWidth) {
       const [requestId, json, index] = [idAt(rows, at), rows[at + 1] as string, rows[at + 2]];
       if (typeof index === 'number') {
-        this.#controlled.query(requestId, json, asLogIndex(index));
+        this.#controlled.query(requestId, json, asLogIndex(index), true);
       } else {
         this.#queries.set(requestId, json);
         requestIds.push(requestId);

@@ -237,7 +237,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * entries. A leader that has
    * just been isolated never counts. Writes that are proposed during the call need not be applied yet.
    *
-   * @throws {ElectorateError} `timedOut`, which names the nodes that are behind.
+   * @throws {ElectorateError} `timedOut`, which names the nodes that are behind; `unknownCommand` if the leader's
+   * state machine has halted.
    * @example
    * ```js
    * const old = await cluster.settle();

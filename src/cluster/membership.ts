@@ -95,7 +95,7 @@ export class Membership {
       const hasJoined = idsOf(known).includes(successor);
       if (!idsOf(known).includes(replaced)) {
         if (hasJoined) return known;
-        throw this.#unknownNode(id);
+        throw this.#unknownNode(id, idsOf(known));
       }
       // The successor of a voter catches up as a learner, and remains one if its leader is replaced meanwhile.
       if (hasJoined && !(known.voters.includes(replaced) && known.learners.includes(successor))) refuse();
@@ -109,9 +109,9 @@ export class Membership {
     return this.#inDoubt.has(asNodeId(id)) ? asNodeId(id) : this.known(id);
   }
 
-  #unknownNode(id: string): ElectorateError {
+  #unknownNode(id: string, nodeIds = this.nodeIds): ElectorateError {
     const shown = typeof id === 'string' ? `'${id}'` : `${inspect(id)} (expected its id, a string)`;
-    const why = `Unknown node ${shown}. The cluster's nodes are ${this.nodeIds.join(', ')}`;
+    const why = `Unknown node ${shown}. The cluster's nodes are ${nodeIds.join(', ')}`;
     return new ElectorateError('unknownNode', why, {
       details: { node: typeof id === 'string' ? id : inspect(id) },
     });
@@ -193,6 +193,7 @@ export class Membership {
   async #adopt(members: Members): Promise<void> {
     const kept = idsOf(members).filter((id) => this.#nodeIds.includes(id));
     const removed = this.#nodeIds.filter((id) => !kept.includes(id));
+    this.#nodes.setMembers({ ...members, oldVoters: null });
     try {
       if (removed.length > 0) await this.#call((supervisor) => supervisor.removeNodes(removed));
     } finally {

@@ -92,7 +92,7 @@ export interface NodeHandle<M = undefined> {
    *
    * @param query A JSON value for the state machine's `query` method.
    * @throws {ElectorateError} `nodeDown` if the node is not running; `queryFailed` if the state machine threw
-   * or has no `query` method.
+   * or has no `query` method; `unknownCommand` if it has halted; `mailboxFull` if it is stuck.
    * @example
    * ```js
    * const { answer, index } = await cluster.node('n2').read(query, { consistency: 'local' });

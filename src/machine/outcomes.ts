@@ -41,6 +41,8 @@ interface Peer {
  * available when the reply arrives.
  */
 const keptEntries = 2 ** 17;
+/** The buffers start this small, because a simulation starts thousands of nodes that apply only a few entries. */
+const initialEntries = 256;
 /**
  * A longer result is hashed by its length and this many evenly spaced characters, because hashing runs on the
  * thread that sends heartbeats.
@@ -51,12 +53,12 @@ const extendedOffset = 2 ** 32;
 
 export class Outcomes {
   /** A ring buffer, by log index, of the cumulative sum of result hashes. */
-  readonly #sums = new Int32Array(keptEntries);
+  #sums: Int32Array = new Int32Array(initialEntries);
   /**
    * The same for extended results only. In `#sums` they count as errors, as in earlier releases, which ignore
    * this second checksum.
    */
-  readonly #extendedSums = new Int32Array(keptEntries);
+  #extendedSums: Int32Array = new Int32Array(initialEntries);
   /** Results are known for the entries from `#firstIndex` to `#lastIndex`. */
   #firstIndex = 1;
   #lastIndex = 0;
@@ -70,6 +72,8 @@ export class Outcomes {
     this.#firstIndex =
       index === this.#lastIndex + 1 ? Math.max(this.#firstIndex, index - keptEntries + 2) : index;
     this.#lastIndex = index;
+    if (index >= initialEntries && this.#sums.length < keptEntries)
+      [this.#sums, this.#extendedSums] = [grown(this.#sums), grown(this.#extendedSums)];
     const digest = typeof result === 'number' ? result : digestOf(index, result);
     const extended = digest >= extendedOffset / 2;
     add(this.#sums, index, extended ? hashOf(index, { error: '' }) : digest);
@@ -127,6 +131,12 @@ export class Outcomes {
 /** Reduces the result of the entry at `index` to a number that `Outcomes.note` accepts in its place. */
 export function digestOf(index: number, result: MachineResult | LargeResult): Digest {
   return hashOf(index, result) + (isExtended(isLarge(result) ? result.sample : result) ? extendedOffset : 0);
+}
+
+function grown(sums: Int32Array): Int32Array {
+  const all = new Int32Array(keptEntries);
+  all.set(sums);
+  return all;
 }
 
 function add(sums: Int32Array, index: number, hash: number): void {

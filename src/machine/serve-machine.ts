@@ -61,7 +61,10 @@ function handlerFor(
         return [await host.restore(message.parts), []];
     }
   };
+  let fatal: FromMachine | null = null;
   return async (message) => {
+    // After a failed `restore`, the requests behind it would run on an instance that lacks the state.
+    if (fatal !== null) return port.postMessage(fatal);
     let reply: FromMachine;
     let transferred: ArrayBuffer[] = [];
     try {
@@ -69,7 +72,7 @@ function handlerFor(
       [result, transferred] = await take(message);
       reply = { result };
     } catch (error) {
-      reply = { failure: machineFailure(error, describe(error), userFramesOf(error)) };
+      reply = fatal = { failure: machineFailure(error, describe(error), userFramesOf(error)) };
     }
     currentCall.set(null);
     port.postMessage(reply, transferred);

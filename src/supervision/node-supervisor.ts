@@ -243,18 +243,18 @@ export class NodeSupervisor {
     if (this.#state.name === 'up' || this.#state.name === 'hung') await this.shutDown();
     // A node that is added under the same id must not count as looping.
     this.#health.forgetExits();
-    await this.stop();
+    await this.stop('it was removed');
   }
 
   /** Stops the node permanently, without notifying its peers. Resolves when the thread has exited. */
-  async stop(): Promise<void> {
+  async stop(reason = 'the cluster was stopped'): Promise<void> {
     this.#planner.enter('stopped');
     this.#cancelTimer?.();
     this.#health.cancelProbation();
     const { current } = this.#state;
     if (current === undefined) return;
     this.#planExit(current, null);
-    await current.thread.stop('the cluster was stopped');
+    await current.thread.stop(reason);
   }
 
   /** Marks the coming exit as planned. The first call that has planned it remains its cause. */
@@ -279,7 +279,8 @@ export class NodeSupervisor {
    * waits for the failure to pass.
    */
   async #relaunch(cause: number | null): Promise<void> {
-    if (this.#planner.phase === 'stopped') throw this.#down('the cluster is being stopped');
+    if (this.#planner.phase === 'stopped')
+      throw this.#down('it was removed, or the cluster is being stopped');
     if (this.#state.current !== undefined) throw this.#down('it is being started already');
     this.#cancelTimer?.();
     if (this.#deps.isStoreLost()) {

@@ -254,6 +254,7 @@ export class NodeThread {
   #listen(listener: NodeThreadListener, limitMs: number): NodeThread['opened'] {
     return new Promise((resolve, reject) => {
       let refused: FailureError | null = null;
+      let hasDied = false;
       const cancelLimit = this.#platform.after(limitMs, () => {
         const why = slowStart(limitMs);
         // Treat the timeout as permanent, because a restart would take just as long.
@@ -288,12 +289,14 @@ export class NodeThread {
         // The exiting thread's cleanup must not take CPU time from the nodes that are now electing a leader.
         lowerPriority(this.#threadId);
         if (this.#closing) return;
+        hasDied = this.#failure === null;
         this.#terminateSoon();
         listener.onClosed();
       });
       // An `error` event without a listener would crash the whole process.
       this.#worker.on('error', (error) => {
-        this.#failure ??= uncaughtFailure(error);
+        // A call such as `restart` may give its own reason between the port's closing and this event.
+        if (hasDied || this.#failure === null) this.#failure = uncaughtFailure(error);
       });
       this.#worker.once('exit', (exitCode) => {
         cancelLimit();

@@ -39,6 +39,11 @@ test('the comparison covers results, their order and whether a command threw, bu
   t.deepEqual(talk(having([{ error: 'no' }]), having([{ error: 'No.' }])), []);
 });
 
+test('an early difference is still found after the buffers have grown', (t) => {
+  const later = Array.from({ length: 1_000 }, String);
+  t.is(talk(having(['1', ...later]), having(['2', ...later])).length, 2);
+});
+
 const withoutExtended = ({ outcomes, ...message }: Message): Message =>
   outcomes === undefined ? message : { ...message, outcomes: { asked: outcomes.asked, told: outcomes.told } };
 

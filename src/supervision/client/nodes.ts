@@ -142,7 +142,7 @@ export class Nodes {
       this.#warnings.observe(event);
       this.#observeFailure(event);
       if (event.type === 'crashed' || event.type === 'exited') this.#endIncarnation(event);
-      else if (event.type === 'configurationInForce') this.#members = event.configuration;
+      else if (event.type === 'configurationInForce') this.setMembers(event.configuration);
       // Further proposals must reach the leader, which refuses them if every state machine is stuck.
       else if (event.type === 'machineStuck') this.#proposals.liftWindow();
       else if (event.type === 'roundOpened' && event.phase === 'vote' && event.node === this.#localId)
@@ -155,6 +155,12 @@ export class Nodes {
       for (const [id, remote] of this.#remotes) if (id !== leader.id) remote.depose();
     }
     for (const check of this.#waiting.values()) check();
+  }
+
+  /** Records a new membership. It can end an outage, because a change that was under way may remove failed voters. */
+  setMembers(members: Configuration): void {
+    this.#members = members;
+    if (this.#outage !== null) this.#weighFailures();
   }
 
   /** Records the failure of a node, or with null its end. A replica learns those of its peers without an event. */

@@ -1,7 +1,7 @@
 /** Issues the calls of a run without awaiting them, and checks how and when each one settles. */
 import { inspect } from 'node:util';
 import { clientOf } from '../../../src/cluster/cluster.js';
-import { ElectorateError } from '../../../src/index.js';
+import { ElectorateError, type Cluster } from '../../../src/index.js';
 import { peekMs } from '../../../src/supervision/client/nodes.js';
 import { calls, type CallName, type Context } from './calls.js';
 import type { Step } from './scenario.js';
@@ -19,6 +19,12 @@ export interface Pending {
   readonly call: CallName;
   readonly label: string;
   readonly settled: Promise<void>;
+}
+
+/** Lets a simulated cluster run until exactly this time. `sleep` would round it up to whole milliseconds. */
+export function runUntil<M>(cluster: Cluster<M>, atMs: number): Promise<void> {
+  const { engine } = clientOf(cluster);
+  return engine.during(new Promise((resolve) => engine.platform.at?.(atMs, resolve)));
 }
 
 export class Caller {

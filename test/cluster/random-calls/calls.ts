@@ -164,7 +164,7 @@ export const calls: Readonly<Record<CallName, Call>> = {
     const type = pick(['elected', 'committed', 'exited', 'snapshotTaken'] as const, variant);
     assert.equal((await cluster.waitFor(type, limits)).type, type);
   }),
-  settle: call(2, 'node', outage, ({ cluster }, { limits }) => cluster.settle(limits)),
+  settle: call(2, 'node', [...outage, 'unknownCommand'], ({ cluster }, { limits }) => cluster.settle(limits)),
   sleep: call(1, 'node', [], ({ cluster }, { variant, limits }) => cluster.sleep(variant, limits)),
   campaign: call(2, 'node', [...node, 'invalidOption'], ({ cluster }, { id, limits }) =>
     cluster.campaign(id, limits),

@@ -47,26 +47,30 @@ export async function checkRecovery(context: Context, caller: Caller): Promise<v
 
   caller.note('all nodes run');
   await history.write('plain', (command) => cluster.propose(command, limit));
-  let members: string[] = [];
-  const agrees = await waitUntil(context, patienceMs, async () => {
-    const { id } = await cluster.settle(limit);
-    const status = await cluster.node(id).status(limit).catch(ignoreRefusal);
-    const { voters = [], learners = [], oldVoters } = status?.configuration ?? {};
-    members = [...voters, ...learners].toSorted();
-    return oldVoters === null && String(members) === String(cluster.nodeIds.toSorted());
-  });
-  assert.ok(agrees, `nodeIds is ${String(cluster.nodeIds)}, but the members are ${String(members)}`);
-
+  await checkMembers(context);
   caller.note('the members agree');
-  await cluster.replaceNode(members[0] ?? '', 'last', limit);
-  const { nodes } = await cluster.status();
-  for (const ids of [cluster.nodeIds, nodes.map(({ id }) => id)])
-    assert.deepEqual(ids.toSorted(), ['last', ...members.slice(1)]);
+  await cluster.addNode('last', limit);
+  await checkMembers(context);
   await history.write('plain', (command) => cluster.propose(command, limit));
   const all = await history.read('linearizable', () => cluster.read('plain', limit));
   assert.deepEqual(all, shared.applied);
   for (const id of cluster.nodeIds)
     await history.read('linearizable', async () => (await cluster.node(id).read('plain', limit)).answer);
+}
+
+/** Waits until the client, the supervisor and the leader list the same nodes. An interrupted change may still end. */
+async function checkMembers(context: Context): Promise<void> {
+  const { cluster } = context;
+  let lists: string[] = [];
+  const agree = await waitUntil(context, patienceMs, async () => {
+    const { id } = await cluster.settle(limit);
+    const status = await (async () => await cluster.node(id).status(limit))().catch(ignoreRefusal);
+    const { voters = [], learners = [], oldVoters } = status?.configuration ?? {};
+    const supervised = (await cluster.status()).nodes.map((node) => node.id);
+    lists = [cluster.nodeIds, supervised, [...voters, ...learners]].map((ids) => ids.toSorted().join());
+    return oldVoters === null && new Set(lists).size === 1;
+  });
+  assert.ok(agree, `nodeIds, the status and the configuration differ: ${lists.join(' / ')}`);
 }
 
 /** Asks every node to commit a write, because the client's own view of the leader is under test. */

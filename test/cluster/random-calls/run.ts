@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { Cluster } from '../../../src/index.js';
-import { Caller, type Report } from './caller.js';
+import { Caller, runUntil, type Report } from './caller.js';
 import { calls, type Context } from './calls.js';
 import { History } from './history.js';
 import { planned, shared, type default as List } from './machine.js';
@@ -59,7 +59,7 @@ async function play(
     for (let count = 0; count < (writes ?? 0); count += 1)
       await context.history.write('plain', (command) => cluster.propose(command));
     for (const step of steps) {
-      if (step.afterMs > 0 && !caller.isStopped) await cluster.sleep(step.afterMs);
+      if (step.afterMs > 0) await runUntil(cluster, caller.nowMs + step.afterMs);
       caller.issue(step);
     }
     if (!caller.isStopped) {

@@ -51,7 +51,7 @@ const options = fc
     rest.profile === 'vanilla' ? rest : { ...rest, priorities },
   );
 
-const afterMs = weighted([0, 8], [0.2, 2], [1, 3], [3, 2], [10, 2], [50, 1], [170, 1], [400, 1]);
+const afterMs = weighted([0, 8], [0.2, 2], [0.5, 2], [1, 2], [3, 2], [10, 2], [50, 1], [170, 1], [400, 1]);
 const limitMs = weighted([0, 1], [0.3, 2], [1, 2], [3, 2], [20, 1], [200, 1]);
 const limits = fc.oneof(
   { withCrossShrink: true },
