@@ -60,12 +60,13 @@ export abstract class FaultMethods {
   }> {
     const known = this.#client.members.known(id);
     const { nodes } = this.#client;
-    const shutDown = async (): Promise<{ readonly atMs: number }> => {
+    const shutDown = async (limit: CallOptions): Promise<{ readonly atMs: number }> => {
       if (nodes.current?.id === known) await tryTransfer(nodes, this.#client.options);
-      return await this.#client.call((supervisor) => supervisor.shutDown(known));
+      // A call that was cancelled during the transfer must not stop the node long after it has rejected.
+      return await this.#client.call((supervisor) => supervisor.shutDown(known), limit);
     };
     return await this.#client.diagnosed(`${known} had not shut down.`, options, (limit) =>
-      nodes.race(shutDown, limit),
+      nodes.race(() => shutDown(limit), limit),
     );
   }
 

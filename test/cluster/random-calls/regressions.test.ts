@@ -127,3 +127,12 @@ test.serial('a node that is restarted just after it has died still reports why i
   const { closedAtMs, reason } = await exitOf(null);
   t.like(await exitOf(closedAtMs), { planned: false, reason });
 });
+
+test.serial('a shutDown that times out during its leadership transfer leaves the node running', async (t) => {
+  const cluster = await start(t);
+  const { id } = await cluster.settle();
+  await cluster.isolate(id);
+  await t.throwsAsync(cluster.shutDown(id, { timeoutMs: 10 }), { code: 'timedOut' });
+  await cluster.sleep(1_000);
+  t.is((await cluster.status()).nodes.find((node) => node.id === id)?.lifecycle, 'up');
+});
