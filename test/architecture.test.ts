@@ -72,7 +72,7 @@ test('no random stream is seeded by an offset, because two offsets can be equal 
 });
 
 test('embedding a cluster loads comlink and no other package', (t) => {
-  const loaded = loadedWith('src/index.ts', (code) => importsOf(code.replaceAll("import('./virtual/", '')));
+  const loaded = loadedWith('src/index.ts', (code) => importsOf(code.replace("import('./virtual/", '')));
   t.false(
     [...loaded].some((file) => file.startsWith('src/cluster/virtual/')),
     'the simulation loads lazily',

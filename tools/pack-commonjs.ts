@@ -4,19 +4,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Plugin } from 'esbuild';
 import { bundleAsCommonJs } from './pack-modules.js';
-
-/** The simulation always loads as ES modules, so `index.cjs` needs no copy of the supervisor and the actor. */
-const leaveSimulation: Plugin = {
-  name: 'leave the simulation',
-  setup: ({ onResolve }) => {
-    onResolve({ filter: /\/virtual\/simulation\.js$/ }, () => ({
-      path: './cluster/virtual/simulation.js',
-      external: true,
-    }));
-  },
-};
 
 /** @param entries The ES modules that the package exports, as paths from the root. */
 export async function packCommonJs(root: string, entries: readonly string[]): Promise<void> {
@@ -34,7 +22,6 @@ export async function packCommonJs(root: string, entries: readonly string[]): Pr
         entryPoints: [entry],
         outfile: `${stem}.cjs`,
         packages: 'external',
-        plugins: [leaveSimulation],
         minifyWhitespace: true,
         lineLimit: 120,
         sourcemap: false,

@@ -36,20 +36,20 @@ export const threadsEngine: Engine = {
  */
 export async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine> {
   checkNotBundled();
+  // With a literal in `import`, bundlers would pack the nodes and the loaders of state machines, and some fail on those.
+  const url = new URL('./virtual/simulation.js', import.meta.url);
   const isSandboxed = runInThisContext('Object') !== Object;
-  const { createSimulation } = isSandboxed
-    ? requireOutsideSandbox()
-    : await import('./virtual/simulation.js');
-  return await createSimulation(options);
+  const loaded: unknown = isSandboxed
+    ? requireOutsideSandbox(url)
+    : await import(/* webpackIgnore: true */ url.href);
+  return await (loaded as typeof import('./virtual/simulation.js')).createSimulation(options);
 }
 
 /**
  * Jest runs tests in a context whose loader cannot import a state machine. The nodes therefore run in the main context
  * with the loader of Node.js, as they do on threads.
  */
-function requireOutsideSandbox(): typeof import('./virtual/simulation.js') {
-  const file = fileURLToPath(new URL('./virtual/simulation.js', import.meta.url));
-  return (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module').createRequire(file)(
-    file,
-  );
+function requireOutsideSandbox(url: URL): unknown {
+  const { createRequire } = (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module');
+  return createRequire(url.href)(fileURLToPath(url));
 }
