@@ -1,7 +1,7 @@
 /** Starts a cluster: checks the options and the machine, prepares the data folder, and starts the nodes. */
 import { closeSync, openSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { onAbort } from '../base/pending-calls.js';
+import { onAbort, PendingCalls } from '../base/pending-calls.js';
 import {
   raisedTimeoutWarning,
   resolveClusterOptions,
@@ -34,6 +34,8 @@ export interface StartOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+const unfinished = 'The cluster had not finished starting.';
+
 /** Resolves when every node is running. After a failure, nothing is left running. */
 export async function startClient(
   given: ClusterOptions,
@@ -49,12 +51,22 @@ export async function startClient(
   // An experiment warns once for all of its clusters.
   if (internals.isMeasured !== true) warnOfIdleOptions([{ given, rules: options.rules }]);
   warn(raisedTimeoutWarning(given, options));
-  const engine = options.engine === 'simulation' ? await simulationEngine(options) : threadsEngine;
+  const engine =
+    options.engine === 'simulation' ? await loadSimulation(options, start.signal) : threadsEngine;
   return await limitedCall(
     start,
     ({ signal }) => startOn(engine, options, internals, { onEvent, signal }),
-    () => `The cluster had not finished starting.${engine.origin}`,
+    () => unfinished + engine.origin,
     engine.platform,
+  );
+}
+
+/** Loading takes real time, so only the signal ends it. A `timeoutMs` would make the outcome depend on the machine. */
+function loadSimulation(options: ResolvedClusterOptions, signal: AbortSignal | undefined): Promise<Engine> {
+  return limitedCall(
+    { signal },
+    (limit) => new PendingCalls().race(simulationEngine(options), limit),
+    () => unfinished,
   );
 }
 

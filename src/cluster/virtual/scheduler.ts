@@ -2,7 +2,7 @@
  * The clock and the task queue of one simulated cluster. Each task runs in an immediate of its own, so all promise
  * continuations of a task finish before the next task starts. The order of tasks therefore depends only on the seed.
  */
-import { MessageChannel } from 'node:worker_threads';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Cancel } from '../../base/event-loop.js';
 import { EventQueue, type Scheduled } from '../../base/event-queue.js';
 import { streamOf } from '../../base/random-streams.js';
@@ -39,6 +39,8 @@ export class Scheduler {
   /** The real work that virtual time waits for. */
   readonly #pauses = new Set<object>();
   #cancelPauseLimit: Cancel | null = null;
+  /** Keeps the process alive for pending calls while no immediate does. */
+  #keepAlive: MessagePort | null = null;
   /** The number of immediates that have been requested and have not run yet. */
   #turns = 0;
 
@@ -71,7 +73,12 @@ export class Scheduler {
   hold(): () => void {
     this.#holds += 1;
     this.#requestTurns();
-    return () => void (this.#holds -= 1);
+    return () => {
+      this.#holds -= 1;
+      if (this.#holds > 0) return;
+      this.#keepAlive?.close();
+      this.#keepAlive = null;
+    };
   }
 
   /**
@@ -90,9 +97,14 @@ export class Scheduler {
 
   #requestTurns(): void {
     if (this.#turns > 0 || this.#holds === 0) return;
-    if (this.#pauses.size > 0) this.#cancelPauseLimit ??= this.#limitPauses();
-    else if (this.#queue.size > 0)
+    if (this.#pauses.size === 0 && this.#queue.size > 0) {
       for (; this.#turns < this.tasksPerIteration; this.#turns += 1) void realImmediate().then(this.#turn);
+      return;
+    }
+    // Only something real can end this wait, such as an `AbortSignal.timeout`, which does not keep the process alive.
+    (this.#keepAlive ??= new MessageChannel().port1).ref();
+    if (this.#pauses.size > 0)
+      this.#cancelPauseLimit ??= realTimeout(this.#maxPauseMs, () => this.#endPauses());
   }
 
   readonly #turn = (): void => {
@@ -134,17 +146,6 @@ export class Scheduler {
         this.#queue.push(task);
       }
     }
-  }
-
-  #limitPauses(): Cancel {
-    // The timer does not keep the process alive, but an open port does.
-    const { port1 } = new MessageChannel();
-    port1.ref();
-    const cancel = realTimeout(this.#maxPauseMs, () => this.#endPauses());
-    return () => {
-      cancel();
-      port1.close();
-    };
   }
 
   #endPauses(): void {

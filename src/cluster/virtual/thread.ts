@@ -160,8 +160,8 @@ const referenced = new Set<symbol>();
 
 function warnOfStandstill(): void {
   process.emitWarning(
-    'The process is exiting while a simulated cluster has a subscription. Virtual time advances only while a call ' +
-      'is pending: await `cluster.waitFor()` or `cluster.sleep()`, and end with `cluster.stop()`',
+    'The process is exiting while a simulated cluster has a subscription or unfinished work. Virtual time ' +
+      'advances only while a call is pending: await `cluster.waitFor()` or `cluster.sleep()`, and end with `cluster.stop()`',
     'ElectorateWarning',
   );
 }

@@ -74,6 +74,37 @@ test('a real AbortSignal.timeout ends a call without a time limit', async (t) =>
   });
 });
 
+test('a call without a time limit keeps the process alive when no node has anything left to do', (t) => {
+  const script = `import { Cluster } from ${JSON.stringify(new URL('../../../src/index.js', import.meta.url))};
+    const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
+    await cluster.crash('n1');
+    await cluster.sleep(100);
+    const limits = { signal: AbortSignal.timeout(200), timeoutMs: Infinity };
+    console.log(await cluster.waitForLeader(limits).catch((error) => error.name));`;
+  const run = spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
+  t.like(run, { status: 0, stdout: 'TimeoutError\n', stderr: '' });
+});
+
+test('a signal ends a start whose state machine is still loading', async (t) => {
+  const controller = new AbortController();
+  let isLoaded = false;
+  // The module aborts the start, and then goes on loading.
+  const load = async (): Promise<void> => {
+    controller.abort();
+    await setTimeout(100);
+    isLoaded = true;
+  };
+  Reflect.set(globalThis, 'loadSlowly', load);
+  const slow = new URL('data:text/javascript,await loadSlowly(); export default class {}');
+  const { signal } = controller;
+  await t.throwsAsync(Cluster.start({ engine: 'simulation', stateMachine: slow }, { signal }), {
+    any: true,
+    name: 'AbortError',
+    message: /had not finished starting/u,
+  });
+  t.false(isLoaded);
+});
+
 for (const options of [
   { dataDir: 'data' },
   { keep: true },
