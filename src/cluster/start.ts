@@ -86,6 +86,8 @@ async function startOn(
   const client = new ClusterClient(used, engine, dataDir, internals);
   const removeListener = onAbort(signal, () => void client.stop());
   try {
+    // The listener above misses an abort during the checks.
+    signal?.throwIfAborted();
     if (onEvent !== undefined) client.nodes.subscribe(onEvent);
     await client.start();
     signal?.throwIfAborted();

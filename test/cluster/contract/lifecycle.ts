@@ -1,6 +1,6 @@
 /** Starting and stopping a cluster, its status and its listeners. */
 import test from 'ava';
-import { Cluster, type ClusterOptions } from '../../../src/index.js';
+import { Cluster, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
 import type { Calm } from '../shared.js';
 import { poll, Watch } from '../support.js';
 
@@ -52,6 +52,15 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
     await t.throwsAsync(cluster.propose('x'), { code: 'clusterStopped' });
     await t.throwsAsync(cluster.waitForLeader(), { code: 'clusterStopped' });
     t.throws(() => cluster.subscribe(() => undefined), { code: 'clusterStopped' });
+  });
+
+  test.serial('regression: a start that is aborted at once starts no node', async (t) => {
+    const controller = new AbortController();
+    const events: ClusterEvent[] = [];
+    const starting = Cluster.start(quick, { signal: controller.signal, onEvent: (event) => events.push(event) });
+    controller.abort(new Error('enough'));
+    await t.throwsAsync(starting, { message: 'enough' });
+    t.deepEqual(events, []);
   });
 
   test.serial('an invalid argument is rejected with its name', async (t) => {
