@@ -1,4 +1,8 @@
-/** An event loop in virtual time: nothing runs until `advance`, and `stall` simulates a blocked loop. */
+/**
+ * An event loop that a unit test steps synchronously: nothing runs until `advance`, and `stall` blocks the loop. Its
+ * timers are as imprecise as those of Node.js, so it tests the code that makes up for that. The simulation engine
+ * cannot, because its timers are exact. A test of a whole cluster uses that engine instead.
+ */
 import type { Cancel, EventLoop } from '../../src/base/event-loop.js';
 
 interface Scheduled {
@@ -49,13 +53,26 @@ export class FakeLoop implements EventLoop {
     return this.#schedule(this.spinMs, run);
   }
 
+  /** Calls `run` exactly at `dueMs`. It is not named `at`, so that the code under test does not use it. */
+  alarm(dueMs: number, run: () => void): Cancel {
+    this.#order += 1;
+    const scheduled = { atMs: dueMs, order: this.#order, run };
+    this.#scheduled.push(scheduled);
+    return () => {
+      this.#scheduled = this.#scheduled.filter((other) => other !== scheduled);
+    };
+  }
+
   get waiting(): number {
     return this.#scheduled.length;
   }
 
-  /** Advances time and runs due callbacks in order, each at its scheduled time. */
   advance(ms: number): void {
-    const endMs = this.#nowMs + ms;
+    this.advanceTo(this.#nowMs + ms);
+  }
+
+  /** Advances time and runs due callbacks in order, each at its scheduled time. */
+  advanceTo(endMs: number): void {
     for (let next = this.#next(endMs); next !== undefined; next = this.#next(endMs)) {
       this.#scheduled = this.#scheduled.filter((other) => other !== next);
       this.#nowMs = Math.max(this.#nowMs, next.atMs);
@@ -70,13 +87,8 @@ export class FakeLoop implements EventLoop {
   }
 
   #schedule(delayMs: number, run: () => void): Cancel {
-    this.#order += 1;
     // Every turn takes some time, so the clock advances even if a timeout fires early.
-    const scheduled = { atMs: this.#nowMs + Math.max(this.spinMs, delayMs), order: this.#order, run };
-    this.#scheduled.push(scheduled);
-    return () => {
-      this.#scheduled = this.#scheduled.filter((other) => other !== scheduled);
-    };
+    return this.alarm(this.#nowMs + Math.max(this.spinMs, delayMs), run);
   }
 
   #next(endMs: number): Scheduled | undefined {

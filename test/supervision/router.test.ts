@@ -2,52 +2,24 @@
 import test from 'ava';
 import { SharedCounters } from '../../src/actor/shared-counters.js';
 import { maxDelayedMessages, maxDelayedStale } from '../../src/base/limits.js';
-import type { SetAlarm } from '../../src/supervision/delay-queue.js';
 import { resolveLinkPolicy, type LinkPolicyInput } from '../../src/supervision/link.js';
 import type { MessageKind } from '../../src/supervision/message-kind.js';
 import { Router } from '../../src/supervision/router.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
+import { FakeLoop } from '../actor/fake-loop.js';
 
 const [a, b, c] = [asNodeId('a'), asNodeId('b'), asNodeId('c')] as const;
 
-class ManualClock {
-  nowMs = 1000;
-  readonly #alarms = new Set<{ readonly dueMs: number; readonly ring: () => void }>();
-
-  readonly setAlarm: SetAlarm = (dueMs, ring) => {
-    const alarm = { dueMs, ring };
-    this.#alarms.add(alarm);
-    return () => this.#alarms.delete(alarm);
-  };
-
-  get alarms(): number {
-    return this.#alarms.size;
-  }
-
-  advanceTo(ms: number): void {
-    for (;;) {
-      const due = [...this.#alarms]
-        .filter(({ dueMs }) => dueMs <= ms)
-        .toSorted((x, y) => x.dueMs - y.dueMs)[0];
-      if (due === undefined) break;
-      this.#alarms.delete(due);
-      this.nowMs = Math.max(this.nowMs, due.dueMs);
-      due.ring();
-    }
-    this.nowMs = ms;
-  }
-}
-
 class Bench {
-  readonly clock = new ManualClock();
+  readonly clock = new FakeLoop();
   readonly rejections: string[] = [];
   /** What each node received: sender and term, in order. */
   readonly received = new Map<NodeId, string[]>([a, b, c].map((id) => [id, []]));
   readonly posts: number[] = [];
   readonly router = new Router([a, b, c], 42, {
-    nowMs: () => this.clock.nowMs,
-    setAlarm: this.clock.setAlarm,
+    nowMs: () => this.clock.nowMs(),
+    setAlarm: (dueMs, ring) => this.clock.alarm(dueMs, ring),
     onRejected: (node, reason, detail) => this.rejections.push(`${node} ${reason} ${detail}`),
   });
 
@@ -69,7 +41,7 @@ class Bench {
     });
   }
 
-  send(from: NodeId, messages: readonly unknown[], incarnation = 1, sentMs = this.clock.nowMs): void {
+  send(from: NodeId, messages: readonly unknown[], incarnation = 1, sentMs = this.clock.nowMs()): void {
     this.router.route(from, incarnation, messages, sentMs);
   }
 
@@ -227,7 +199,7 @@ test('a cut drops a message in flight at once, even if the link is restored befo
   bench.link(a, b, { cut: false });
   bench.clock.advanceTo(2000);
   t.deepEqual([bench.at(b), bench.at(c)], [[], ['a1']]);
-  t.is(bench.clock.alarms, 0);
+  t.is(bench.clock.waiting, 0);
 });
 
 test('messages on a slow link keep their order when the delay varies or is set again', (t) => {
@@ -235,7 +207,7 @@ test('messages on a slow link keep their order when the delay varies or is set a
   bench.link(a, b, { delay: { type: 'uniform', minMs: 0, maxMs: 50 } });
   for (let term = 1; term <= 50; term += 1) {
     bench.send(a, [heartbeat(a, b, term)]);
-    bench.clock.advanceTo(bench.clock.nowMs + 1);
+    bench.clock.advance(1);
   }
   bench.link(a, b, { delay: { type: 'uniform', minMs: 0, maxMs: 50 } });
   bench.send(a, [heartbeat(a, b, 51)]);
@@ -245,7 +217,7 @@ test('messages on a slow link keep their order when the delay varies or is set a
     bench.at(b),
     Array.from({ length: 51 }, (_, i) => `a${i + 1}`),
   );
-  t.is(bench.clock.alarms, 0);
+  t.is(bench.clock.waiting, 0);
 });
 
 test('entriesLost: messages with entries are dropped and counted, and the rest pass', (t) => {
@@ -268,7 +240,7 @@ test('reordering lets messages overtake, and loses none', (t) => {
   bench.link(a, b, { reordering: { share: 0.5, withinMs: 20 } });
   for (let term = 1; term <= 50; term += 1) {
     bench.send(a, [heartbeat(a, b, term)]);
-    bench.clock.advanceTo(bench.clock.nowMs + 1);
+    bench.clock.advance(1);
   }
   bench.clock.advanceTo(2000);
   const sent = Array.from({ length: 50 }, (_, i) => `a${i + 1}`);
@@ -289,9 +261,9 @@ test('a closed router has no alarm left and delivers nothing more', (t) => {
   const bench = new Bench();
   bench.link(a, b, { delay: { type: 'fixed', ms: 10 } });
   bench.send(a, [heartbeat(a, b, 1)]);
-  t.is(bench.clock.alarms, 1);
+  t.is(bench.clock.waiting, 1);
   bench.router.close();
-  t.is(bench.clock.alarms, 0);
+  t.is(bench.clock.waiting, 0);
   bench.clock.advanceTo(2000);
   t.deepEqual(bench.at(b), []);
 });
@@ -315,9 +287,9 @@ test('regression: a late router delivers all overdue messages in one batch', (t)
   bench.link(a, b, { delay: { type: 'fixed', ms: 10 } });
   for (let sent = 0; sent < 5; sent += 1) {
     bench.send(a, [heartbeat(a, b, 1)]);
-    bench.clock.nowMs += 1;
+    bench.clock.stall(1);
   }
-  bench.clock.nowMs = 1013;
+  bench.clock.stall(1013 - bench.clock.nowMs());
   bench.clock.advanceTo(1013);
   t.deepEqual(bench.posts, [4]);
 });
@@ -418,7 +390,7 @@ test('regression: a message that draws no delay does not overtake those that a l
   const terms = Array.from({ length: 20 }, (_, term) => term);
   for (const term of terms) {
     bench.send(a, [heartbeat(a, b, term)]);
-    bench.clock.nowMs += 10;
+    bench.clock.stall(10);
   }
   bench.clock.advanceTo(2000);
   t.deepEqual(
