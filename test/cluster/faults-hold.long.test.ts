@@ -5,7 +5,7 @@ import { openHost } from '../../src/cluster/hosts/host.js';
 import type { ClusterOptions, LinkPolicy } from '../../src/index.js';
 import { childrenOf } from '../lab/processes.js';
 import { testRequiring } from '../requirements.js';
-import { eventually, quick, valuesAt, Watch } from './support.js';
+import { eventually, quick, valuesAt } from './support.js';
 
 /** Every fault hits the follower n3, and all but the burden keep later writes from it. */
 interface Fault {
@@ -134,71 +134,6 @@ for (const name of ['hang', 'isolate', 'stallDisk'] as const) {
     await holdsThroughout(t, { hosts: [host.address], stateMachine: undefined }, faults[name]);
   });
 }
-
-for (const name of ['isolate', 'partition', 'stallDisk', 'slowDisk'] as const) {
-  test.serial(`${name} holds for a node that is removed and added again`, async (t) => {
-    await using cluster = await Cluster.start(quick);
-    await retried(() => cluster.transferLeadership('n1'));
-    await faults[name].inject(cluster);
-    await retried(() => cluster.removeNode('n3'));
-    await t.throwsAsync(cluster.addNode('n3'), { code: 'catchUpFailed' });
-    await cluster.heal();
-    await retried(() => cluster.addNode('n3'));
-  });
-}
-
-for (const name of ['isolate', 'partition'] as const) {
-  test.serial(`${name} also cuts the links of a node that was removed at the time`, async (t) => {
-    await using cluster = await Cluster.start({ ...quick, nodes: 4 });
-    await retried(() => cluster.removeNode('n4'));
-    await retried(() => cluster.transferLeadership('n1'));
-    await faults[name].inject(cluster);
-    const watch = new Watch(cluster);
-    await retried(() => cluster.addNode('n4'));
-    await retried(() => cluster.transferLeadership('n4'));
-    for (let write = 0; write < 20; write += 1) await cluster.propose('hidden');
-    t.deepEqual(await valuesAt(cluster, 'n3'), []);
-    const cuts = watch.all('linkCut').map(({ from, to }) => `${from} ${to}`);
-    t.deepEqual(new Set(cuts), new Set(['n3 n4', 'n4 n3']));
-  });
-}
-
-test.serial(
-  'a burden holds for a node that is removed and added again, and a flood reaches a new node',
-  async (t) => {
-    await using cluster = await Cluster.start(quick);
-    await cluster.burden('n3', { type: 'hog', forMs: 2, everyMs: 20, random: false });
-    await retried(() => cluster.removeNode('n3'));
-    await retried(() => cluster.addNode('n3'));
-    await eventually(async () => (await cluster.node('n3').status()).strain.blockedMs > 0);
-    await cluster.burden('n3', { type: 'flood', fill: 0.5 });
-    await retried(() => cluster.addNode('n4'));
-    await t.notThrowsAsync(
-      eventually(async () => (await cluster.node('n4').status()).strain.maxWaiting.control > 50),
-    );
-  },
-);
-
-test.serial('a stalled disk does not store a snapshot either', async (t) => {
-  await using cluster = await Cluster.start(options);
-  await retried(() => cluster.transferLeadership('n1'));
-  await cluster.settle();
-  const node = cluster.node('n3');
-  const { index } = await cluster.propose(null);
-  await cluster.settle();
-  await cluster.cut('n1', 'n3');
-  const watch = new Watch(cluster);
-  while (watch.all('snapshotTaken', { node: 'n1' }).length < 3) await cluster.propose(null);
-  await cluster.stallDisk('n3');
-  await Promise.all([cluster.setLink('n1', 'n3', {}), cluster.setLink('n3', 'n1', {})]);
-  await eventually(async () => (await node.status()).leaderId === 'n1');
-  // The leader sends its snapshot during these writes.
-  for (let write = 0; write < 200; write += 1) await cluster.propose(null);
-  t.is((await node.status()).appliedIndex, index);
-  const installed = cluster.waitFor('snapshotInstalled', { node: 'n3' });
-  await cluster.heal();
-  await installed;
-});
 
 testRequiring('posix').serial(
   "a hung process stays hung after a shell's `fg` has sent SIGCONT",

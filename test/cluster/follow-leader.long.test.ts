@@ -1,47 +1,6 @@
-/** Tests that calls leave a leader that does not report its replacement. */
-import test from 'ava';
-import { Cluster } from '../../src/cluster/cluster.js';
-import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { followersOf, quick } from './support.js';
+/** Calls leave a hung thread or process. The other faults of a leader are tested in virtual time. */
+import { testFollowing } from './follow-leader.js';
+import { quick } from './support.js';
 
-const calls: Record<string, (cluster: Cluster, follower: string) => Promise<unknown>> = {
-  addNode: (cluster) => cluster.addNode('extra'),
-  removeNode: (cluster, follower) => cluster.removeNode(follower),
-  replaceNode: (cluster, follower) => cluster.replaceNode(follower, 'extra'),
-  changeMembers: (cluster) => cluster.changeMembers({ voters: cluster.nodeIds, learners: ['extra'] }),
-  transferLeadership: (cluster, follower) => cluster.transferLeadership(follower),
-};
-
-const setups: Record<string, ClusterOptions> = {
-  threads: quick,
-  vanilla: { store: 'memory', profile: 'vanilla', electionTimeoutMs: 500 },
-  processes: { ...quick, store: 'disk', placement: 'processes' },
-};
-
-for (const [setup, options] of Object.entries(setups))
-  for (const fault of setup === 'processes'
-    ? (['hang'] as const)
-    : (['hang', 'isolate', 'stallDisk'] as const))
-    test.serial(`regression: calls follow the next leader after ${fault} (${setup})`, async (t) => {
-      t.timeout(120_000);
-      await using cluster = await Cluster.start({ ...options, nodes: 4 });
-      const voters = cluster.nodeIds;
-      for (const [name, call] of Object.entries(calls)) {
-        const old = await cluster.settle();
-        const [follower, reader] = await followersOf(cluster, old.id);
-        // Only calls that start before the client learns of a hang go to the hung leader.
-        const injected = cluster[fault](old.id);
-        if (fault !== 'hang') await injected;
-        await Promise.all([
-          injected,
-          cluster.propose(name),
-          call(cluster, follower),
-          cluster.read(null as never),
-          cluster.node(reader).read(null as never),
-        ]);
-        await cluster.removeNode(old.id);
-        t.false(cluster.nodeIds.includes(old.id), name);
-        await cluster.heal();
-        await cluster.changeMembers({ voters });
-      }
-    });
+testFollowing('threads', quick, ['hang']);
+testFollowing('processes', { ...quick, store: 'disk', placement: 'processes' }, ['hang']);

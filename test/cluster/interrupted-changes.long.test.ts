@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { CallOptions } from '../../src/supervision/client/call-options.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
-import { eventually, quick, temporaryFolder } from './support.js';
+import { poll, quick, simulated, temporaryFolder } from './support.js';
 import { collectWarnings } from './warnings.js';
 
 const founders = ['n1', 'n2', 'n3'];
@@ -55,7 +55,9 @@ for (const [name, change] of Object.entries(changes))
       t.timeout(120_000);
       const warnings = collectWarnings(t);
       await using folder = await temporaryFolder();
-      const options = { ...quick, store: 'disk', dataDir: folder.path } as const;
+      // Only a stop needs files, from which the next cluster starts.
+      const setup = interruption === 'a stop' ? { ...quick, dataDir: folder.path } : simulated;
+      const options = { ...setup, store: 'disk' } as const;
       let cluster = await Cluster.start(options);
       await using _ = { [Symbol.asyncDispose]: () => cluster.stop() };
       for (const stage of change.at)
@@ -76,7 +78,7 @@ for (const [name, change] of Object.entries(changes))
           unsubscribe();
           if (interruption === 'a stop') cluster = await cluster.stop().then(() => Cluster.start(options));
           else if (interruption === 'an abort and a failover') await cluster.restart('n1');
-          if (!isRepeatedAtOnce) await eventually(() => followsConfiguration(cluster));
+          if (!isRepeatedAtOnce) await poll(cluster, () => followsConfiguration(cluster));
           await change.call(cluster);
           await checkMembers(t, cluster, change);
           await cluster.changeMembers({ voters: founders });

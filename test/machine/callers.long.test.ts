@@ -1,11 +1,10 @@
 /** What callers of clusters and replicas see of a state machine's results, errors and faults. */
-import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster, type Replica } from '../../src/index.js';
 import type Scripted from '../children/scripted.js';
-import { eventually, followersOf, quick, temporaryFolder, Watch } from '../cluster/support.js';
+import { eventually, quick, temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { Group } from '../replica/group.js';
 
@@ -31,40 +30,6 @@ for (const placement of ['threads', 'processes'] as const)
     await using cluster = await Cluster.start<Scripted>({ nodes: 1, stateMachine, placement });
     await checkResults(t, cluster);
   });
-
-test.serial('a node reports a failed snapshot, keeps serving, and compacts its log later', async (t) => {
-  await using cluster = await Cluster.start<Scripted>({ ...quick, nodes: 1, stateMachine, snapshotAfter: 5 });
-  const warned = once(process, 'warning');
-  const failed = cluster.waitFor('snapshotFailed');
-  await cluster.propose({ snapshots: 'throw' });
-  for (let at = 0; at < 12; at += 1) await cluster.propose({ add: String(at) });
-  t.like(await failed, { reason: 'not today' });
-  t.regex(String(await warned), /n1 cannot take a snapshot.*not today/u);
-  const taken = cluster.waitFor('snapshotTaken');
-  await cluster.crash('n1');
-  await cluster.restart('n1');
-  t.is((await cluster.read(null)).length, 12);
-  for (let at = 0; at < 6; at += 1) await cluster.propose({ snapshots: 'work' });
-  await taken;
-});
-
-test.serial('a key stays deleted on a running follower that receives a snapshot', async (t) => {
-  await using cluster = await Cluster.start<Scripted>({ ...quick, stateMachine, snapshotAfter: 10 });
-  const watch = new Watch(cluster);
-  await cluster.propose({ add: 'revoked' });
-  const [away] = await followersOf(cluster, (await cluster.waitForLeader()).id);
-  await cluster.node(away).read(null);
-  await cluster.isolate(away);
-  await cluster.propose({ remove: 'revoked' });
-  await eventually(async () => {
-    await cluster.propose({ add: 'kept' });
-    return watch.all('snapshotTaken').length > 10;
-  });
-  const installed = cluster.waitFor('snapshotInstalled', { node: away });
-  await cluster.heal();
-  await installed;
-  t.deepEqual((await cluster.node(away).read(null)).answer, ['kept']);
-});
 
 test.serial(
   'a stuck sole node refuses new calls, and answers the stuck command when it returns',
