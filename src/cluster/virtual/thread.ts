@@ -30,8 +30,6 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
   /** Null for the caller's thread. */
   readonly #parent: VirtualThread | null;
   readonly #children = new Set<VirtualThread>();
-  /** Stands for this thread in `referenced`, which must not keep a forgotten cluster in memory. */
-  readonly #token = Symbol('thread');
   /** The end of the latest {@link block}. */
   #busyUntilMs = 0;
   /** Set when the thread ends. Resolves when its parent has seen that. */
@@ -129,11 +127,11 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
   /** Only a pending call keeps the process alive, so a subscription gets a warning where a real thread would run on. */
   ref(): void {
     if (referenced.size === 0) process.once('beforeExit', warnOfStandstill);
-    referenced.add(this.#token);
+    referenced.add(this);
   }
 
   unref(): void {
-    if (referenced.delete(this.#token) && referenced.size === 0) process.off('beforeExit', warnOfStandstill);
+    if (referenced.delete(this) && referenced.size === 0) process.off('beforeExit', warnOfStandstill);
   }
 
   #exit(code: number, report?: () => void): Promise<void> {
@@ -156,7 +154,7 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
 
 const nobody: Owner = { state: () => 'running', fail: () => {} };
 
-const referenced = new Set<symbol>();
+const referenced = new Set<VirtualThread>();
 
 function warnOfStandstill(): void {
   process.emitWarning(
