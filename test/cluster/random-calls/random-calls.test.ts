@@ -27,6 +27,9 @@ const expected = [
   'transferLeadership: transferFailed',
 ];
 
+/** Shrinking ends after this many runs, so that a failure is reported before the test times out. */
+const maxShrinkRuns = 300;
+
 test('random calls settle as documented, apply once and read linearizably, and the healed cluster recovers', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'electorate-random-calls-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
@@ -43,9 +46,12 @@ test('random calls settle as documented, apply once and read linearizably, and t
 
   const counts = new Map<string, number>();
   const parameters = seeded(200);
-  t.timeout(1_000 * parameters.numRuns);
+  t.timeout(1_000 * (parameters.numRuns + maxShrinkRuns));
+  let runsSinceFailure = 0;
   const property = fc.asyncProperty(scenarios, async (scenario) => {
+    if (runsSinceFailure > maxShrinkRuns) return true;
     const { problems, covered } = await runScenario(scenario, folder);
+    if (runsSinceFailure > 0 || problems.length > 0) runsSinceFailure += 1;
     for (const key of covered) counts.set(key, (counts.get(key) ?? 0) + 1);
     return problems.length === 0;
   });

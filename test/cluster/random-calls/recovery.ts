@@ -46,16 +46,20 @@ export async function checkRecovery(context: Context, caller: Caller): Promise<v
   assert.ok(isQuiet, `the healed cluster has nodes that are down, or pending calls: ${labelsOf(waiting())}`);
 
   caller.note('all nodes run');
-  await history.write('plain', (command) => cluster.propose(command, limit));
+  const write = (): Promise<unknown> =>
+    withRoom(context, () => history.write('plain', (command) => cluster.propose(command, limit)));
+  const read = (query: () => Promise<number[]>): Promise<number[]> =>
+    withRoom(context, () => history.read('linearizable', query));
+  await write();
   await checkMembers(context);
   caller.note('the members agree');
   await cluster.addNode('last', limit);
   await checkMembers(context);
-  await history.write('plain', (command) => cluster.propose(command, limit));
-  const all = await history.read('linearizable', () => cluster.read('plain', limit));
+  await write();
+  const all = await read(() => cluster.read('plain', limit));
   assert.deepEqual(all, shared.applied);
   for (const id of cluster.nodeIds)
-    await history.read('linearizable', async () => (await cluster.node(id).read('plain', limit)).answer);
+    await read(async () => (await cluster.node(id).read('plain', limit)).answer);
 }
 
 /** Waits until the client, the supervisor and the leader list the same nodes. An interrupted change may still end. */
@@ -71,6 +75,18 @@ async function checkMembers(context: Context): Promise<void> {
     return oldVoters === null && new Set(lists).size === 1;
   });
   assert.ok(agree, `nodeIds, the status and the configuration differ: ${lists.join(' / ')}`);
+}
+
+/** Repeats a refused call a few times, because the replies of its peers alone can fill a leader's tiny mailbox. */
+async function withRoom<T>({ cluster }: Context, call: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await call();
+    } catch (error) {
+      if (attempt === 10 || !(error instanceof ElectorateError && error.code === 'mailboxFull')) throw error;
+      await cluster.sleep(7);
+    }
+  }
 }
 
 /** Asks every node to commit a write, because the client's own view of the leader is under test. */
