@@ -27,8 +27,11 @@ export class Warnings {
         // Both nodes of each pair report a difference, and do so again after every restart and election.
         if (this.#isRepeated(event.type, event.atMs)) return;
         return warn(
-          `The state machines of ${event.node} and ${event.peer} have diverged: a command between index ` +
-            `${event.firstIndex} and ${event.lastIndex} had different results. Make \`apply\` deterministic, ` +
+          `The state machines of ${event.node} and ${event.peer} have diverged: ` +
+            (event.firstIndex === event.lastIndex
+              ? `the command at index ${event.firstIndex}`
+              : `a command between index ${event.firstIndex} and ${event.lastIndex}`) +
+            ' had different results. Make `apply` deterministic, keep all state in the instance, ' +
             'and see "Diverging results" in docs/upgrades.md',
         );
       case 'invariantViolated':
