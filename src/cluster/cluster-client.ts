@@ -14,6 +14,7 @@ import type { CallOptions } from '../supervision/client/call-options.js';
 import { Conditions } from '../supervision/client/conditions.js';
 import { Nodes } from '../supervision/client/nodes.js';
 import { SupervisorThread, type SupervisorCall } from '../supervision/client/supervisor-thread.js';
+import { Warnings } from '../supervision/client/warnings.js';
 import { createCodeCache, type CodeCache } from '../supervision/code-cache.js';
 import { removeTemporary, type DataDir } from '../supervision/data-dir/data-dir.js';
 import { newGroup } from '../supervision/data-dir/identity.js';
@@ -90,7 +91,7 @@ export class ClusterClient {
       { onMessage: (message) => this.#receive(message), onExited: (error) => this.#end(error) },
       platform,
     );
-    this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform);
+    this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform, new Warnings(engine.origin));
     this.members = new Membership(nodeIds, this.nodes, (invoke) => this.#call(invoke));
     if (founded) this.members.recover(removed.map(asNodeId));
   }

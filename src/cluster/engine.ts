@@ -11,7 +11,7 @@ export interface Engine {
   readonly platform: Platform;
   /** The time limit of a call that has no `timeoutMs`, on the platform's clock. */
   readonly timeoutMs: number;
-  /** The end of each diagnosis. It is empty, or starts with a line break. */
+  /** The end of each diagnosis, and of each warning about a node. It is empty, or starts with a line break. */
   readonly origin: string;
   /** Returns `call`, and keeps the cluster's clock running until it settles. */
   during<T>(call: Promise<T>): Promise<T>;

@@ -47,7 +47,7 @@ export class Nodes {
   readonly #proposals: Admission;
   readonly #reads: Admission;
   readonly #view = new LeaderView();
-  readonly #warnings = new Warnings();
+  readonly #warnings: Warnings;
   #newestTerm = 0;
   readonly #failures: Failures;
   /** Why calls do not wait for a leader, or null if they do. */
@@ -66,7 +66,9 @@ export class Nodes {
     keepAlive: KeepAlive,
     localId: NodeId | null = null,
     platform: Platform = callerPlatform,
+    warnings: Warnings = new Warnings(),
   ) {
+    this.#warnings = warnings;
     this.platform = platform;
     this.#localId = localId;
     this.#failures = new Failures(localId);

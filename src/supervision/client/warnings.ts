@@ -7,6 +7,7 @@ import type { SupervisorEvent } from '../events.js';
 const repeatAfterMs = 60_000;
 
 export class Warnings {
+  readonly #origin: string;
   /** The nodes whose last snapshot failed. They keep trying, but only the first failure is a warning. */
   readonly #failing = new Set<NodeId>();
   /** The nodes that have run. An earlier failure rejects the call that starts the node. */
@@ -16,17 +17,24 @@ export class Warnings {
   /** When each recent failure was last reported, by node or type of event, and by reason. */
   readonly #reportedMs = new Map<string, number>();
 
+  /** @param origin The end of each warning, such as the seed of a simulation. */
+  constructor(origin = '') {
+    this.#origin = origin;
+  }
+
   observe(event: NodeEvent | SupervisorEvent): void {
     switch (event.type) {
       case 'machineStuck':
-        return warn(`Node ${event.node} waits for ${event.waitsFor}`);
+        return this.#warn(`Node ${event.node} waits for ${event.waitsFor}`);
       case 'machineHalted':
         if (this.#isRepeated(event.type, event.atMs, event.waitsFor)) return;
-        return warn(`The state machine of node ${event.node} has halted, and waits for ${event.waitsFor}`);
+        return this.#warn(
+          `The state machine of node ${event.node} has halted, and waits for ${event.waitsFor}`,
+        );
       case 'outcomesDiffer':
         // Both nodes of each pair report a difference, and do so again after every restart and election.
         if (this.#isRepeated(event.type, event.atMs)) return;
-        return warn(
+        return this.#warn(
           `The state machines of ${event.node} and ${event.peer} have diverged: ` +
             (event.firstIndex === event.lastIndex
               ? `the command at index ${event.firstIndex}`
@@ -36,7 +44,7 @@ export class Warnings {
         );
       case 'invariantViolated':
         if (this.#isRepeated(event.type, event.atMs, event.rule)) return;
-        return warn(
+        return this.#warn(
           `Node ${event.node} has found a violated invariant, ${event.rule}: ${event.detail}. ` +
             'Look for two processes with copies of one folder. Otherwise report this message as a bug',
         );
@@ -46,13 +54,15 @@ export class Warnings {
       case 'snapshotFailed':
         if (this.#failing.has(event.node)) return;
         this.#failing.add(event.node);
-        return warn(`Node ${event.node} cannot take a snapshot, so its log keeps growing: ${event.reason}`);
+        return this.#warn(
+          `Node ${event.node} cannot take a snapshot, so its log keeps growing: ${event.reason}`,
+        );
       case 'snapshotDamaged':
         return this.#report(event, 'has found a damaged snapshot, and will replace it', event.reason);
       case 'tailDropped':
         // A script that crashes a node expects a torn write.
         if (this.#crashed.get(event.node) === event.incarnation - 1) return;
-        return warn(
+        return this.#warn(
           `Node ${event.node} has dropped ${event.bytes} ${event.bytes === 1 ? 'byte' : 'bytes'} at offset ${event.offset} of ${event.file}. ` +
             'After a crash or power loss, that is an unacknowledged write. Otherwise check the disk',
         );
@@ -64,7 +74,9 @@ export class Warnings {
       case 'storeFailed':
         return this.#report(event, 'has stopped participating', event.error);
       case 'storeLost':
-        return warn(`Node ${event.node} has stopped participating: its store has lost acknowledged entries`);
+        return this.#warn(
+          `Node ${event.node} has stopped participating: its store has lost acknowledged entries`,
+        );
       case 'exited':
         if (event.planned || !this.#started.has(event.node)) return;
         return this.#report(event, 'exited unexpectedly', event.reason, event.stack);
@@ -72,7 +84,7 @@ export class Warnings {
         return this.#report(event, 'is in a crash loop', event.reason);
       case 'failed':
         if (this.#started.has(event.node))
-          warn(`Node ${event.node} has failed and will not be restarted. ${event.reason}`);
+          this.#warn(`Node ${event.node} has failed and will not be restarted. ${event.reason}`);
         return;
       default:
       // Other events need no attention.
@@ -81,7 +93,7 @@ export class Warnings {
 
   #report({ node, atMs }: NodeEvent | SupervisorEvent, what: string, reason: string, stack?: string): void {
     if (this.#isRepeated(node, atMs, reason)) return;
-    warn(`Node ${node} ${what}: ${reason}${stack === undefined ? '' : `\n${stack}`}`);
+    this.#warn(`Node ${node} ${what}: ${reason}${stack === undefined ? '' : `\n${stack}`}`);
   }
 
   /** Whether this reason was reported of the subject recently. If not, it counts as reported now. */
@@ -94,8 +106,8 @@ export class Warnings {
     this.#reportedMs.set(key, atMs);
     return false;
   }
-}
 
-function warn(message: string): void {
-  process.emitWarning(message, 'ElectorateWarning');
+  #warn(message: string): void {
+    process.emitWarning(message + this.#origin, 'ElectorateWarning');
+  }
 }

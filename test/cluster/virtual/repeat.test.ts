@@ -1,5 +1,6 @@
 /** A seed repeats a simulated run exactly. `REPEATED_SEEDS=1000` checks more seeds. */
 import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -34,4 +35,12 @@ test.serial(
 
 test.serial('a seed repeats although the state machine waits for real timers', async (t) => {
   t.is(await digestOf(3, 'timer'), await digestOf(3, 'timer'));
+});
+
+test.serial('a seed gives the same run on every machine and version of Node.js', async (t) => {
+  const digests = await Promise.all([1, 2, 3].map((seed) => digestOf(seed)));
+  // After an intended change to the runtime or its events, regenerate the digests with UPDATE_SCENARIOS=1.
+  const file = new URL('../../../../test/cluster/virtual/digests.txt', import.meta.url);
+  if (process.env['UPDATE_SCENARIOS'] === '1') writeFileSync(file, `${digests.join('\n')}\n`);
+  t.deepEqual(digests, readFileSync(file, 'utf8').trimEnd().split('\n'));
 });

@@ -210,3 +210,16 @@ test.serial(
     await write;
   },
 );
+
+test.serial('a warning about a node names the seed', async (t) => {
+  const warnings = collectWarnings(t);
+  const cluster = await start(t, { nodes: 1, stateMachine, stateMachineTimeoutMs: 100 });
+  cluster.propose('never').catch(() => {});
+  await cluster.waitFor('machineStuck');
+  await setImmediate();
+  t.regex(warnings.join(), /^Node n1 waits for .*\nThe cluster ran in virtual time with seed 7\.$/u);
+});
+
+test('an engine in the second argument of start is refused with its place', async (t) => {
+  await t.throwsAsync(Cluster.start({}, { engine: 'simulation' } as never), { message: /in argument 1/u });
+});
