@@ -49,4 +49,5 @@ export default {
   timeout: '2m',
   concurrency: 3,
   workerThreads: false,
+  require: ['./test/plain-threads.mjs'],
 };

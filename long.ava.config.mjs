@@ -10,4 +10,5 @@ export default {
   timeout: '10m',
   concurrency: 3,
   workerThreads: false,
+  require: ['./test/plain-threads.mjs'],
 };
