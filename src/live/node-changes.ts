@@ -59,6 +59,8 @@ export function followNodes(
   const lastViews = new Map<string, Partial<NodeView>>();
   /** The time at which an event last changed each node's role. */
   const roleChangedMs = new Map<string, number>();
+  /** The time at which each node's role was last taken from a status. */
+  const rolePolledMs = new Map<string, number>();
 
   /** Returns the heartbeat times of this node that have not been emitted yet. */
   const newHeartbeats = (node: NodeId, heardMs: readonly number[]): number[] => {
@@ -92,7 +94,14 @@ export function followNodes(
       quietUntilMs.set(kind, atMs + pollMs / 10);
     }
     const change = changeOf(event);
-    if (change?.role !== undefined) roleChangedMs.set(node, atMs);
+    if (change?.role !== undefined && atMs >= (roleChangedMs.get(node) ?? -Infinity)) {
+      roleChangedMs.set(node, atMs);
+      // A status has its own port and is dated by its arrival, so one that was taken before this event may
+      // already follow it on the timeline. Repeat the change there, or the old role would stay on the page.
+      const polledMs = rolePolledMs.get(node) ?? -Infinity;
+      const { state: _, ...roleChange } = change;
+      if (atMs < polledMs) emit({ atMs: since(polledMs), node, change: roleChange });
+    }
     // A commit need not clear the cached status: the commit index only grows, so the next status is at least
     // as new.
     if (change !== null && change.committed === undefined) lastViews.delete(node);
@@ -131,6 +140,7 @@ export function followNodes(
       const { role, term, leader, ...log } = viewOf(status);
       const isOld = requestedMs < (roleChangedMs.get(id) ?? Number.NEGATIVE_INFINITY) + roleEventPriorityMs;
       const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
+      if (!isOld) rolePolledMs.set(id, atMs);
       const last = lastViews.get(id) ?? {};
       lastViews.set(id, { ...last, ...view });
       const isNew = ([name, value]: [string, unknown]): boolean => last[name as keyof NodeView] !== value;

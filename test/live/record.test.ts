@@ -49,6 +49,26 @@ test.serial(
   },
 );
 
+test.serial('a status that overtakes the events of its node does not undo them on the page', async (t) => {
+  await using folder = await temporaryFolder();
+  const file = join(folder.path, 'run.html');
+  for (let seed = 1; seed <= 20; seed += 1) {
+    await using cluster = await Cluster.start({ ...simulated, seed });
+    // The first poll races the first election.
+    const recording = record(cluster);
+    const { id: leader, term } = await cluster.waitForLeader();
+    await cluster.sleep(150);
+    await recording.save(file);
+    const timeline = new ClusterTimeline();
+    for (const event of await readRecording(file)) timeline.add(event);
+    const { nodes } = timeline.viewAt(timeline.lastMs - 10);
+    for (const id of cluster.nodeIds) {
+      const role = id === leader ? 'leader' : 'follower';
+      t.like(nodes[id], { role, term, leader, committed: 1 }, `${id} with seed ${seed}`);
+    }
+  }
+});
+
 test.serial('a recording has only the elections between its start and its stop', async (t) => {
   await using cluster = await Cluster.start(simulated);
   await cluster.waitForLeader();
