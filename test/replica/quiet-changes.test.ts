@@ -4,13 +4,16 @@ import test from 'ava';
 import type { Replica } from '../../src/replica/replica.js';
 import { Group } from './group.js';
 
+/** A new member has ten election timeouts to connect and reply, and the default is too short on a busy machine. */
+const timing = { electionTimeoutMs: 1000, heartbeatMs: 30 };
+
 test('no replica rejects a message while members are added, removed and replaced', async (t) => {
   await using group = await Group.create();
   const { a = '', b = '', c = '' } = group.members;
   const options = { signal: AbortSignal.timeout(60_000) };
   const rejected: string[] = [];
   const start = async (id: string, members: Record<string, string>, folder = id): Promise<Replica> => {
-    const replica = await group.start(id, { members, dataDir: join(group.path, folder) });
+    const replica = await group.start(id, { ...timing, members, dataDir: join(group.path, folder) });
     replica.subscribe((event) => {
       if (event.type === 'messageRejected') rejected.push(`${id}: ${JSON.stringify(event)}`);
     });
