@@ -122,7 +122,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
         ({ forms, about }) => [forms.join(', '), about] as const,
       ),
       'Faults (what --fault does to the leader)': faultGlossary.filter(
-        ([name]) => faults[name].inject !== null,
+        ([name]) => name !== 'kill' && !faults[name].bringsNodes,
       ),
     },
     options: {

@@ -146,3 +146,16 @@ for (const line of [
     t.notRegex(stdout, /(?<![\w.,])1\s(?:histor|node|seed|term|entr|message|state|fault|step|crash)\w*s\b/u);
   });
 }
+
+test('regression: the help of stress lists only the faults that stress accepts', async (t) => {
+  const { stdout } = await run('$electorate help stress');
+  const listed = /to the leader\):(.*?)\n\n/su.exec(stdout)?.[1]?.match(/[\w-]+/gu);
+  t.is(listed?.join(' '), 'crash transfer shutdown hang isolate cut-out cut-in disk-stall');
+});
+
+for (const flags of ['--fault kill', '--fault kill --placement processes'])
+  test(`regression: stress ${flags} does not advise a placement that stress refuses`, async (t) => {
+    const { code, stderr } = await run(`$electorate stress ${flags}`);
+    t.regex(stderr, /to be 'crash' with `--contention <list>`, which only acts on threads, got 'kill'/u);
+    t.is(code, 2);
+  });

@@ -322,6 +322,8 @@ export function resolveCell(options: CellOptions): Cell {
       'to be at least 3, so that a quorum survives the loss of the leader',
     );
   }
+  if (contention !== null && fault === 'kill')
+    refuseOption('fault', fault, "to be 'crash' with `contention`, which only acts on threads");
   const definition = fault === null ? null : faults[fault];
   const refusal =
     definition?.refusal?.(cluster) ||
