@@ -92,8 +92,13 @@ export function leaderlessMs(log: Log): { readonly least: number; readonly most:
   const nextReadyMs = (afterMs: number): number =>
     ofType(events, 'ready').find(({ atMs }) => atMs > afterMs)?.atMs ?? endMs;
   const doubts = events.flatMap((event): Interval[] => {
-    if (event.type === 'steppedDown' && event.from === 'leader')
-      return [[event.atMs, nextReadyMs(event.atMs)]];
+    if (event.type === 'steppedDown' && event.from === 'leader') {
+      // A hung or isolated leader steps down long after its successor has taken over.
+      const isReplaced = ofType(events, 'ready').some(
+        ({ term, atMs }) => term > event.term && atMs <= event.atMs,
+      );
+      return isReplaced ? [] : [[event.atMs, nextReadyMs(event.atMs)]];
+    }
     if (event.type !== 'suspected' && event.type !== 'voteGranted' && event.type !== 'termAdopted') return [];
     const known = events.find(
       ({ type, node, atMs }) =>
