@@ -131,7 +131,9 @@ test.serial('`members` that mix loopback and other addresses cause a warning at 
 test('changeMembers polls a new replica until the signal aborts, or for 10 s without a signal', async (t) => {
   await using group = await Group.create();
   const { a: own = '', b = '' } = group.members;
-  const a = await group.start('a', { members: { a: own } });
+  // A new member has ten election timeouts to reply, and this one is added while it is still starting.
+  const timing = { electionTimeoutMs: 1000 };
+  const a = await group.start('a', { ...timing, members: { a: own } });
   const leader = await a.waitForLeader();
   const members = { a: own, b };
   const patient = a.changeMembers(members, { signal: new AbortController().signal });
@@ -141,7 +143,7 @@ test('changeMembers polls a new replica until the signal aborts, or for 10 s wit
   t.like(await t.throwsAsync(a.changeMembers(members)), { code: 'nodeDown', details: { node: 'b' } });
   t.true(performance.now() - fromMs >= 10_000);
   t.deepEqual((await a.status()).leader, leader);
-  await group.start('b', { members });
+  await group.start('b', { ...timing, members });
   await patient;
   t.is((await a.status()).node?.configuration.voters.join(), 'a,b');
 });
