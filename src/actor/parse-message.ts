@@ -97,7 +97,8 @@ const refusalReasons: Readonly<Record<RefusalReason, true>> = {
   votedForAnother: true,
 };
 
-const checkReply: Check = ({ term, requestTerm, round, granted, reason }) => {
+const checkReply: Check = ({ term, requestTerm, round, granted, reason, leaseLeftMs }) => {
+  if (leaseLeftMs !== undefined && !isSpan(leaseLeftMs)) return 'leaseLeftMs';
   if (!isCount(term)) return 'term';
   if (!isAtLeastOne(requestTerm)) return 'requestTerm';
   if (!isRound(round)) return 'round';
@@ -106,24 +107,43 @@ const checkReply: Check = ({ term, requestTerm, round, granted, reason }) => {
   return isReason ? null : 'reason';
 };
 
+const checkProbe: Check = ({ term, probedMs }) => {
+  if (!isCount(term)) return 'term';
+  return isFiniteNumber(probedMs) ? null : 'probedMs';
+};
+
 const checksByType: Readonly<Record<Message['type'], Check>> = {
   preVoteRequest: checkRequest,
   preVoteReply: checkReply,
   voteRequest: checkRequest,
   voteReply: checkReply,
+  probe: checkProbe,
+  probeReply: checkProbe,
   timeoutNow({ term, counter }) {
     if (!isAtLeastOne(term)) return 'term';
     return isCount(counter) ? null : 'counter';
   },
-  appendEntries({ term, prevLog, entries, leaderCommit, successorWaitMs: waitMs, electionTimeoutMs, sent }) {
+  appendEntries(message) {
+    const {
+      term,
+      prevLog,
+      entries,
+      leaderCommit,
+      successorWaitMs: waitMs,
+      electionTimeoutMs,
+      sent,
+    } = message;
+    const { longLinks, survey } = message;
     if (!isAtLeastOne(term)) return 'term';
     if (!isPosition(prevLog)) return 'prevLog';
     if (!Array.isArray(entries) || !entries.every(isEntry) || !continues(entries, prevLog)) return 'entries';
     if ((entries.at(-1)?.term ?? 0) > term) return 'entries';
     if (!isCount(leaderCommit)) return 'leaderCommit';
     // Without an upper bound, one message could stop a follower from ever campaigning.
-    if (waitMs !== null && waitMs !== 0 && !isTimeout(waitMs)) return 'successorWaitMs';
+    if (waitMs !== null && !isWait(waitMs)) return 'successorWaitMs';
     if (electionTimeoutMs !== null && !isTimeout(electionTimeoutMs)) return 'electionTimeoutMs';
+    if (longLinks !== undefined && !isLongLinks(longLinks)) return 'longLinks';
+    if (survey !== undefined && !(Array.isArray(survey) && survey.every(isString))) return 'survey';
     return isTime(sent) ? null : 'sent';
   },
   appendEntriesReply(message) {
@@ -140,6 +160,7 @@ const checksByType: Readonly<Record<Message['type'], Check>> = {
     if (promiseMs !== undefined && !isPromiseMs(promiseMs)) return 'promiseMs';
     if (isWilling !== undefined && !isBoolean(isWilling)) return 'isWilling';
     if (message['unapplied'] !== undefined && !isCount(message['unapplied'])) return 'unapplied';
+    if (message['roundTrips'] !== undefined && !isRoundTrips(message['roundTrips'])) return 'roundTrips';
     return isHalted === undefined || isBoolean(isHalted) ? null : 'isHalted';
   },
   snapshotPart({ term, snapshot, offset, data }) {
@@ -175,6 +196,20 @@ function isRange(field: unknown, length: number): boolean {
       field.every(isCount) &&
       Number(field[0]) <= Number(field[1]))
   );
+}
+
+function isLongLinks(field: unknown): boolean {
+  return isRecord(field) && isWait(field['quorumMs']) && isWait(field['leewayMs']);
+}
+
+function isRoundTrips(field: unknown): boolean {
+  return (
+    Array.isArray(field) && field.every((pair) => Array.isArray(pair) && isString(pair[0]) && isWait(pair[1]))
+  );
+}
+
+function isWait(field: unknown): boolean {
+  return field === 0 || isTimeout(field);
 }
 
 function isRound(field: unknown): field is Round {

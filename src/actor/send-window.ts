@@ -165,6 +165,8 @@ const types: Readonly<Record<Message['type'], number>> = {
   timeoutNow: 7,
   snapshotPart: 8,
   snapshotPartReply: 9,
+  probe: 10,
+  probeReply: 11,
 };
 const typeNumbers = new Map<unknown, number>(Object.entries(types));
 

@@ -103,7 +103,7 @@ export const coreTable = {
   },
   /**
    * Maximum random backoff after the first failed election round, in ms. The bound doubles with each further
-   * failure, up to the election timeout.
+   * failure, up to the election timeout. If replies take longer than this, their round trip is the first bound.
    *
    * @default 10
    */
@@ -115,8 +115,8 @@ export const coreTable = {
     about: 'maximum random backoff after a failed election round',
   },
   /**
-   * Delay between the campaigns of consecutive ranked successors, in ms. Used with the rule
-   * `rankedSuccessors`.
+   * Minimum delay between the campaigns of consecutive ranked successors, in ms. Long round trips widen it. Used
+   * with the rule `rankedSuccessors`.
    *
    * @default 8
    */
@@ -242,6 +242,10 @@ export const coreTable = {
         type: 'switch',
         about: 'a candidate requests votes while it persists its own vote',
       },
+      /**
+       * A node repeats a pre-vote or vote request whose reply is overdue. If off, a lost message costs the whole round.
+       */
+      resendVoteRequests: { type: 'switch', about: 'repeat vote requests whose replies are overdue' },
       /**
        * The supervisor notifies the other nodes when a node's thread or a replica's process exits, so they
        * need not wait for the election timeout.

@@ -28,17 +28,9 @@ import {
 import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
-import { firstTimeout } from './extensions/succession.js';
+import { firstTimeout, rejoinSlot, restartTimeout } from './extensions/slots.js';
 import { laterOf, type Time } from './time.js';
-import {
-  armElectionTimer,
-  armTimer,
-  drawRetryWait,
-  isVotingMember,
-  observe,
-  reply,
-  type Turn,
-} from './turn.js';
+import { armTimer, drawRetryWait, isVotingMember, observe, reply, type Turn } from './turn.js';
 
 /** Starts the node as a follower that honors any lease granted before the restart. */
 export function handleStart(turn: Turn): void {
@@ -62,11 +54,8 @@ export function handleStart(turn: Turn): void {
     return;
   }
   const isBrandNew = state.currentTerm === 0 && lastLog.index === 0;
-  if (rules.promptStart && isBrandNew) {
-    if (isVotingMember(state)) armTimer(turn, 'election', firstTimeout(state));
-    return;
-  }
-  armElectionTimer(turn);
+  if (isVotingMember(state))
+    armTimer(turn, 'election', rules.promptStart && isBrandNew ? firstTimeout(state) : restartTimeout(state));
 }
 
 /**
@@ -171,7 +160,8 @@ export function handlePreVoteReply(turn: Turn, message: PreVoteReply): void {
   const isImpossible = isLost(round.ballot);
   if (!isImpossible && !dependsOnLostLeader(turn.state, round, message)) return;
   closeRound(turn);
-  reportLoss(turn, round, isImpossible ? 'quorumImpossible' : 'onlySilentLeft', armRetryWait(turn));
+  const retryInMs = rejoinSlot(turn, round, message) ?? armRetryWait(turn);
+  reportLoss(turn, round, isImpossible ? 'quorumImpossible' : 'onlySilentLeft', retryInMs);
 }
 
 /**
@@ -305,7 +295,10 @@ function countVoteReply(
   // Ignore a node that has a voter's name but a different store: it has neither that voter's log nor its
   // earlier votes.
   if (!matchesStore(round.ballot.configuration, message.from, message.fromStore)) return null;
+  const wasRefused = round.ballot.refused.length > 0;
   if (!recordVote(round.ballot, message.from, message.granted)) return null;
+  // The first refusal shows how far away a rival is. Later ones would only lengthen the backoff.
+  if (!wasRefused) state.lastReplyMs = turn.time.runningMs - round.asked.runningMs;
   observe(turn, {
     type: 'answered',
     phase,

@@ -22,6 +22,7 @@ import {
 import type { AppendEntries, AppendEntriesReply, ConflictHint } from './messages.js';
 import { adoptTerm, becomeFollower, closeRound, leaveGroup, reportLoss } from './roles.js';
 import { resetElectionTimer } from './extensions/failure-detection.js';
+import { takeSurvey } from './extensions/survey.js';
 import { laterOf, type Time } from './time.js';
 import {
   armElectionTimer,
@@ -125,11 +126,14 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   adoptTimeout(state, message, isNewLeader);
   extendFollowerLease(state, state.contact);
   state.failedRounds = 0;
+  state.hasPostponed = false;
+  state.lastReplyMs = null;
   // Close any open round, which could depose this leader while this node's lease is live (pitfall 25). The
   // election timer must then be armed again (pitfall 26).
   if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);
   if (!isVotingMember(state)) return;
   state.successorWaitMs = message.successorWaitMs;
+  state.longLinks = message.longLinks ?? null;
   resetElectionTimer(turn, state.contact);
 }
 
@@ -267,7 +271,10 @@ function sendAppendEntriesReply(
     hint,
     report: reportGaps(state, time),
   };
-  const withLag = state.unapplied === 0 ? reply : { unapplied: state.unapplied, ...reply };
+  const { survey } = message;
+  const withLinks =
+    survey === undefined || !success ? reply : { roundTrips: takeSurvey(turn, survey), ...reply };
+  const withLag = state.unapplied === 0 ? withLinks : { unapplied: state.unapplied, ...withLinks };
   const withHalt = state.haltedMs === null ? withLag : { isHalted: true, isWilling: false, ...withLag };
   if (!isReplica) return send(turn, message.fromStore, withHalt);
   const promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, storedLease.durableMs) : 0;

@@ -7,7 +7,7 @@ import type { Time } from './time.js';
 
 /** The names of a node's timers. */
 export type TimerName = (typeof timerNames)[number];
-export const timerNames = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck'] as const;
+export const timerNames = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck', 'resend'] as const;
 
 /** A client's proposal. The core replies with a `reply` effect that has the same `requestId`. */
 export interface ProposalRequest {

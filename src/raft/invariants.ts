@@ -16,7 +16,7 @@ export function brokenInvariants(state: RaftState): string[] {
  * `vote`. A leader has `heartbeat` and, if that rule is on, `quorumCheck`. Other nodes have none.
  */
 function brokenTimerInvariant(state: RaftState): string[] {
-  const armed = timerNames.filter((name) => state.timers[name].armed).join('+');
+  const armed = timerNames.filter((name) => name !== 'resend' && state.timers[name].armed).join('+');
   return allowedTimers(state).includes(armed)
     ? []
     : [`timers: ${state.participating ? state.role : 'non-participant'} has [${armed}] armed`];
@@ -60,6 +60,7 @@ function brokenRoleInvariants(state: RaftState): string[] {
     'only a follower has an open pre-vote',
   );
   expect((state.round?.phase === 'preVote') === state.timers.preVote.armed, 'an open pre-vote has its timer');
+  expect(!state.timers.resend.armed || state.round !== null, 'only an open round resends its requests');
   expect(state.commitIndex <= lastIndexOf(state.log), 'commitIndex is within the log');
   const snapshotIndex = state.snapshot?.position.index ?? state.log.base.index;
   expect(

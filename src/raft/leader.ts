@@ -3,7 +3,7 @@
  * checking the quorum. Heartbeats are received in `follower.ts`.
  */
 import { adaptTimeout, recordGapReport } from './extensions/adaptive-timeout.js';
-import { asLogIndex } from './brands.js';
+import { asLogIndex, type LogIndex } from './brands.js';
 import { quorumWriteTimeoutMs } from './extensions/disks.js';
 import { recordQuorumGap, recordLateReply } from './extensions/gaps.js';
 import type { ProposalOutcome } from './effects.js';
@@ -25,7 +25,10 @@ import {
 import { adoptTerm, becomeFollower } from './roles.js';
 import { isInstalling } from './snapshots.js';
 import type { RaftState } from './state.js';
-import { recordRoundTrip, rankSuccessors } from './extensions/succession.js';
+import { recordRoundTrip } from './extensions/slots.js';
+import { rankSuccessors } from './extensions/succession.js';
+import { heartbeatSamples, sampleRoundTrip } from './extensions/round-trips.js';
+import { advanceSurvey, recordSurvey } from './extensions/survey.js';
 import { laterOf } from './time.js';
 import { armTimer, armTimerAt, drawElectionTimeout, isVotingMember, reply, type Turn } from './turn.js';
 
@@ -35,7 +38,12 @@ export function handleHeartbeatTimeout(turn: Turn): void {
   armNextHeartbeat(turn);
   rankSuccessors(state, time);
   adaptTimeout(turn);
-  for (const peer of state.leadership?.peers ?? []) sendHeartbeat(turn, peer);
+  sendHeartbeats(turn, state.commitIndex);
+}
+
+function sendHeartbeats(turn: Turn, commitIndex: LogIndex): void {
+  const survey = advanceSurvey(turn.state);
+  for (const peer of turn.state.leadership?.peers ?? []) sendHeartbeat(turn, peer, commitIndex, survey);
 }
 
 /**
@@ -44,7 +52,9 @@ export function handleHeartbeatTimeout(turn: Turn): void {
  */
 export function sendHeartbeatsWhileWriting(turn: Turn): boolean {
   armNextHeartbeat(turn);
-  for (const peer of turn.state.leadership?.peers ?? []) sendHeartbeat(turn, peer, asLogIndex(0));
+  // A busy leader is nearly always writing, and its ranks would otherwise go stale.
+  rankSuccessors(turn.state, turn.time);
+  sendHeartbeats(turn, asLogIndex(0));
   return true;
 }
 
@@ -166,6 +176,8 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   if (message.entryCount === 0) {
     peer.heartbeatsAnswered += 1;
     recordRoundTrip(leadership, time.nowMs - message.sent.nowMs);
+    sampleRoundTrip(state, peer.id, message.sent.nowMs, time.nowMs, heartbeatSamples);
+    recordSurvey(state, peer, message);
     peer.linkPatienceMs = 2 * (message.backlogMs ?? 0);
     resendIfLost(turn, peer);
   } else if (message.success) {

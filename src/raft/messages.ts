@@ -80,6 +80,8 @@ interface VoteReplyFields {
   readonly granted: boolean;
   /** The reason for the refusal, or null if the vote was granted. */
   readonly reason: RefusalReason | null;
+  /** With `leaseLive` on long links: the time until the voter's lease ends. */
+  readonly leaseLeftMs?: number;
 }
 
 export interface PreVoteRequest extends Envelope, VoteRequestFields {
@@ -140,6 +142,27 @@ export interface AppendEntries extends Envelope {
   readonly electionTimeoutMs: number | null;
   /** The send time on the leader's clocks. The reply echoes it, and only the leader interprets it. */
   readonly sent: Time;
+  /** What the recipient needs to campaign over long links. Omitted while all links are short. */
+  readonly longLinks?: LongLinks;
+  /** Asks the recipient to probe these followers, which may be none, and to report its round trips. */
+  readonly survey?: readonly NodeId[];
+}
+
+/** The leader's estimates for one successor, in ms. */
+export interface LongLinks {
+  /** The round trip to the successor's nearest quorum without the leader, including jitter. */
+  readonly quorumMs: number;
+  /** An extra wait before a campaign, so that the first successor's requests arrive after the voters' leases end. */
+  readonly leewayMs: number;
+}
+
+/** Measures the round trip between two followers (`extensions/survey.ts`). */
+export interface Probe extends Envelope {
+  readonly type: 'probe' | 'probeReply';
+  /** The sender's term, which the recipient ignores. */
+  readonly term: Term;
+  /** When the probe was sent, on its sender's `now` clock. The reply echoes it. */
+  readonly probedMs: number;
 }
 
 /** Tells the leader where the follower's log diverges, so that it can skip a whole term at once (§5.3). */
@@ -179,6 +202,8 @@ export interface AppendEntriesReply extends Envelope {
   readonly isHalted?: boolean;
   /** The number of entries that wait for the sender's state machine. Omitted unless it is far behind. */
   readonly unapplied?: number;
+  /** The sender's round trip to each other voter that it has measured, in ms. Set if the request had a `survey`. */
+  readonly roundTrips?: readonly (readonly [id: NodeId, roundTripMs: number])[];
 }
 
 /**
@@ -246,13 +271,14 @@ export type Message =
   | VoteRequest
   | VoteReply
   | TimeoutNow
+  | Probe
   | AppendEntries
   | AppendEntriesReply
   | SnapshotPart
   | SnapshotPartReply;
 
 /**
- * Whether a message takes priority over bulk data. Votes, leadership transfers, heartbeats and their replies
+ * Whether a message takes priority over bulk data. Votes, leadership transfers, probes, heartbeats and their replies
  * do. Accepts entries in any encoding.
  */
 export function isControlMessage(
@@ -273,6 +299,8 @@ export function isControlMessage(
     case 'voteRequest':
     case 'voteReply':
     case 'timeoutNow':
+    case 'probe':
+    case 'probeReply':
       return true;
   }
 }

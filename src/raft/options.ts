@@ -45,6 +45,11 @@ export interface Rules {
    */
   readonly askWhileWriting: boolean;
   /**
+   * A node repeats a pre-vote or vote request whose reply is overdue. If false, a lost message costs the whole round.
+   * Results of releases before 0.3.0 omit this rule, which means false.
+   */
+  readonly resendVoteRequests?: boolean;
+  /**
    * Start an election as soon as the supervisor reports that the leader's thread or process has ended,
    * without waiting for the election timeout.
    */
@@ -154,6 +159,7 @@ export const standardRules: Rules = Object.freeze({
   retryWait: true,
   earlyLoss: true,
   askWhileWriting: true,
+  resendVoteRequests: true,
   exitNotice: true,
   runningClock: true,
   restartWait: true,
@@ -173,6 +179,7 @@ export const vanillaRules: Rules = Object.freeze({
   retryWait: false,
   earlyLoss: false,
   askWhileWriting: false,
+  resendVoteRequests: false,
   exitNotice: false,
   runningClock: false,
   restartWait: false,

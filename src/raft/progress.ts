@@ -5,6 +5,8 @@
 import { asLogIndex, type LogIndex, type NodeId } from './brands.js';
 import { isSameStore } from './configuration.js';
 import { noPeak, type Peak } from './extensions/peak.js';
+import type { Distance } from './extensions/distances.js';
+import type { AppendEntriesReply } from './messages.js';
 import type { Time } from './time.js';
 
 /** How much of a snapshot has reached a follower. */
@@ -33,6 +35,8 @@ export interface Progress {
   nextIndex: LogIndex;
   /** The unacknowledged batches, consecutive and oldest first. */
   inFlight: readonly Batch[];
+  /** Whether batches were lost or refused since the peer last acknowledged one. */
+  isResending: boolean;
   /**
    * The progress of the snapshot transfer, kept until the peer has caught up after it. Null if the peer needs
    * no snapshot.
@@ -70,9 +74,18 @@ export interface Progress {
   /** The number of heartbeats of this term that the peer has replied to. */
   heartbeatsAnswered: number;
   /**
-   * The peer's rank among the successors, starting at 0. Null for a learner, or if `rankedSuccessors` is off.
+   * How much longer than the first successor the peer waits before it campaigns. Null for a learner, or if
+   * `rankedSuccessors` is off.
    */
-  successorRank: number | null;
+  successorWaitMs: number | null;
+  /** The peer's position in the network. Null while all links are short, and for a silent peer or a learner. */
+  distance: Distance | null;
+  /** The peer's last report of its round trips, and the leader's own round trip to it at that survey. */
+  survey: {
+    readonly incarnation: number;
+    readonly roundTrips: NonNullable<AppendEntriesReply['roundTrips']>;
+    readonly leaderMs: number;
+  } | null;
   /**
    * The index of the entry with which this leader added the peer, and the time. Null if the peer was a member
    * at the election.
@@ -92,6 +105,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     matchIndex: asLogIndex(0),
     nextIndex: asLogIndex(lastIndex + 1),
     inFlight: [],
+    isResending: false,
     receipt: null,
     repliedInMs: 0,
     linkPatienceMs: 0,
@@ -104,7 +118,9 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     fitSinceMs: null,
     heard: noPeak,
     heartbeatsAnswered: 0,
-    successorRank: null,
+    successorWaitMs: null,
+    distance: null,
+    survey: null,
     added: null,
     removedUntilMs: null,
   };
@@ -124,6 +140,7 @@ export function advance(progress: Progress, matched: number): void {
   progress.matchIndex = asLogIndex(Math.max(progress.matchIndex, matched));
   progress.nextIndex = asLogIndex(Math.max(progress.nextIndex, progress.matchIndex + 1));
   progress.inFlight = progress.inFlight.filter(({ lastIndex }) => lastIndex > matched);
+  progress.isResending = false;
 }
 
 /**
@@ -132,5 +149,6 @@ export function advance(progress: Progress, matched: number): void {
  */
 export function retreat(progress: Progress, mismatch: number, hint: number): void {
   progress.inFlight = [];
+  progress.isResending = true;
   progress.nextIndex = asLogIndex(Math.max(progress.matchIndex + 1, Math.min(hint, mismatch)));
 }

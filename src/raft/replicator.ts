@@ -18,9 +18,10 @@ import {
   termAt,
   type Entry,
 } from './log.js';
+import type { AppendEntries } from './messages.js';
 import type { Progress } from './progress.js';
 import type { Leadership, RaftState } from './state.js';
-import { isUpToDate, slotMs } from './extensions/succession.js';
+import { isUpToDate } from './extensions/succession.js';
 import { addressTo, observe, persistLog, reply, send, type Turn } from './turn.js';
 
 /**
@@ -150,10 +151,11 @@ export function sendHeartbeat(
   turn: Turn,
   peer: Progress,
   commitIndex: LogIndex = turn.state.commitIndex,
+  survey: readonly NodeId[] | null = null,
 ): void {
   // If the entry at `matchIndex` was compacted, its term is unknown, so use index 0, which matches every log.
   const prevIndex = peer.matchIndex < turn.state.log.base.index ? 0 : peer.matchIndex;
-  sendAppendEntries(turn, peer, prevIndex, [], asLogIndex(Math.min(commitIndex, peer.matchIndex)));
+  sendAppendEntries(turn, peer, prevIndex, [], asLogIndex(Math.min(commitIndex, peer.matchIndex)), survey);
 }
 
 /**
@@ -185,6 +187,7 @@ export function resume(turn: Turn, peer: Progress): void {
   const heldIndex = peer.inFlight[0]?.prevIndex ?? peer.nextIndex - 1;
   // A snapshot may already have delivered part of that batch.
   peer.nextIndex = asLogIndex(Math.max(peer.matchIndex, heldIndex) + 1);
+  peer.isResending = peer.inFlight.length > 0;
   peer.inFlight = [];
   replicate(turn, peer);
 }
@@ -236,10 +239,11 @@ function sendAppendEntries(
   prevIndex: number,
   entries: readonly Entry[],
   leaderCommit: LogIndex,
+  survey: readonly NodeId[] | null = null,
 ): void {
   const { state, time } = turn;
   const prevLogIndex = asLogIndex(prevIndex);
-  send(turn, peer.store, {
+  const message: AppendEntries = {
     type: 'appendEntries',
     group: state.group,
     from: state.id,
@@ -249,8 +253,12 @@ function sendAppendEntries(
     prevLog: { term: termAt(state.log, prevLogIndex) ?? asTerm(0), index: prevLogIndex },
     entries,
     leaderCommit,
-    successorWaitMs: peer.successorRank === null ? null : peer.successorRank * slotMs(state),
+    successorWaitMs: peer.successorWaitMs,
     electionTimeoutMs: state.gaps === null ? null : state.timeoutMs,
     sent: time,
-  });
+  };
+  if (peer.distance === null) return send(turn, peer.store, message);
+  const { quorumMs, jitterMs } = peer.distance;
+  const longLinks = { quorumMs: quorumMs + jitterMs, leewayMs: state.leadership?.leewayMs ?? 0 };
+  send(turn, peer.store, survey === null ? { longLinks, ...message } : { longLinks, survey, ...message });
 }

@@ -2,7 +2,7 @@
 import { adaptTimeout } from './extensions/adaptive-timeout.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from './brands.js';
 import { createBallot, hasVoted, isWon, recordVote } from './ballot.js';
-import { isSoleVoter, otherMembers, otherVoters, storeOf } from './configuration.js';
+import { isSoleVoter, otherMembers, storeOf } from './configuration.js';
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
 import { recordGapOnDeposal, recordQuorumLoss } from './extensions/gaps.js';
 import { invariant } from './invariant.js';
@@ -12,6 +12,7 @@ import type { TransferToken } from './messages.js';
 import { createProgress } from './progress.js';
 import { appendProposals, recordAcknowledgement, replicateAndPersist } from './replicator.js';
 import type { OpenRound, RaftState } from './state.js';
+import { requestVotes } from './extensions/resend.js';
 import { rankSuccessors } from './extensions/succession.js';
 import {
   armElectionTimer,
@@ -23,7 +24,6 @@ import {
   observe,
   persistHardState,
   reply,
-  send,
   type Turn,
 } from './turn.js';
 
@@ -35,6 +35,7 @@ export function openPreVote(turn: Turn): void {
   const { state } = turn;
   clearTimer(turn, 'election');
   state.responsive = [];
+  state.hasPostponed = false;
   const round = openRound(turn, 'preVote', nextTerm(state));
   recordVote(round.ballot, state.id, true);
   if (isWon(round.ballot)) {
@@ -130,6 +131,8 @@ export function becomeLeader(turn: Turn): void {
     // Start from the round-trip time of the vote. With a lower estimate on slow links, the successors would
     // collide if this leader failed early.
     roundTripMs: Math.max(state.options.successorSlotMs / 3, time.runningMs - asked.runningMs),
+    leewayMs: 0,
+    surveyAge: 0,
     durableIndex: lastIndex,
     firstIndex,
     replied: [state.id],
@@ -267,7 +270,7 @@ export function reportLoss(
 }
 
 /**
- * Arms the election timer with a random exponential backoff, uniform in [0, min(T, r·2^k)] after k failures,
+ * Arms the election timer with a random exponential backoff,
  * and returns the delay. This spreads colliding candidates further apart each time (pitfall 27). A follower
  * that is cut off only from its leader, and is refused because of leases, retries less and less often.
  */
@@ -299,29 +302,14 @@ function openRound(turn: Turn, phase: Phase, term: Term, token: TransferToken | 
     round: { incarnation: state.incarnation, counter: state.roundCounter },
     term,
     ballot: createBallot(configuration),
+    lastLog: lastPositionOf(state.log),
+    token,
     asked: turn.time,
+    attempts: 0,
     waitBegun: false,
   };
   state.round = round;
   observe(turn, { type: 'roundOpened', phase, term, round: round.round });
-  const lastLog = lastPositionOf(state.log);
-  for (const to of otherVoters(configuration, state.id)) {
-    const request = {
-      group: state.group,
-      from: state.id,
-      to,
-      incarnation: state.incarnation,
-      term,
-      round: round.round,
-      lastLog,
-    };
-    send(
-      turn,
-      storeOf(configuration, to),
-      phase === 'preVote'
-        ? { type: 'preVoteRequest', ...request }
-        : { type: 'voteRequest', ...request, token },
-    );
-  }
+  requestVotes(turn, round);
   return round;
 }

@@ -16,6 +16,7 @@ export function cloneState(state: RaftState): RaftState {
     receipt: state.receipt === null ? null : { ...state.receipt },
     storedLease: { ...state.storedLease },
     responsive: [...state.responsive],
+    roundTrips: state.roundTrips.map((peer) => ({ ...peer })),
     gaps: state.gaps === null ? null : { ...state.gaps },
     round: state.round === null ? null : cloneRound(state.round),
     leadership: state.leadership === null ? null : cloneLeadership(state.leadership),
@@ -37,6 +38,10 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
   copy.contact = state.contact === null ? null : age(state.contact);
   copy.followerLeaseUntilMs = Math.max(0, state.followerLeaseUntilMs - time.nowMs);
   copy.failedRounds = 0;
+  // Measurements only shift timers, so the model has short links.
+  copy.roundTrips = [];
+  copy.lastReplyMs = null;
+  copy.lastWriteMs = 0;
   copy.responsive.sort(compare);
   copy.nextEventId = 1;
   Object.assign(copy.random, { a: 0, b: 0, c: 0, counter: 0 });
@@ -60,6 +65,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
       since: age(rest.since),
       // With this and `repliedInMs` at zero, entries are resent at the earliest possible time.
       roundTripMs: 0,
+      surveyAge: 0,
       // Keeping this would make every instant of 10 election timeouts a distinct state. Its only effect is a
       // step-down, which a lost quorum already covers.
       stuck: null,
@@ -76,6 +82,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
             sentMs: Math.max(-limitMs, batch.sentMs - time.nowMs),
           })),
           repliedInMs: 0,
+          isResending: false,
           heartbeatsAnswered: 0,
           // This time only makes the leader drop replies, which message loss already covers.
           added: peer.added === null ? null : { ...peer.added, nowMs: Number.NEGATIVE_INFINITY },
@@ -188,6 +195,7 @@ function mapTimers(
     vote: copy(timers.vote),
     heartbeat: copy(timers.heartbeat),
     quorumCheck: copy(timers.quorumCheck),
+    resend: copy(timers.resend),
   };
 }
 

@@ -5,8 +5,17 @@ import type { Configuration, Members } from './configuration.js';
 import type { HardState, MembershipOutcome, SetTimerEffect } from './effects.js';
 import type { Phase, Role, TransferReason } from './events.js';
 import type { ProposalRequest, Service, TimerName } from './inputs.js';
-import { createLog, emptyBase, type Entry, type LogBase, type RaftLog, type Snapshot } from './log.js';
-import type { Round } from './messages.js';
+import {
+  createLog,
+  emptyBase,
+  type Entry,
+  type LogBase,
+  type LogPosition,
+  type RaftLog,
+  type Snapshot,
+} from './log.js';
+import type { LongLinks, Round, TransferToken } from './messages.js';
+import type { RoundTrips } from './extensions/round-trips.js';
 import type { CoreOptions } from './options.js';
 import { noPeak, type Peak } from './extensions/peak.js';
 import type { Progress, Receipt } from './progress.js';
@@ -59,8 +68,12 @@ export interface OpenRound {
   /** The requested term. In a pre-vote, this is the term that the node would campaign for. */
   readonly term: Term;
   readonly ballot: Ballot;
-  /** The time at which the vote requests were sent. */
+  readonly lastLog: LogPosition;
+  readonly token: TransferToken | null;
+  /** The time at which the vote requests were first sent. */
   readonly asked: Time;
+  /** How often the requests have been sent under the rule `resendVoteRequests`. */
+  attempts: number;
   /** Whether the retry backoff has started while this vote round is still open. */
   waitBegun: boolean;
 }
@@ -114,6 +127,10 @@ export interface Leadership {
    * An estimate of the 90th percentile of heartbeat round-trip times, initialized from the vote's round trip.
    */
   roundTripMs: number;
+  /** How much longer all successors wait on long links, which is usually the `leewayMs` of the first. */
+  leewayMs: number;
+  /** The number of heartbeats since the last survey of the followers' links began. */
+  surveyAge: number;
   /** The leader counts its own log towards a commit only up to this index. */
   durableIndex: LogIndex;
   /** The index of the first entry of this term. The leader is ready once that entry is committed. */
@@ -248,6 +265,15 @@ export interface RaftState {
    * successor, and null without a rank.
    */
   successorWaitMs: number | null;
+  /** Whether this node has postponed its next campaign for a rival's. */
+  hasPostponed: boolean;
+  /** The last leader's estimates for this node, or null if it has reported no long links. */
+  longLinks: LongLinks | null;
+  roundTrips: RoundTrips[];
+  /** How long the latest reply to this node's vote requests took. Null if none came since it last had a leader. */
+  lastReplyMs: number | null;
+  /** The duration of this node's last write. */
+  lastWriteMs: number;
   /**
    * The arrival time of the newest AppendEntries with an accepted term, or null if none has arrived since the
    * node started.
@@ -344,6 +370,11 @@ export function createState(init: StateInit): RaftState {
     termLeader: null,
     leaderStore: undefined,
     successorWaitMs: null,
+    hasPostponed: false,
+    longLinks: null,
+    roundTrips: [],
+    lastReplyMs: null,
+    lastWriteMs: 0,
     contact: null,
     timeoutMs: init.options.electionTimeoutMs,
     gaps:
@@ -371,6 +402,7 @@ export function createState(init: StateInit): RaftState {
       vote: idleTimer(),
       heartbeat: idleTimer(),
       quorumCheck: idleTimer(),
+      resend: idleTimer(),
     },
     random: createRandom(init.seed),
     started: false,

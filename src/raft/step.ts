@@ -55,6 +55,8 @@ import {
 } from './leader.js';
 import { advanceChange, handleChangeMembers } from './membership.js';
 import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-lease.js';
+import { handleResendTimeout, stopResending } from './extensions/resend.js';
+import { handleProbe } from './extensions/survey.js';
 import { leaveGroup } from './roles.js';
 import { stepDownIfMandateEnded, transferIfUnwilling } from './extensions/service.js';
 import {
@@ -95,6 +97,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
     continueTransfer(turn);
     stepDownIfMandateEnded(turn);
     releaseProposals(turn);
+    stopResending(turn);
   } else if (input.type === 'propose') {
     for (const { requestId } of input.requests) reply(turn, requestId, { type: 'storeFailed' });
   } else if (input.type === 'transfer' || input.type === 'campaign') {
@@ -232,6 +235,9 @@ function dispatchMessage(turn: Turn, input: Extract<Input, { type: 'message' }>)
       return handleVoteReply(turn, message);
     case 'timeoutNow':
       return handleTimeoutNow(turn, message);
+    case 'probe':
+    case 'probeReply':
+      return handleProbe(turn, message);
     case 'appendEntries':
       return handleAppendEntries(turn, message, arrived);
     case 'appendEntriesReply':
@@ -266,6 +272,8 @@ function dispatchTimer(turn: Turn, input: Extract<Input, { type: 'timer' }>): vo
       transferIfBehind(turn);
       transferIfUnwilling(turn);
       return transferByPriority(turn);
+    case 'resend':
+      return handleResendTimeout(turn);
     case 'quorumCheck':
       return handleQuorumCheck(turn);
     default:

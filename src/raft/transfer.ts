@@ -13,6 +13,7 @@ import { dropFollowerLease } from './extensions/follower-lease.js';
 import { bytesOf, configurationInForce, lastIndexOf, maxBatchBytes } from './log.js';
 import type { TimeoutNow } from './messages.js';
 import type { Progress } from './progress.js';
+import { sendHeartbeat } from './replicator.js';
 import { becomeCandidate, becomeFollower } from './roles.js';
 import type { RaftState, Transfer } from './state.js';
 import { isUpToDate, mayTakeOver, priorityOf, successorsOf } from './extensions/succession.js';
@@ -90,13 +91,13 @@ export function stopLeading(turn: Turn): void {
 /** Starts a leadership transfer, which `continueTransfer` completes. */
 export function beginTransfer(
   turn: Turn,
-  { id, linkPatienceMs }: Progress,
+  { distance, id, linkPatienceMs }: Progress,
   requestId: number | null,
   reason: TransferReason,
 ): void {
   const { state, time } = turn;
   // With slow disks or a slow link, the last entries take longer than one election timeout to replicate.
-  const slowMs = 2 * quorumWriteTimeoutMs(state) + linkPatienceMs;
+  const slowMs = 2 * quorumWriteTimeoutMs(state) + linkPatienceMs + (distance?.leaderMs ?? 0);
   state.transfer = { to: id, reason, requestId, deadlineMs: slowMs + time.runningMs + state.timeoutMs };
   observe(turn, { type: 'transferBegun', term: state.currentTerm, to: id, reason });
 }
@@ -163,14 +164,15 @@ export function continueTransfer(turn: Turn): void {
  * Sends TimeoutNow and steps down in the same turn, without waiting to hear from the next leader. The
  * target's election overrides all leases, so this node can no longer rely on them.
  */
-function sendTimeoutNow(turn: Turn, transfer: Transfer, { store }: Progress): void {
+function sendTimeoutNow(turn: Turn, transfer: Transfer, target: Progress): void {
   const { state } = turn;
   const { to } = transfer;
   const term = state.currentTerm;
   if (transfer.reason === 'unwilling')
     state.unwillingTransfers = { times: state.unwillingTransfers.times + 1, lastMs: turn.time.nowMs };
+  holdBackSuccessors(turn, target);
   state.roundCounter += 1;
-  send(turn, store, {
+  send(turn, target.store, {
     type: 'timeoutNow',
     group: state.group,
     from: state.id,
@@ -184,6 +186,20 @@ function sendTimeoutNow(turn: Turn, transfer: Transfer, { store }: Progress): vo
   // campaign in rank order, and this node after them.
   becomeFollower(turn, 'handedOver', 'electionTimer');
   end(turn, transfer, { type: 'handedOver', to, term });
+}
+
+/**
+ * Makes all other voters wait for a target that is so far away that they would time out before they hear from it.
+ * That is common with an adaptive timeout, which follows the nearest quorum.
+ */
+function holdBackSuccessors(turn: Turn, target: Progress): void {
+  const { state } = turn;
+  const { leadership, timeoutMs } = state;
+  const roundTripMs = target.distance?.leaderMs ?? 0;
+  if (leadership === null || 2 * roundTripMs <= timeoutMs) return;
+  leadership.leewayMs = 2 * roundTripMs;
+  state.longLinks = { quorumMs: roundTripMs, leewayMs: leadership.leewayMs };
+  for (const peer of leadership.peers) if (peer !== target) sendHeartbeat(turn, peer);
 }
 
 function end(turn: Turn, transfer: Transfer, outcome: TransferOutcome): void {

@@ -6,6 +6,7 @@
 import type { LogIndex } from './brands.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { quorumWriteTimeoutMs, withWriteLatency } from './extensions/disks.js';
+import { backoffRangeMs } from './extensions/pacing.js';
 import type { Effect, HardState, Outcome, SetTimerEffect } from './effects.js';
 import type { CoreEvent } from './events.js';
 import type { TimerName } from './inputs.js';
@@ -14,12 +15,6 @@ import type { Envelope, Message } from './messages.js';
 import { drawBetween } from './random.js';
 import type { RaftState } from './state.js';
 import type { Time } from './time.js';
-
-/**
- * The maximum exponent of the retry backoff. The backoff has long reached its cap by then, and without a
- * limit 0·2^k would become NaN.
- */
-const maxDoublings = 40;
 
 export interface Turn {
   readonly state: RaftState;
@@ -132,11 +127,12 @@ export function clearTimer(turn: Turn, timer: TimerName): void {
 }
 
 /**
- * Draws a randomized election timeout from [T, T+R], or a longer one if all disks are slow. The value is
- * fractional and is drawn anew each time the timer is armed (pitfall 13).
+ * Draws a randomized election timeout from [T, T+R], or a longer one if a quorum's replies take longer than T.
+ * The value is fractional and is drawn anew each time the timer is armed (pitfall 13).
  */
 export function drawElectionTimeout(state: RaftState): number {
-  const minMs = Math.max(state.timeoutMs, quorumWriteTimeoutMs(state));
+  const { quorumMs = 0, leewayMs = 0 } = state.longLinks ?? {};
+  const minMs = Math.max(state.timeoutMs, quorumWriteTimeoutMs(state), 1.25 * quorumMs + leewayMs);
   return drawBetween(state.random, minMs, state.options.electionJitterMs);
 }
 
@@ -151,9 +147,8 @@ export function drawVoteTimeout({ state }: Turn): number {
  */
 export function drawRetryWait(turn: Turn, raise: boolean): number {
   const { state } = turn;
-  const { retryJitterMs, rules } = state.options;
-  if (!rules.retryWait) return drawElectionTimeout(state);
-  const widthMs = Math.min(state.timeoutMs, retryJitterMs * 2 ** Math.min(state.failedRounds, maxDoublings));
+  if (!state.options.rules.retryWait) return drawElectionTimeout(state);
+  const widthMs = backoffRangeMs(state);
   if (raise) state.failedRounds += 1;
   return drawBetween(state.random, 0, widthMs);
 }

@@ -12,17 +12,20 @@ import {
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { waitAfterExitNoticeMs } from './election.js';
+import { postponeCampaign } from './extensions/slots.js';
 import { findPeer } from './progress.js';
 import { resume, sendHeartbeat } from './replicator.js';
 import { adoptTerm, becomeFollower, closeRound, reportLoss } from './roles.js';
 import type { RaftState } from './state.js';
 import { armElectionTimer, armTimer, isVotingMember, observe, send, type Turn } from './turn.js';
 
-/** Handles a pre-vote request. On a follower or candidate, this changes no term, vote, leader or timer. */
+/** Handles a pre-vote request. On a follower or candidate, this changes no term, vote or leader. */
 export function handlePreVoteRequest(turn: Turn, request: PreVoteRequest): void {
   const { state } = turn;
+  const wasFollower = state.role === 'follower';
   const reason = refusePreVote(turn, request);
   sendVoteReply(turn, request, reason);
+  if (reason === null && wasFollower) postponeCampaign(turn);
   // The candidate is campaigning because it has not heard from this leader, so contact it now.
   if (state.role === 'leader' && (reason === 'staleTerm' || reason === 'leaderActive'))
     resendToCandidate(turn, request);
@@ -113,6 +116,7 @@ function sendVoteReply(
 ): void {
   const { state, time } = turn;
   const phase = request.type === 'preVoteRequest' ? 'preVote' : 'vote';
+  const leaseMs = reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null;
   send(turn, request.fromStore, {
     type: request.type === 'preVoteRequest' ? 'preVoteReply' : 'voteReply',
     group: state.group,
@@ -126,6 +130,7 @@ function sendVoteReply(
     round: request.round,
     granted: reason === null,
     reason,
+    ...(leaseMs !== null && state.longLinks !== null && { leaseLeftMs: leaseMs }),
   });
   const seen = {
     phase,
@@ -137,7 +142,6 @@ function sendVoteReply(
   } as const;
   if (reason === null) observe(turn, { type: 'voteGranted', ...seen });
   else {
-    const leaseMs = reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null;
     const lease = { followerLeaseLeftMs: leaseMs, leaseRemainingMs: leaseMs };
     observe(turn, { type: 'voteRefused', ...seen, reason, ...lease });
   }

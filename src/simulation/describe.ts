@@ -112,6 +112,9 @@ function describeContent(message: Message): string {
       return `${message.type} term ${message.term}, log ${position(message.lastLog)}${
         message.token === null ? '' : `, token of ${message.token.leaderId} in term ${message.token.term}`
       }`;
+    case 'probe':
+    case 'probeReply':
+      return message.type;
     case 'timeoutNow':
       return `${message.type} term ${message.term}`;
     case 'preVoteReply':

@@ -7,7 +7,10 @@ import { asLogIndex, asNodeId, asTerm, type NodeId, type Term } from '../raft/br
 import type { Configuration } from '../raft/configuration.js';
 import type { Entry } from '../raft/log.js';
 import { createRandom, drawBetween } from '../raft/random.js';
-import { recordRoundTrip, slotMs } from '../raft/extensions/succession.js';
+import type { AppendEntries } from '../raft/messages.js';
+import { isLongLink, linkOf } from '../raft/extensions/distances.js';
+import { heartbeatSamples } from '../raft/extensions/round-trips.js';
+import { longSlotMs, recordRoundTrip, slotMs } from '../raft/extensions/slots.js';
 import { internId } from './intern.js';
 import type { WorldObserver } from './observer.js';
 import { World } from './world.js';
@@ -42,7 +45,7 @@ export class LostLeader {
   readonly #options: LostLeaderOptions;
   readonly #configuration: Configuration;
   readonly #disks: ReadonlyMap<NodeId, InitialDisk>;
-  readonly #slotMs: number;
+  readonly #learnt: Learnt;
 
   constructor(options: LostLeaderOptions) {
     const { voters } = options;
@@ -51,7 +54,7 @@ export class LostLeader {
     const ids = names.map(internId);
     this.id = ids[0] ?? asNodeId('n1');
     this.#options = options;
-    this.#slotMs = learntSlotMs(options);
+    this.#learnt = learnLinks(options);
     this.#configuration = { voters: ids, oldVoters: null, learners: [] };
     this.survivors = ids.slice(1);
     // All disks share these entry objects, because the simulation compares entries by identity.
@@ -117,10 +120,11 @@ export class LostLeader {
         entries: [],
         leaderCommit: index,
         successorWaitMs: core.rules.rankedSuccessors
-          ? this.#slotMs * (logs === 'different' ? last - at : at)
+          ? this.#learnt.slotMs * (logs === 'different' ? last - at : at)
           : null,
         electionTimeoutMs: null,
         sent: { nowMs: world.nowMs, runningMs: world.nowMs },
+        ...this.#learnt.fields,
       });
     }
   }
@@ -136,14 +140,26 @@ export class LostLeader {
   }
 }
 
-/** Returns the successor slot of a leader whose round-trip estimate has converged. */
-function learntSlotMs({ core, linkDelay }: LostLeaderOptions): number {
+/** What a leader has learnt from its heartbeats, and sends to its successors. */
+interface Learnt {
+  readonly slotMs: number;
+  readonly fields: Pick<AppendEntries, 'longLinks'>;
+}
+
+function learnLinks({ core, linkDelay }: LostLeaderOptions): Learnt {
   const leadership = { roundTripMs: core.successorSlotMs / 3 };
+  const leader = { leadership, options: core, timeoutMs: core.electionTimeoutMs };
   const random = createRandom(0);
-  for (let replies = 0; replies < 1000; replies += 1) {
-    recordRoundTrip(leadership, (drawDelayNs(linkDelay, random) + drawDelayNs(linkDelay, random)) / 1e6);
-  }
-  return slotMs({ leadership, options: core, timeoutMs: core.electionTimeoutMs });
+  const drawRoundTrip = (): number => (drawDelayNs(linkDelay, random) + drawDelayNs(linkDelay, random)) / 1e6;
+  for (let replies = 0; replies < 1000; replies += 1) recordRoundTrip(leadership, drawRoundTrip());
+  const samplesMs = Array.from({ length: heartbeatSamples }, drawRoundTrip);
+  if (!isLongLink(core, samplesMs)) return { slotMs: slotMs(leader), fields: {} };
+  const { leaderMs, jitterMs } = linkOf(samplesMs);
+  const successor = { leaderMs, jitterMs, quorumMs: leaderMs };
+  return {
+    slotMs: longSlotMs(leader, successor, successor, leaderMs),
+    fields: { longLinks: { quorumMs: leaderMs + jitterMs, leewayMs: 0 } },
+  };
 }
 
 /** A delay in ms that is longer than any election. */

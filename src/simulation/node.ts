@@ -175,6 +175,7 @@ export function createNode(
       preVote: { wanted: null, queuedNs: -1, lostBeforeNs: 0 },
       vote: { wanted: null, queuedNs: -1, lostBeforeNs: 0 },
       heartbeat: { wanted: null, queuedNs: -1, lostBeforeNs: 0 },
+      resend: { wanted: null, queuedNs: -1, lostBeforeNs: 0 },
       quorumCheck: { wanted: null, queuedNs: -1, lostBeforeNs: 0 },
     },
     mailbox,

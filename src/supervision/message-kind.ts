@@ -5,7 +5,7 @@ import { checkValue, refuseOption } from '../options/option-table.js';
 /**
  * A kind of message, for the `messages` of a link policy. `'appendEntries'` selects both `'heartbeat'` (without
  * log entries) and `'entries'`, and `'appendEntriesReply'` selects the replies to both. `'timeoutNow'` transfers
- * leadership.
+ * leadership. With `'probe'`, followers measure long links between them.
  */
 export type MessageKind = (typeof messageKinds)[number];
 
@@ -23,6 +23,8 @@ const messageKinds = [
   'snapshotPart',
   'snapshotPartReply',
   'timeoutNow',
+  'probe',
+  'probeReply',
 ] as const;
 
 const widerKinds: Partial<Record<MessageKind, MessageKind>> = {

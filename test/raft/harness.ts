@@ -309,8 +309,9 @@ export class TestNode {
     return armed;
   }
 
+  /** The armed timers of the node's role. `resend.test.ts` covers the timer `resend`. */
   armed(): TimerName[] {
-    return [...this.#armed.keys()].toSorted();
+    return [...this.#armed.keys()].filter((timer) => timer !== 'resend').toSorted();
   }
 
   /** How long until an armed timer fires. */
@@ -430,6 +431,8 @@ export class TestNode {
       case 'appendEntries':
       case 'preVoteRequest':
       case 'voteRequest':
+      case 'probe':
+      case 'probeReply':
         return;
       case 'timeoutNow':
         return assert.equal(state.role, 'follower', 'whoever hands over leads no more');
@@ -649,9 +652,10 @@ export class Outcome {
     return this.#of('reply').map(({ outcome }) => outcome);
   }
 
-  /** Every timer armed or cleared, in order: `+election`, `-preVote`. */
+  /** Every timer of a role that was armed or cleared, in order: `+election`, `-preVote`. */
   get timers(): string[] {
     return this.effects.flatMap((effect) => {
+      if ('timer' in effect && effect.timer === 'resend') return [];
       if (effect.type === 'setTimer') return [`+${effect.timer}`];
       return effect.type === 'clearTimer' ? [`-${effect.timer}`] : [];
     });

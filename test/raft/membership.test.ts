@@ -332,7 +332,7 @@ test('§4.2.3 an unresponsive removed node is sent messages for 3 T, without a r
   group.change(['n1', 'n2']);
   group.beat();
   t.deepEqual(group.peers(), ['n2', 'n3']);
-  t.is(group.leader.state.leadership?.peers[1]?.successorRank, null);
+  t.is(group.leader.state.leadership?.peers[1]?.successorWaitMs, null);
   group.wait(3);
   t.deepEqual(group.peers(), ['n2']);
 });

@@ -20,6 +20,7 @@ import {
   members,
   Outcome,
   quietFollower,
+  slot,
   T,
   type Setup,
   type TestNode,
@@ -86,7 +87,7 @@ test('hashicorp/raft: pre-votes keep a follower quiet', (t) => {
     t.like(n1.peer('n2').asksPreVote().sent, [{ granted: true }]);
     n1.advance(h);
   }
-  t.is(n1.timer('election').deadlineMs, deadlineMs);
+  t.is(n1.timer('election').deadlineMs, deadlineMs + slot, 'only the first request postpones it');
 });
 
 test('braft: a leader helps a restarted node to depose it', (t) => {

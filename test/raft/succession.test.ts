@@ -242,7 +242,7 @@ test('a new leader estimates round-trip times from its election round, excluding
   }
 });
 
-test('the slot is three times the p90 round-trip time that the leader measures, up to T / 4', (t) => {
+test('on short links the slot is three times the p90 round-trip time that the leader measures, up to T / 4', (t) => {
   const node = leader(five);
   const lastWaitMs = (): number => {
     const waits = node
@@ -260,14 +260,16 @@ test('the slot is three times the p90 round-trip time that the leader measures, 
   };
   beatsOf(1);
   t.is(lastWaitMs(), 3 * slot, 'never less than what was asked for');
-  beatsOf(5);
+  beatsOf(1, 5, 5, 5, 5);
   const slowMs = lastWaitMs() / 3;
   t.true(slowMs > 3 * 4.5 && slowMs < 3 * 6, `${slowMs}`);
   beatsOf(1);
   beatsOf(2, 2, 6);
   t.true(lastWaitMs() / 3 > 3 * 4, 'one in three is long');
-  beatsOf(15);
+  beatsOf(1, 15, 15, 15);
   t.is(lastWaitMs(), (3 * T) / 4);
+  beatsOf(16);
+  t.is(lastWaitMs(), 3 * (slot + 8), 'long and steady links add only the delay of one request');
   beatsOf(1);
   t.is(lastWaitMs(), 3 * slot);
 });

@@ -332,7 +332,8 @@ test('§3.10 if the transfer request is lost, the first successor campaigns afte
 test('the successors that are up to date are ranked by priority', (t) => {
   const options = { priorities: { n4: 2, n3: 1 } };
   const node = leader({ voters: ['n1', 'n2', 'n3', 'n4', 'n5'], options });
-  const ranks = (): unknown => node.state.leadership?.peers.map((peer) => peer.successorRank);
+  const ranks = (): unknown =>
+    node.state.leadership?.peers.map((peer) => (peer.successorWaitMs ?? Number.NaN) / slot);
   for (const id of ['n2', 'n3', 'n4']) acknowledge(node, id);
   node.fire('heartbeat');
   t.deepEqual(ranks(), [2, 1, 0, 3]);

@@ -337,9 +337,9 @@ test('§9.6 a follower, candidate or leader rejects a pre-vote for a term not ab
   }
 });
 
-test('§9.6 pre-vote changes nothing at a follower, granted or refused: no term, vote, leader, timer or draw', (t) => {
+test('§9.6 pre-vote changes nothing at a follower without ranks, granted or refused: no term, vote, leader, timer or draw', (t) => {
   for (const lastLog of [at(1, 1), at(0, 0)]) {
-    const node = quietFollower({ term: 1, log: [1] });
+    const node = quietFollower({ term: 1, log: [1], rules: { rankedSuccessors: false } });
     changesNothing(t, node, () => node.peer('n2').asksPreVote({ term: 8, lastLog }));
   }
 });

@@ -30,6 +30,7 @@ const variants: Readonly<Record<string, Partial<Rules>>> = {
   'without stepping down when lost': { stepDownOnVoteTimeout: false },
   'without early loss': { earlyLoss: false },
   'without asking while writing': { askWhileWriting: false },
+  'without resending vote requests': { resendVoteRequests: false },
   'without fine timers': { fineTimers: false },
   'without running clock': { runningClock: false },
   'without draining before suspecting': { drainBeforeSuspect: false },

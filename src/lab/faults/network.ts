@@ -1,5 +1,5 @@
 /** The network of a benchmark case: the delay and the loss of each link. Both engines read it from here. */
-import type { Delay } from '../../options/delay.js';
+import { medianDelayMs, type Delay } from '../../options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Cell } from '../result/cell.js';
 
@@ -44,7 +44,12 @@ export function preferredLeader({ cluster, regions }: Pick<Cell, 'cluster' | 're
 }
 
 /**
- * The number of heartbeats in which a leader learns the round trip of slow links, which sets the distance
- * between its successors.
+ * Returns the number of heartbeats in which a leader measures its links, has its followers measure theirs, and
+ * announces the resulting ranks.
  */
-export const heartbeatsToLearnLinks = 12;
+export function heartbeatsToLearnLinks(cell: Cell): number {
+  const { voters, heartbeatMs } = cell.cluster;
+  const delays = pairsOf(voters).flatMap(([from, to]) => delayBetween(cell, from, to) ?? []);
+  const roundTripMs = 2 * Math.max(0, ...delays.map(medianDelayMs));
+  return 12 + Math.ceil((3 * roundTripMs) / heartbeatMs);
+}

@@ -23,7 +23,7 @@ const heartbeatsToSettle = 2;
  * keep a leader.
  */
 export async function settleCase(cluster: Cluster, cell: Cell, signal: AbortSignal): Promise<Settled> {
-  const heartbeats = cell.regions === undefined ? heartbeatsToSettle : heartbeatsToLearnLinks;
+  const heartbeats = cell.regions === undefined ? heartbeatsToSettle : heartbeatsToLearnLinks(cell);
   try {
     return await settle(cluster, signal, preferredLeader(cell), heartbeats);
   } catch (error) {

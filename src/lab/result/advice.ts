@@ -13,7 +13,7 @@ import {
   suspicionProbability,
   type IdealInput,
 } from './ideal.js';
-import { leewayMs } from '../../raft/extensions/succession.js';
+import { leewayMs } from '../../raft/extensions/slots.js';
 import { fitStallTail, type StallSample, type StallTail } from './stalls.js';
 
 /** The latencies of a machine on which the advice is based, in ms. */

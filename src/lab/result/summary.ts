@@ -3,7 +3,7 @@
  * side effects.
  */
 import { timeoutFor } from '../../raft/extensions/gaps.js';
-import { leewayMs } from '../../raft/extensions/succession.js';
+import { leewayMs } from '../../raft/extensions/slots.js';
 import {
   countOrNull,
   isStalled,

@@ -190,7 +190,7 @@ function simulateLoss(cell: Cell, seed: number, log: WorldLog): ObservedElection
 function settledLeader(world: World, cell: Cell, random: RandomState): SimulatedNode {
   const limitMs = electionLimitMs(cell.cluster);
   const preferred = preferredLeader(cell);
-  const heartbeats = cell.regions === undefined ? 3 : heartbeatsToLearnLinks;
+  const heartbeats = cell.regions === undefined ? 3 : heartbeatsToLearnLinks(cell);
   while (world.nowMs < limitMs) {
     runUntil(world, cell, () => isSettled(world));
     const leader = world.leader();

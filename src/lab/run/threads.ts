@@ -66,7 +66,8 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
   let heartbeatPhase = drawBetween(random, 0, 1);
   await settings.addCase(cell);
   // The leader was elected before the links were slowed, and has yet to learn their new delay.
-  if (cell.linkDelay !== null) await pause(heartbeatsToLearnLinks * cell.cluster.heartbeatMs, task.signal);
+  if (cell.linkDelay !== null)
+    await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, task.signal);
   let settled = await settleCase(cluster, cell, task.signal);
   reportFalseElections(recorder, task, context, null);
   for (let found = 0; found < task.elections && (found === 0 || !task.isOver());) {

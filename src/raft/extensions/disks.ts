@@ -21,6 +21,7 @@ const maxTimeouts = 100;
  * local node.
  */
 export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number): void {
+  if (id === state.id) state.lastWriteMs = Math.min(tookMs, state.timeoutMs);
   const writeMs = tookMs > state.options.electionTimeoutMs / 2 ? tookMs : 0;
   if (writeMs !== writeMsOf(state, id)) state.slowWrites = { ...state.slowWrites, [id]: writeMs };
 }

@@ -2,7 +2,7 @@
  * Leader failure detection. A follower times out only if heartbeats have been missing for long enough, and
  * not merely because the follower itself was stalled.
  */
-import { detectionTimeout } from './succession.js';
+import { detectionTimeout } from './slots.js';
 import { clockGrainMs, type Time } from '../time.js';
 import { armTimerAt, type Turn } from '../turn.js';
 

@@ -2,6 +2,7 @@
  * Ranked successors. The leader ranks the voters and sends each its rank in every AppendEntries. When the
  * leader fails, they campaign one time slot apart and so avoid split votes. Randomized timeouts (§5.2) need a
  * long wait to make split votes rare, whereas ranks cost only one slot for each successor that is also dead.
+ * This file decides the order, and `slots.ts` the times.
  *
  * A rank only delays a candidacy (pitfall 19). It does not affect voting, so a wrong rank costs time but
  * never safety.
@@ -10,28 +11,25 @@ import type { NodeId } from '../brands.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
 import type { Progress } from '../progress.js';
-import { drawBetween } from '../random.js';
-import type { Leadership, RaftState } from '../state.js';
+import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
-import { drawElectionTimeout } from '../turn.js';
+import { estimateDistances, isFaster } from './distances.js';
+import { assignSlots } from './slots.js';
 
-/** The leader's estimate of the round-trip time to its peers. */
-type Links = Pick<Leadership, 'roundTripMs'>;
-
-/**
- * Recomputes the successor ranks, starting at 0. Learners get no rank, and no peer does if `rankedSuccessors`
- * is off.
- */
+/** Recomputes the successors' ranks. Learners get no rank, and no peer does if `rankedSuccessors` is off. */
 export function rankSuccessors(state: RaftState, time: Time): void {
+  estimateDistances(state, time);
   if (!state.options.rules.rankedSuccessors) return;
-  for (const peer of state.leadership?.peers ?? []) peer.successorRank = null;
-  successorsOf(state, time).forEach((peer, rank) => (peer.successorRank = rank));
+  const successors = successorsOf(state, time);
+  for (const peer of state.leadership?.peers ?? []) peer.successorWaitMs = null;
+  assignSlots(state, successors);
 }
 
 /**
  * Returns the other voters, best successor first. The criteria, in order, are: replied within the election
  * timeout, state machine not halted; among up-to-date peers, state machine not far behind, willing to lead and
- * higher priority; then longer log, fewer unapplied entries, and order in the configuration.
+ * higher priority, and on long links the faster election; then longer log,
+ * fewer unapplied entries, and order in the configuration.
  */
 export function successorsOf(state: RaftState, time: Time): Progress[] {
   const { configuration } = configurationInForce(state.log);
@@ -55,7 +53,23 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress): boo
   }
   const preference = preferenceOf(state, a) - preferenceOf(state, b);
   if (preference !== 0) return preference > 0;
+  if (a.distance !== null && b.distance !== null && isUpToDate(state, a) && a.unapplied === b.unapplied) {
+    if (keepsUp(state, time, a) !== keepsUp(state, time, b)) return keepsUp(state, time, a);
+    const isAhead = (a.successorWaitMs ?? Infinity) < (b.successorWaitMs ?? Infinity);
+    if (keepsUp(state, time, a)) return isFaster(state.options, a.distance, b.distance, isAhead);
+  }
   return a.matchIndex === b.matchIndex ? a.unapplied < b.unapplied : a.matchIndex > b.matchIndex;
+}
+
+/**
+ * Whether no entries to a distant peer are overdue. Its `matchIndex` then only reflects the length of its link,
+ * because entries on their way arrive even if the leader fails now.
+ */
+function keepsUp({ options }: RaftState, time: Time, { distance, inFlight, isResending }: Progress): boolean {
+  const waitedMs = time.nowMs - (inFlight[0]?.sentMs ?? time.nowMs);
+  return (
+    !isResending && waitedMs <= (distance?.leaderMs ?? 0) + (distance?.jitterMs ?? 0) + options.heartbeatMs
+  );
 }
 
 /** Returns the best successor that has reported its state in this term and could take over at once, if any. */
@@ -85,78 +99,24 @@ export function priorityOf({ options: { priorities } }: RaftState, id: NodeId): 
  * timeout, and its state machine is running. A new leader assumes that peers it has not heard from yet are
  * alive. Any other target would leave the group without a working leader.
  */
-export function mayTakeOver(state: RaftState, time: Time, { contact, id, isHalted }: Progress): boolean {
+export function mayTakeOver(
+  state: RaftState,
+  time: Time,
+  { contact, distance, id, isHalted }: Progress,
+): boolean {
   if (isHalted) return false;
   const heard = contact ?? state.leadership?.since ?? null;
   return (
     configurationInForce(state.log).configuration.voters.includes(id) &&
-    !isUnresponsive(state, time, { contact: heard })
+    !isUnresponsive(state, time, { contact: heard, distance })
   );
 }
 
 function isUnresponsive(
   { timeoutMs }: RaftState,
   time: Time,
-  { contact }: Pick<Progress, 'contact'>,
+  { contact, distance }: Pick<Progress, 'contact' | 'distance'>,
 ): boolean {
-  return contact === null || time.nowMs - contact.nowMs >= timeoutMs;
-}
-
-/**
- * Returns the time without heartbeats after which this node times out, in ms: the election timeout T plus one
- * slot for each higher-ranked successor. {@link leewayMs} is added because a node that campaigned at exactly
- * T would be refused by a voter that received the last heartbeat slightly later. Without a rank, the time is
- * drawn from [T, T+R].
- */
-export function detectionTimeout(state: RaftState): number {
-  const { options, successorWaitMs, timeoutMs } = state;
-  return successorWaitMs === null
-    ? drawElectionTimeout(state)
-    : timeoutMs + leewayMs(options.successorSlotMs) + successorWaitMs;
-}
-
-/**
- * Returns the time slot between two consecutive successors. An election takes two round trips, plus half of
- * one to announce the result. With long round trips, as on a busy machine, a fixed slot would let successors
- * collide. The slot therefore grows with the measured round-trip time, up to a quarter of the election
- * timeout.
- */
-export function slotMs({
-  leadership,
-  options,
-  timeoutMs,
-}: Pick<RaftState, 'options' | 'timeoutMs'> & { readonly leadership: Links | null }): number {
-  const measuredMs = Math.min(3 * (leadership?.roundTripMs ?? 0), timeoutMs / 4);
-  return Math.max(options.successorSlotMs, measuredMs);
-}
-
-/**
- * Updates the round-trip estimate with one heartbeat. A longer sample raises the estimate nine times as much
- * as a shorter one lowers it, so the estimate converges on the 90th percentile.
- */
-export function recordRoundTrip(leadership: Links, tookMs: number): void {
-  leadership.roundTripMs *= tookMs > leadership.roundTripMs ? 1 + 9 * estimateStep : 1 - estimateStep;
-}
-
-const estimateStep = 1 / 50;
-
-/**
- * Returns the first election timeout of a brand-new node, which has granted no lease. Voters are spread over
- * the election jitter R in configuration order, so the first campaigns immediately and is heard before the
- * second starts. Without ranks, the timeout is drawn from [0, R].
- */
-export function firstTimeout({ id, log, options, random }: RaftState): number {
-  const { electionJitterMs, rules } = options;
-  if (!rules.rankedSuccessors) return drawBetween(random, 0, electionJitterMs);
-  const { configuration } = configurationInForce(log);
-  const voters = [...configuration.voters, ...(configuration.oldVoters ?? [])];
-  return (electionJitterMs * voters.indexOf(id)) / voters.length;
-}
-
-/**
- * Returns how far into its slot a successor campaigns: one eighth. It does not shrink with a short election
- * timeout, because a busy machine then has more false elections ("Why these defaults" in docs/measured.md).
- */
-export function leewayMs(successorSlotMs: number): number {
-  return successorSlotMs / 8;
+  // The contact is a send time, so on a long link it is already one round trip old when the reply arrives.
+  return contact === null || time.nowMs - contact.nowMs >= timeoutMs + (distance?.leaderMs ?? 0);
 }

@@ -38,6 +38,8 @@ export function checkFlushed({ id, disk }: SimulatedNode, message: Message): voi
     case 'appendEntries':
     case 'snapshotPart':
     case 'timeoutNow':
+    case 'probe':
+    case 'probeReply':
       break;
     default:
       unreachable(message);

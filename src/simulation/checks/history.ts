@@ -98,7 +98,7 @@ export function planHistory(seed: number, settings: HistorySettings): HistoryPla
   if (settings.profile === 'members') return { ...seeds, replicas: 'current', ...planMembers(random, count) };
   const ids = Array.from({ length: count }, (_, index) => asNodeId(`n${index + 1}`));
   const electionTimeoutMs = 50 + drawInt(random, 151);
-  const rules = drawRules(random, settings.profile);
+  const rules = drawRules(seed, random, settings.profile);
   const adaptiveTimeout = drawAdaptiveTimeout(seed, electionTimeoutMs);
   const core = coreOptions({
     electionTimeoutMs,
@@ -325,7 +325,7 @@ function recover(world: World, run: Run): void {
   throw new SafetyViolation('liveness', `nothing was committed everywhere within ${boundMs} ms`);
 }
 
-function drawRules(random: RandomState, profile: HistorySettings['profile']): Rules {
+function drawRules(seed: number, random: RandomState, profile: HistorySettings['profile']): Rules {
   const kind = drawInt(random, 10);
   if (profile === 'standard' || profile === 'replicas' || (profile === 'mixed' && kind < 6))
     return standardRules;
@@ -350,6 +350,7 @@ function drawRules(random: RandomState, profile: HistorySettings['profile']): Ru
     drainBeforeSuspect: flip(),
     controlLane: flip(),
     askWhileWriting: flip(),
+    resendVoteRequests: drawInt(streamOf(seed, 'resent vote requests'), 2) === 0,
   };
 }
 

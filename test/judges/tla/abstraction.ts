@@ -4,7 +4,7 @@
  */
 import type { Configuration } from '../../../src/raft/configuration.js';
 import { lastPositionOf, type Entry, type Proposal } from '../../../src/raft/log.js';
-import type { Message, SnapshotPart } from '../../../src/raft/messages.js';
+import type { Message, Probe, SnapshotPart } from '../../../src/raft/messages.js';
 import type { RaftState } from '../../../src/raft/state.js';
 import type { Time } from '../../../src/raft/time.js';
 import type { Disk } from '../../../src/simulation/node.js';
@@ -53,12 +53,12 @@ export class Abstraction {
     return this.#number(`${id} ${nowMs}`);
   }
 
-  message(message: Exclude<Message, SnapshotPart>): Fields {
+  message(message: Exclude<Message, SnapshotPart | Probe>): Fields {
     const { from, to, term, incarnation: life, fromStore = '', toStore = '' } = message;
     return { from, fromStore, to, toStore, term, life, ...this.#body(message) };
   }
 
-  #body(message: Exclude<Message, SnapshotPart>): Fields {
+  #body(message: Exclude<Message, SnapshotPart | Probe>): Fields {
     switch (message.type) {
       case 'preVoteRequest':
       case 'voteRequest':

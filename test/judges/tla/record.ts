@@ -12,7 +12,7 @@ import {
   type Entry,
   type Proposal,
 } from '../../../src/raft/log.js';
-import type { Message } from '../../../src/raft/messages.js';
+import type { Message, Probe, SnapshotPart } from '../../../src/raft/messages.js';
 import { clockGrainMs, type Time } from '../../../src/raft/time.js';
 import {
   planHistory,
@@ -93,6 +93,7 @@ class Recorder implements WorldObserver {
   readonly #abstraction = new Abstraction();
   readonly #lives = new Map<SimulatedNode, Life>();
   readonly #proposals = new Map<number, Proposal>();
+  readonly #requests = new Set<string>();
   #step = 0;
 
   stepped(node: SimulatedNode, input: Input, time: Time, effects: readonly Effect[]): void {
@@ -132,9 +133,15 @@ class Recorder implements WorldObserver {
   }
 
   sent({ state: { storeName } }: SimulatedNode, message: Message): void {
-    if (message.type === 'snapshotPart') return;
+    if (!isSpecified(message)) return;
     const stamped = storeName === undefined ? message : { ...message, fromStore: storeName };
-    this.lines.at(-1)?.sent.add(this.#abstraction.message(stamped));
+    const fields = this.#abstraction.message(stamped);
+    if (message.type === 'preVoteRequest' || message.type === 'voteRequest') {
+      // The specification can deliver a message any number of times, so an identical repeat adds nothing.
+      if (this.#requests.has(encode(fields))) return;
+      this.#requests.add(encode(fields));
+    }
+    this.lines.at(-1)?.sent.add(fields);
   }
 
   replied(node: SimulatedNode, requestId: number, outcome: Outcome): void {
@@ -171,7 +178,7 @@ class Recorder implements WorldObserver {
 
   #takeInput(node: SimulatedNode, life: Life, input: Input, time: Time, effects: readonly Effect[]): void {
     const { currentTerm, followerLeaseUntilMs, storeName, timeoutMs } = node.state;
-    if (input.type === 'message' && input.message.type !== 'snapshotPart') {
+    if (input.type === 'message' && isSpecified(input.message)) {
       const { message, arrived } = input;
       const line = this.#add(node, node.suspended === null ? 'Receive' : 'ReceiveWhileWriting', {
         message: this.#abstraction.message(message),
@@ -231,7 +238,7 @@ class Recorder implements WorldObserver {
     if (message.type === 'voteRequest' && message.token !== null) {
       // The requests of a round follow the event that opened it.
       const line = this.lines.at(-1);
-      if (line?.action === 'Stand') line['token'] = message.token.term;
+      if (line?.action === 'Stand' && line.step === this.#step) line['token'] = message.token.term;
     } else if (message.type === 'timeoutNow') this.#add(node, 'HandOver', { to });
     else if (message.type === 'snapshotPartReply')
       this.#add(node, 'ConfirmSnapshot', { index: message.installed ? message.position.index : 0 });
@@ -289,6 +296,11 @@ class Recorder implements WorldObserver {
     this.lines.push(line);
     return line;
   }
+}
+
+/** A probe must leave the specified state as it is, so its step is a `Stutter`. */
+function isSpecified(message: Message): message is Exclude<Message, SnapshotPart | Probe> {
+  return message.type !== 'snapshotPart' && message.type !== 'probe' && message.type !== 'probeReply';
 }
 
 /** In microseconds, rounded in favour of the implementation. */

@@ -419,7 +419,8 @@ function optionsFor({ rules, adaptive }: ExplorationBounds): CoreOptions {
       quorumPatience: 1,
       stallGraceMs: 75,
       maxAppendEntries: 8,
-      rules: { ...rules, rankedSuccessors: false },
+      // A resent request is a duplicate, which the network of the model makes too.
+      rules: { ...rules, rankedSuccessors: false, resendVoteRequests: false },
     }),
   );
 }

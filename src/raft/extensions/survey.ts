@@ -1,0 +1,83 @@
+/**
+ * The survey of the links between followers, which carry no other traffic. A leader with long links asks its
+ * followers in a few heartbeats to probe each other, and they report the round trips in their replies.
+ *
+ * An earlier release would reject a probe. The leader therefore names only followers that have sent a report.
+ */
+import type { NodeId } from '../brands.js';
+import { isVoter, storeOf } from '../configuration.js';
+import { configurationInForce } from '../log.js';
+import type { AppendEntriesReply, Probe } from '../messages.js';
+import type { Progress } from '../progress.js';
+import type { RaftState } from '../state.js';
+import { send, type Turn } from '../turn.js';
+import { sampleRoundTrip } from './round-trips.js';
+
+/** The number of consecutive heartbeats that ask for probes. */
+const probesPerSurvey = 4;
+/** The number of heartbeats after which a survey is repeated. */
+const surveyInterval = 256;
+/** The probes of a survey grow with the square of the followers, so a larger group has none. */
+const maxFollowers = 16;
+
+/**
+ * Counts a round of heartbeats, and returns the followers that these ask to probe. An empty list asks only for the
+ * reports, and null for nothing.
+ */
+export function advanceSurvey({ leadership, options }: RaftState): readonly NodeId[] | null {
+  if (leadership === null) return null;
+  leadership.surveyAge += 1;
+  const followers = leadership.peers.filter(({ distance }) => distance !== null);
+  if (followers.length < 2 || followers.length > maxFollowers) return null;
+  // A probe may take the way over the leader.
+  const longestMs = 2 * Math.max(...followers.map(({ distance }) => distance?.leaderMs ?? 0));
+  const isOver = leadership.surveyAge > 2 * probesPerSurvey + longestMs / options.heartbeatMs;
+  if (isOver && (leadership.surveyAge > surveyInterval || followers.some((peer) => hasMoved(peer, options))))
+    leadership.surveyAge = 1;
+  if (leadership.surveyAge <= probesPerSurvey)
+    return followers.filter(({ survey }) => survey !== null).map(({ id }) => id);
+  return isOver && followers.every(({ survey }) => survey !== null) ? null : [];
+}
+
+/** Whether the leader's link to a follower has changed so much that the follower's other links may have too. */
+function hasMoved({ distance, survey }: Progress, { successorSlotMs }: RaftState['options']): boolean {
+  if (distance === null || survey === null) return false;
+  const { leaderMs, jitterMs } = distance;
+  return Math.abs(leaderMs - survey.leaderMs) > successorSlotMs + jitterMs + survey.leaderMs / 4;
+}
+
+/** Records the report in a heartbeat reply. A follower's first report starts a new survey. */
+export function recordSurvey({ leadership }: RaftState, peer: Progress, reply: AppendEntriesReply): void {
+  const { incarnation, roundTrips } = reply;
+  // The follower may have restarted elsewhere, or with an earlier release.
+  if (peer.survey?.incarnation !== incarnation) peer.survey = null;
+  if (leadership === null || roundTrips === undefined || peer.distance === null) return;
+  if (peer.survey === null) leadership.surveyAge = 0;
+  const { leaderMs } =
+    leadership.surveyAge > probesPerSurvey ? (peer.survey ?? peer.distance) : peer.distance;
+  peer.survey = { incarnation, roundTrips, leaderMs };
+}
+
+/** Probes the voters that the leader has named, and returns this follower's report. */
+export function takeSurvey(turn: Turn, named: readonly NodeId[]): (readonly [NodeId, number])[] {
+  const { state, time } = turn;
+  const { configuration } = configurationInForce(state.log);
+  for (const to of named) {
+    if (to !== state.id && isVoter(configuration, to))
+      send(turn, storeOf(configuration, to), probeOf(state, 'probe', to, time.nowMs));
+  }
+  state.roundTrips = state.roundTrips.filter(({ id }) => isVoter(configuration, id));
+  return state.roundTrips.map(({ id, samplesMs }) => [id, Math.min(...samplesMs)]);
+}
+
+/** Echoes a probe, or records the round trip of an echo. Neither touches the term, a lease or a timer. */
+export function handleProbe(turn: Turn, { type, from, fromStore, probedMs }: Probe): void {
+  const { state, time } = turn;
+  if (type === 'probe') send(turn, fromStore, probeOf(state, 'probeReply', from, probedMs));
+  else if (probedMs <= time.nowMs) sampleRoundTrip(state, from, probedMs, time.nowMs, probesPerSurvey);
+}
+
+function probeOf(state: RaftState, type: Probe['type'], to: NodeId, probedMs: number): Probe {
+  const { group, id: from, incarnation, currentTerm: term } = state;
+  return { type, group, from, to, incarnation, term, probedMs };
+}
