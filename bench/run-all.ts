@@ -17,6 +17,7 @@ const slow = new Set([
   'cpu-starvation.js',
   'killed-leader.js',
   'large-state.js',
+  'threads-against-simulation.js',
   'peers.js',
   'soak.js',
   'starved-replicas.js',

@@ -1,58 +1,81 @@
 /**
  * Checks that the simulation reproduces the latency distribution of real threads when given their measured
- * message and write latencies. Elections affected by a machine stall are excluded.
+ * message and write latencies. Elections affected by a machine stall are excluded. It then compares the
+ * means on networks with regions or loss, which is all that it does with `--networks`.
  */
 import { isStalled, isWon } from '../src/lab/result/election.js';
+import type { CellOptions } from '../src/lab/run/cell.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { CellResult } from '../src/lab/result/result.js';
 import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
-printHeader('Election latency on threads vs. in simulation: five nodes, T = 150, h = 30');
-const timeouts = { electionTimeoutMs: 150, electionJitterMs: 150, heartbeatMs: 30, seed: 1 };
-const sides: Readonly<Record<string, ClusterOptions>> = {
-  'ranked successors, disk store': timeouts,
-  'random timeouts, disk store': { ...timeouts, rules: { rankedSuccessors: false } },
-  'vanilla, memory store': { ...timeouts, profile: 'vanilla', store: 'memory' },
-};
-const cells = Object.entries(sides).map(([name, cluster]) => ({ name, elections: size(330, 2), cluster }));
-for (const { cell, elections, costs } of (await runExperiment('bench', cells)).cells) {
-  const simulated = await runExperiment('bench', [
-    {
-      engine: 'simulation',
-      elections: size(20_000, 200),
-      linkDelay: { type: 'sampled', ms: costs.message },
-      storeDelay: { type: 'sampled', ms: [...costs.candidateWrite, ...costs.voterWrite] },
-      // The simulation needs no store, because `storeDelay` replays the measured write latencies.
-      cluster: { ...sides[cell.name], store: undefined },
-    },
-  ]);
-  const quiet = timesOf(elections.filter((election) => !isStalled(election)));
-  const expected = timesOf(simulated.cells.flatMap((each) => each.elections));
-  console.log(
-    `${cell.name}: ${quiet.length} of ${elections.length} elections without a stall; mean ` +
-      `${figure(summarize(timesOf(elections)).mean)} ms on threads, ${figure(summarize(expected).mean)} ms simulated`,
-  );
-  const distance = quiet.length === 0 ? Number.NaN : kolmogorovSmirnov(quiet, expected);
-  checkTarget(`${cell.name}, Kolmogorov–Smirnov distance`, distance, '≤', 0.1, '');
+printHeader('Election latency on threads vs. in simulation');
+if (!process.argv.includes('--networks')) await compareEqualLinks();
+await compareNetworks();
+
+async function compareEqualLinks(): Promise<void> {
+  const timeouts = { electionTimeoutMs: 150, electionJitterMs: 150, heartbeatMs: 30, seed: 1 };
+  const sides: Readonly<Record<string, ClusterOptions>> = {
+    'ranked successors, disk store': timeouts,
+    'random timeouts, disk store': { ...timeouts, rules: { rankedSuccessors: false } },
+    'vanilla, memory store': { ...timeouts, profile: 'vanilla', store: 'memory' },
+  };
+  const cells = Object.entries(sides).map(([name, cluster]) => ({ name, elections: size(330, 2), cluster }));
+  for (const { cell, elections, costs } of (await runExperiment('bench', cells)).cells) {
+    const simulated = await runExperiment('bench', [
+      {
+        engine: 'simulation',
+        elections: size(20_000, 200),
+        linkDelay: { type: 'sampled', ms: costs.message },
+        storeDelay: { type: 'sampled', ms: [...costs.candidateWrite, ...costs.voterWrite] },
+        // The simulation needs no store, because `storeDelay` replays the measured write latencies.
+        cluster: { ...sides[cell.name], store: undefined },
+      },
+    ]);
+    const quiet = timesOf(elections.filter((election) => !isStalled(election)));
+    const expected = timesOf(simulated.cells.flatMap((each) => each.elections));
+    console.log(
+      `${cell.name}: ${quiet.length} of ${elections.length} elections without a stall; mean ` +
+        `${figure(summarize(timesOf(elections)).mean)} ms on threads, ${figure(summarize(expected).mean)} ms simulated`,
+    );
+    const distance = quiet.length === 0 ? Number.NaN : kolmogorovSmirnov(quiet, expected);
+    checkTarget(`${cell.name}, Kolmogorov–Smirnov distance`, distance, '≤', 0.1, '');
+  }
 }
 
-// Between regions the injected delays dominate, so both engines get the same options.
-const threeRegions = {
-  regions: { eu: 2, us: 2, asia: 1 },
-  regionDelay: { 'eu-us': 40, 'eu-asia': 110, 'us-asia': 70 },
-  cluster: { electionTimeoutMs: 500, priorities: { n1: 2, n2: 1 }, seed: 1 },
-};
-const { cells: engines } = await runExperiment('bench', [
-  { ...threeRegions, elections: size(40, 1) },
-  { ...threeRegions, engine: 'simulation', elections: size(1000, 20) },
-]);
-const [realMs = Number.NaN, simulatedMs = Number.NaN] = engines.map(({ summary }) => summary.electedMs?.p50);
-console.log(
-  `three regions, T = 500: p50 ${figure(realMs)} ms on threads, ${figure(simulatedMs)} ms simulated`,
-);
-checkTarget('three regions, difference at p50', 100 * Math.abs(realMs / simulatedMs - 1), '≤', 5, '%');
+/** The injected delays and losses dominate on these networks, so both engines get the same options. */
+async function compareNetworks(): Promise<void> {
+  const cluster = { electionTimeoutMs: 500, seed: 1 };
+  const networks: Readonly<Record<string, CellOptions>> = {
+    'three regions': {
+      regions: { eu: 2, us: 2, asia: 1 },
+      regionDelay: { 'eu-us': 40, 'eu-asia': 110, 'us-asia': 70 },
+      cluster,
+    },
+    'five regions': {
+      regions: { a: 1, b: 1, c: 1, d: 1, e: 1 },
+      // prettier-ignore
+      regionDelay: {
+        'a-b': 72, 'a-c': 17, 'a-d': 57, 'a-e': 93, 'b-c': 81, 'b-d': 122, 'b-e': 58, 'c-d': 41, 'c-e': 108, 'd-e': 131,
+      },
+      cluster,
+    },
+    '5 % loss': { linkLoss: 0.05, linkDelay: 1, cluster: { nodes: 3, seed: 1 } },
+  };
+  for (const [name, network] of Object.entries(networks)) {
+    const { cells } = await runExperiment('bench', [
+      { ...network, elections: size(network.regions === undefined ? 60 : 20, 1) },
+      { ...network, engine: 'simulation', elections: size(500, 20) },
+    ]);
+    const [realMs = Number.NaN, simulatedMs = Number.NaN] = cells.map(
+      ({ summary }) => summary.electedMs?.mean,
+    );
+    console.log(`${name}: mean ${figure(realMs)} ms on threads, ${figure(simulatedMs)} ms simulated`);
+    checkTarget(`${name}, difference`, 100 * Math.abs(realMs / simulatedMs - 1), '≤', 5, '%');
+  }
+}
 
 function timesOf(elections: CellResult['elections']): number[] {
   return elections.filter(isWon).map(({ electedMs }) => electedMs);

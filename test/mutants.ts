@@ -11,6 +11,7 @@ import { network } from './mutants/network.js';
 import { raftElections } from './mutants/raft-elections.js';
 import { raftLeases } from './mutants/raft-leases.js';
 import { raftMembership } from './mutants/raft-membership.js';
+import { raftNetworks } from './mutants/raft-networks.js';
 import { raftReplication } from './mutants/raft-replication.js';
 import { raftRoles } from './mutants/raft-roles.js';
 import { raftStep } from './mutants/raft-step.js';
@@ -27,6 +28,7 @@ export const mutants: MutantsByFile = merge([
   raftElections,
   raftLeases,
   raftMembership,
+  raftNetworks,
   raftReplication,
   raftRoles,
   raftStep,

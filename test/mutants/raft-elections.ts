@@ -44,7 +44,11 @@ export const raftElections: MutantsByFile = {
       'configuration.voters.includes(id)',
       'configuration',
     ],
-    ['replicas: hands over to a silent node', '!isUnresponsive(state, time, { contact: heard })', 'true'],
+    [
+      'replicas: hands over to a silent node',
+      '!isUnresponsive(state, time, { contact: heard, distance })',
+      'true',
+    ],
     ['replicas: unwilling ones are ranked like the others', 'a.isWilling !== b.isWilling', 'false'],
     [
       'a node far behind is preferred',
@@ -64,6 +68,8 @@ export const raftElections: MutantsByFile = {
     ['silent only beyond T', 'contact.nowMs >= timeoutMs', 'contact.nowMs > timeoutMs'],
     ['the shorter log goes first', 'a.matchIndex > b.matchIndex', 'a.matchIndex < b.matchIndex'],
     ['pitfall 17: learners are ranked', '    if (!isVoter(configuration, peer.id)) continue;\n', ''],
+  ],
+  'raft/extensions/slots.ts': [
     [
       'all stand in the first slot',
       'leewayMs(options.successorSlotMs) + successorWaitMs',
@@ -80,7 +86,7 @@ export const raftElections: MutantsByFile = {
       'Math.max(options.successorSlotMs, measuredMs)',
       'options.successorSlotMs',
     ],
-    ['the slot grows beyond a quarter of T', 'timeoutMs / 4)', 'timeoutMs)'],
+    ['the slot grows beyond a quarter of T', '0), timeoutMs / 4)', '0), timeoutMs)'],
     [
       'a short round trip lowers the slot as much as a long one raises it',
       '1 + 9 * estimateStep',
@@ -103,8 +109,8 @@ export const raftElections: MutantsByFile = {
     ['rule promptStart is not read', 'rules.promptStart && isBrandNew', 'isBrandNew'],
     [
       'a brand-new learner gets a timer',
-      "if (isVotingMember(state)) armTimer(turn, 'election', firstTimeout",
-      "if (true) armTimer(turn, 'election', firstTimeout",
+      'if (isVotingMember(state))\n    armTimer(',
+      'if (true)\n    armTimer(',
     ],
     // Election timeout.
     [
@@ -151,14 +157,10 @@ export const raftElections: MutantsByFile = {
     ['any refusal ends a pre-vote that only the lost leader could win', "reason !== 'leaseLive'", 'false'],
     [
       'pitfall 26: a lost pre-vote is closed without a retry',
-      "'onlySilentLeft', armRetryWait(turn));",
-      "'onlySilentLeft', 0);",
+      '?? armRetryWait(turn);\n  reportLoss(turn, round, isImpossible',
+      '?? 0;\n  reportLoss(turn, round, isImpossible',
     ],
-    [
-      'a lost pre-vote is not closed',
-      '  closeRound(turn);\n  reportLoss(turn, round, isImpossible',
-      '  reportLoss(turn, round, isImpossible',
-    ],
+    ['a lost pre-vote is not closed', '  closeRound(turn);\n  const retryInMs', '  const retryInMs'],
     [
       'rule earlyLoss is not read in a vote',
       '} else if (turn.state.options.rules.earlyLoss && isLost',

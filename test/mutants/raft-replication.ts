@@ -323,8 +323,8 @@ export const raftReplication: MutantsByFile = {
   'raft/leader.ts': [
     [
       'a heartbeat tells a commit that is being written',
-      'sendHeartbeat(turn, peer, asLogIndex(0))',
-      'sendHeartbeat(turn, peer)',
+      'sendHeartbeats(turn, asLogIndex(0))',
+      'sendHeartbeats(turn, turn.state.commitIndex)',
     ],
     [
       'lease: a leader counts on the T it has told',
@@ -364,7 +364,7 @@ export const raftReplication: MutantsByFile = {
       'onBeatMs > time.nowMs ? onBeatMs : time.nowMs + heartbeatMs',
       'onBeatMs',
     ],
-    ['no heartbeats', '[]) sendHeartbeat(turn, peer);', '[]) void peer;'],
+    ['no heartbeats', 'sendHeartbeats(turn, state.commitIndex);', ''],
     ['a leader that commits nothing leads for ever', 'if (isStuck(turn)) {', 'if (false) {'],
     ['slow link: a leader that waits for it steps down', ' + Math.max(0, ...linksMs)', ''],
     ['slow link: later entries on it count as progress', 'peer.matchIndex < next ?', 'true ?'],
@@ -484,11 +484,7 @@ export const raftReplication: MutantsByFile = {
     ],
     ['the own copy never counts', '  leadership.durableIndex = lastIndexOf(turn.state.log);\n', ''],
     ['T is not told', 'state.gaps === null ? null : state.timeoutMs', 'null'],
-    [
-      'nobody is told a rank',
-      'peer.successorRank === null ? null : peer.successorRank * slotMs(state)',
-      'null',
-    ],
+    ['nobody is told a rank', 'peer.successorWaitMs', 'null'],
     [
       'under load, a leader waits for a peer with its next snapshot',
       'isUpToDate(state, peer)) peer.receipt',

@@ -80,28 +80,13 @@ export const raftStep: MutantsByFile = {
     ['pitfall 1: deadlines on the wall clock', "(clock === 'now' ? nowMs : runningMs)", 'nowMs'],
     ['voteTimeoutMs is not read', 'state.options.voteTimeoutMs ?? ', ''],
     ['pitfall 13: no jitter', 'minMs, state.options.electionJitterMs', 'minMs, 0'],
+    ['no election waits for slow disks', 'state.timeoutMs, quorumWriteTimeoutMs(state)', 'state.timeoutMs'],
     [
-      'no election waits for slow disks',
-      'Math.max(state.timeoutMs, quorumWriteTimeoutMs(state))',
-      'state.timeoutMs',
-    ],
-    ['rule retryWait is not read', 'if (!rules.retryWait) return drawElectionTimeout(state);', ''],
-    [
-      'retry waits grow beyond T',
-      'Math.min(state.timeoutMs, retryJitterMs',
-      'Math.min(Number.POSITIVE_INFINITY, retryJitterMs',
-    ],
-    [
-      'pitfall 27: retry waits never grow',
-      'retryJitterMs * 2 ** Math.min(state.failedRounds, maxDoublings)',
-      'retryJitterMs',
+      'rule retryWait is not read',
+      'if (!state.options.rules.retryWait) return drawElectionTimeout(state);',
+      '',
     ],
     ['every failure raises the wait', 'if (raise) state', 'state'],
-    [
-      'a wait of nothing is one day no number',
-      'Math.min(state.failedRounds, maxDoublings)',
-      'state.failedRounds',
-    ],
     [
       '§4.2.2 a removed node leaves before its removal is committed',
       ' || position.index <= commitIndex',

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 /** The tests for each folder of `src`, fastest first. */
 const suites: Readonly<Record<string, readonly string[]>> = {
   raft: [
-    ...'succession votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
+    ...'succession resend survey votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
       ' ',
     ),
     ...'messages time log progress configuration random ballot replay reads snapshots halt service identity starved-replica others-bugs'.split(
@@ -14,6 +14,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     .map((name) => `raft/${name}.test.js`)
     .concat(
       'scenarios.test.js',
+      'simulation/networks.test.js',
       'simulation/replay.test.js',
       'simulation/replication.test.js',
       'simulation/slow-disks.test.js',
