@@ -74,7 +74,10 @@ async function* linesOf(file: string): AsyncGenerator<string> {
   const maxHeapBytes = 0.8 * oldSpaceBytes();
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let rest = '';
-  for await (const chunk of createReadStream(file, { highWaterMark: pieceLength }) as AsyncIterable<Buffer>) {
+  // The heap is checked once per chunk, and a chunk takes many times its size when parsed.
+  for await (const chunk of createReadStream(file, {
+    highWaterMark: parsedLength,
+  }) as AsyncIterable<Buffer>) {
     const isFirst = decoder === undefined;
     decoder ??= new TextDecoder(encodingOf(chunk));
     const text = decoder.decode(chunk, { stream: true });
