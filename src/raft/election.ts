@@ -28,9 +28,17 @@ import {
 import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
-import { firstTimeout, rejoinSlot, restartTimeout } from './extensions/slots.js';
+import { firstTimeout, rejoinSlot } from './extensions/slots.js';
 import { laterOf, type Time } from './time.js';
-import { armTimer, drawRetryWait, isVotingMember, observe, reply, type Turn } from './turn.js';
+import {
+  armElectionTimer,
+  armTimer,
+  drawRetryWait,
+  isVotingMember,
+  observe,
+  reply,
+  type Turn,
+} from './turn.js';
 
 /** Starts the node as a follower that honors any lease granted before the restart. */
 export function handleStart(turn: Turn): void {
@@ -54,8 +62,11 @@ export function handleStart(turn: Turn): void {
     return;
   }
   const isBrandNew = state.currentTerm === 0 && lastLog.index === 0;
-  if (isVotingMember(state))
-    armTimer(turn, 'election', rules.promptStart && isBrandNew ? firstTimeout(state) : restartTimeout(state));
+  if (rules.promptStart && isBrandNew) {
+    if (isVotingMember(state)) armTimer(turn, 'election', firstTimeout(state));
+    return;
+  }
+  armElectionTimer(turn);
 }
 
 /**

@@ -6,7 +6,7 @@
 import type { LogIndex } from './brands.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { quorumWriteTimeoutMs, withWriteLatency } from './extensions/disks.js';
-import { backoffRangeMs } from './extensions/pacing.js';
+import { backoffRangeMs, sizeFactor, staggerMs } from './extensions/pacing.js';
 import type { Effect, HardState, Outcome, SetTimerEffect } from './effects.js';
 import type { CoreEvent } from './events.js';
 import type { TimerName } from './inputs.js';
@@ -138,7 +138,12 @@ export function drawElectionTimeout(state: RaftState): number {
 
 /** Returns the timeout for one pre-vote or vote round. */
 export function drawVoteTimeout({ state }: Turn): number {
-  return Math.max(state.options.voteTimeoutMs ?? drawElectionTimeout(state), quorumWriteTimeoutMs(state));
+  // The many replies of a large group take longer. Waiting costs nothing if lost requests are repeated.
+  const factor = state.options.rules.resendVoteRequests ? Math.sqrt(sizeFactor(state)) : 1;
+  return Math.max(
+    state.options.voteTimeoutMs ?? factor * drawElectionTimeout(state),
+    quorumWriteTimeoutMs(state),
+  );
 }
 
 /**
@@ -155,7 +160,8 @@ export function drawRetryWait(turn: Turn, raise: boolean): number {
 
 /** Restarts the election timer with a new randomized timeout. Does nothing on a node that is not a voter. */
 export function armElectionTimer(turn: Turn): void {
-  if (isVotingMember(turn.state)) armTimer(turn, 'election', drawElectionTimeout(turn.state));
+  if (isVotingMember(turn.state))
+    armTimer(turn, 'election', drawElectionTimeout(turn.state) + staggerMs(turn.state));
 }
 
 /**

@@ -118,7 +118,7 @@ export class Bootstrap {
       await (isInBackground ? this.#retrying(step) : step());
     this.#deps.learnMembers(beforeAllEntries(this.#founding));
     // The node reports the configuration in its log before this resolves.
-    const begin = await attempt(() => node.launch(isInBackground));
+    const connect = await attempt(() => node.launch(isInBackground));
     this.#hadStore = true;
     await attempt(() => markFounded(options.dataDir));
     // Write the incarnation again under the store's lock, because the previous process could write the file
@@ -127,7 +127,8 @@ export class Bootstrap {
     const takePart = (): void => {
       signal.throwIfAborted();
       this.#waitsFor = null;
-      begin();
+      connect();
+      node.begin();
     };
     const status = await ports.nodeStatus();
     if (status === null || !oldCopy.needsCheck(status)) return takePart();

@@ -105,8 +105,8 @@ export class NodeSupervisor {
   }
 
   /**
-   * Starts the first incarnation. Resolves when its store is open, with a function that makes the node
-   * participate.
+   * Starts the first incarnation. Resolves when its store is open, with a function that connects the node to
+   * its peers. {@link begin} must follow that function in the same turn.
    *
    * @param isRetried Whether the caller tries again after a failure that may pass. The node is then not marked as
    * failed.
@@ -114,6 +114,11 @@ export class NodeSupervisor {
   async launch(isRetried = false): Promise<() => void> {
     this.#planner.enter(isRetried ? 'retriedStart' : 'firstStart');
     return await this.#launch(null);
+  }
+
+  /** Makes the connected node participate. */
+  begin(): void {
+    this.#running().thread.begin();
   }
 
   /**
@@ -289,9 +294,10 @@ export class NodeSupervisor {
       this.#follow({ next: 'failed', failure: failureOf('store', lost) }, cause);
       throw lost;
     }
-    const begin = await this.#launch(cause);
+    const connect = await this.#launch(cause);
     await this.#recordRestart();
-    begin();
+    connect();
+    this.begin();
   }
 
   /** Records the restart. If that fails, the node is stopped and retried as after an unplanned exit. */
@@ -325,7 +331,7 @@ export class NodeSupervisor {
       await current.thread.exited;
       throw error;
     });
-    return () => this.#begin(current, opened, cause);
+    return () => this.#connect(current, opened, cause);
   }
 
   /**
@@ -355,7 +361,7 @@ export class NodeSupervisor {
     }
   }
 
-  #begin(
+  #connect(
     current: CurrentIncarnation,
     opened: Awaited<NodeIncarnation['opened']>,
     cause: number | null,
@@ -376,7 +382,6 @@ export class NodeSupervisor {
     );
     this.#health.recordStart();
     this.#faults.applyTo(thread);
-    thread.begin();
   }
 
   /**

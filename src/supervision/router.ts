@@ -111,7 +111,9 @@ export class Router<
    */
   connect(node: C): void {
     const { id } = node;
-    for (const link of this.#everyLink()) if (link.from === id || link.to === id) link.lastDueMs = 0;
+    for (const other of this.#links.keys())
+      for (const link of [this.#link(id, other), this.#link(other, id)])
+        if (link !== undefined) link.lastDueMs = 0;
     this.#connected.delete(id);
     this.#rewire(id);
     this.#connected.set(id, node);
@@ -293,10 +295,6 @@ export class Router<
 
   #policyOf(from: NodeId, to: NodeId): ResolvedLinkPolicy {
     return this.#link(from, to)?.policy ?? perfectLink;
-  }
-
-  #everyLink(): Link[] {
-    return [...this.#links.values()].flatMap((links) => [...links.values()]);
   }
 
   #link(from: NodeId, to: NodeId): Link | undefined {

@@ -17,6 +17,8 @@ const shortTimeoutMs = 100;
 const warmUpAfterMs = 1_000;
 /** After each slice of such a warm-up, the thread rests this many times as long as the slice took. */
 const restPerWork = 4;
+/** The largest cluster whose nodes all warm up at the same time. */
+const maxWarmingUp = 9;
 
 /** Resolves when the node has stopped. A rejection means a bug and must end the thread. */
 export async function runNode(init: NodeInit, code?: CompiledCode): Promise<void> {
@@ -46,6 +48,8 @@ async function warmUpFirst(init: NodeInit, warm: () => Promise<void>): Promise<v
 /** Starts the node at once, and warms up in slices that run only while the node has a live leader. */
 async function warmUpWhenIdle(init: NodeInit, warm: (pause: Pause) => Promise<void>): Promise<void> {
   const { heartbeatMs } = init.options;
+  // The nodes of a large cluster take turns, or their warm-ups together would starve its leader.
+  const turn = init.roster.length > maxWarmingUp ? 1 + init.roster.indexOf(init.id) : 1;
   const stopped = new AbortController();
   const sleep = (ms: number): Promise<void> =>
     delay(ms, undefined, { signal: stopped.signal }).catch(() => {});
@@ -61,7 +65,7 @@ async function warmUpWhenIdle(init: NodeInit, warm: (pause: Pause) => Promise<vo
   const running = runActor(init, { step: (current, input, time) => step((state = current), input, time) });
   await Promise.all([
     running.finally(() => stopped.abort()),
-    rest(warmUpAfterMs).then((isRunning) =>
+    rest(warmUpAfterMs * turn).then((isRunning) =>
       isRunning ? warm((workedMs) => rest(restPerWork * workedMs)) : null,
     ),
   ]);

@@ -179,3 +179,17 @@ test.serial(
     t.is(again.nodeIds.length, 5);
   },
 );
+
+test.serial('regression: no node begins while the supervisor is still connecting the others', async (t) => {
+  const times = { nodeStarted: [] as number[], started: [] as number[] };
+  await using cluster = await Cluster.start(
+    { nodes: 11, store: 'memory', electionTimeoutMs: 1000 },
+    {
+      onEvent: ({ type, atMs }) =>
+        void ((type === 'nodeStarted' || type === 'started') && times[type].push(atMs)),
+    },
+  );
+  await cluster.settle();
+  t.is(times.nodeStarted.length, 11);
+  t.true(Math.max(...times.nodeStarted) <= Math.min(...times.started));
+});

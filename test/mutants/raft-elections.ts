@@ -94,7 +94,6 @@ export const raftElections: MutantsByFile = {
     ],
     ['brand-new nodes draw their first timeout', 'if (!rules.rankedSuccessors) return', 'if (true) return'],
     ['brand-new nodes never draw', 'if (!rules.rankedSuccessors) return', 'if (false) return'],
-    ['pitfall 22: old voters stand first', '...(configuration.oldVoters ?? [])', ''],
     ['pitfall 13: without a rank no jitter', '? drawElectionTimeout(state)', '? timeoutMs'],
   ],
   'raft/election.ts': [
@@ -109,8 +108,8 @@ export const raftElections: MutantsByFile = {
     ['rule promptStart is not read', 'rules.promptStart && isBrandNew', 'isBrandNew'],
     [
       'a brand-new learner gets a timer',
-      'if (isVotingMember(state))\n    armTimer(',
-      'if (true)\n    armTimer(',
+      "if (isVotingMember(state)) armTimer(turn, 'election', firstTimeout",
+      "if (true) armTimer(turn, 'election', firstTimeout",
     ],
     // Election timeout.
     [

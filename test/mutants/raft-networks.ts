@@ -8,6 +8,8 @@ export const raftNetworks: MutantsByFile = {
     ['a backoff of 0 becomes NaN', 'Math.min(failedRounds, maxDoublings)', 'failedRounds'],
     ['the backoff ignores slow replies', '(lastReplyMs ?? 0) * growth', '0'],
     ['a large group backs off like a small one', 'sizeFactor(state) * Math.min', 'Math.min'],
+    ['pitfall 22: old voters stand first', '...(configuration.oldVoters ?? [])', ''],
+    ['a large group starts all at once', '2 * excess', '0'],
     ['requests are repeated within a round trip', '1.125 * roundTripMs', '0'],
     ['a vote reply gets no time for its write', '2 * lastWriteMs', '0'],
   ],
@@ -33,7 +35,6 @@ export const raftNetworks: MutantsByFile = {
   'raft/extensions/slots.ts': [
     ['a late lease is not awaited', '(state.longLinks?.leewayMs ?? 0)', '0'],
     ['a rival postpones a campaign again and again', 'state.hasPostponed = true;', ''],
-    ['a large group starts all at once', '2 * (sizeFactor(state) - 1)', '0'],
     ['an early successor backs off at random', 'failedRounds > 1', 'true'],
   ],
   'raft/extensions/succession.ts': [['lost entries cost no rank', '!isResending &&', '']],

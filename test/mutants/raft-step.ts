@@ -92,7 +92,7 @@ export const raftStep: MutantsByFile = {
       ' || position.index <= commitIndex',
       ' || true',
     ],
-    ['a node that is no voter has an election timer', 'if (isVotingMember(turn.state)) arm', 'if (true) arm'],
+    ['a node that is no voter has an election timer', 'if (isVotingMember(turn.state))', 'if (true)'],
     [
       'identity rule 1: a new store campaigns as its predecessor',
       ' || !matchesStore(decisive.configuration, id, storeName)',

@@ -70,9 +70,10 @@ test.serial('crash: the node is disconnected before its exit is timestamped and 
     },
   });
 
-  const begin = await node.launch();
+  const connect = await node.launch();
   t.is(node.status.lifecycle, 'starting');
-  begin();
+  connect();
+  node.begin();
   t.is(node.status.lifecycle, 'up');
   node.crash();
   t.is(node.status.lifecycle, 'down');

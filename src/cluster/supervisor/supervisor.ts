@@ -131,10 +131,10 @@ export class Supervisor {
     checkNiceness(this.#init.options.niceness, setThreadPriority);
     try {
       await this.#hosting?.prepare(this.#init.nodes);
-      const begins = await this.#launch(this.#nodes.values());
+      const begin = await this.#launch(this.#nodes.values());
       this.#records?.recordFounded(this.#init.nodes);
       if (this.#stopping) throw new ElectorateError('clusterStopped', 'The cluster was stopped');
-      for (const begin of begins) begin();
+      begin();
     } catch (error) {
       await this.stop();
       throw error;
@@ -143,19 +143,24 @@ export class Supervisor {
 
   /**
    * Launches nodes with limited concurrency, because a hundred threads starting at once would time out
-   * opening their stores.
+   * opening their stores. Resolves with a function that makes them all participate.
    */
-  async #launch(nodes: Iterator<NodeSupervisor>): Promise<(() => void)[]> {
-    const begins: (() => void)[] = [];
+  async #launch(nodes: Iterator<NodeSupervisor>): Promise<() => void> {
+    const launched = new Map<NodeSupervisor, () => void>();
     const launchNext = async (): Promise<void> => {
       for (let next = nodes.next(); next.done !== true && !this.#stopping; next = nodes.next()) {
         // The folder of a starting cluster is new, so its nodes need not wait for the locks.
-        const [begin] = await Promise.all([next.value.launch(), this.#locks?.hold(next.value.id)]);
-        begins.push(begin);
+        const [connect] = await Promise.all([next.value.launch(), this.#locks?.hold(next.value.id)]);
+        launched.set(next.value, connect);
       }
     };
     await Promise.all(Array.from({ length: 4 * this.#platform.cpus() }, launchNext));
-    return begins;
+    return () => {
+      // Connecting many nodes takes long. The first would meanwhile campaign in vain, and slow the supervisor down.
+      for (const connect of launched.values()) connect();
+      // The first node campaigns at once, and a peer that has not begun would drop its request.
+      for (const node of [...launched.keys()].toReversed()) node.begin();
+    };
   }
 
   crash(id: NodeId): { readonly atMs: number } {
@@ -251,12 +256,12 @@ export class Supervisor {
     try {
       await this.#hosting?.prepare(ids);
       for (const id of ids) await this.#locks?.hold(id);
-      const begins = await this.#launch(nodes.values());
+      const begin = await this.#launch(nodes.values());
       if (this.#stopping) throw new ElectorateError('clusterStopped', 'The cluster was stopped');
       // Record the nodes only after their stores exist, because a recorded node without a store counts as
       // lost.
       await this.#records?.recordNodes([...this.#nodes.keys()], ids);
-      for (const begin of begins) begin();
+      begin();
       this.#links.report(ids);
     } catch (error) {
       await this.removeNodes(ids);

@@ -12,6 +12,24 @@ export function sizeFactor({ log }: RaftState): number {
   return Math.max(1, configurationInForce(log).configuration.voters.length / smallGroup);
 }
 
+/**
+ * Returns how much longer than a randomized timeout this node waits in a large group. The whole group starts its
+ * timers together after a start or a vote, and simultaneous campaigns would delay each other's replies. The first
+ * voters are farthest apart, because one of them nearly always wins.
+ */
+export function staggerMs(state: RaftState): number {
+  const excess = sizeFactor(state) - 1;
+  if (excess === 0 || !state.options.rules.rankedSuccessors) return 0;
+  return 2 * excess * state.timeoutMs * Math.sqrt(placeAmongVoters(state));
+}
+
+/** Returns this voter's position in the configuration, from 0 to below 1. */
+export function placeAmongVoters({ id, log }: RaftState): number {
+  const { configuration } = configurationInForce(log);
+  const voters = [...configuration.voters, ...(configuration.oldVoters ?? [])];
+  return Math.max(0, voters.indexOf(id)) / voters.length;
+}
+
 /** Returns the time after which the replies of a quorum are overdue. A vote reply waits for a write. */
 export function expectedReplyMs(state: RaftState, phase: Phase): number {
   const { contact, lastReplyMs, lastWriteMs, longLinks, options } = state;

@@ -1,12 +1,11 @@
 /** When each ranked successor campaigns. `succession.ts` decides their order. */
-import { configurationInForce } from '../log.js';
 import type { PreVoteReply } from '../messages.js';
 import type { Progress } from '../progress.js';
 import { drawBetween } from '../random.js';
 import type { Leadership, OpenRound, RaftState } from '../state.js';
 import { armTimer, armTimerAt, drawElectionTimeout, isVotingMember, type Turn } from '../turn.js';
 import { roundTripBetween, type Distance } from './distances.js';
-import { expectedReplyMs, sizeFactor } from './pacing.js';
+import { expectedReplyMs, placeAmongVoters, staggerMs } from './pacing.js';
 
 /** The leader's estimate of the round-trip time to its peers. */
 type Links = Pick<Leadership, 'roundTripMs'>;
@@ -90,24 +89,7 @@ const estimateStep = 1 / 50;
 export function firstTimeout(state: RaftState): number {
   const { electionJitterMs, rules } = state.options;
   if (!rules.rankedSuccessors) return drawBetween(state.random, 0, electionJitterMs);
-  return startDelayMs(state, electionJitterMs + extraSpreadMs(state));
-}
-
-/** Returns the first election timeout of a node that has run before. All nodes of a group may restart together. */
-export function restartTimeout(state: RaftState): number {
-  const spreadMs = state.options.rules.rankedSuccessors ? extraSpreadMs(state) : 0;
-  return drawElectionTimeout(state) + startDelayMs(state, spreadMs);
-}
-
-/** A large group starts over a longer time, or its simultaneous campaigns would delay each other's replies. */
-function extraSpreadMs(state: RaftState): number {
-  return 2 * (sizeFactor(state) - 1) * state.timeoutMs;
-}
-
-function startDelayMs({ id, log }: RaftState, spreadMs: number): number {
-  const { configuration } = configurationInForce(log);
-  const voters = [...configuration.voters, ...(configuration.oldVoters ?? [])];
-  return (spreadMs * Math.max(0, voters.indexOf(id))) / voters.length;
+  return electionJitterMs * placeAmongVoters(state) + staggerMs(state);
 }
 
 /**
