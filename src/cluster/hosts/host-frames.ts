@@ -38,6 +38,11 @@ export type FromHost =
     ));
 
 export function writeHostFrame(frame: ToHost | FromHost): string {
+  if (frame.type === 'start') {
+    // A host of 0.2.0 refuses an unknown rule but ignores an unknown field, so this rule travels as a field.
+    const { resendVoteRequests } = frame.settings.options.rules;
+    return JSON.stringify({ ...withResendRule(frame, undefined), resendVoteRequests });
+  }
   if (frame.type === 'outgoing') return JSON.stringify({ ...frame, messages: frame.messages.map(packed) });
   if (frame.type !== 'call' || frame.verb !== 'deliver') return JSON.stringify(frame);
   const [deliveries] = frame.values as [readonly Delivery[]];
@@ -48,10 +53,20 @@ export function writeHostFrame(frame: ToHost | FromHost): string {
 /** Parses a frame from a cluster. Throws an Error if it is malformed. */
 export function readToHost(text: string): ToHost {
   const frame = checked<ToHost>(text, toHost);
+  if (frame.type === 'start')
+    return withResendRule(frame, 'resendVoteRequests' in frame && frame.resendVoteRequests === true);
   if (frame.type !== 'call' || frame.verb !== 'deliver') return frame;
   const [deliveries] = frame.values as [readonly Delivery[]];
   const values = [deliveries.map((delivery) => ({ ...delivery, message: unpacked(delivery.message) }))];
   return { ...frame, values };
+}
+
+function withResendRule(frame: Extract<ToHost, { type: 'start' }>, isOn: boolean | undefined): ToHost {
+  const { settings } = frame;
+  const rules = { ...settings.options.rules };
+  if (isOn === undefined) delete rules.resendVoteRequests;
+  else rules.resendVoteRequests = isOn;
+  return { ...frame, settings: { ...settings, options: { ...settings.options, rules } } };
 }
 
 /** Parses a frame from a host. Throws an Error if it is malformed. */
@@ -186,6 +201,7 @@ function isSettings(settings: unknown): boolean {
     isConfiguration(settings['configuration']) &&
     isRecord(settings['options']) &&
     isRecord(settings['options']['priorities']) &&
+    isRecord(settings['options']['rules']) &&
     isRecord(settings['store']) &&
     typeof settings['store']['founded'] === 'boolean'
   );
