@@ -124,21 +124,15 @@ function rowOf({ cell, summary: { electedMs } }: CellResult, difference: string)
  * one or two.
  */
 function situationsTable(full: CellResult, others: readonly CellResult[]): Block[] {
-  const baseline = new Map(
-    full.summary.situations.map((situation) => [situation.name, describeOutcome(situation)]),
-  );
+  const baseline = new Map(full.summary.situations.map((situation) => [situation.name, situation]));
   const [judged, open] = [true, false].map((isJudged) =>
     others.filter(({ summary }) => summary.situations.length > 0 === isJudged),
   ) as [CellResult[], CellResult[]];
   const rows = judged.flatMap(({ cell, summary }) =>
-    summary.situations
-      .filter((situation) => describeOutcome(situation) !== baseline.get(situation.name))
-      .map((situation) => [
-        cell.name,
-        situation.name,
-        describeOutcome(situation),
-        situation.termSteps.toFixed(0),
-      ]),
+    summary.situations.flatMap((situation) => {
+      const change = describeChange(situation, baseline.get(situation.name));
+      return change === null ? [] : [[cell.name, situation.name, change, situation.termSteps.toFixed(0)]];
+    }),
   );
   if (rows.length === 0) return [];
   const kept = full.summary.situations.filter(({ outcome }) => outcome === 'recover').length;
@@ -154,6 +148,18 @@ function situationsTable(full: CellResult, others: readonly CellResult[]): Block
         (open.length === 0 ? '' : ` Not tested: ${listed(open.map(({ cell }) => cell.name))}.`),
     },
   ];
+}
+
+/** A scenario has few runs, so only a recovery that takes this many times as long counts as slower. */
+const slowerFactor = 1.5;
+
+/** Describes how a scenario ends differently from the baseline, or returns null if it does not. */
+function describeChange(situation: JudgedSituation, baseline: JudgedSituation | undefined): string | null {
+  const outcome = describeOutcome(situation);
+  if (baseline === undefined || outcome !== describeOutcome(baseline)) return outcome;
+  const [ms, baselineMs] = [situation.stableAfterMs ?? 0, baseline.stableAfterMs ?? 0];
+  const isSlower = baseline.elections >= 1 && ms > slowerFactor * baselineMs;
+  return isSlower ? `new leader ${inMs(ms - baselineMs)} later` : null;
 }
 
 function describeOutcome({ outcome, elections }: JudgedSituation): string {

@@ -219,6 +219,25 @@ export const situations: readonly Situation[] = [
     },
     inject: (world, leader) => world.crash(leader),
   },
+  {
+    name: 'lost vote',
+    shape: 'the leader of three nodes crashes, and the first vote reply is lost',
+    source: 'Ongaro & Ousterhout (2014), §5.1: servers retry their requests',
+    nodes: 3,
+    expected: null,
+    ablated: true,
+    inject: (world, leader, [a, b]) => {
+      const term = world.node(leader).state.currentTerm;
+      world.crash(leader);
+      // Once both survivors are in the next term, one has voted and its reply is about to leave.
+      world.run(10 * world.options.core.electionTimeoutMs, () =>
+        world.nodes.every(({ id, state }) => id === leader || state.currentTerm > term),
+      );
+      cut(world, a, b);
+      world.run(1);
+      cut(world, a, b, true);
+    },
+  },
 ];
 
 /** Cuts the link between two nodes in both directions, or restores it if `up` is true. */

@@ -173,6 +173,21 @@ test('an ablation reports only significant differences', (t) => {
   t.true(answer.includes('without ranks') && !answer.includes('without pre-vote'));
 });
 
+test('an ablation lists a scenario whose election takes much longer without a feature', (t) => {
+  const cells = Object.entries({ all: 140, similar: 170, slow: 300 }).map(
+    ([name, stableAfterMs]): CellResult => {
+      const { cell, summary, ...rest } = sideOf(name, 0);
+      const situations = [
+        { name: 'loss', outcome: 'recover', elections: 1, termSteps: 1, stableAfterMs },
+      ] as const;
+      return { ...rest, cell, summary: { ...summary, situations } };
+    },
+  );
+  t.deepEqual(rowsOf(reportOf(resultOf('ablate', cells)), /scenario/u), {
+    slow: ['loss', 'new leader 160 ms later', '1'],
+  });
+});
+
 test('figure 16: the paper’s samples match themselves, and slower ones are reported as different', (t) => {
   const cluster = { nodes: 5, profile: 'vanilla', electionTimeoutMs: 150, electionJitterMs: 150 } as const;
   const verdictOf = (laterMs: number): string | undefined => {

@@ -69,7 +69,7 @@ test('ablation: every protocol rule is toggled by some case', (t) => {
 
 test('ablation: each feature shows in the situation in which it matters', (t) => {
   for (const { name, outcome, elections } of cellOf(ranked, 'with all features').summary.situations) {
-    const due = name === 'one-way in' || name === 'missed heartbeat' ? 1 : 0;
+    const due = ['one-way in', 'missed heartbeat', 'lost vote'].includes(name) ? 1 : 0;
     t.deepEqual([outcome, elections], ['recover', due], name);
   }
   t.true(situation('without pre-vote', 'rejoin with a high term').termSteps > 5);
@@ -77,6 +77,8 @@ test('ablation: each feature shows in the situation in which it matters', (t) =>
   t.is(situation('without quorum check', 'one-way in').elections, 0, 'the deaf leader stays');
   t.true(situation('without running clock', 'starved machine').elections > 10);
   t.true(situation('without restart wait', 'restarted followers').elections > 0);
+  t.true((situation('with all features', 'lost vote').stableAfterMs ?? Infinity) < 160);
+  t.true((situation('without resending vote requests', 'lost vote').stableAfterMs ?? 0) > 250);
 });
 
 test('ablation: each feature shows in the latency where it matters, and nowhere else', (t) => {
