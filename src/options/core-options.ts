@@ -116,7 +116,7 @@ export const coreTable = {
   },
   /**
    * Minimum delay between the campaigns of consecutive ranked successors, in ms. Long round trips widen it. Used
-   * with the rule `rankedSuccessors`.
+   * with the rule `rankedSuccessors`. The rule `resendVoteRequests` waits at least half of it for a reply.
    *
    * @default 8
    */

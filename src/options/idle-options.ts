@@ -6,7 +6,7 @@ type Option = 'successorSlotMs' | 'retryJitterMs' | 'quorumPatience' | 'stallGra
 
 /** Each option has an effect if any of its rules is on. */
 const rulesOf: Readonly<Record<Option, readonly (keyof Rules)[]>> = {
-  successorSlotMs: ['rankedSuccessors'],
+  successorSlotMs: ['rankedSuccessors', 'resendVoteRequests'],
   retryJitterMs: ['retryWait', 'exitNotice'],
   quorumPatience: ['quorumCheck'],
   stallGraceMs: ['runningClock'],

@@ -18,6 +18,13 @@ const standing = voteRequest({
   token: { leaderId: asNodeId('n3'), term: asTerm(1), counter: 1 },
 });
 
+const probes = (['probe', 'probeReply'] as const).map((type): Message => {
+  const { group, from, to, incarnation, term } = heartbeat();
+  return { type, group, from, to, incarnation, term, probedMs: 12.5 };
+});
+const surveying = heartbeat({ longLinks: { quorumMs: 80.5, leewayMs: 0 }, survey: [asNodeId('n3')] });
+const leased = voteReply({ granted: false, reason: 'leaseLive', leaseLeftMs: 0.5 });
+
 const wellFormed: readonly Message[] = [
   voteRequest(),
   standing,
@@ -33,6 +40,12 @@ const wellFormed: readonly Message[] = [
   appendReply({ success: false, hint: { term: null, index: command(4, 1).index } }),
   appendReply({ success: false }),
   heartbeat({ electionTimeoutMs: 17.5 }),
+  ...probes,
+  surveying,
+  leased,
+  heartbeat({ survey: [] }),
+  appendReply({ roundTrips: [] }),
+  appendReply({ roundTrips: [[asNodeId('n3'), 0]] }),
   appendReply({
     report: { electionTimeoutMs: 30, heard: { gapMs: 12.5, ageMs: 0 }, answered: { gapMs: 0, ageMs: 0 } },
   }),
@@ -103,7 +116,13 @@ test('each field of each kind of message is checked, and the wrong one is named'
   ];
   for (const message of messages) {
     t.is(reasonOf(message), 'accepted');
-    const unchecked = new Set(['type', 'from', ...(message.type === 'preVoteRequest' ? ['token'] : [])]);
+    // A clock may be negative, so -1 is a valid `probedMs`.
+    const unchecked = new Set([
+      'type',
+      'from',
+      'probedMs',
+      ...(message.type === 'preVoteRequest' ? ['token'] : []),
+    ]);
     for (const field of Object.keys(message).filter((name) => !unchecked.has(name))) {
       const wrong = { ...message, [field]: -1 };
       t.is(reasonOf(wrong), 'malformed');
@@ -283,4 +302,21 @@ test('no input value makes the parser throw', (t) => {
     }),
     seeded(500),
   );
+});
+
+test('measurements of links are finite, and those that delay a campaign are within the timer limit', (t) => {
+  const noTime = [Number.NaN, Infinity, '1', null];
+  const noWait = [...noTime, undefined, -1, maxDurationMs + 1];
+  for (const [message, path, values] of [
+    ...probes.map((probe) => [probe, 'probedMs', [...noTime, undefined]] as const),
+    [leased, 'leaseLeftMs', noTime],
+    [surveying, 'longLinks', [null, []]],
+    [surveying, 'longLinks.quorumMs', noWait],
+    [surveying, 'longLinks.leewayMs', noWait],
+    [surveying, 'survey', [null, 'n3', [3]]],
+    [appendReply(), 'roundTrips', [null, {}, ['n3', 1], [[3, 1]], ...noWait.map((ms) => [['n3', ms]])]],
+  ] as const) {
+    for (const value of values)
+      t.is(reasonOf(changed(message, path, value)), 'malformed', `${path}: ${value}`);
+  }
 });

@@ -29,7 +29,8 @@ for (const [cluster, expected] of [
   [all, []],
   [{ profile: 'vanilla' }, []],
   [{ ...all, profile: 'vanilla' }, Object.keys(all)],
-  [{ ...all, rules: { rankedSuccessors: false } }, ['successorSlotMs']],
+  [{ ...all, rules: { rankedSuccessors: false, resendVoteRequests: false } }, ['successorSlotMs']],
+  [{ ...all, rules: { rankedSuccessors: false } }, []],
   [{ ...all, rules: { retryWait: false, exitNotice: false } }, ['retryJitterMs']],
   [{ ...all, rules: { retryWait: false, exitNotice: true } }, []],
   [{ ...all, rules: { quorumCheck: false, lease: false } }, ['quorumPatience']],
@@ -52,7 +53,7 @@ test.serial(
 );
 
 test.serial('a cluster and a replica warn too', async (t) => {
-  const options = { successorSlotMs: 3, rules: { rankedSuccessors: false } };
+  const options = { successorSlotMs: 3, rules: { rankedSuccessors: false, resendVoteRequests: false } };
   const start = async (): Promise<void> =>
     (await Cluster.start({ ...options, nodes: 1, store: 'memory' })).stop();
   t.deepEqual(await idleIn(start), ['successorSlotMs']);

@@ -78,6 +78,7 @@ export class ElectionAnalysis {
   readonly #leaders: Elected[] = [];
   readonly #votes: { readonly term: Term; candidates: number; decided: boolean }[] = [];
   readonly #refusals: Partial<Record<keyof Election['refusals'], number>> = {};
+  readonly #refusedRequests = new Set<string>();
   readonly #writes: (Observed<'written'> & Pick<Stamp, 'node' | 'atMs'>)[] = [];
   readonly #messages: number[] = [];
   readonly #notices: number[] = [];
@@ -152,9 +153,7 @@ export class ElectionAnalysis {
         if (!isAfter && event.reason === 'leaderHeard') node.suspected = false;
         break;
       case 'voteRefused':
-        if (this.#suspectedMs !== null) {
-          this.#refusals[event.reason] = (this.#refusals[event.reason] ?? 0) + 1;
-        }
+        if (this.#suspectedMs !== null) this.#noteRefusal(node, event);
         break;
       case 'elected':
         this.#noteLeader(node, event, atMs);
@@ -291,6 +290,14 @@ export class ElectionAnalysis {
     node.causeId = cause.id;
     if (cause.sentMs === null || this.#suspectedMs === null || this.#winner !== null) return;
     this.#messages.push(cause.handledMs - cause.sentMs);
+  }
+
+  /** Counts a refused request once, however often its candidate has resent it. */
+  #noteRefusal({ id }: Survivor, { candidateId, phase, reason, round }: Observed<'voteRefused'>): void {
+    const request = `${id} ${candidateId} ${phase} ${round.incarnation} ${round.counter}`;
+    if (this.#refusedRequests.has(request)) return;
+    this.#refusedRequests.add(request);
+    this.#refusals[reason] = (this.#refusals[reason] ?? 0) + 1;
   }
 
   #noteRound(node: Survivor, { phase, term }: Observed<'roundOpened'>, { atMs, cause }: Stamp): void {

@@ -113,7 +113,7 @@ function roundOf(
     requests: survivors
       .filter((id) => id !== node)
       .map((to) => {
-        const decided = seen.find(
+        const decisions = seen.filter(
           (event): event is Decision =>
             (event.type === 'voteGranted' || event.type === 'voteRefused') &&
             event.node === to &&
@@ -124,6 +124,7 @@ function roundOf(
           (event): event is EventOf<'answered'> =>
             event.type === 'answered' && event.from === to && isOfRound(event),
         );
+        const decided = decisionOf(decisions, answered);
         const reason = decided?.type === 'voteRefused' ? decided.reason : (answered?.reason ?? null);
         const leaseMs = decided?.type === 'voteRefused' ? decided.followerLeaseLeftMs : null;
         return {
@@ -139,4 +140,17 @@ function roundOf(
         };
       }),
   };
+}
+
+/**
+ * Returns the decision whose reply the candidate counted, or the first if it counted none. A voter decides again
+ * on each copy of a resent request, and may grant what it has refused before.
+ */
+function decisionOf(
+  decisions: readonly Decision[],
+  answered: EventOf<'answered'> | undefined,
+): Decision | undefined {
+  const sentMs = answered?.cause.sentMs ?? null;
+  if (sentMs === null) return decisions[0];
+  return decisions.toSorted((a, b) => Math.abs(a.atMs - sentMs) - Math.abs(b.atMs - sentMs))[0];
 }

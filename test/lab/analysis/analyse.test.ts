@@ -100,7 +100,8 @@ test('a fault injected after another leader was elected causes no leader loss', 
 });
 
 test('without pre-vote there is no such phase, and a split vote costs a round', (t) => {
-  const refused = { type: 'voteRefused', phase: 'vote', term: 5, reason: 'votedForAnother' } as const;
+  const round = { incarnation: 1, counter: 1 };
+  const refused = { type: 'voteRefused', phase: 'vote', term: 5, round, reason: 'votedForAnother' } as const;
   const election = electionOf([
     suspected(1150, n2),
     opened(1150, n2, 'vote', 5),
@@ -212,4 +213,18 @@ test('a leader that wins again without a fault is classified as returned', (t) =
   const suspects: LeaderLoss = { ...loss, fault: null, leader: n2 };
   t.is(electionOf(straight, suspects).outcome, 'returned');
   t.is(electionOf(straight, { ...suspects, leader: n3 }).outcome, 'elected');
+});
+
+test('regression: a voter that refuses a resent request counts once per round', (t) => {
+  const refusals = [1, 1, 2, 1].map((counter) =>
+    at(1160.5, n3, {
+      type: 'voteRefused',
+      phase: 'preVote',
+      term: 5,
+      round: { incarnation: 1, counter },
+      candidateId: n2,
+      reason: 'leaseLive',
+    }),
+  );
+  t.deepEqual(electionOf([...straight, ...refusals]).refusals, { leaseLive: 2 });
 });

@@ -106,3 +106,20 @@ test('a rejection carries its reason and the lease, and a request without a repl
   const unheard = unanswered.filter(({ type }) => type !== 'voteGranted');
   t.like(timelineOf(loss, unheard).rounds[0]?.requests[0], { to: n3, sentMs: null, answer: null });
 });
+
+for (const [name, atMs, decision] of [
+  ['a lost refusal', 1160.5, { type: 'voteRefused', reason: 'leaseLive', followerLeaseLeftMs: 1 }],
+  ['a lost grant', 1160.5, { type: 'voteGranted' }],
+  ['a later grant', 1162.8, { type: 'voteGranted' }],
+] as const) {
+  test(`regression: a resent request shows the reply that counted, not ${name}`, (t) => {
+    const other = at(
+      atMs,
+      n3,
+      { ...decision, ...asked, candidateId: n2, silentMs: 170, sharedSilentMs: 170 },
+      { kind: 'voteRequest', from: n2, sentMs: atMs - 0.2, arrivedMs: atMs - 0.1, handledMs: atMs },
+    );
+    const all = [...events, other].toSorted((a, b) => a.atMs - b.atMs);
+    t.deepEqual(timelineOf(loss, all).rounds, timelineOf(loss, events).rounds);
+  });
+}
