@@ -68,8 +68,10 @@ test('a vote across regions takes the round trip to the nearest quorum, and has 
   t.is(await voteMs({ n1: 2, n2: 1 }, { 'us-eu': 10 }), 50);
 });
 
-test('loss lengthens the tail of simulated elections, and has no formula', async (t) => {
-  const [whole, lossy] = [await simulate({ linkLoss: 0 }), await simulate({ linkLoss: 0.2, elections: 40 })];
+test('loss lengthens the tail of simulated elections that repeat no request, and has no formula', async (t) => {
+  const cluster = { seed: 1, rules: { resendVoteRequests: false } };
+  const whole = await simulate({ linkLoss: 0, cluster });
+  const lossy = await simulate({ linkLoss: 0.2, elections: 40, cluster });
   t.deepEqual([whole.cell.linkLoss, lossy.cell.linkLoss], [0, 0.2]);
   t.deepEqual([whole.summary.ideal === null, lossy.summary.ideal === null], [false, true]);
   t.true((lossy.summary.electedMs?.max ?? 0) > 1.5 * (whole.summary.electedMs?.max ?? Infinity));
