@@ -133,7 +133,7 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);
   if (!isVotingMember(state)) return;
   state.successorWaitMs = message.successorWaitMs;
-  state.longLinks = message.longLinks ?? null;
+  if (message.entries.length === 0) state.longLinks = message.longLinks ?? null;
   resetElectionTimer(turn, state.contact);
 }
 

@@ -142,7 +142,7 @@ export interface AppendEntries extends Envelope {
   readonly electionTimeoutMs: number | null;
   /** The send time on the leader's clocks. The reply echoes it, and only the leader interprets it. */
   readonly sent: Time;
-  /** What the recipient needs to campaign over long links. Omitted while all links are short. */
+  /** What the recipient needs to campaign over long links. Only heartbeats carry it, and only while a link is long. */
   readonly longLinks?: LongLinks;
   /** Asks the recipient to probe these followers, which may be none, and to report its round trips. */
   readonly survey?: readonly NodeId[];

@@ -257,7 +257,7 @@ function sendAppendEntries(
     electionTimeoutMs: state.gaps === null ? null : state.timeoutMs,
     sent: time,
   };
-  if (peer.distance === null) return send(turn, peer.store, message);
+  if (peer.distance === null || entries.length > 0) return send(turn, peer.store, message);
   const { quorumMs, jitterMs } = peer.distance;
   const longLinks = { quorumMs: quorumMs + jitterMs, leewayMs: state.leadership?.leewayMs ?? 0 };
   send(turn, peer.store, survey === null ? { longLinks, ...message } : { longLinks, survey, ...message });

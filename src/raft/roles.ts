@@ -270,9 +270,9 @@ export function reportLoss(
 }
 
 /**
- * Arms the election timer with a random exponential backoff,
- * and returns the delay. This spreads colliding candidates further apart each time (pitfall 27). A follower
- * that is cut off only from its leader, and is refused because of leases, retries less and less often.
+ * Arms the election timer with a random backoff whose range doubles with each failure, and returns the delay. This
+ * spreads colliding candidates further apart each time (pitfall 27). A follower that is cut off only from its
+ * leader, and is refused because of leases, retries less and less often.
  */
 export function armRetryWait(turn: Turn): number {
   const waitMs = drawRetryWait(turn, true);

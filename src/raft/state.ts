@@ -270,7 +270,10 @@ export interface RaftState {
   /** The last leader's estimates for this node, or null if it has reported no long links. */
   longLinks: LongLinks | null;
   roundTrips: RoundTrips[];
-  /** How long the latest reply to this node's vote requests took. Null if none came since it last had a leader. */
+  /**
+   * The time from the start of this node's last round to its first refusal, or else to its latest reply. Null if no
+   * reply has come since the node last heard from a leader.
+   */
   lastReplyMs: number | null;
   /** The duration of this node's last write. */
   lastWriteMs: number;
