@@ -119,7 +119,8 @@ const checksByType: Readonly<Record<Message['type'], Check>> = {
   voteReply: checkReply,
   probe: checkProbe,
   probeReply: checkProbe,
-  timeoutNow({ term, counter }) {
+  timeoutNow({ term, counter, isProvisional }) {
+    if (isProvisional !== undefined && !isBoolean(isProvisional)) return 'isProvisional';
     if (!isAtLeastOne(term)) return 'term';
     return isCount(counter) ? null : 'counter';
   },

@@ -325,7 +325,8 @@ export interface NodeStatus {
   readonly applyLagMs?: number;
   /**
    * Whether the state machine is far behind, so that the node ranks last as a successor: it still replays the stored
-   * log, or `applyLagMs` exceeds the election timeout. Absent if the node runs an earlier release.
+   * log, or `applyLagMs` exceeds the election timeout, or the heartbeat interval while the node applies entries
+   * that it has missed. Absent if the node runs an earlier release.
    */
   readonly isBehind?: boolean;
   /** If the state machine has halted or is stuck, a description of what the node waits for. Absent otherwise. */

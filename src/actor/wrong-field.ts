@@ -34,6 +34,7 @@ const expectations = {
   backlogMs: 'a positive duration in ms, within the timer limit',
   promiseMs: '0 or a positive duration in ms, within the timer limit',
   isWilling: 'true or false',
+  isProvisional: 'true or false',
   isHalted: 'true or false',
   leaseLeftMs: 'a duration in ms',
   probedMs: 'a time in ms',

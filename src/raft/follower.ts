@@ -65,6 +65,7 @@ export function handleAppendEntries(turn: Turn, message: AppendEntries, arrived:
     return;
   }
   const before = configurationInForce(state.log);
+  if (message.leaderCommit > lastIndexOf(state.log)) state.missedIndex = message.leaderCommit;
   appendEntries(turn, message.entries);
   if (configurationInForce(state.log) !== before) applyConfiguration(turn, before.configuration);
   followLeaderCommit(turn, message);

@@ -121,6 +121,8 @@ export interface TimeoutNow extends Envelope {
    */
   readonly term: Term;
   readonly counter: number;
+  /** Whether the target passes leadership on if its state machine turns out to be far behind. Omitted if not. */
+  readonly isProvisional?: boolean;
 }
 
 /**

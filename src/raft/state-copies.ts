@@ -38,6 +38,9 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
   copy.contact = state.contact === null ? null : age(state.contact);
   copy.followerLeaseUntilMs = Math.max(0, state.followerLeaseUntilMs - time.nowMs);
   copy.failedRounds = 0;
+  // The model's state machines never lag.
+  copy.missedIndex = 0;
+  copy.yieldsLeadership = true;
   // Measurements only shift timers, so the model has short links.
   copy.roundTrips = [];
   copy.lastReplyMs = null;

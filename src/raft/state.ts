@@ -168,6 +168,8 @@ export interface Leadership {
 export interface Transfer {
   readonly to: NodeId;
   readonly reason: TransferReason;
+  /** Whether any ready voter would do, and the target seemed to be one. */
+  readonly isProvisional: boolean;
   /** The ID of the client request, or null if the leader started the transfer itself. */
   readonly requestId: number | null;
   /** The time on the running clock at which the transfer is aborted. */
@@ -305,9 +307,11 @@ export interface RaftState {
   haltedMs: number | null;
   /** The number of entries that wait for the state machine if it is far behind (`apply-lag.ts`), and otherwise 0. */
   unapplied: number;
+  /** The leader's commit index when this node last received entries that were committed without it, or 0. */
+  missedIndex: number;
   /**
    * Whether this node passes leadership on while it is far behind. It does not if it fell behind as leader, or if a
-   * leader chose it although it was behind.
+   * transfer that was not provisional chose it.
    */
   yieldsLeadership: boolean;
   /**
@@ -390,6 +394,7 @@ export function createState(init: StateInit): RaftState {
     service: { will: 'willing', endedTerm: 0 },
     haltedMs: null,
     unapplied: 0,
+    missedIndex: 0,
     yieldsLeadership: true,
     unwillingTransfers: { times: 0, lastMs: 0 },
     noticedLeader: null,

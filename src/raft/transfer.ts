@@ -47,7 +47,7 @@ export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { t
   // may have just been started, so it gets one election timeout to reply.
   else if (state.isReplica && !mayTakeOver(state, time, peer))
     reply(turn, requestId, { type: 'transferFailed', reason: 'notAnswering' });
-  else beginTransfer(turn, peer, requestId, 'requested');
+  else beginTransfer(turn, peer, requestId, 'requested', to === null);
 }
 
 /**
@@ -91,14 +91,22 @@ export function stopLeading(turn: Turn): void {
 /** Starts a leadership transfer, which `continueTransfer` completes. */
 export function beginTransfer(
   turn: Turn,
-  { distance, id, linkPatienceMs }: Progress,
+  { distance, id, linkPatienceMs, unapplied }: Progress,
   requestId: number | null,
   reason: TransferReason,
+  isForAnyVoter: boolean = reason === 'removed' || reason === 'halted',
 ): void {
   const { state, time } = turn;
   // With slow disks or a slow link, the last entries take longer than one election timeout to replicate.
   const slowMs = 2 * quorumWriteTimeoutMs(state) + linkPatienceMs + (distance?.leaderMs ?? 0);
-  state.transfer = { to: id, reason, requestId, deadlineMs: slowMs + time.runningMs + state.timeoutMs };
+  const isProvisional = isForAnyVoter && unapplied === 0;
+  state.transfer = {
+    to: id,
+    reason,
+    isProvisional,
+    requestId,
+    deadlineMs: slowMs + time.runningMs + state.timeoutMs,
+  };
   observe(turn, { type: 'transferBegun', term: state.currentTerm, to: id, reason });
 }
 
@@ -180,6 +188,7 @@ function sendTimeoutNow(turn: Turn, transfer: Transfer, target: Progress): void 
     incarnation: state.incarnation,
     term,
     counter: state.roundCounter,
+    ...(transfer.isProvisional && { isProvisional: true }),
   });
   observe(turn, { type: 'handedOver', term, to });
   // This node grants no lease until it hears from the next leader. If TimeoutNow is lost, the successors
@@ -212,7 +221,10 @@ function end(turn: Turn, transfer: Transfer, outcome: TransferOutcome): void {
  * accepted only from the current leader in the current term (pitfall 20). Campaigning raises the term, so a
  * duplicate is ignored.
  */
-export function handleTimeoutNow(turn: Turn, { from, incarnation, term, counter }: TimeoutNow): void {
+export function handleTimeoutNow(
+  turn: Turn,
+  { from, incarnation, term, counter, isProvisional }: TimeoutNow,
+): void {
   const { state } = turn;
   const isFollowed = state.leaderId === from && state.leaderIncarnation === incarnation;
   if (!isFollowed || term !== state.currentTerm || !isVotingMember(state)) {
@@ -221,7 +233,7 @@ export function handleTimeoutNow(turn: Turn, { from, incarnation, term, counter 
   }
   observe(turn, { type: 'takingOver', term, leaderId: from });
   dropFollowerLease(state);
-  if (state.unapplied > 0) state.yieldsLeadership = false;
+  state.yieldsLeadership = isProvisional === true;
   // There was no pre-vote to show which peers are responsive, so assume that all are.
   state.responsive = otherVoters(configurationInForce(state.log).configuration, state.id);
   becomeCandidate(turn, { leaderId: from, term, counter });

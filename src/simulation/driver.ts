@@ -156,27 +156,37 @@ export class Driver {
       node.handled = mail;
       node.handledNs = this.#timeline.nowNs;
       const input = node.mailbox.inputOf(mail, node.lastInputId, node.state);
-      this.#reportReplay(node);
+      this.#reportLag(node);
       const effects = step(node.state, input, time);
       this.#world.observer.stepped?.(node, input, time, effects);
       if (!this.#runEffects(node, effects, 0)) return;
     }
   }
 
-  /** Tells the core how much of the stored log the state machine has yet to replay. */
-  #reportReplay({ state, replayedNs }: SimulatedNode): void {
-    const { replayMsPerEntry } = this.#world.options;
-    if (replayMsPerEntry === undefined) return;
-    const leftMs = Math.max(0, replayedNs - this.#timeline.nowNs) / 1e6;
-    recordApplyLag(state, Math.ceil(leftMs / replayMsPerEntry), Infinity);
+  /** Tells the core how far a slow state machine is behind. */
+  #reportLag({ backlog, replayedNs, state }: SimulatedNode): void {
+    const { applyMsPerEntry, replayMsPerEntry } = this.#world.options;
+    if (applyMsPerEntry === undefined && replayMsPerEntry === undefined) return;
+    const { nowNs } = this.#timeline;
+    if (replayMsPerEntry !== undefined && replayedNs > nowNs) {
+      const toReplay = Math.ceil((replayedNs - nowNs) / 1e6 / replayMsPerEntry);
+      return recordApplyLag(state, toReplay + backlog.length, Infinity);
+    }
+    while ((backlog[0]?.appliedNs ?? Infinity) <= nowNs) backlog.shift();
+    recordApplyLag(state, backlog.length, (nowNs - (backlog[0]?.committedNs ?? nowNs)) / 1e6);
   }
 
   /** Applies committed entries to the node's state machine, in order, up to index `upTo`. */
   #apply(node: SimulatedNode, upTo: number): void {
+    const { applyMsPerEntry } = this.#world.options;
+    const { nowNs } = this.#timeline;
     while (node.machine.index < upTo) {
       const entry = entryAt(node.state.log, node.machine.index + 1);
       invariant(entry !== undefined, () => `${node.id} compacted an entry that it has not applied`);
       node.machine = applyEntry(node.machine, entry);
+      if (applyMsPerEntry === undefined || entry.index <= node.replayIndex) continue;
+      const startNs = Math.max(nowNs, node.backlog.at(-1)?.appliedNs ?? node.replayedNs);
+      node.backlog.push({ committedNs: nowNs, appliedNs: startNs + applyMsPerEntry * 1e6 });
     }
   }
 

@@ -101,8 +101,11 @@ export interface SimulatedNode {
   epoch: number;
   readonly disk: Disk;
   machine: Machine;
-  /** The time at which the state machine will have replayed the stored log. */
+  /** The last index of the stored log at the start, and the time at which the state machine will have replayed it. */
+  replayIndex: number;
   replayedNs: number;
+  /** The later entries that wait for a slow state machine, oldest first. */
+  backlog: { readonly committedNs: number; readonly appliedNs: number }[];
   saving: Saving | null;
   /** The chunks of the leader's snapshot that have arrived. */
   received: Uint8Array[];
@@ -167,7 +170,9 @@ export function createNode(
     epoch: 1,
     disk,
     machine: newMachine(),
+    replayIndex: 0,
     replayedNs: 0,
+    backlog: [],
     saving: null,
     received: [],
     timers: {

@@ -47,6 +47,8 @@ export interface WorldOptions {
    * that lag, while the checks see the entries applied at once.
    */
   readonly replayMsPerEntry?: number;
+  /** Like `replayMsPerEntry`, for each entry that the node commits beyond its stored log. Default: 0. */
+  readonly applyMsPerEntry?: number;
   /** The contents of disks before the first start. Default: empty. */
   readonly disks?: ReadonlyMap<NodeId, InitialDisk>;
 }

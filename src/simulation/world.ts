@@ -324,7 +324,9 @@ export class World {
 
   #start(node: SimulatedNode): void {
     restoreMachine(node);
-    const entries = lastIndexOf(node.disk) - node.machine.index;
+    node.backlog = [];
+    node.replayIndex = lastIndexOf(node.disk);
+    const entries = node.replayIndex - node.machine.index;
     node.replayedNs = this.#timeline.nowNs + entries * (this.options.replayMsPerEntry ?? 0) * 1e6;
     this.#interceptor?.opened?.(node);
     this.#driver.accept(node, { type: 'start', arrived: timeAt(node, this.#timeline.nowNs) });

@@ -104,6 +104,7 @@ test('each field of each kind of message is checked, and the wrong one is named'
   const messages = [
     ...wellFormed.map(flattenMessage),
     appendReply({ writeMs: 1, backlogMs: 1, promiseMs: 1, isWilling: true, isHalted: true }),
+    { ...timeoutNow(), isProvisional: true },
     { ...heartbeat(), outcomes: { asked: null, told: null } },
     { ...envelope, type: 'snapshotPart', snapshot, offset: 0, data: new Uint8Array(1) },
     {

@@ -30,7 +30,12 @@ export const raftElections: MutantsByFile = {
     ],
   ],
   'raft/extensions/apply-lag.ts': [
-    ['a leader that falls behind under load gives up', 'state.leadership === null;', 'true;'],
+    ['a leader that falls behind under load gives up', 'state.yieldsLeadership = false;', 'return;'],
+    ['missed entries may wait as long as others', 'appliedIndex < missedIndex', 'false'],
+    ['every entry counts as missed', 'appliedIndex < missedIndex', 'true'],
+    ['an inherited backlog counts as own load', 'termAt(log, appliedIndex + 1) === currentTerm', 'true'],
+    ['own load counts as an inherited backlog', 'termAt(log, appliedIndex + 1) === currentTerm', 'false'],
+    ['a former leader keeps the lead with any backlog', 'state.yieldsLeadership = true;', 'return;'],
     [
       'a replaying leader hands over to a replaying peer',
       'successor?.unapplied === 0',

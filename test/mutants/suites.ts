@@ -16,6 +16,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
       'scenarios.test.js',
       'simulation/networks.test.js',
       'simulation/replay.test.js',
+      'simulation/apply-lag.test.js',
       'simulation/replication.test.js',
       'simulation/slow-disks.test.js',
       'simulation/slow-links.test.js',

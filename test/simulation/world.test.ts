@@ -282,7 +282,13 @@ test('a duplicated transfer request goes to the target of the transfer in progre
   const { state } = leaderOf(world);
   world.run(100);
   const [chosen, asked] = followersOf(world);
-  state.transfer = { to: chosen.id, reason: 'priority', requestId: null, deadlineMs: world.nowMs + 100 };
+  state.transfer = {
+    to: chosen.id,
+    reason: 'priority',
+    isProvisional: false,
+    requestId: null,
+    deadlineMs: world.nowMs + 100,
+  };
   injectFault(world, { type: 'transfer', to: asked.index, order: 'isDoubled', forMs: 1 })?.end();
   t.deepEqual(ordered, [chosen.id, chosen.id]);
 });

@@ -395,10 +395,12 @@ function drawStuckMachines(seed: number, nodes: number): ScheduledFault[] {
   return drawFaults(random, enough.virtualMs, 1000, () => drawStuckMachine(random, nodes));
 }
 
-/** Makes restarted nodes replay their logs slowly in a quarter of the histories. */
-function drawReplay(seed: number): { readonly replayMsPerEntry?: number } {
+/** Makes state machines replay and apply entries slowly in a quarter of the histories. */
+function drawReplay(seed: number): { readonly replayMsPerEntry?: number; readonly applyMsPerEntry?: number } {
   const random = streamOf(seed, 'replay');
-  return drawInt(random, 4) > 0 ? {} : { replayMsPerEntry: 1 + drawInt(random, 50) };
+  return drawInt(random, 4) > 0
+    ? {}
+    : { replayMsPerEntry: 1 + drawInt(random, 50), applyMsPerEntry: drawInt(random, 20) };
 }
 
 /** Adds membership changes to half of the histories. */
