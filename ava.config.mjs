@@ -3,7 +3,7 @@
  * Starting a process takes longer than most files need to run, so the files of a folder share one process where they
  * cannot disturb each other.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { listSuites } from './test/suites.mjs';
 
 /** Signs that a file changes or counts what belongs to the whole process, or takes its tests from other modules. */
@@ -17,6 +17,13 @@ const usesRealTime =
 /** AVA runs the serial tests of a process first and one at a time, and then all others at once. */
 const concurrentTest = /\btest(?:Requiring\([^)]*\))?\(\s*['"`]/;
 const root = new URL('./', import.meta.url);
+
+// After `tsc` alone, the threads would silently run the code of the build before.
+const writtenMs = (file) => statSync(new URL(file, root), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+if (writtenMs('dist/workers/bundled/package.json') < writtenMs('dist/src/index.js'))
+  throw new Error(
+    'The bundles are out of date. Run "npm run build", or "node dist/tools/bundle.js" after tsc.',
+  );
 
 function canShare(file) {
   const text = readFileSync(new URL(file, root), 'utf8');

@@ -1,6 +1,6 @@
 /** Compiles mutants of `mutants.ts`, and makes the copies of the project that they are put into. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { mutants } from './mutants.js';
@@ -56,8 +56,11 @@ export function createLane(work: string, index: number): string {
   const lane = join(work, `lane-${index}`);
   mkdirSync(lane);
   cpSync(join(root, 'dist'), join(lane, 'dist'), { recursive: true });
-  // A bundle would not load the broken file, so plain modules replace those that lead to bundles.
-  tsc('-p', root, '--noCheck', '--outDir', join(lane, 'dist'));
+  // A bundle would not load the broken file, so each thread imports its compiled modules, without the code cache.
+  const bundles = join(lane, 'dist/workers/bundled');
+  rmSync(join(bundles, 'package.json'));
+  for (const name of readdirSync(bundles).filter((file) => file.endsWith('.js')))
+    writeFileSync(join(bundles, name), `import '../${name.replace('cached-node', 'raft-node')}';\n`);
   // Tests read their transcripts and plans from the source tree.
   for (const folder of ['test', 'node_modules'])
     symlinkSync(join(root, folder), join(lane, folder), 'junction');

@@ -150,6 +150,7 @@ for (const [source, find] of Object.entries(sources)) {
         'LICENSE',
         'README.md',
         'SECURITY.md',
+        'THIRD-PARTY-NOTICES.md',
         'data',
         'dist',
         'docs',
@@ -161,7 +162,7 @@ for (const [source, find] of Object.entries(sources)) {
       t.deepEqual((await readdir(join(installed, 'dist'))).toSorted(), ['src', 'workers']);
       const { packages, megabytes } = await sizeOf(join(folder, 'node_modules'));
       t.log(`${packages} packages, ${megabytes.toFixed(1)} MB`);
-      t.true(packages <= 45 && megabytes <= 21);
+      t.true(packages <= 45 && megabytes <= 25);
 
       const pages = ['README.md', 'docs/scripts.md'].map((page) => readFile(join(root, page), 'utf8'));
       const readme = (await Promise.all(pages)).join('');

@@ -1,4 +1,5 @@
 /** Entry point of a noisy-neighbour process, which generates load until its standard input closes. */
+import '../src/base/linked-coverage.js';
 import { ignoreInterruptions, leaveTerminalAlone } from '../src/base/child-process.js';
 import { disturb, type NeighbourLoad } from '../src/contention/neighbour.js';
 

@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: lts/*
           cache: npm
       # For TLC. Maven is part of the runner image.
       - uses: actions/setup-java@v4
@@ -54,13 +54,13 @@ jobs:
           path: porcupine-findings
           if-no-files-found: ignore
 
-  newer-node:
+  node-lines:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     strategy:
       fail-fast: false
       matrix:
-        node: [22, 24, 26]
+        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -186,6 +186,18 @@ export class ElectorateError extends Error {
   }
 }
 
+// Each bundle contains this module. The brand makes `instanceof` treat their copies of the class as one.
+const brand = Symbol.for('electorate.ElectorateError');
+Object.defineProperty(ElectorateError.prototype, brand, { value: true });
+Object.defineProperty(ElectorateError, Symbol.hasInstance, {
+  value(this: unknown, value: unknown): boolean {
+    // Subclasses inherit this method, and keep the ordinary check.
+    return this === ElectorateError
+      ? brand in Object(value)
+      : Function.prototype[Symbol.hasInstance].call(this, value);
+  },
+});
+
 /** Converts an error to plain data. `cause` is dropped; messages include its text where that matters. */
 export function toWire(error: ElectorateError): WireError {
   return { code: error.code, message: error.message, details: error.details };

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { ownThreadOptions } from './launch.js';
+import { packageFiles } from './package-files.js';
 
 /** The `workerData` of the thread. */
 export interface FileWrite {
@@ -14,7 +15,7 @@ export interface FileWrite {
  * starts a thread, so it suits only rare writes.
  */
 export async function putFileOnThread(path: string, text: string): Promise<void> {
-  const worker = new Worker(new URL('../../workers/file-writer.js', import.meta.url), {
+  const worker = new Worker(packageFiles.fileWriter(), {
     ...ownThreadOptions(),
     name: 'file writer',
     workerData: { path, text } satisfies FileWrite,

@@ -1,6 +1,7 @@
 /** Detects an application that is packed in a way in which electorate's threads or processes cannot start. */
 import { existsSync } from 'node:fs';
 import { ElectorateError } from './errors.js';
+import { packageFiles } from './package-files.js';
 
 /**
  * Checks that the entry points of the threads are where this module expects them. A bundler either leaves them behind,
@@ -36,11 +37,10 @@ export function checkCanStartProcesses(): void {
 
 function hasThreadFiles(): boolean {
   try {
-    const entry = new URL('../../workers/supervisor.js', import.meta.url);
+    const entry = packageFiles.supervisor();
     // Bundlers follow the first URL, but not the second.
     return (
-      /\/workers\/(?:bundled\/)?supervisor\.js$/u.test(entry.pathname) &&
-      existsSync(new URL('raft-node.js', entry))
+      entry.pathname.endsWith('/workers/bundled/supervisor.js') && existsSync(new URL('raft-node.js', entry))
     );
   } catch {
     // A CommonJS bundle has no `import.meta.url`.

@@ -6,7 +6,6 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { checkCanStartProcesses } from './installation.js';
-// oxlint-disable-next-line no-unassigned-import
 import './linked-coverage.js';
 import {
   acceptedByWorkers,

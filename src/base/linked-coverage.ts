@@ -1,7 +1,8 @@
 /**
  * Keeps `node --test --experimental-test-coverage` working on Node.js 20 when the package is linked. That version
- * applies the source maps of all files outside `node_modules`, and crashes on the map of a bundle: it miscounts the
- * offsets of lines, and assumes that a function has one source. Importing this module takes effect for the thread.
+ * applies the source maps of all files outside `node_modules`, and crashes on some of ours: it miscounts the
+ * offsets of lines, and assumes that a function has one source. Importing this module takes effect for the thread,
+ * so each entry point imports it, most of them through `launch.ts`.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { Module } from 'node:module';
@@ -28,7 +29,7 @@ function findLinkedDist(): string | null {
   if (!process.versions.node.startsWith('20.') || !coverage) return null;
   if (runner === undefined && !process.execArgv.includes('--experimental-test-coverage')) return null;
   // In an application's bundle, the URL is another one, or missing.
-  const [, url] = /^(.*\/dist)\/src\/base\/linked-coverage\.js$/u.exec(import.meta.url) ?? [];
+  const [, url] = /^(.*\/dist)\/src\/base\/[\w-]+\.js$/u.exec(import.meta.url) ?? [];
   return url === undefined || url.includes('/node_modules/') ? null : fileURLToPath(url);
 }
 

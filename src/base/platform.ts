@@ -13,6 +13,7 @@ import {
 import { callerEventLoop, nodeEventLoop } from './clock.js';
 import type { EventLoop } from './event-loop.js';
 import { osThreadId } from './os-thread.js';
+import { packageFiles } from './package-files.js';
 
 /** The entry points of a cluster's threads. A `cachedNode` shares compiled code with the other nodes. */
 export type ThreadEntry = 'supervisor' | 'node' | 'cachedNode' | 'stateMachine';
@@ -47,16 +48,15 @@ const machine: Omit<Platform, keyof EventLoop> = {
   createChannel: () => new MessageChannel(),
   receive: receiveMessageOnPort,
   startThread(entry, options) {
-    // Bundlers and file tracers recognize only this literal form.
     switch (entry) {
       case 'supervisor':
-        return new Worker(new URL('../../workers/supervisor.js', import.meta.url), options);
+        return new Worker(packageFiles.supervisor(), options);
       case 'node':
-        return new Worker(new URL('../../workers/raft-node.js', import.meta.url), options);
+        return new Worker(packageFiles.raftNode(), options);
       case 'cachedNode':
-        return new Worker(new URL('../../workers/cached-node.js', import.meta.url), options);
+        return new Worker(packageFiles.cachedNode(), options);
       case 'stateMachine':
-        return new Worker(new URL('../../workers/state-machine.js', import.meta.url), options);
+        return new Worker(packageFiles.stateMachine(), options);
       default:
         return new Worker(entry, options);
     }

@@ -1,11 +1,9 @@
 /**
- * The package's version and description. Results record the version, because measurements apply only to one
- * build.
+ * The version and description in `package.json`. Results record the version, because measurements apply only to one
+ * build. They are repeated here because an application's bundle cannot find that file. A test keeps them equal.
  */
-import { createRequire } from 'node:module';
-
-/** The fields of `package.json` that the program uses. */
-export const manifest = createRequire(import.meta.url)('../../../package.json') as {
-  readonly version: string;
-  readonly description: string;
+export const manifest: { readonly version: string; readonly description: string } = {
+  version: '0.3.0',
+  description:
+    'Raft on Node.js worker threads: benchmark election latency, spawn a local cluster from a script, and stress-test it under CPU contention.',
 };

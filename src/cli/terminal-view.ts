@@ -6,7 +6,7 @@ import { emitKeypressEvents, type Key } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { styleText } from 'node:util';
-import { createLogUpdate } from 'log-update';
+import { createLogUpdate } from '../base/libraries/log-update.cjs';
 import type { NodeStatus } from '../actor/protocol.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { SupervisedNode } from '../supervision/supervised.js';

@@ -4,6 +4,7 @@ import { runInThisContext } from 'node:vm';
 import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
+import { packageFiles } from '../base/package-files.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 
 export interface Engine {
@@ -37,7 +38,7 @@ export const threadsEngine: Engine = {
 export async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine> {
   checkNotBundled();
   // With a literal in `import`, bundlers would pack the nodes and the loaders of state machines, and some fail on those.
-  const url = new URL('./virtual/simulation.js', import.meta.url);
+  const url = packageFiles.simulation();
   const isSandboxed = runInThisContext('Object') !== Object;
   const loaded: unknown = isSandboxed
     ? requireOutsideSandbox(url)

@@ -9,6 +9,7 @@ import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { ownProcessEnvironment } from '../base/launch.js';
 import { ElectorateError } from '../base/errors.js';
+import { packageFiles } from '../base/package-files.js';
 import { invariant } from '../raft/invariant.js';
 
 /** The resources to clean up. They are sent as one line of JSON. */
@@ -52,7 +53,7 @@ export class Watchdog implements AsyncDisposable {
 
   /** @throws {ElectorateError} `startFailed` */
   static async start(): Promise<Watchdog> {
-    const entry = fileURLToPath(new URL('../../workers/watchdog.js', import.meta.url));
+    const entry = fileURLToPath(packageFiles.watchdog());
     const child = spawn(process.execPath, [entry], {
       // A separate session keeps terminal signals away from the watchdog. With `/` as its working directory,
       // it does not block the removal of any folder.

@@ -7,6 +7,7 @@ import { messageOf } from '../base/errors.js';
 import { application, restoreEnvironment, type Application } from '../base/launch.js';
 import { loadModule } from '../base/load-module.js';
 import { isPreload } from '../base/node-flags.js';
+import { packageFiles } from '../base/package-files.js';
 import type { MachineInit } from './machine-worker.js';
 import { redirectOutput } from './output.js';
 import type { StateMachine } from './state-machine.js';
@@ -104,7 +105,7 @@ function addHooks({ isCompiledByTool }: Application): void {
   const { registerHooks, register } = nodeModule as typeof nodeModule & {
     registerHooks?(hooks: object): void;
   };
-  if (registerHooks === undefined) register(new URL('./typescript-hooks.js', import.meta.url));
+  if (registerHooks === undefined) register(packageFiles.typescriptHooks());
   else if (!stripsTypes) registerHooks({ resolve, load: loadSync });
   // Code that a tool compiles may use what type stripping cannot handle, such as enums.
   else

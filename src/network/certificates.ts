@@ -1,5 +1,5 @@
 /** Generates the certificates of a group: a private CA, and one certificate per member. */
-import { generate } from 'selfsigned';
+import { generate } from '../base/libraries/selfsigned.cjs';
 import type { Credentials } from './credentials.js';
 
 export interface Authority {

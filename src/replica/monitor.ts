@@ -3,7 +3,7 @@
  * and `/metrics` for Prometheus. They run in the supervisor thread, so they can report a service that hangs.
  */
 import type { Server } from 'node:http';
-import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from '../base/libraries/prom-client.cjs';
 import { sharedNowMs } from '../base/clock.js';
 import type { NodeEvents } from '../actor/protocol.js';
 import type { Address } from '../options/address.js';

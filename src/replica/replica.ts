@@ -18,6 +18,7 @@ import { nodeDown, notLeader, transferFailed, type Applied } from '../supervisio
 import { checkRuntime } from '../supervision/client/check-runtime.js';
 import { SupervisorThread, type SupervisorCall } from '../supervision/client/supervisor-thread.js';
 import { ElectorateError } from '../base/errors.js';
+import { packageFiles } from '../base/package-files.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import type { Applicant } from '../network/admission.js';
 import { ExitSocketHolder } from '../network/exit-socket/holder.js';
@@ -153,7 +154,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     );
     this.#thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
       { options, store, lease, cancelWait: this.#cancelWait },
-      new URL('../../workers/replica.js', import.meta.url).href,
+      packageFiles.replica().href,
       {
         onMessage: (message) => this.#receive(message),
         onExited: (error) => {

@@ -1,5 +1,5 @@
 /** Renders a result as CSV, with one row for each election, throughput run or contention run. */
-import { stringify } from 'csv-stringify/sync';
+import { stringify } from '../base/libraries/csv-stringify.cjs';
 import { isFalseElection, isStalled, type Election } from '../lab/result/election.js';
 import type { Calls, CellResult, Result } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';

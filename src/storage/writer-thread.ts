@@ -2,6 +2,7 @@
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 import { failureOf, inContext, type Failure } from '../base/failure.js';
 import { ownThreadOptions } from '../base/launch.js';
+import { packageFiles } from '../base/package-files.js';
 import type { LossNotice, WriterReply, WriterRequest } from './writer.js';
 
 export class WriterThread {
@@ -18,7 +19,7 @@ export class WriterThread {
   constructor() {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    this.#worker = new Worker(new URL('../../workers/store-writer.js', import.meta.url), {
+    this.#worker = new Worker(packageFiles.storeWriter(), {
       ...ownThreadOptions(),
       name: 'store writer',
       workerData: { port: port2 },

@@ -38,6 +38,7 @@ export function extractReleases(commits: readonly string[]): void {
       const files = ['package.json', 'tsconfig.json', 'src', 'workers', 'test/children'];
       await run('git', ['archive', '--output', join(cwd, 'code.tar'), commit, ...files], { cwd: root });
       await run('tar', ['-xf', 'code.tar'], { cwd });
+      // A release runs on today's packages. `cli-progress` is a devDependency only because the CLI of 41f75d43 imports it.
       await symlink(join(root, 'node_modules'), join(cwd, 'node_modules'));
     }
   });

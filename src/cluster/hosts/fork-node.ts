@@ -2,6 +2,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { failureOf, inContext } from '../../base/failure.js';
 import { ownProcessEnvironment } from '../../base/launch.js';
+import { packageFiles } from '../../base/package-files.js';
 import type { Watchdog } from '../watchdog.js';
 import type { ToHosted } from './hosted-node.js';
 import { exitMessage } from './node-process.js';
@@ -12,7 +13,7 @@ import { exitMessage } from './node-process.js';
  * @param watchdog Kills the process if this thread ends first. A stopped process cannot notice that itself.
  */
 export function forkNode(watchdog: Watchdog): ChildProcess {
-  const child = fork(new URL('../../../workers/node-process.js', import.meta.url), {
+  const child = fork(packageFiles.nodeProcess(), {
     execArgv: [],
     env: ownProcessEnvironment(),
     serialization: 'advanced',

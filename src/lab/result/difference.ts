@@ -2,7 +2,7 @@
  * Confidence intervals for the difference between two samples. Each method holds its level when both samples come
  * from one distribution, also if that is skewed or the samples differ in size.
  */
-import { gammaln, mean, sampleVariance, sum } from 'simple-statistics';
+import { gammaln, mean, sampleVariance, sum } from '../../base/libraries/simple-statistics.cjs';
 import { inOrder, nearestRank, rankOf, studentQuantile, type Interval } from './statistics.js';
 
 /** The difference of one statistic between two samples, A and B. */

@@ -3,7 +3,7 @@
  * nearest-rank percentiles, quantiles of Student's t, confidence bounds of counts, and the two-sample
  * Kolmogorov–Smirnov test.
  */
-import { gammaln, mean, sampleStandardDeviation } from 'simple-statistics';
+import { gammaln, mean, sampleStandardDeviation } from '../../base/libraries/simple-statistics.cjs';
 
 /** The lower and upper bound of an interval. */
 export type Interval = readonly [number, number];

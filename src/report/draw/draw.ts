@@ -2,8 +2,8 @@
  * Renders charts to SVG with Observable Plot and an in-memory DOM. This module is slow to load, so import it
  * only when drawing.
  */
-import * as Plot from '@observablehq/plot';
-import { parseHTML } from 'linkedom';
+import * as Plot from '../../base/libraries/plot.cjs';
+import { parseHTML } from '../../base/libraries/linkedom.cjs';
 import type { Chart } from '../blocks.js';
 import { drawGrid } from './grid.js';
 import { drawLines } from './lines.js';

@@ -1,5 +1,5 @@
 /** Draws a heat map. Each row has its name above it, so that long names fit on a phone. */
-import * as Plot from '@observablehq/plot';
+import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart } from '../blocks.js';
 import type { Plan } from './plan.js';
 

@@ -1,5 +1,5 @@
 /** Draws line charts with several curves on the same axes. */
-import * as Plot from '@observablehq/plot';
+import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart } from '../blocks.js';
 import { scaleOf, signOf } from '../text-plot.js';
 import { digits } from '../words.js';

@@ -2,7 +2,7 @@
  * Draws elections as a scatter plot. The shape of a mark shows the outcome, and its letter and colour show
  * the cause.
  */
-import * as Plot from '@observablehq/plot';
+import * as Plot from '../../base/libraries/plot.cjs';
 import { isStalled, type BlameCause, type Election } from '../../lab/result/election.js';
 import type { Chart } from '../blocks.js';
 import { scaleOf } from '../text-plot.js';

@@ -1,5 +1,5 @@
 /** The description of a chart that `draw.ts` passes to Observable Plot. */
-import type * as Plot from '@observablehq/plot';
+import type * as Plot from '../../base/libraries/plot.cjs';
 import type { Election } from '../../lab/result/election.js';
 
 export interface Plan {

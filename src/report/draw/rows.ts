@@ -1,5 +1,5 @@
 /** Draws charts with one labelled row per item: stacked bars and ranges. */
-import * as Plot from '@observablehq/plot';
+import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart } from '../blocks.js';
 import { scaleOf } from '../text-plot.js';
 import { digits } from '../words.js';

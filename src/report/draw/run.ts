@@ -2,7 +2,7 @@
  * Draws one contention run as panels on one time axis. The panels share one plot, whose y axis counts pixels
  * from the top.
  */
-import * as Plot from '@observablehq/plot';
+import * as Plot from '../../base/libraries/plot.cjs';
 import type { Election } from '../../lab/result/election.js';
 import type { RunSeries } from '../../lab/result/run.js';
 import type { Chart } from '../blocks.js';

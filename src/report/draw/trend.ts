@@ -1,5 +1,5 @@
 /** Draws a figure against a swept parameter: one line for each variant, with a band above it for the tail. */
-import * as Plot from '@observablehq/plot';
+import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart } from '../blocks.js';
 import { seriesColour } from './palette.js';
 import type { Plan } from './plan.js';

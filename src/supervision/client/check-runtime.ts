@@ -7,6 +7,7 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import { sharedNowMs } from '../../base/clock.js';
 import { ElectorateError } from '../../base/errors.js';
 import { checkNotBundled } from '../../base/installation.js';
+import { packageFiles } from '../../base/package-files.js';
 
 /** One quick round trip reveals a difference. The first ones also contain the start of the thread. */
 const roundTrips = 20;
@@ -30,7 +31,7 @@ export async function checkRuntime(): Promise<void> {
 
 async function threadsShareClock(): Promise<boolean> {
   const { port1, port2 } = new MessageChannel();
-  const worker = new Worker(new URL('../../../workers/clock-probe.js', import.meta.url), {
+  const worker = new Worker(packageFiles.clockProbe(), {
     workerData: { port: port2 },
     transferList: [port2],
   });

@@ -6,6 +6,7 @@ import { Worker } from 'node:worker_threads';
 import { flushFolder } from '../../base/files.js';
 import { ownThreadOptions } from '../../base/launch.js';
 import { isSystemFile } from '../../base/system-files.js';
+import { packageFiles } from '../../base/package-files.js';
 import { describeMembers, hasStore, storePathOf, unusable } from './data-dir.js';
 import { findIdentity, holdsIdentity, identityFileName, type Identity, type Members } from './identity.js';
 
@@ -24,7 +25,7 @@ export async function whyUnfit(folder: string, identity: Identity, members: Memb
   if (theirs !== ours) return `it belongs to a cluster with ${theirs}, and not to one with ${ours}`;
   const paths = identity.nodes.map((id) => storePathOf(folder, id)).filter(hasStore);
   // The probe needs LevelDB, which the application's thread never loads.
-  const probe = new Worker(new URL('../../../workers/lock-probe.js', import.meta.url), {
+  const probe = new Worker(packageFiles.lockProbe(), {
     ...ownThreadOptions(),
     workerData: { paths },
     name: 'lock probe',

@@ -1,0 +1,2 @@
+/** The types and the entry point of `plot.cjs`, which `tools/bundle.ts` builds. */
+export * from '@observablehq/plot';

@@ -1,0 +1,2 @@
+/** The types and the entry point of `prom-client.cjs`, which `tools/bundle.ts` builds. */
+export { Counter, Gauge, Histogram, Registry } from 'prom-client';

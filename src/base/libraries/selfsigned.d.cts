@@ -1,0 +1,2 @@
+/** The types and the entry point of `selfsigned.cjs`, which `tools/bundle.ts` builds. */
+export { generate } from 'selfsigned';

@@ -1,0 +1,22 @@
+/**
+ * The files that clusters and replicas load by URL. Code that is part of a bundle must get its URLs here, because
+ * `tools/bundle.ts` gives a whole bundle the `import.meta.url` of this module.
+ *
+ * Each URL is a literal, so that the file tracers of deployment tools find it. Each is in a function, because an
+ * application's CommonJS bundle has no `import.meta.url`, and must load far enough to report that it is bundled.
+ */
+export const packageFiles = {
+  cachedNode: (): URL => new URL('../../workers/bundled/cached-node.js', import.meta.url),
+  fileWriter: (): URL => new URL('../../workers/bundled/file-writer.js', import.meta.url),
+  raftNode: (): URL => new URL('../../workers/bundled/raft-node.js', import.meta.url),
+  replica: (): URL => new URL('../../workers/bundled/replica.js', import.meta.url),
+  stateMachine: (): URL => new URL('../../workers/bundled/state-machine.js', import.meta.url),
+  storeWriter: (): URL => new URL('../../workers/bundled/store-writer.js', import.meta.url),
+  supervisor: (): URL => new URL('../../workers/bundled/supervisor.js', import.meta.url),
+  clockProbe: (): URL => new URL('../../workers/clock-probe.js', import.meta.url),
+  lockProbe: (): URL => new URL('../../workers/lock-probe.js', import.meta.url),
+  nodeProcess: (): URL => new URL('../../workers/node-process.js', import.meta.url),
+  watchdog: (): URL => new URL('../../workers/watchdog.js', import.meta.url),
+  simulation: (): URL => new URL('../cluster/virtual/simulation.js', import.meta.url),
+  typescriptHooks: (): URL => new URL('../machine/typescript-hooks.js', import.meta.url),
+};

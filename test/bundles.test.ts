@@ -1,0 +1,77 @@
+/** Tests what `tools/bundle.ts` adds to the compiled modules. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import test from 'ava';
+import { FailureError } from '../src/base/failure.js';
+import { manifest } from '../src/base/version.js';
+import * as electorate from '../src/index.js';
+
+const require = createRequire(import.meta.url);
+const root = new URL('../../', import.meta.url);
+const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
+const threads = readdirSync(new URL('dist/workers/bundled', root))
+  .filter((name) => name.endsWith('.js'))
+  .map((name) => read(`dist/workers/bundled/${name}`));
+const commonJs = require('../src/index.cjs') as typeof electorate;
+
+test('a bundled thread requires only Node.js and libraries, and imports no file of the package', (t) => {
+  for (const text of threads) {
+    for (const [, from = ''] of text.matchAll(/\brequire\("(.*?)"\)/gu))
+      t.regex(from, /^(?:node:|ws$|classic-level$|\.\.\/\.\.\/src\/base\/libraries\/)/u);
+    t.notRegex(text, /\bimport\("(?!node:)/u);
+  }
+});
+
+test('each URL in a bundle comes from package-files.ts, and leads to a file', (t) => {
+  const module = 'dist/src/base/package-files.js';
+  for (const text of [...threads, read('dist/src/index.cjs')])
+    for (const [, path = ''] of text.matchAll(/new URL\("(.*?)", __moduleUrl\)/gu)) {
+      t.true(read(module).includes(`'${path}'`), path);
+      t.true(existsSync(new URL(path, new URL(module, root))), path);
+    }
+});
+
+test('the bundle of a node needs nothing that the code cache does not provide', (t) => {
+  t.notRegex(read('dist/workers/bundled/raft-node.js'), /\bimport\(|\b__filename\b|\bmodule\.exports\b/u);
+});
+
+test('the CommonJS bundle exports the same classes, under their own names', (t) => {
+  for (const entry of [electorate, commonJs])
+    t.deepEqual(
+      Object.values(entry).map(({ name }) => name),
+      ['Cluster', 'ElectorateError', 'Replica'],
+    );
+});
+
+test('Node.js gives `require` and `import` the same error class', (t) => {
+  t.is((require('electorate') as typeof electorate).ElectorateError, electorate.ElectorateError);
+});
+
+test('an error of any bundle is an instance of the error class of every entry point, and nothing else is', (t) => {
+  const map = require('../src/machine/map.cjs') as {
+    default: new () => { apply(command: unknown): unknown };
+  };
+  const classes = [electorate.ElectorateError, commonJs.ElectorateError];
+  const errors = [
+    ...classes.map((Class) => new Class('startFailed', '')),
+    t.throws(() => new map.default().apply({ sett: 'a' })),
+  ];
+  const others: unknown[] = [null, undefined, 'text', new Error(), { ...errors[0] }];
+  for (const Class of classes) {
+    for (const error of errors) t.true(error instanceof Class);
+    for (const other of others) t.false(other instanceof Class);
+  }
+  for (const error of errors) t.false(error instanceof FailureError);
+  t.true(Object.create(FailureError.prototype) instanceof FailureError);
+});
+
+test('the committed notices are those of the bundled libraries', (t) => {
+  const name = 'THIRD-PARTY-NOTICES.md';
+  t.is(read(name), read(`dist/${name}`), `Copy dist/${name} to the top level`);
+  const { version } = require('comlink/package.json') as { version: string };
+  t.true(read(name).includes(`## comlink ${version} `));
+});
+
+test('the program has the version and description of package.json', (t) => {
+  t.like(JSON.parse(read('package.json')), manifest, 'Update src/base/version.ts');
+});

@@ -1,0 +1,122 @@
+/**
+ * The second step of the build. It adds CommonJS bundles to the output of `tsc`, and changes none of that output.
+ * "Bundles" in docs/architecture.md says why each kind exists.
+ */
+import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
+import { noticesOf } from './notices.js';
+
+process.chdir(fileURLToPath(new URL('../..', import.meta.url)));
+
+/** These entry points in `workers/` cannot use `await` at the top level. */
+const threads = [
+  'cached-node',
+  'file-writer',
+  'raft-node',
+  'replica',
+  'state-machine',
+  'store-writer',
+  'supervisor',
+];
+
+/** Turns the lazy import of LevelDB into a `require`, because `import` would wait for the thread pool. */
+const requireLevel: Plugin = {
+  name: 'require LevelDB',
+  setup: ({ onResolve, onLoad }) => {
+    onResolve({ filter: /^classic-level$/ }, ({ kind, path }) =>
+      kind === 'dynamic-import' ? { path, namespace: 'required' } : null,
+    );
+    onLoad({ filter: /^/, namespace: 'required' }, () => ({
+      contents: 'export { ClassicLevel } from "classic-level";',
+    }));
+  },
+};
+
+const libraries = await bundle({
+  entryPoints: readdirSync('src/base/libraries').map((name) => ({
+    in: `src/base/libraries/${name}`,
+    out: posix.basename(name, '.d.cts'),
+  })),
+  outdir: 'dist/src/base/libraries',
+  outExtension: { '.js': '.cjs' },
+  minify: true,
+  lineLimit: 200,
+});
+
+const threadBundles = await bundle({
+  ...ownCodeIn('dist/workers/bundled'),
+  entryPoints: threads.map((name) => `dist/workers/${name}.js`),
+  // The two packages receive fixes without a release of ours; comlink's version is pinned, so it is bundled. The
+  // libraries are large and rarely needed, and a thread parses all of its bundle.
+  external: ['classic-level', 'ws', './dist/src/base/libraries/*'],
+  mainFields: ['module', 'main'],
+  inject: ['dist/src/base/linked-coverage.js'],
+  sourcemap: true,
+  sourcesContent: false,
+});
+// The extension `.cjs` would do too, but the file tracers of deployment tools follow only URLs of `.js` files.
+writeFileSync('dist/workers/bundled/package.json', '{ "type": "commonjs" }\n');
+
+await bundleEntry('dist/src/index');
+await bundleEntry('dist/src/systems/system');
+await bundleEntry('dist/src/machine/map', { hasDefault: true });
+// A second copy of the lab would be larger than all other entry points together.
+writeFileSync('dist/src/lab/index.cjs', "module.exports = require('./index.js');\n");
+writeTypes('dist/src/lab/index', ['*']);
+
+// A test compares this file with the committed one.
+writeFileSync('dist/THIRD-PARTY-NOTICES.md', noticesOf([libraries, threadBundles]));
+// npm sets this mode only when it links the package, and each build replaces the file.
+chmodSync('dist/src/cli/main.js', 0o755);
+
+async function bundle(options: BuildOptions): Promise<Metafile> {
+  const { metafile } = await build({
+    ...options,
+    absWorkingDir: process.cwd(),
+    bundle: true,
+    format: 'cjs',
+    platform: 'node',
+    target: 'node20.19',
+    metafile: true,
+  });
+  return metafile;
+}
+
+/** Returns the options for bundles of our own modules. CommonJS has no `import.meta.url`, so they define it. */
+function ownCodeIn(outdir: string): BuildOptions {
+  const path = posix.relative(outdir, 'dist/src/base/package-files.js');
+  return {
+    outdir,
+    banner: {
+      js: `'use strict';const __moduleUrl = require('node:url').pathToFileURL(__dirname + '/${path}').href;`,
+    },
+    define: { 'import.meta.url': '__moduleUrl' },
+    plugins: [requireLevel],
+  };
+}
+
+/** Writes the `.cjs` and `.d.cts` files of one of the package's entry points. */
+async function bundleEntry(stem: string, { hasDefault = false } = {}): Promise<void> {
+  await bundle({
+    ...ownCodeIn(posix.dirname(stem)),
+    entryPoints: [`${stem}.js`],
+    outExtension: { '.js': '.cjs' },
+    packages: 'external',
+    keepNames: true,
+    // esbuild annotates only the named exports for static analysis.
+    footer: { js: hasDefault ? '0 && (exports.__esModule = true, exports.default = null);' : '' },
+  });
+  writeTypes(stem, hasDefault ? ['*', '{ default }'] : ['*']);
+}
+
+/** Re-exports the declarations, because TypeScript would take two copies of a class for different types. */
+function writeTypes(stem: string, clauses: readonly string[]): void {
+  const comment =
+    '// @ts-ignore With `"module": "node16"`, TypeScript does not know that `require` loads ES modules.';
+  const lines = clauses.map(
+    (clause) => `${comment}\nexport ${clause} from './${posix.basename(stem)}.js';\n`,
+  );
+  writeFileSync(`${stem}.d.cts`, lines.join(''));
+}
