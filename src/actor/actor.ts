@@ -1,75 +1,42 @@
 /**
- * The actor runs one node on its thread. In each turn it passes one input from the mailbox to the Raft core
- * and executes the resulting effects, before it takes the next input. While a turn waits for a write, the
- * event loop stays free: messages are timestamped and queued, timers expire, and status calls are served.
+ * The actor is one node on its thread. This file connects the node's ports, timers, store and state machine to its
+ * mailbox, and closes them at the end. `mailbox-loop.ts` processes the mailbox; read that file first.
  */
+import { NodeClock, nodeEventLoop, idleTickMsFor, tickMsFor } from '../base/clock.js';
 import { ElectorateError } from '../base/errors.js';
-import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';
-import { maxApplyLag, turnsPerSlice } from '../base/limits.js';
+import { failureOf } from '../base/failure.js';
+import { maxApplyLag } from '../base/limits.js';
+import { learnTimerResolution } from '../base/timer-resolution.js';
+import { Outcomes, type Difference } from '../machine/outcomes.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
-import { recordWriteLatency } from '../raft/extensions/disks.js';
-import type { Effect } from '../raft/effects.js';
+import { mayTakeOver } from '../raft/extensions/succession.js';
 import { unreachable } from '../raft/invariant.js';
 import { configurationInForce, type ConfigurationInForce } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
 import { storedConfiguration } from '../raft/snapshots.js';
 import { createState, type RaftState } from '../raft/state.js';
-import { step, stepWhileWriting } from '../raft/step.js';
-import { mayTakeOver } from '../raft/extensions/succession.js';
-import { createLogOnly } from '../machine/local-machine.js';
-import { MachineThread } from '../machine/machine-thread.js';
-import { Outcomes, type Difference } from '../machine/outcomes.js';
-import type { Halt, Machine } from '../machine/state-machine.js';
-import type { Store } from '../storage/store.js';
 import { waits } from '../text/waits.js';
-import { Applier, restoreSnapshot } from './applier.js';
+import { Applier } from './applier.js';
 import type { BurdenDeps, Burdens } from './burdens/burdens.js';
-import { causeOf, type Cause } from './cause.js';
-import { NodeClock, nodeEventLoop, idleTickMsFor, tickMsFor } from '../base/clock.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
-import { workerPlatform, type Platform } from '../base/platform.js';
 import { Control } from './control.js';
 import { FinalComparison } from './final-comparison.js';
-import { monitorGc, type GcMonitor } from './gc-monitor.js';
 import { HeartbeatGaps } from './heartbeat-gaps.js';
 import { Interpreter } from './interpreter.js';
 import { needsDrain, laneOf, type LaneName, type Mail } from './mail.js';
+import { MailboxLoop } from './mailbox-loop.js';
 import { Mailbox } from './mailbox.js';
-import { openStore } from './open-store.js';
+import { openNode, type Opened } from './open-node.js';
 import { parseMessage } from './parse-message.js';
 import type { ActorEvent, Delivery, NodeInit, Reply, Strain, ToNode } from './protocol.js';
 import { Reporter } from './reporter.js';
+import { nodeRuntime, type Runtime } from './runtime.js';
 import { droppedBefore } from './send-window.js';
 import { StallReporter } from './stall-reporter.js';
 import { lastTurnOf, statusAt, type LastTurn } from './status.js';
 import { Throttle } from './throttle.js';
-import { learnTimerResolution } from '../base/timer-resolution.js';
-import { isPrecise, Timers } from './timers.js';
+import { Timers } from './timers.js';
 import { Transport } from './transport.js';
-import { openVoteLog, type VoteLog } from './vote-log.js';
-
-/** The actor's dependencies, which the simulation, the warm-up and tests replace. */
-export interface Runtime {
-  readonly platform: Platform;
-  /** The clock and timers of the actor itself. The warm-up speeds them up on a real platform. */
-  readonly loop: EventLoop;
-  readonly step: typeof step;
-  openVoteLog(init: NodeInit): VoteLog;
-  openStore(init: NodeInit): Store | Promise<Store>;
-  monitorGc(): GcMonitor;
-  createBurdens(deps: BurdenDeps): Promise<Burdens>;
-}
-
-const nodeRuntime: Runtime = {
-  platform: workerPlatform,
-  loop: nodeEventLoop,
-  step,
-  openVoteLog,
-  monitorGc,
-  openStore,
-  createBurdens: async (deps) => (await import('./burdens/burdens.js')).createBurdens(deps),
-};
 
 /**
  * Runs a node on this thread. Resolves after the supervisor has closed the Raft port and all resources are
@@ -83,7 +50,7 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
   const transport = new Transport(init, runtime.platform);
   const reporter = new Reporter(runtime.loop, init.eventPort, init.id, init.incarnation, init.isReplica);
   try {
-    const opened = await open(init, runtime);
+    const opened = await openNode(init, runtime);
     if (opened instanceof ElectorateError) {
       transport.openFailed(failureOf('store', opened));
     } else {
@@ -98,53 +65,6 @@ export async function runActor(init: NodeInit, parts: Partial<Runtime> = {}): Pr
     init.requestPort.close();
     reporter.close();
     transport.close();
-  }
-}
-
-interface Opened {
-  readonly store: Store;
-  readonly machine: Machine;
-  /** Set if the state machine halted because it does not understand the stored snapshot. */
-  readonly halt: Halt | null;
-  readonly voteLog: VoteLog;
-}
-
-async function open(init: NodeInit, runtime: Runtime): Promise<Opened | ElectorateError> {
-  let voteLog: VoteLog | null = null;
-  let store: Store | null = null;
-  try {
-    voteLog = runtime.openVoteLog(init);
-    store = await runtime.openStore(init);
-    return { voteLog, store, ...(await openMachine(init, store, runtime.platform)) };
-  } catch (error) {
-    await store?.close();
-    voteLog?.close();
-    if (error instanceof ElectorateError) return error;
-    throw error;
-  }
-}
-
-/**
- * Starts the state machine and restores the stored snapshot.
- *
- * @throws {ElectorateError} `stateMachineFailed` if the module cannot be loaded or fails to restore the
- * snapshot.
- */
-async function openMachine(
-  { id, stateMachine }: NodeInit,
-  store: Store,
-  platform: Platform,
-): Promise<Pick<Opened, 'machine' | 'halt'>> {
-  const machine = stateMachine === null ? createLogOnly() : new MachineThread(stateMachine, id, platform);
-  try {
-    return { machine, halt: await restoreSnapshot(machine, store) };
-  } catch (error) {
-    await machine.close();
-    const what = stateMachine === null ? 'The snapshot' : `The state machine ${stateMachine}`;
-    // An error of the state machine names its own source. Any other comes from reading the snapshot.
-    throw new FailureError(
-      inContext(`${what} failed to load`, failureOf('store', error), 'stateMachineFailed'),
-    );
   }
 }
 
@@ -166,6 +86,7 @@ class Actor {
   readonly #timers: Timers;
   readonly #stallReporter: StallReporter;
   readonly #mailbox: Mailbox;
+  readonly #mailboxLoop: MailboxLoop;
   readonly #control: Control;
   readonly #interpreter: Interpreter;
   readonly #state: RaftState;
@@ -182,26 +103,14 @@ class Actor {
    */
   #burdens: Burdens | null = null;
   #loading: Promise<Burdens> | null = null;
-  #lastInputId = 0;
   /**
    * The configuration that was last checked for reporting to the supervisor, or null before the first turn.
    */
   #reportedMembers: ConfigurationInForce | null = null;
 
-  /** The longest time that an item has waited in the mailbox since the last `status()` call. */
-  #maxAgeMs = 0;
   readonly #rejected = new Throttle();
   readonly #dropped = { control: new Throttle(), data: new Throttle() };
 
-  #begun = false;
-  #stopping = false;
-  /** Cancels the scheduled `#run`. Set while client requests wait for the next event loop iteration. */
-  #cancelRun: Cancel | null = null;
-  #turns = 0;
-  /** True while the actor is working through the mailbox. */
-  #busy = false;
-  /** Resolves when the current write or pause has finished. */
-  #work: Promise<void> = Promise.resolve();
   #fail: (bug: unknown) => void = () => {};
   /**
    * The first unexpected error. It is stored because `#fail` can no longer reject once the node is stopping.
@@ -235,7 +144,7 @@ class Actor {
       // 1).
       if (needsDrain(expiry.timer)) this.#drain();
       this.#offer({ type: 'timer', expiry, arrived: this.#clock.read() });
-      this.#run();
+      this.#mailboxLoop.run();
     });
     this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#state = createState({ ...init, ...resources.store.initial });
@@ -262,7 +171,7 @@ class Actor {
       send: (part) => resources.transport.send([part], loop.nowMs()),
       saved: (type, snapshot) => {
         this.#offer({ type, snapshot, arrived: this.#clock.read() });
-        this.#run();
+        this.#mailboxLoop.run();
       },
       failed: (error) => this.#fail(error),
     });
@@ -298,6 +207,21 @@ class Actor {
         else this.#control.reply(requestId, outcome);
       },
     });
+    this.#mailboxLoop = new MailboxLoop({
+      mailbox: this.#mailbox,
+      state: this.#state,
+      step: runtime.step,
+      interpreter: this.#interpreter,
+      applier: this.#applier,
+      gaps: this.#gaps,
+      clock: this.#clock,
+      eventLoop: loop,
+      drain: () => this.#drain(),
+      blockWhileHung: () => this.#hang(),
+      onTurnEnd: () => this.#recordTurn(),
+      onStoreFailed: (failure) => resources.transport.storeFailed(failure),
+      onBug: (error) => this.#fail(error),
+    });
     this.#finalComparison = new FinalComparison({
       loop,
       appliedIndex: () => this.#applier.appliedIndex,
@@ -305,7 +229,7 @@ class Actor {
         (this.#state.leadership?.peers ?? [])
           .filter((peer) => mayTakeOver(this.#state, this.#clock.read(), peer))
           .map(({ id }) => id)
-          .filter((id) => !this.#stopping && !this.#differences.has(id)),
+          .filter((id) => !this.#mailboxLoop.isStopping && !this.#differences.has(id)),
     });
     this.#control = new Control(loop, init, {
       comparison: outcomes === null ? undefined : this.#finalComparison,
@@ -332,7 +256,7 @@ class Actor {
         const isQueued = this.#offer({ arrived: this.#clock.read(), ...request });
         // Run once for all requests that arrive together, so that a flood of them only fills the data lane
         // and delays nothing else.
-        this.#cancelRun ??= loop.soon(() => this.#run());
+        this.#mailboxLoop.runSoon();
         return isQueued ? null : { type: 'mailboxFull' };
       },
     });
@@ -354,16 +278,17 @@ class Actor {
         this.#resources.transport.listen({
           onInput: (input) => this.#take(input),
           onDirect: (deliveries, { from, incarnation }) => {
-            if (this.#begun) this.#receive(deliveries, { has: (id) => id === from }, incarnation);
+            if (this.#mailboxLoop.hasBegun)
+              this.#receive(deliveries, { has: (id) => id === from }, incarnation);
           },
-          onArrived: () => this.#run(),
+          onArrived: () => this.#mailboxLoop.run(),
           onClose: resolve,
         });
       });
-      // Finish the current turn, including its write.
-      this.#stopping = true;
+      const lastWrite = this.#mailboxLoop.stop();
+      // An injected disk stall would hold up that write.
       this.#burdens?.close();
-      await this.#work;
+      await lastWrite;
       this.#applier.close();
       this.#control.close();
       await this.#resources.machine.close();
@@ -371,8 +296,7 @@ class Actor {
       // An error in the last turn could not reject the promise above, which had already resolved.
       if (this.#bug !== null) throw this.#bug.error;
     } finally {
-      this.#stopping = true;
-      this.#cancelRun?.();
+      this.#mailboxLoop.close();
       this.#applier.close();
       this.#timers.close();
       this.#burdens?.close();
@@ -396,7 +320,7 @@ class Actor {
   #take(input: ToNode): void {
     switch (input.type) {
       case 'begin':
-        this.#begun = true;
+        this.#mailboxLoop.begin();
         this.#offer({ type: 'start', arrived: this.#clock.read() });
         if (this.#resources.store.initial.droppedTail !== undefined)
           this.#report({ type: 'tailDropped', ...this.#resources.store.initial.droppedTail });
@@ -406,10 +330,10 @@ class Actor {
         break;
       case 'deliver':
         // Before `begin`, the node does not participate and drops all messages.
-        if (this.#begun) this.#receive(input.messages, this.#peers, null);
+        if (this.#mailboxLoop.hasBegun) this.#receive(input.messages, this.#peers, null);
         break;
       case 'peerExited':
-        if (this.#begun) this.#offer({ ...input, arrived: this.#clock.read() });
+        if (this.#mailboxLoop.hasBegun) this.#offer({ ...input, arrived: this.#clock.read() });
         break;
       case 'service':
         this.#offer({ ...input, arrived: this.#clock.read() });
@@ -439,10 +363,10 @@ class Actor {
 
   /** Treats files that were deleted under the node as a failed write, because an idle node may not write for long. */
   #storeLost(error: string): void {
-    if (this.#stopping || !this.#state.participating) return;
+    if (this.#mailboxLoop.isStopping || !this.#state.participating) return;
     this.#resources.transport.storeFailed(failureOf('store', error));
     this.#offer({ type: 'storeFailed', error, arrived: this.#clock.read() });
-    this.#run();
+    this.#mailboxLoop.run();
   }
 
   #setRoster(roster: readonly NodeId[]): void {
@@ -481,7 +405,7 @@ class Actor {
     this.#report(event);
     const isRunning = this.#applier.waitsFor === null && this.#applier.stuck === null;
     this.#offer({ type: isRunning ? 'resumed' : 'halted', arrived: this.#clock.read() });
-    this.#run();
+    this.#mailboxLoop.run();
   }
 
   #compareOutcomes(message: Message): void {
@@ -502,8 +426,7 @@ class Actor {
    * full.
    */
   #offer(mail: Mail): boolean {
-    if (this.#takeWhileWriting(mail)) return true;
-    const isQueued = this.#mailbox.offer(mail);
+    const isQueued = this.#mailboxLoop.offer(mail);
     if (!isQueued) this.#reportDrops(laneOf(mail), 1, mail.arrived.nowMs);
     return isQueued;
   }
@@ -523,26 +446,9 @@ class Actor {
     if (dropped > 0) this.#report({ type: 'mailboxFull', lane, dropped });
   }
 
-  /**
-   * Tries to handle an item while log entries are being written. Returns false if the item must wait for the
-   * current turn to end.
-   */
-  #takeWhileWriting(mail: Mail): boolean {
-    const writingMs = this.#interpreter.writingEntriesMs;
-    if (writingMs === null || this.#stopping) return false;
-    const time = this.#clock.read();
-    const input = this.#mailbox.inputOf(mail, this.#lastInputId + 1, this.#state);
-    const effects = stepWhileWriting(this.#state, input, time, writingMs);
-    if (effects === null) return false;
-    this.#gaps.observe(this.#state);
-    // These effects include no write, so `execute` completes synchronously.
-    void this.#interpreter.execute(effects, this.#causeOf(mail, time.nowMs), time.nowMs);
-    return true;
-  }
-
   /** Emits an event that was not caused by an input. */
   #report(event: ActorEvent, atMs: number = this.#clock.read().nowMs): void {
-    this.#resources.reporter.add(event, this.#causeOf(null, atMs), atMs);
+    this.#resources.reporter.add(event, this.#mailboxLoop.nextCause(null, atMs), atMs);
   }
 
   #drain(): void {
@@ -550,8 +456,7 @@ class Actor {
   }
 
   #takeLoadStats(nowMs: number): Strain {
-    const maxAgeMs = Math.max(this.#maxAgeMs, this.#mailbox.ageMs(nowMs));
-    this.#maxAgeMs = 0;
+    const maxAgeMs = this.#mailboxLoop.takeMaxAgeMs(nowMs);
     const maxWaiting = this.#mailbox.takeMaxWaiting();
     const strain = this.#burdens?.takeStrain() ?? { blockedMs: 0, allocatedMb: 0 };
     return { maxWaiting, maxAgeMs, ...strain, ...this.#gaps.take() };
@@ -563,7 +468,7 @@ class Actor {
    */
   #withBurdens(set: (burdens: Burdens) => void): void {
     this.#loading ??= this.#loadBurdens();
-    this.#loading.then((burdens) => this.#stopping || set(burdens)).catch(this.#fail);
+    this.#loading.then((burdens) => this.#mailboxLoop.isStopping || set(burdens)).catch(this.#fail);
   }
 
   async #loadBurdens(): Promise<Burdens> {
@@ -572,83 +477,6 @@ class Actor {
     const send: BurdenDeps['send'] = (messages) => this.#resources.transport.send(messages, loop.nowMs());
     this.#burdens = await createBurdens({ loop, init: this.#init, peers: this.#peers, send });
     return this.#burdens;
-  }
-
-  /**
-   * Starts processing the mailbox, unless that is already in progress. Called after all arrived messages have
-   * been queued.
-   */
-  #run(): void {
-    this.#cancelRun?.();
-    this.#cancelRun = null;
-    if (this.#begun && !this.#busy) this.#handleWaiting();
-  }
-
-  /**
-   * Runs turns synchronously until one must be awaited, then continues after it. Most turns write nothing and
-   * need no promise.
-   */
-  #handleWaiting(): void {
-    this.#busy = true;
-    try {
-      while (!this.#stopping) {
-        // Input from another port can overtake the `hang` message.
-        this.#hang();
-        // Before handling an expiry, also queue the messages that have arrived since it fired.
-        if (this.#mailbox.needsDrain) this.#drain();
-        const mail = this.#mailbox.take();
-        if (mail === undefined) break;
-        let work = this.#turn(mail);
-        // Count turns across calls, because a port can deliver a thousand messages, one call each, before any
-        // timer runs.
-        this.#turns += 1;
-        if (this.#turns % turnsPerSlice === 0) work = Promise.resolve(work).then(() => this.#pause());
-        if (work === null) continue;
-        this.#work = work.then(() => this.#handleWaiting(), this.#fail);
-        return;
-      }
-      this.#busy = false;
-    } catch (error) {
-      this.#fail(error);
-    }
-  }
-
-  /** Yields to the event loop, so that timers and ports are served. */
-  #pause(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#runtime.loop.soon(resolve);
-    });
-  }
-
-  /**
-   * Runs one turn. Returns a promise if the turn writes to the store, and null if it has already completed.
-   */
-  #turn(mail: Mail): Promise<unknown> | null {
-    const time = this.#clock.read();
-    this.#maxAgeMs = Math.max(this.#maxAgeMs, time.nowMs - mail.arrived.nowMs);
-    const cause = this.#causeOf(mail, time.nowMs);
-    const input = this.#mailbox.inputOf(mail, cause.id, this.#state);
-    this.#applier.reportLag(this.#state, time);
-    const effects = this.#runtime.step(this.#state, input, time);
-    this.#gaps.observe(this.#state);
-    const writing = this.#interpreter.execute(effects, cause, time.nowMs, timerFired(mail));
-    if (writing !== null) return writing.then((failure) => this.#finishWrite(effects, failure));
-    this.#recordTurn();
-    this.#applier.advance(this.#state, time);
-    return null;
-  }
-
-  #finishWrite(effects: readonly Effect[], failure: Failure | null): Promise<unknown> | null {
-    recordWriteLatency(this.#state, this.#state.id, this.#interpreter.lastWriteMs);
-    const now = this.#clock.read();
-    this.#recordTurn();
-    if (failure === null) this.#applier.advance(this.#state, now);
-    if (effects.some(isLoss))
-      this.#resources.transport.storeFailed({ ...failureOf('store', lossText), code: 'storeLost' });
-    if (failure === null) return null;
-    // Handle the failure before anything in the mailbox, because a node that cannot write must not reply.
-    this.#resources.transport.storeFailed({ ...failure, code: 'storeFailed' });
-    return this.#turn({ type: 'storeFailed', error: failure.reason, arrived: now });
   }
 
   /**
@@ -670,26 +498,4 @@ class Actor {
     if (this.#reportedMembers.configuration.places !== undefined)
       this.#resources.transport.reportMembers(this.#reportedMembers);
   }
-
-  #causeOf(mail: Mail | null, handledMs: number): Cause {
-    this.#lastInputId += 1;
-    return causeOf(mail, this.#lastInputId, handledMs);
-  }
-}
-
-const lossText = 'its store has lost entries that it had acknowledged';
-
-/** Whether this effect persists the flag that the store has lost acknowledged entries. */
-function isLoss(effect: Effect): boolean {
-  return effect.type === 'persist' && effect.hardState?.lost === true;
-}
-
-/**
- * Returns the `timerFired` event for an expired election, pre-vote or vote timer, and null for any other
- * input.
- */
-function timerFired(mail: Mail): ActorEvent | null {
-  if (mail.type !== 'timer' || !isPrecise(mail.expiry.timer)) return null;
-  const { timer, deadlineMs, lateMs, lostMs } = mail.expiry;
-  return { type: 'timerFired', timer, deadlineMs, lateMs, lostMs };
 }

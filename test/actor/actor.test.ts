@@ -4,7 +4,7 @@ import { readFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import type { Runtime } from '../../src/actor/actor.js';
+import type { Runtime } from '../../src/actor/runtime.js';
 import { nodeEventLoop, sharedNowMs } from '../../src/base/clock.js';
 import type { EventLoop } from '../../src/base/event-loop.js';
 import type { NodeEvent } from '../../src/actor/protocol.js';

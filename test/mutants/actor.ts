@@ -212,17 +212,8 @@ export const actor: MutantsByFile = {
       '!this.hasListeners',
     ],
   ],
-  'actor/actor.ts': [
-    [
-      'pitfall 1: an expiry goes before what waits in the port',
-      'if (needsDrain(expiry.timer)) this.#drain();',
-      '',
-    ],
-    [
-      'pitfall 1: what has come since the expiry was offered waits',
-      'if (this.#mailbox.needsDrain) this.#drain();',
-      '',
-    ],
+  'actor/mailbox-loop.ts': [
+    ['pitfall 1: what has come since the expiry was offered waits', 'if (mailbox.needsDrain) drain();', ''],
     [
       'pitfall 11: the next input is taken while a write is under way',
       'if (work === null) continue;',
@@ -230,21 +221,28 @@ export const actor: MutantsByFile = {
     ],
     ['pitfall 12: a slice begins anew with each message', 'this.#turns += 1;', 'this.#turns = 1;'],
     [
+      'the core is not told of a failed write',
+      'if (failure === null) return null;',
+      'if (failure !== undefined) return null;',
+    ],
+  ],
+  'actor/actor.ts': [
+    [
+      'pitfall 1: an expiry goes before what waits in the port',
+      'if (needsDrain(expiry.timer)) this.#drain();',
+      '',
+    ],
+    [
       'a write does not wait for the code of a stalled disk',
       'this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight))',
       'this.#burdens?.disk.waitUntilWritable(isLight)',
     ],
     [
       'what comes before the beginning is heard',
-      'if (this.#begun) this.#receive(input',
+      'if (this.#mailboxLoop.hasBegun) this.#receive(input',
       'this.#receive(input',
     ],
-    [
-      'the core is not told of a failed write',
-      'if (failure === null) return null;',
-      'if (failure !== undefined) return null;',
-    ],
-    ['the end does not wait for the write under way', '      await this.#work;\n', ''],
+    ['the end does not wait for the write under way', 'await lastWrite;', 'void lastWrite;'],
     ['the store is left open', '      await this.#resources.store.close();\n', ''],
     ['status stays as it was in the beginning', 'this.#lastTurn = lastTurnOf(this.#state);\n    if', 'if'],
     ['backpressure: no mail is stale', 'message.term < this.#state.currentTerm', 'false'],
