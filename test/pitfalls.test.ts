@@ -1,4 +1,4 @@
-/** The code cites the pitfalls of the protocol by number: each has its entry in docs/protocol.md. */
+/** Tests and pages cite the pitfalls of the protocol by number: each has its entry in docs/protocol.md. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

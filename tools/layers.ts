@@ -73,7 +73,10 @@ export const layers: Readonly<Record<string, Layer>> = {
     contents: 'errors, limits, clocks, the `Platform`, atomic file writes and type guards',
     imports: ['raft'],
   },
-  raft: { contents: 'the protocol, as the pure function `step(state, input, time) → effects`', imports: [] },
+  raft: {
+    contents: 'the protocol, as the deterministic function `step(state, input, time) → effects`',
+    imports: [],
+  },
   workers: { contents: 'entry points of threads and processes', imports: ['systems'] },
   bench: { contents: 'benchmarks', imports: ['cli', 'replica'] },
   tools: { contents: 'build steps and documentation generators', imports: ['cli', 'replica'] },

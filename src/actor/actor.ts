@@ -140,8 +140,8 @@ class Actor {
       () => (resources.reporter.hasListeners ? 0 : idleTickMsFor(init.options)),
     );
     this.#timers = new Timers(loop, this.#clock, rules.fineTimers, (expiry) => {
-      // Queue the expiry behind all messages that have arrived, including those still in the ports (pitfall
-      // 1).
+      // Queue the expiry behind all messages that have arrived, including those still in the ports. After a
+      // stall, a heartbeat that waits there shows that the leader is alive.
       if (needsDrain(expiry.timer)) this.#drain();
       this.#offer({ type: 'timer', expiry, arrived: this.#clock.read() });
       this.#mailboxLoop.run();

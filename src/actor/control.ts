@@ -40,8 +40,8 @@ interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
 }
 
 /**
- * Requests are only enqueued, and calls only read the last completed turn, because nothing may run
- * concurrently with a turn (pitfall 11).
+ * Requests are only enqueued, and calls only read the last completed turn, because nothing may run concurrently
+ * with a turn: it could see or change state that is not yet durable.
  */
 export class Control {
   readonly #controlled: Controlled;

@@ -73,7 +73,10 @@ export function expiryOf(
 
 export type LaneName = 'control' | 'data';
 
-/** Returns the lane for an item. Votes and heartbeats must not queue behind bulk data (pitfall 12). */
+/**
+ * Returns the lane for an item. Votes and heartbeats must not queue behind bulk data, or a burst of writes would
+ * cause an election.
+ */
 export function laneOf(mail: Mail): LaneName {
   if (mail.type === 'message') return isControlMessage(mail.message) ? 'control' : 'data';
   return isRequest(mail) ? 'data' : 'control';
@@ -100,7 +103,7 @@ export function isRequest({ type }: Mail): boolean {
 
 /**
  * Whether the item may be dropped under load. Peer messages and client requests may be, as on a network; the
- * node's own items must not be (pitfall 29).
+ * node's own items must not be, because nothing would repeat a lost timer expiry or store failure.
  */
 export function isDroppable(mail: Mail): boolean {
   return mail.type === 'message' || isRequest(mail);

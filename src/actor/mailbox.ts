@@ -6,7 +6,7 @@
  * - An expired heartbeat timer goes before messages.
  * - An exit notice goes before messages, and drops the queued messages of the exited incarnation.
  * - An expiry that could end a leadership or a candidacy goes behind the contacts (AppendEntries requests and
- *   replies) that are already queued (pitfall 1).
+ *   replies) that are already queued, so that the node does not mistake its own stall for the failure of a peer.
  */
 import { maxProposalsAtOnce } from '../base/limits.js';
 import { isSameStore } from '../raft/configuration.js';

@@ -71,8 +71,8 @@ export class Transport {
   }
 
   /**
-   * Synchronously receives pending messages. This is needed because, after a stall, Node.js runs timers
-   * before it delivers messages (pitfall 1).
+   * Synchronously receives pending messages. This is needed because, after a stall, Node.js runs timers before it
+   * delivers messages, and the node would time out on a leader whose heartbeat has arrived.
    */
   drain(): void {
     for (let batch = 0; batch < maxDrainedBatches; batch += 1) {

@@ -77,8 +77,8 @@ export function handleStart(turn: Turn): void {
  */
 export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): void {
   const { state, time } = turn;
-  // After a stall, timers fire before queued messages are read. A heartbeat waiting in the mailbox cancels
-  // the timeout (pitfall 1).
+  // After a stall, timers fire before queued messages are read. A heartbeat waiting in the mailbox cancels the
+  // timeout.
   if (waitingContact !== null && state.leaderId !== null && isNewer(waitingContact, state.contact)) {
     recordHeartbeatGap(turn, state.leaderId, waitingContact);
     state.contact = state.contact === null ? waitingContact : laterOf(state.contact, waitingContact);
@@ -204,9 +204,8 @@ export function handleVoteReply(turn: Turn, message: VoteReply): void {
   } else if (turn.state.options.rules.earlyLoss && isLost(round.ballot)) {
     loseVote(turn, round, 'quorumImpossible');
   } else if (!round.waitBegun && dependsOnUnresponsivePeers(turn.state, round)) {
-    // After a split vote, only peers that are probably dead could complete a quorum, and the candidate must
-    // not wait for them (pitfall 21). Start the backoff now, but keep the round open in case one of them
-    // replies.
+    // After a split vote, only peers that are probably dead could complete a quorum, and the candidate must not
+    // wait for them. Start the backoff now, but keep the round open in case one of them replies.
     const { state, time } = turn;
     const waitMs = drawRetryWait(turn, false);
     if (time.runningMs + waitMs >= state.timers.vote.deadlineMs) return;
@@ -291,14 +290,15 @@ function countVoteReply(
   message: PreVoteReply | VoteReply,
 ): OpenRound | null {
   const { state } = turn;
-  // Adopt a higher term even from a reply to an old round: this is how terms spread with pre-vote (pitfalls 8
-  // and 9).
+  // Adopt a higher term even from a reply to an old round: this is how terms spread with pre-vote. Otherwise a
+  // node with a longer log and one with a higher term could refuse each other forever.
   if (message.term > state.currentTerm) {
     adoptTerm(turn, message.term, message.from);
     return null;
   }
   if (!state.responsive.includes(message.from)) state.responsive.push(message.from);
-  // A late reply to an earlier round must not count in this one (pitfall 2).
+  // A late reply to an earlier round must not count in this one, because the voter may have heard from a leader
+  // or voted for another node since.
   const { round } = state;
   if (round === null || round.phase !== phase || message.requestTerm !== round.term) return null;
   if (message.round.counter !== round.round.counter || message.round.incarnation !== round.round.incarnation)

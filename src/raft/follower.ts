@@ -129,8 +129,8 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   state.failedRounds = 0;
   state.hasPostponed = false;
   state.lastReplyMs = null;
-  // Close any open round, which could depose this leader while this node's lease is live (pitfall 25). The
-  // election timer must then be armed again (pitfall 26).
+  // Close any open round, which could depose this leader while this node's lease is live. The election timer must
+  // then be armed again, or the node would never campaign if this leader failed.
   if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);
   if (!isVotingMember(state)) return;
   state.successorWaitMs = message.successorWaitMs;
@@ -202,8 +202,8 @@ function appendEntries(turn: Turn, entries: readonly Entry[]): void {
 }
 
 /**
- * Advances `commitIndex`. It never moves backwards (pitfall 24) or past the entries that this message has
- * shown to match.
+ * Advances `commitIndex`. It never moves backwards, even if messages are reordered, or past the entries that this
+ * message has shown to match.
  */
 function followLeaderCommit(turn: Turn, message: AppendEntries): void {
   const { state } = turn;

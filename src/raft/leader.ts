@@ -103,7 +103,8 @@ function shortenHeartbeatInterval(turn: Turn): void {
 
 /**
  * Steps down if no quorum has replied within the election timeout. Without this check, leases can deadlock a
- * group (pitfall 10).
+ * group: a leader that reaches only a minority would renew those leases forever, and that minority would refuse
+ * every candidate.
  */
 export function handleQuorumCheck(turn: Turn): void {
   const { state, time } = turn;
@@ -158,7 +159,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
     return;
   }
   const { leadership } = state;
-  // A reply to a request from an earlier term says nothing about the current leader's log (pitfall 23).
+  // A reply to a request from an earlier term says nothing about the current leader's log.
   if (leadership === null || message.requestTerm !== state.currentTerm) return;
   const peer = findPeer(leadership.peers, message.from, message.fromStore);
   const matched = message.prevLogIndex + message.entryCount;

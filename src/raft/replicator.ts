@@ -144,8 +144,8 @@ function sendPart(turn: Turn, peer: Progress): void {
 
 /**
  * Sends a heartbeat: an empty AppendEntries at `matchIndex`, regardless of what else is in flight. It takes
- * priority over bulk data (pitfall 12), and its consistency check always passes on a correct peer. The reply
- * proves contact but moves no index.
+ * priority over bulk data so that large appends cause no timeout, and its consistency check always passes on a
+ * correct peer. The reply proves contact but moves no index.
  */
 export function sendHeartbeat(
   turn: Turn,
@@ -193,8 +193,8 @@ export function resume(turn: Turn, peer: Progress): void {
 }
 
 /**
- * Commits the highest index that a quorum holds and whose entry is of the leader's own term: an earlier term's entry
- * is never committed by counting (§5.4.2, pitfall 15). Learners are in no quorum.
+ * Commits the highest index that a quorum holds and whose entry is of the leader's own term: an earlier term's
+ * entry is never committed by counting (§5.4.2). Learners are in no quorum.
  */
 export function advanceCommit(turn: Turn): void {
   const { state } = turn;

@@ -58,10 +58,11 @@ export function winPreVote(turn: Turn, round: OpenRound): void {
 }
 
 /**
- * Increments the term, votes for this node and requests votes (§5.2). The requests are sent while the node's
- * own vote is being persisted, which is safe because a request commits the sender to nothing. After a crash
- * in between, the node may campaign in the same term again, but with a new incarnation, and replies name the
- * incarnation that asked (pitfall 5). The node's own vote counts only after the write.
+ * Increments the term, votes for this node and requests votes (§5.2). The requests are sent while the node's own
+ * vote is being persisted, which is safe because a request commits the sender to nothing. After a crash in
+ * between, the node may campaign in the same term again, but with a new incarnation, and replies name the
+ * incarnation that asked, so a vote for the earlier campaign does not count in the new one. The node's own vote
+ * counts only after the write.
  */
 export function becomeCandidate(turn: Turn, token: TransferToken | null = null): void {
   const { state } = turn;
@@ -70,7 +71,7 @@ export function becomeCandidate(turn: Turn, token: TransferToken | null = null):
   clearTimer(turn, 'preVote');
   state.round = null;
   state.leaderId = null;
-  // A node outside the configuration may be asked to vote, but must not campaign (pitfall 17).
+  // A node outside the configuration may be asked to vote, but must not campaign.
   if (!isVotingMember(state)) return;
 
   state.role = 'candidate';
@@ -161,8 +162,8 @@ export function becomeLeader(turn: Turn): void {
   armTimer(turn, 'heartbeat', state.options.heartbeatMs);
   if (state.options.rules.quorumCheck) armTimer(turn, 'quorumCheck', state.leadership.graceMs);
   recordAcknowledgement(turn, state.id);
-  // Send to all peers now, without waiting for the first heartbeat interval (pitfall 14). The term is already
-  // durable.
+  // Send to all peers now, without waiting for the first heartbeat interval, in which a follower could time out
+  // and campaign. The term is already durable.
   replicateAndPersist(turn, state.leadership, [entry, ...proposed]);
 }
 
@@ -201,8 +202,7 @@ export function adoptTerm(turn: Turn, term: Term, from: NodeId, reason: StepDown
   invariant(term > state.currentTerm, 'only a higher term is adopted');
   if (state.role === 'follower') {
     // A follower keeps its election deadline. Resetting it would let an unelectable candidate keep the whole
-    // group from campaigning (pitfall 7). An open pre-vote ends, because the term that it asked for is now
-    // taken.
+    // group from campaigning. An open pre-vote ends, because the term that it asked for is now taken.
     if (state.round !== null) {
       const lost = closeRound(turn);
       reportLoss(turn, lost, 'higherTerm', armRetryWait(turn));
@@ -270,9 +270,9 @@ export function reportLoss(
 }
 
 /**
- * Arms the election timer with a random backoff whose range doubles with each failure, and returns the delay. This
- * spreads colliding candidates further apart each time (pitfall 27). A follower that is cut off only from its
- * leader, and is refused because of leases, retries less and less often.
+ * Arms the election timer with a random backoff whose range doubles with each failure, and returns the delay.
+ * This spreads colliding candidates further apart each time. A follower that is cut off only from its leader, and
+ * is refused because of leases, retries less and less often.
  */
 export function armRetryWait(turn: Turn): number {
   const waitMs = drawRetryWait(turn, true);
@@ -290,8 +290,7 @@ function nextTerm({ currentTerm, log }: RaftState): Term {
 }
 
 /**
- * Starts an election round and sends requests to all other voters at once, so that no single peer can delay
- * it (pitfall 21).
+ * Starts an election round and sends requests to all other voters at once, so that no single peer can delay it.
  */
 function openRound(turn: Turn, phase: Phase, term: Term, token: TransferToken | null = null): OpenRound {
   const { state } = turn;

@@ -1,4 +1,7 @@
-/** The state of one node. Plain data, changed by `step` alone. */
+/**
+ * The state of one node, as plain data. `step` and `stepWhileWriting` change it in place. Between their calls, the
+ * driver adds two measurements that the core cannot take, with `recordWriteLatency` and `recordApplyLag`.
+ */
 import type { Ballot } from './ballot.js';
 import type { LogIndex, NodeId, Term } from './brands.js';
 import type { Configuration, Members } from './configuration.js';

@@ -23,9 +23,12 @@
  * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
  * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
- * The dissertation adds pre-vote (`votes.ts`), `snapshots.ts`, `membership.ts`, `reads.ts` and `transfer.ts`. What
- * neither describes is in `extensions/`. "Pitfall n" in this folder refers to the numbered list in
- * `docs/protocol.md`.
+ * The dissertation adds pre-vote (`votes.ts`), `snapshots.ts`, `membership.ts`, `reads.ts` and `transfer.ts`.
+ *
+ * `extensions/` holds the additions that can be read on their own, such as follower leases, ranked successors and
+ * adaptive timeouts. Other additions are part of the handlers that they change: for example, exit notices and
+ * rounds that end early (`election.ts`), the retry backoff (`roles.ts`), priorities (`transfer.ts`) and store
+ * identities (`configuration.ts`).
  */
 import { transferIfBehind } from './extensions/apply-lag.js';
 import { isSameStore } from './configuration.js';

@@ -218,8 +218,8 @@ function end(turn: Turn, transfer: Transfer, outcome: TransferOutcome): void {
 
 /**
  * Handles TimeoutNow by campaigning immediately. A delayed message must not depose a newer leader, so it is
- * accepted only from the current leader in the current term (pitfall 20). Campaigning raises the term, so a
- * duplicate is ignored.
+ * accepted only from the current leader in the current term. Campaigning raises the term, so a duplicate is
+ * ignored.
  */
 export function handleTimeoutNow(
   turn: Turn,

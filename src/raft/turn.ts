@@ -128,7 +128,8 @@ export function clearTimer(turn: Turn, timer: TimerName): void {
 
 /**
  * Draws a randomized election timeout from [T, T+R], or a longer one if a quorum's replies take longer than T.
- * The value is fractional and is drawn anew each time the timer is armed (pitfall 13).
+ * The value is fractional and is drawn anew each time the timer is armed, so that two nodes rarely time out
+ * together, and do not keep doing so.
  */
 export function drawElectionTimeout(state: RaftState): number {
   const { quorumMs = 0, leewayMs = 0 } = state.longLinks ?? {};

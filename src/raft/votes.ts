@@ -74,9 +74,9 @@ function refuseVote(turn: Turn, request: VoteRequest): RefusalReason | null {
   const { state, time } = turn;
   if (isUnknownCandidate(state, request)) return 'notInConfiguration';
   if (request.term < state.currentTerm) return 'staleTerm';
-  // A transfer token proves that the leader of its term stepped down or exited, which releases leases from
-  // that term and earlier ones. A lease from a later term still holds, because the request may be delayed
-  // (dissertation §3.10, pitfall 20).
+  // A transfer token proves that the leader of its term stepped down or exited, which releases leases from that
+  // term and earlier ones. A lease from a later term still holds, because the request may be delayed
+  // (dissertation §3.10).
   const isReleased = request.token !== null && state.currentTerm <= request.token.term;
   if (isReleased) dropFollowerLease(state);
   // An active leader does not even adopt the candidate's term, so that a disruptive node cannot depose it
@@ -84,15 +84,14 @@ function refuseVote(turn: Turn, request: VoteRequest): RefusalReason | null {
   if (!isReleased && state.options.rules.lease && state.role === 'leader' && isLeaderActive(state, time))
     return 'leaderActive';
   if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';
-  // Adopt the term before checking the vote and log, because the guards below must apply to the candidate's
-  // term (pitfall 6).
+  // Adopt the term before checking the vote and log, because the guards below must apply to the candidate's term.
   if (request.term > state.currentTerm) adoptTerm(turn, request.term, request.from);
   if (state.votedFor !== null && state.votedFor !== request.from) return 'votedForAnother';
   // Two stores with the same member name can campaign in one term. After a restart, the store that got the
   // vote is unknown, and refusing is always safe.
   if (state.votedFor !== null && state.votedForStore !== request.fromStore) return 'votedForAnother';
-  // Refusing must not reset the election timer, or one node with a stale log could keep the whole group
-  // without a leader (pitfall 7).
+  // Refusing must not reset the election timer, or one node with a stale log could keep the whole group without a
+  // leader.
   if (isOlder(request.lastLog, lastPositionOf(state.log))) return 'staleLog';
   return null;
 }
@@ -100,7 +99,7 @@ function refuseVote(turn: Turn, request: VoteRequest): RefusalReason | null {
 /**
  * Whether the candidate is not a voter in this node's configuration, and its log cannot contain a newer
  * configuration. A candidate with a newer log may know that it was added (dissertation §4.1), and refusing it
- * could leave four of five nodes without a leader (pitfall 30).
+ * could leave four of five nodes without a leader.
  */
 function isUnknownCandidate(state: RaftState, request: PreVoteRequest | VoteRequest): boolean {
   const { configuration, position } = configurationInForce(state.log);
@@ -123,8 +122,7 @@ function sendVoteReply(
     from: state.id,
     to: request.from,
     incarnation: state.incarnation,
-    // Send the voter's own term, never the prospective one, so that refusals update nodes that lag behind
-    // (pitfall 8).
+    // Send the voter's own term, never the prospective one, so that refusals update nodes that lag behind.
     term: state.currentTerm,
     requestTerm: request.term,
     round: request.round,

@@ -65,7 +65,10 @@ export class Driver {
     return { type: 'peerExited', ...exit, arrived };
   }
 
-  /** Resumes a stalled event loop. Queued messages are read before timers are checked (pitfall 1). */
+  /**
+   * Resumes a stalled event loop. Queued messages are read before timers are checked, so that the node does not
+   * mistake its own stall for a failed leader.
+   */
   resume(node: SimulatedNode): void {
     // Overlapping stalls end together, and their time is counted only once.
     if (node.stalledUntilNs === 0) return;

@@ -454,7 +454,7 @@ export const raftElections: MutantsByFile = {
     ],
     [
       'pitfall 16: a vote for an older log',
-      "  // without a leader (pitfall 7).\n  if (isOlder(request.lastLog, lastPositionOf(state.log))) return 'staleLog';\n",
+      "  // leader.\n  if (isOlder(request.lastLog, lastPositionOf(state.log))) return 'staleLog';\n",
       '',
     ],
     [

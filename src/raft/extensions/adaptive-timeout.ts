@@ -14,8 +14,8 @@
  *   that T in its reply. The leader counts each peer's reported lease, so it never relies on more than was
  *   granted while T rises. When T falls, no follower shortens a lease that it has already granted.
  * - *The quorum check* waits for several T (`quorumPatience`, 3 by default with an adaptive timeout), so that
- *   late replies can still raise T. The cost is that a leader without a quorum steps down that much later,
- *   unless a candidate contacts it (pitfall 10).
+ *   late replies can still raise T. The cost is that a leader without a quorum steps down that much later, unless
+ *   a candidate contacts it.
  * - *A restarted node* refuses votes only for the minimum T, because the T of its last lease is not on disk.
  *   That can cause an election but never loses data. Waiting for the maximum T would add seconds to every
  *   restart.

@@ -54,10 +54,11 @@ export function dropFollowerLease(state: RaftState): void {
 }
 
 /**
- * Returns the time of the leader's last contact with a quorum. For each voter, take the send time of the
- * newest message of this term that it acknowledged, and for the leader the current time. The result is the
- * newest time that a quorum has reached. Using the oldest would let one broken link depose a healthy leader
- * (pitfall 3). No contact counts as older than the leader's election (pitfall 28).
+ * Returns the time of the leader's last contact with a quorum. For each voter, take the send time of the newest
+ * message of this term that it acknowledged, and for the leader the current time. The result is the newest time
+ * that a quorum has reached. Using the oldest would let one broken link depose a healthy leader. No contact
+ * counts as older than the leader's election, or a new leader would fail the quorum check before the first reply
+ * could arrive.
  */
 export function quorumContactMs(state: RaftState, time: Time, clock: keyof Time): number {
   return quorumTimeMs(state, time, clock, 'contact');
@@ -113,7 +114,8 @@ export function quorumCheckDueMs(state: RaftState, time: Time): number {
 
 /**
  * Whether the leader may serve clients. This uses the `now` clock: after a stall longer than the election
- * timeout, it is false until a quorum has replied to a message sent after the stall (pitfall 18).
+ * timeout, it is false until a quorum has replied to a message sent after the stall, because another leader may
+ * have been elected meanwhile.
  */
 export function isLeaderConfirmed(state: RaftState, time: Time): boolean {
   if (!state.options.rules.quorumCheck) return true;

@@ -17,7 +17,7 @@ const heartbeatsPerLease = 5;
 
 /**
  * Returns the lease that a node must honor after a restart, because it may have granted one just before it
- * stopped (pitfall 4).
+ * stopped.
  */
 export function restartLeaseMs(state: RaftState): number {
   const { currentTerm, isReplica, options, storedLease } = state;

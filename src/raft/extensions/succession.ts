@@ -4,8 +4,8 @@
  * long wait to make split votes rare, whereas ranks cost only one slot for each successor that is also dead.
  * This file decides the order, and `slots.ts` the times.
  *
- * A rank only delays a candidacy (pitfall 19). It does not affect voting, so a wrong rank costs time but
- * never safety.
+ * A rank only delays a candidacy and never forbids one, because the lowest-ranked node may be the only one that
+ * can win. It does not affect voting, so a wrong rank costs time but never safety.
  */
 import type { NodeId } from '../brands.js';
 import { isVoter } from '../configuration.js';

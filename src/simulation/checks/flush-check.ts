@@ -5,7 +5,10 @@ import type { Message } from '../../raft/messages.js';
 import type { Disk, SimulatedNode } from '../node.js';
 import { fail } from './violation.js';
 
-/** Checks write-before-send: a message reveals no state that is not on the sender's disk (pitfall 5). */
+/**
+ * Checks write-before-send: a message reveals no state that is not on the sender's disk. Otherwise a node could
+ * forget its vote in a crash and vote twice.
+ */
 export function checkFlushed({ id, disk }: SimulatedNode, message: Message): void {
   const { currentTerm, votedFor } = disk.hardState;
   switch (message.type) {

@@ -334,8 +334,8 @@ function drawRules(seed: number, random: RandomState, profile: HistorySettings['
   const quorumCheck = flip();
   return {
     preVote: flip(),
-    // Leases without a quorum check can deadlock (pitfall 10), and option validation rejects that
-    // combination.
+    // Leases without a quorum check can deadlock a group, because a leader without a quorum keeps renewing them.
+    // Option validation rejects that combination.
     lease: quorumCheck && flip(),
     quorumCheck,
     stepDownOnVoteTimeout: flip(),
