@@ -20,14 +20,14 @@ import type { MailboxBounds } from './mailbox.js';
 export type StoreInit =
   /**
    * A store on disk. If `founded` is set, an earlier incarnation has opened it, so a missing store must not
-   * be recreated. Only a `Cluster` passes `marks`, and `isLockedElsewhere` if its supervisor holds the lock.
+   * be recreated. Only a `Cluster` passes `marks`, and `isTemporary` for a store that needs no lock.
    */
   | {
       readonly kind: 'disk';
       readonly path: string;
       readonly founded: boolean;
       readonly marks?: StartMarks;
-      readonly isLockedElsewhere?: boolean;
+      readonly isTemporary?: boolean;
     }
   /** An in-memory journal. The supervisor owns it, so it outlives the node's thread. */
   | { readonly kind: 'memory'; readonly journal: SharedArrayBuffer };

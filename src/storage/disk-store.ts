@@ -40,13 +40,16 @@ interface OpenOptions extends ReadOptions {
    * through the thread pool.
    */
   readonly isLockedUntilExit?: boolean;
-  /** Whether another thread of this process locks the store. The store must be new or in the current format. */
-  readonly isLockedElsewhere?: boolean;
+  /**
+   * Whether the store is in a private folder that is deleted with its cluster. Such a store is not locked, and so
+   * needs no LevelDB: it is never in format 1, and a node starts only after its last incarnation has exited.
+   */
+  readonly isTemporary?: boolean;
 }
 
 /**
  * Opens the store at `path`, or creates it if the folder is missing or empty. The parent folder must exist.
- * The store is locked until it is closed.
+ * Unless it is temporary, the store is locked until it is closed.
  *
  * @throws {ElectorateError} `storeLocked`, `storeForeign`, `storeLost` or `dataDirUnusable`, without
  * overwriting anything
@@ -66,7 +69,7 @@ export async function openDiskStore(
     if (options.isLockedUntilExit !== true) await lock?.close();
   };
   try {
-    if (options.isLockedElsewhere === true) makeStoreFolder(path);
+    if (options.isTemporary === true) makeStoreFolder(path);
     // The lock needs LevelDB, which takes almost as long to load as the writer's thread takes to start.
     else lock = await (await import('./store-lock.js')).lockStore(path, options.founded ?? false);
     return storeOf(path, await load(path, owner, options, lock, writer), writer, close);
@@ -78,7 +81,7 @@ export async function openDiskStore(
   }
 }
 
-/** Reads and checks the locked store, creating or migrating it if necessary, and hands its files to the writer. */
+/** Reads and checks the store, creating or migrating it if necessary, and hands its files to the writer. */
 async function load(
   path: string,
   owner: StoreOwner,

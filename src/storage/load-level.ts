@@ -15,7 +15,7 @@ export async function loadLevel(): Promise<typeof ClassicLevel> {
 function refuse(cause: unknown): never {
   throw new ElectorateError(
     'dataDirUnusable',
-    `Cannot load the native addon of classic-level, which a disk store needs for its lock (${messageOf(cause).split('\n', 1)[0]}). ` +
+    `Cannot load the native addon of classic-level, which locks the stores of a lasting data folder (${messageOf(cause).split('\n', 1)[0]}). ` +
       'Install the dependencies again on this machine, or run "npm rebuild classic-level", which may need a C++ compiler. ' +
       'See "Native addon" in docs/troubleshooting.md',
     { cause },

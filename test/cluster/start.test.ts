@@ -1,12 +1,14 @@
 /** The data folder of a starting cluster, and every way in which a start on threads can fail. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { tmpdirVariable } from '../../src/base/files.js';
-import { isStoreLocked } from '../../src/storage/lock-probe.js';
+import { whyUnfit } from '../../src/supervision/data-dir/benchmark-folders.js';
+import { findStoppedStores } from '../../src/supervision/data-dir/downgrade.js';
+import { requireIdentity } from '../../src/supervision/data-dir/identity.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { damageRecord, segmentsOf } from './log-files.js';
 import { quick, temporaryFolder } from './support.js';
@@ -46,29 +48,42 @@ test.serial(
   },
 );
 
-test.serial('a temporary directory is locked too, also the store of a restarted or added node', async (t) => {
-  await using cluster = await Cluster.start({ ...quick, nodes: 1, store: 'disk' });
-  const dataDir = String(cluster.options.dataDir);
-  await cluster.propose('mine');
-  await cluster.restart('n1');
-  await t.throwsAsync(Cluster.start({ ...quick, nodes: 1, store: 'disk', dataDir }), { code: 'storeLocked' });
-  await cluster.addNode('n2');
-  t.true(await isStoreLocked(join(dataDir, 'n2')));
-  await cluster.propose('still mine');
-});
+for (const keep of [false, true]) {
+  test.serial(
+    `no cluster, benchmark or downgrade takes the ${keep ? 'kept' : 'temporary'} folder of a running cluster`,
+    async (t) => {
+      const options = { ...quick, nodes: 1, store: 'disk' } as const;
+      await using folder = await temporaryFolder();
+      await using cluster = await Cluster.start({ ...options, keep });
+      const [path, alias] = [String(cluster.options.dataDir), join(folder.path, 'alias')];
+      t.teardown(() => rm(path, { recursive: true, force: true }));
+      await symlink(path, alias, 'junction');
+      await cluster.restart('n1');
+      for (const dataDir of [path, alias]) {
+        await t.throwsAsync(Cluster.start({ ...options, dataDir }), { code: 'storeLocked' });
+        await t.throwsAsync(findStoppedStores(dataDir), { code: 'storeLocked' });
+        const identity = requireIdentity(dataDir, 'a cluster');
+        t.is(await whyUnfit(dataDir, identity, identity), 'a running cluster uses it');
+      }
+      await cluster.propose('still mine');
+    },
+  );
+}
 
 test.serial(
-  'regression: in a temporary directory, a removed node keeps no lock, and a refused one writes nothing',
+  'a temporary store has no LevelDB files, and its copy opens even under the same name',
   async (t) => {
-    await using cluster = await Cluster.start({ ...quick, nodes: 1, store: 'disk' });
-    const dataDir = String(cluster.options.dataDir);
-    await cluster.addNode('n2');
-    await cluster.removeNode('n2');
-    t.false(await isStoreLocked(join(dataDir, 'n2')));
-    await mkdir(join(dataDir, 'n3'));
-    await writeFile(join(dataDir, 'n3', 'diary.txt'), 'mine');
-    await t.throwsAsync(cluster.addNode('n3'), { code: 'storeForeign' });
-    t.deepEqual(await readdir(join(dataDir, 'n3')), ['diary.txt']);
+    const options = { ...quick, nodes: 1, store: 'disk' } as const;
+    await using folder = await temporaryFolder();
+    await using cluster = await Cluster.start(options);
+    const { index } = await cluster.propose('mine');
+    await cluster.shutDown('n1');
+    const path = String(cluster.options.dataDir);
+    t.deepEqual(await readdir(join(path, 'n1')), ['wal']);
+    const dataDir = join(folder.path, basename(path));
+    await cp(path, dataDir, { recursive: true });
+    await using copy = await Cluster.start({ ...options, dataDir });
+    t.true((await copy.propose('next')).index > index);
   },
 );
 

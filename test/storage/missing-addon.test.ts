@@ -1,4 +1,4 @@
-/** Without LevelDB's native addon, whatever needs a disk store fails at once and names the remedy. */
+/** Without LevelDB's native addon, temporary stores work. Whatever needs a lasting store fails and names the remedy. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,18 +29,18 @@ function run(args: readonly string[], folder: string): Promise<{ failed: boolean
 }
 
 for (const [name, args, binary] of [
-  ['a cluster in a temporary folder', script('Cluster.start({ nodes: 1 })'), 'absent'],
+  ['a cluster in a kept folder', script('Cluster.start({ nodes: 1, keep: true })'), 'absent'],
   ['a cluster with data', script("Cluster.start({ nodes: 1, dataDir: 'data' })"), 'invalid'],
-  ['node processes', script("Cluster.start({ nodes: 1, placement: 'processes' })"), 'absent'],
+  ['node processes', script("Cluster.start({ nodes: 1, placement: 'processes', dataDir: 'new' })"), 'absent'],
   [
     'a replica',
     script(`Replica.start({ id: 'a', group: 'g', members: { a: '127.0.0.1:${port}' }, dataDir: 'replica' })
       .then((replica) => replica.waitForLeader().finally(() => replica.stop()))`),
     'absent',
   ],
-  ['up', command('up --nodes 1'), 'invalid'],
+  ['up', command('up --nodes 1 --data-dir new'), 'invalid'],
   ['downgrade', command('downgrade data'), 'absent'],
-  ['stress', command('stress --contention none --nodes 1 --duration 1s'), 'absent'],
+  ['stress', command('stress --contention none --nodes 1 --duration 1s --data-dir new'), 'absent'],
   ...(process.platform === 'win32'
     ? []
     : [['bench --system', command('bench --system electorate'), 'absent']]),
@@ -60,7 +60,38 @@ for (const [name, args, binary] of [
   });
 }
 
-test.serial('a cluster in memory needs no addon', async (t) => {
-  await using folder = await temporaryFolder();
-  t.false((await run(script("Cluster.start({ nodes: 1, store: 'memory' })"), folder.path)).failed);
-});
+const hostModule = JSON.stringify(import.meta.resolve('../../src/cluster/hosts/host.js'));
+/** Opens a new store, an existing one and that of an added node. */
+const useCluster = (
+  options: string,
+): string => `Cluster.start({ nodes: 1, ${options} }).then(async (cluster) => {
+  await cluster.propose('before');
+  await cluster.restart('n1');
+  await cluster.addNode('n2');
+  await cluster.propose('after');
+  return cluster;
+})`;
+
+for (const [name, args] of [
+  ['a cluster in memory', script("Cluster.start({ nodes: 1, store: 'memory' })")],
+  ['a temporary cluster of threads', script(useCluster(''))],
+  ['a temporary cluster of processes', script(useCluster("placement: 'processes'"))],
+  [
+    'a cluster on a host',
+    script(`import(${hostModule}).then(async ({ openHost }) => {
+      const host = await openHost({ host: '127.0.0.1', port: 0 }, null, () => {});
+      return await ${useCluster('hosts: [host.address]')}
+        .then((cluster) => cluster.stop().then(() => cluster))
+        .finally(() => host[Symbol.asyncDispose]());
+    })`),
+  ],
+  ['bench', command('bench --nodes 3 --elections 1 --json result.json')],
+  ['stress', command('stress --contention none --nodes 1 --duration 500ms --runs 1 --json result.json')],
+] as const) {
+  test.serial(`${name} needs no addon`, async (t) => {
+    await using folder = await temporaryFolder();
+    const { failed, output } = await run(args, folder.path);
+    t.false(failed, output);
+    t.notRegex(output, /addon/u);
+  });
+}

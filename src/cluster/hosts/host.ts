@@ -292,6 +292,7 @@ class ClusterSession {
           kind: 'disk',
           path: join(folder, settings.id),
           founded: store.kind === 'disk' && store.founded,
+          isTemporary: true,
         },
       },
       reach: { ...reach, host: listenHost },

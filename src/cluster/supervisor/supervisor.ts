@@ -37,7 +37,6 @@ import { Router } from '../../supervision/router.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { LinkFaults, type LinkEnd } from './link-faults.js';
 import { StartRecords } from './start-records.js';
-import { StoreLocks } from './store-locks.js';
 
 type Hosting = import('../hosts/node-process.js').Hosting;
 
@@ -83,8 +82,6 @@ export class Supervisor {
   readonly #links: LinkFaults;
   /** The recorded start marks, or null if the stores are in memory. */
   readonly #records: StartRecords | null;
-  /** Null unless the nodes are threads with stores in a temporary folder. */
-  readonly #locks: StoreLocks | null;
   readonly #router: Router<NodeIncarnation>;
   readonly #hosting: Hosting | null;
   readonly #platform: Platform;
@@ -100,8 +97,6 @@ export class Supervisor {
     this.#init = init;
     this.#hosting = hosting;
     this.#records = init.dataDir === null ? null : new StartRecords(init.dataDir, init);
-    this.#locks =
-      init.isTemporary && init.dataDir !== null && hosting === null ? new StoreLocks(init.dataDir) : null;
     const direct: Channels<unknown> = hosting?.channels ?? new PortChannels(platform);
     // The router's seed is derived at the position after those of the initial nodes.
     this.#router = new Router<NodeIncarnation>(
@@ -149,9 +144,7 @@ export class Supervisor {
     const launched = new Map<NodeSupervisor, () => void>();
     const launchNext = async (): Promise<void> => {
       for (let next = nodes.next(); next.done !== true && !this.#stopping; next = nodes.next()) {
-        // The folder of a starting cluster is new, so its nodes need not wait for the locks.
-        const [connect] = await Promise.all([next.value.launch(), this.#locks?.hold(next.value.id)]);
-        launched.set(next.value, connect);
+        launched.set(next.value, await next.value.launch());
       }
     };
     await Promise.all(Array.from({ length: 4 * this.#platform.cpus() }, launchNext));
@@ -255,7 +248,6 @@ export class Supervisor {
     this.#broadcastRoster();
     try {
       await this.#hosting?.prepare(ids);
-      for (const id of ids) await this.#locks?.hold(id);
       const begin = await this.#launch(nodes.values());
       if (this.#stopping) throw new ElectorateError('clusterStopped', 'The cluster was stopped');
       // Record the nodes only after their stores exist, because a recorded node without a store counts as
@@ -277,7 +269,6 @@ export class Supervisor {
       this.#nodes.delete(id);
     }
     this.#broadcastRoster();
-    await Promise.all(ids.map((id) => this.#locks?.release(id)));
     await this.#records?.recordNodes([...this.#nodes.keys()], []);
   }
 
@@ -302,14 +293,14 @@ export class Supervisor {
    * @param founded Whether the node had a store in an earlier run.
    */
   #create(id: NodeId, founded: boolean): NodeSupervisor {
-    const { dataDir, options } = this.#init;
+    const { dataDir, isTemporary, options } = this.#init;
     const position = this.#stores.size;
     // The supervisor owns an in-memory journal, so that it outlives the node's thread.
     const store: StoreInit =
       this.#stores.get(id) ??
       (dataDir === null
         ? { kind: 'memory', journal: createJournal() }
-        : { kind: 'disk', path: storePathOf(dataDir, id), founded, isLockedElsewhere: this.#locks !== null });
+        : { kind: 'disk', path: storePathOf(dataDir, id), founded, isTemporary });
     this.#stores.set(id, foundedOf(store));
     const removed = this.#removed.get(id);
     this.#removed.delete(id);

@@ -27,7 +27,7 @@ export function makeStoreFolder(path: string): void {
   }
 }
 
-/** Creates the log of the locked store at `path`, with this content. */
+/** Creates the log of the store at `path`, with this content. Nothing else may have the store open. */
 export function createLog(path: string, { group, node, mark, hardState, base, entries }: StoreContent): void {
   const draft = join(path, draftFolderName);
   removePath(draft);

@@ -9,6 +9,7 @@ import { isSystemFile } from '../../base/system-files.js';
 import { packageFiles } from '../../base/package-files.js';
 import { describeMembers, hasStore, storePathOf, unusable } from './data-dir.js';
 import { findIdentity, holdsIdentity, identityFileName, type Identity, type Members } from './identity.js';
+import { isTemporaryInUse } from './process-folder.js';
 
 const subfolderName = /^cluster-\d{8}T\d{9}Z-[\da-f]{8}$/u;
 
@@ -24,6 +25,10 @@ export async function whyUnfit(folder: string, identity: Identity, members: Memb
   const [theirs, ours] = [describeMembers(identity), describeMembers(members)];
   if (theirs !== ours) return `it belongs to a cluster with ${theirs}, and not to one with ${ours}`;
   const paths = identity.nodes.map((id) => storePathOf(folder, id)).filter(hasStore);
+  return isTemporaryInUse(folder) || (await isAnyLocked(paths)) ? 'a running cluster uses it' : null;
+}
+
+async function isAnyLocked(paths: readonly string[]): Promise<boolean> {
   // The probe needs LevelDB, which the application's thread never loads.
   const probe = new Worker(packageFiles.lockProbe(), {
     ...ownThreadOptions(),
@@ -31,7 +36,7 @@ export async function whyUnfit(folder: string, identity: Identity, members: Memb
     name: 'lock probe',
   });
   const [[isLocked]] = await Promise.all([once(probe, 'message'), once(probe, 'exit')]);
-  return isLocked === true ? 'a running cluster uses it' : null;
+  return isLocked === true;
 }
 
 /**

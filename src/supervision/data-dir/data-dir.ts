@@ -20,7 +20,7 @@ import {
   type ReplicaRecord,
   type Starts,
 } from './identity.js';
-import { makeProcessFolder, makeTemporaryFolder } from './process-folder.js';
+import { isTemporaryInUse, makeProcessFolder, makeTemporaryFolder } from './process-folder.js';
 
 export interface DataDir {
   readonly path: string;
@@ -56,10 +56,11 @@ export async function makeTemporaryDataDir(members: Members, keep: boolean): Pro
 /**
  * Opens the data folder of an earlier run, or initializes an empty or new folder.
  *
- * @throws {ElectorateError} `dataDirUnusable`, `storeForeign` or `storeLost`. Nothing is overwritten.
+ * @throws {ElectorateError} `dataDirUnusable`, `storeForeign`, `storeLocked` or `storeLost`. Nothing is overwritten.
  */
 export async function openDataDir(dataDir: string, members: Members): Promise<DataDir> {
   const path = resolve(dataDir);
+  refuseTemporaryInUse(path);
   const identity = usable(path, () => {
     makeFolder(path, 0o700);
     accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK);
@@ -83,6 +84,16 @@ export async function openDataDir(dataDir: string, members: Members): Promise<Da
   }
   restrictPermissions(path);
   return { path, identity, temporary: false };
+}
+
+/** @throws {ElectorateError} `storeLocked` if the path is the temporary folder of a running cluster. */
+export function refuseTemporaryInUse(path: string): void {
+  if (!isTemporaryInUse(path)) return;
+  throw new ElectorateError(
+    'storeLocked',
+    `Cannot open ${path}: it is the temporary folder of a running cluster. To use a cluster's data after it has stopped, start it with \`dataDir\` or \`keep\``,
+    { details: { path } },
+  );
 }
 
 /**

@@ -5,7 +5,7 @@ import { isNodeId } from '../../options/members.js';
 import { downgradeStore } from '../../storage/downgrade.js';
 import { openFailure } from '../../storage/open-failure.js';
 import { readStoppedStore } from '../../storage/stopped-store.js';
-import { hasStore, storePathOf } from './data-dir.js';
+import { hasStore, refuseTemporaryInUse, storePathOf } from './data-dir.js';
 import { requireIdentity } from './identity.js';
 import { restoreOwner } from './ownership.js';
 
@@ -15,6 +15,7 @@ import { restoreOwner } from './ownership.js';
  * @throws {ElectorateError} `invalidOption`, `storeLocked`, `storeForeign`, `storeLost` or `dataDirUnusable`
  */
 export async function findStoppedStores(dataDir: string): Promise<string[]> {
+  refuseTemporaryInUse(dataDir);
   const { group, nodes, removed, replica } = requireIdentity(dataDir, 'a cluster or a replica');
   const found: string[] = [];
   // The identity file does not list a node whose process ended while the node was being added.

@@ -2,10 +2,10 @@
  * Temporary folders that are named after their owning process. A killed process leaves its folder behind; the
  * next process that creates one sees that the owner is gone and removes it.
  */
-import { readFileSync, readlinkSync } from 'node:fs';
+import { readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { lstat, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { tmpdirVariable } from '../../base/files.js';
 import { isSystemFile } from '../../base/system-files.js';
@@ -38,6 +38,24 @@ export async function findProcessFolders(kind: Kind): Promise<string[]> {
   );
   const areOwn = await Promise.all(candidates.map(isOwn));
   return candidates.filter((_, index) => areOwn[index]);
+}
+
+/**
+ * Whether the path leads to the temporary data folder of a running cluster. Its stores have no locks, so its name is
+ * the only sign that they are in use. A copy with the same name in another place does not count.
+ */
+export function isTemporaryInUse(dataDir: string): boolean {
+  try {
+    const path = realpathSync.native(dataDir);
+    return (
+      folderName.exec(path)?.groups?.['kind'] === 'data' &&
+      isOwnerRunning(path) === true &&
+      dirname(path) === realpathSync.native(tmpdir())
+    );
+  } catch {
+    // One of the two folders is missing or unreadable. Opening `dataDir` reports that if it matters.
+    return false;
+  }
 }
 
 /**
