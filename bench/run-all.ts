@@ -11,8 +11,6 @@ import { isSmoke } from './support/harness.js';
 const notBenchmarks = new Set(['run-all.js', 'baseline.js']);
 /** Benchmarks whose full run takes longer than ten minutes. */
 const slow = new Set([
-  'election-latency.js',
-  'idle-false-elections.js',
   'busy-false-elections.js',
   'cpu-starvation.js',
   'killed-leader.js',
@@ -21,16 +19,12 @@ const slow = new Set([
   'peers.js',
   'soak.js',
   'starved-replicas.js',
-  'stress.js',
-  'stress-ablation.js',
 ]);
 /**
  * Benchmarks that run alone even with `--smoke`, because they use every core or have timeouts too short for a
  * busy machine.
  */
 const alone = new Set([
-  'advice.js',
-  'election-latency.js',
   'busy-false-elections.js',
   'overload.js',
   'peers.js',
@@ -38,8 +32,6 @@ const alone = new Set([
   'soak.js',
   'cpu-starvation.js',
   'starved-replicas.js',
-  'stress.js',
-  'stress-ablation.js',
   'thread-pool.js',
   'threads-command.js',
 ]);

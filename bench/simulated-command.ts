@@ -14,9 +14,9 @@ import { fileURLToPath } from 'node:url';
 import { resolveCell } from '../src/lab/run/cell.js';
 import { median } from '../src/lab/result/statistics.js';
 import { invariant } from '../src/raft/invariant.js';
+import { SafetyChecker } from '../src/simulation/checks/safety.js';
 import { LostLeader } from '../src/simulation/lost-leader.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';
-import { timeElections } from './support/simulated-elections-thread.js';
 
 const own = fileURLToPath(new URL('../..', import.meta.url));
 const other = process.argv.slice(2).find((word) => word !== '--smoke');
@@ -32,8 +32,13 @@ function compareWithSimulator(): void {
   invariant(linkDelay !== null && storeDelay !== null, 'a simulation has delays');
   const leader = new LostLeader({ voters: cluster.voters.length, core: cluster, linkDelay, storeDelay });
   const simulatorRate = (seed: number): number => {
-    const task = { elections: size(20_000, 500), seed, checked: true };
-    return task.elections / timeElections(leader, task).seconds;
+    const count = size(20_000, 500);
+    const startMs = performance.now();
+    for (let election = 0; election < count; election += 1) {
+      const world = leader.crash(seed * count + election, new SafetyChecker(leader.committed).observer());
+      world.run(60_000, () => world.leader()?.state.leadership?.ready === true);
+    }
+    return count / ((performance.now() - startMs) / 1000);
   };
   // Warm up the JIT compiler.
   simulatorRate(0);
