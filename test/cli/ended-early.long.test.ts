@@ -56,7 +56,9 @@ test.serial('a killed stress command has saved the runs so far, and explain desc
     '--contention',
     'main:50/100',
     '--duration',
-    '500',
+    '1500',
+    '--fault',
+    'crash',
   ];
   const killed = await electorate([...stress, '--runs', '9', '--json', json], {
     at: ' left: ',
@@ -70,9 +72,14 @@ test.serial('a killed stress command has saved the runs so far, and explain desc
     ['none', 'main:50/100'],
   );
   t.true(cells.some(({ runs }) => runs.length > 0));
-  const told = await electorate(['explain', json]);
-  t.is(told.code, 0, told.stderr);
-  t.true(told.stdout.length > 0);
+  const titles = cells.flatMap(({ cell, elections }) =>
+    elections.map((_, index) => `Election ${index + 1} of ${elections.length}, ${cell.name}`),
+  );
+  t.true(titles.length > 0);
+  const explained = await electorate(['explain', json, '--slowest', String(titles.length)]);
+  t.is(explained.code, 0, explained.stderr);
+  t.deepEqual(explained.stdout.match(/^Election \d+ of .*/gmu)?.toSorted(), titles.toSorted());
+  t.regex(explained.stdout, /n\d\s+timed\s+out/u);
 });
 
 test.serial('an interrupted simulate still saves a complete file, and writes to stdout for -', async (t) => {

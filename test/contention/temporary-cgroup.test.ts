@@ -1,8 +1,6 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import type { Cgroup } from '../../src/contention/cgroup.js';
-import { systemFolders } from '../../src/contention/cgroup-folders.js';
 import { membersOf, TemporaryCgroup, removeGroup } from '../../src/contention/temporary-cgroup.js';
 import { FakeKernel, root } from './fake-kernel.js';
 
@@ -59,7 +57,11 @@ test('a cgroup that cannot be removed is reported', async (t) => {
 });
 
 test('if creating cgroups is not permitted, the OS error is reported', (t) => {
-  const missing = '/proc/nowhere';
-  t.false(existsSync(missing));
-  t.throws(() => new TemporaryCgroup(own(1), join(missing, 'mine'), systemFolders), { code: 'ENOENT' });
+  for (const version of [1, 2] as const) {
+    for (const code of ['EACCES', 'EPERM', 'EROFS']) {
+      const kernel = new FakeKernel(version);
+      kernel.beforeChange = () => code;
+      t.throws(() => new TemporaryCgroup(own(version), mine, kernel), { code });
+    }
+  }
 });

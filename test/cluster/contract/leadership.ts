@@ -41,10 +41,16 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
     const before = values.slice(0, 100).map((value) => cluster.propose(value));
     const transfer = cluster.transferLeadership(heir);
     const after = values.slice(100).map((value) => cluster.propose(value));
+    // Real threads get the looser limit, because a busy machine delays them.
+    const limitMs = Number(quick.engine === 'simulation' ? quick.heartbeatMs : quick.electionTimeoutMs);
+    const first = await Promise.race([
+      Promise.all([...before, ...after]).then(() => 'committed'),
+      cluster.sleep(limitMs).then(() => 'still waiting'),
+    ]);
+    t.is(first, 'committed');
     const next = await transfer;
     t.deepEqual(next, { id: heir, term: old.term + 1 } as typeof next);
     // No proposal has an unknown outcome, and none is applied twice.
-    await Promise.all([...before, ...after]);
     const found = (await valuesAt(cluster, heir)).slice(earlier.length);
     t.deepEqual(
       found.toSorted((a, b) => Number(a) - Number(b)),
