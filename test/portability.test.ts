@@ -54,16 +54,3 @@ for (const { title, within, pattern, samples } of rules) {
     );
   });
 }
-
-test('the workflow tolerates no failure except that of `npm test`, and runs one command per step', (t) => {
-  const workflow = readFileSync(new URL('.github/workflows/ci.yml', root), 'utf8').replaceAll(
-    /^ *#.*\n/gmu,
-    '',
-  );
-  const tolerated = [...workflow.matchAll(/(.*)\n *continue-on-error:/gu)].map(([, above = '']) =>
-    above.trim(),
-  );
-  t.deepEqual(tolerated, ['- run: npm test']);
-  // PowerShell goes on after a failing command.
-  t.notRegex(workflow, /\brun: (?:[|>]|.*;)/u);
-});

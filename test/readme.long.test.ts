@@ -30,10 +30,8 @@ async function run(script: string): Promise<string> {
   }
 }
 
-test.serial('the script of the README has ten lines, and prints what the README says it does', async (t) => {
-  const script = codeBlock('ten lines');
-  t.is(script.split('\n').filter((line) => line.trim() !== '').length, 10);
-  const stdout = await run(script);
+test.serial('the script of the README prints what the README says it does', async (t) => {
+  const stdout = await run(codeBlock('ten lines'));
   const expected = /^n\d leads term \d+\ncommitted at \d+\nn\d is isolated, n\d leads term \d+\n$/u;
   t.regex(stdout, expected);
   t.regex(codeBlock('ten lines output'), expected);

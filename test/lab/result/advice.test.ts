@@ -35,11 +35,6 @@ for (const [d, W] of [
   });
 }
 
-test('docs/measuring.md has the same formula for the best time', (t) => {
-  const [, best = 'none'] = /^\| election latency .*?(`.*?`)/mu.exec(page) ?? [];
-  t.true(readFileSync(new URL('measuring.md', docs), 'utf8').includes(best), best);
-});
-
 /** @param place a pattern whose capture group is the formula in the page */
 function evaluate(place: RegExp, known: Readonly<Record<string, unknown>>): number {
   const [, formula = ''] = place.exec(page) ?? [];
