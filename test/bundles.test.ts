@@ -67,7 +67,7 @@ test('an error of any bundle is an instance of the error class of every entry po
 
 test('the committed notices are those of the bundled libraries', (t) => {
   const name = 'THIRD-PARTY-NOTICES.md';
-  t.is(read(name), read(`dist/${name}`), `Copy dist/${name} to the top level`);
+  t.is(read(name), read('dist/notices.md'), `Copy dist/notices.md to ${name}`);
   const { version } = require('comlink/package.json') as { version: string };
   t.true(read(name).includes(`## comlink ${version} `));
 });

@@ -66,8 +66,8 @@ await bundleEntry('dist/src/machine/map', { hasDefault: true });
 writeFileSync('dist/src/lab/index.cjs', "module.exports = require('./index.js');\n");
 writeTypes('dist/src/lab/index', ['*']);
 
-// A test compares this file with the committed one.
-writeFileSync('dist/THIRD-PARTY-NOTICES.md', noticesOf([libraries, threadBundles]));
+// A test compares this file with THIRD-PARTY-NOTICES.md.
+writeFileSync('dist/notices.md', noticesOf([libraries, threadBundles]));
 // npm sets this mode only when it links the package, and each build replaces the file.
 chmodSync('dist/src/cli/main.js', 0o755);
 

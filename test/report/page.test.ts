@@ -85,6 +85,6 @@ test('the chart library is loaded only to draw a chart', (t) => {
   const files = readdirSync(folder).filter((file) => file.endsWith('.ts'));
   t.true(files.length > 10);
   for (const file of files) {
-    t.notRegex(readFileSync(folder + file, 'utf8'), /^import (?!type ).*(?:plot'|linkedom|draw\/(?:draw|lines|marks|rows)\.js)/mu); // prettier-ignore
+    t.notRegex(readFileSync(folder + file, 'utf8'), /^import (?!type ).*(?:plot(?:\.cjs)?'|linkedom|draw\/(?:draw|lines|marks|rows)\.js)/mu); // prettier-ignore
   }
 });
