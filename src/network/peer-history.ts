@@ -1,7 +1,7 @@
 /**
  * A replica's record of its peers' stores: their last address, incarnation and term. It records only values
  * that a peer wrote to disk before sending them, so lower values later prove that the store was rolled back
- * (see "Old copies" in docs/protocol.md).
+ * (see "Old copies" in docs/replica-protocol.md).
  */
 import type { Delivery } from '../actor/protocol.js';
 import { isAddress } from '../options/address.js';

@@ -1,4 +1,7 @@
-/** One store for each name, and only empty or own folders are added: rules 6 and 7 of docs/protocol.md, "Member identity". */
+/**
+ * One store for each name, and only empty or own folders are added: rules 6 and 7 of
+ * docs/replica-protocol.md, "Member identity".
+ */
 import test from 'ava';
 import { belongsToGroup, isOtherGroup } from '../../src/network/admission.js';
 import { callbackAddress } from '../../src/network/callback.js';

@@ -1,4 +1,7 @@
-/** Real replicas whose names pass to other folders: docs/members.md, and rules 6 to 8 of docs/protocol.md, "Member identity". */
+/**
+ * Real replicas whose names pass to other folders: docs/members.md, and rules 6 to 8 of
+ * docs/replica-protocol.md, "Member identity".
+ */
 import { once } from 'node:events';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -12,7 +12,7 @@ const settings: HistorySettings = { profile: 'members', nodes: [1, 2, 3, 4, 5] }
 
 const replayOf = (seed: number): string => `electorate simulate --profile members --replay ${seed}`;
 
-// These seeds fail if any rule of docs/protocol.md, "Member identity", is removed, except rule 4, whose
+// These seeds fail if any rule of docs/replica-protocol.md, "Member identity", is removed, except rule 4, whose
 // scenario is too rare to occur randomly. A change to the core or the generator changes the histories.
 test('80 histories break no rule, and reach every situation, both networks and groups of 1 to 5', (t) => {
   const counts = new Map<Situation, number>();
