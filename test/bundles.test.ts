@@ -12,6 +12,7 @@ const read = (path: string): string => readFileSync(new URL(path, root), 'utf8')
 const threads = readdirSync(new URL('dist/workers/bundled', root))
   .filter((name) => name.endsWith('.js'))
   .map((name) => read(`dist/workers/bundled/${name}`));
+const main = require('electorate') as typeof electorate;
 const commonJs = require('../src/index.cjs') as typeof electorate;
 
 test('a bundled thread requires only Node.js and libraries, and imports no file of the package', (t) => {
@@ -31,12 +32,18 @@ test('each URL in a bundle comes from package-files.ts, and leads to a file', (t
     }
 });
 
+test('the main entry point loads only two more modules of the package', (t) => {
+  const text = readFileSync(require.resolve('electorate'), 'utf8');
+  const imported = [...text.matchAll(/^import .*"(?!node:)(.*)";$/gmu)].map(([, from]) => from);
+  t.deepEqual([...new Set(imported)].toSorted(), ['../base/errors.js', '../base/linked-coverage.js']);
+});
+
 test('the bundle of a node needs nothing that the code cache does not provide', (t) => {
   t.notRegex(read('dist/workers/bundled/raft-node.js'), /\bimport\(|\b__filename\b|\bmodule\.exports\b/u);
 });
 
-test('the CommonJS bundle exports the same classes, under their own names', (t) => {
-  for (const entry of [electorate, commonJs])
+test('each bundle of the main entry point exports the same classes, under their own names', (t) => {
+  for (const entry of [electorate, main, commonJs])
     t.deepEqual(
       Object.values(entry).map(({ name }) => name),
       ['Cluster', 'ElectorateError', 'Replica'],
@@ -44,7 +51,7 @@ test('the CommonJS bundle exports the same classes, under their own names', (t) 
 });
 
 test('Node.js gives `require` and `import` the same error class', (t) => {
-  t.is((require('electorate') as typeof electorate).ElectorateError, electorate.ElectorateError);
+  t.is(main.ElectorateError, electorate.ElectorateError);
 });
 
 test('an error of any bundle is an instance of the error class of every entry point, and nothing else is', (t) => {

@@ -1,5 +1,5 @@
 /**
- * The second step of the build. It adds CommonJS bundles to the output of `tsc`, and changes none of that output.
+ * The second step of the build. It adds bundles to the output of `tsc`, and changes none of that output.
  * "Bundles" in docs/architecture.md says why each kind exists.
  */
 import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
@@ -59,6 +59,18 @@ const threadBundles = await bundle({
 // The extension `.cjs` would do too, but the file tracers of deployment tools follow only URLs of `.js` files.
 writeFileSync('dist/workers/bundled/package.json', '{ "type": "commonjs" }\n');
 
+const main = await bundle({
+  entryPoints: ['dist/src/index.js'],
+  // Beside `base`, so that the relative URLs of `package-files.js` stay valid.
+  outdir: 'dist/src/bundled',
+  format: 'esm',
+  // The other entry points import these two modules too, and must get the same instances.
+  external: ['./dist/src/base/errors.js', './dist/src/base/linked-coverage.js'],
+  mainFields: ['module', 'main'],
+  sourcemap: true,
+  sourcesContent: false,
+});
+
 await bundleEntry('dist/src/index');
 await bundleEntry('dist/src/systems/system');
 await bundleEntry('dist/src/machine/map', { hasDefault: true });
@@ -67,16 +79,16 @@ writeFileSync('dist/src/lab/index.cjs', "module.exports = require('./index.js');
 writeTypes('dist/src/lab/index', ['*']);
 
 // A test compares this file with THIRD-PARTY-NOTICES.md.
-writeFileSync('dist/notices.md', noticesOf([libraries, threadBundles]));
+writeFileSync('dist/notices.md', noticesOf([libraries, threadBundles, main]));
 // npm sets this mode only when it links the package, and each build replaces the file.
 chmodSync('dist/src/cli/main.js', 0o755);
 
 async function bundle(options: BuildOptions): Promise<Metafile> {
   const { metafile } = await build({
+    format: 'cjs',
     ...options,
     absWorkingDir: process.cwd(),
     bundle: true,
-    format: 'cjs',
     platform: 'node',
     target: 'node20.19',
     metafile: true,
@@ -104,7 +116,6 @@ async function bundleEntry(stem: string, { hasDefault = false } = {}): Promise<v
     entryPoints: [`${stem}.js`],
     outExtension: { '.js': '.cjs' },
     packages: 'external',
-    keepNames: true,
     // esbuild annotates only the named exports for static analysis.
     footer: { js: hasDefault ? '0 && (exports.__esModule = true, exports.default = null);' : '' },
   });

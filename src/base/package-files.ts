@@ -1,6 +1,6 @@
 /**
  * The files that clusters and replicas load by URL. Code that is part of a bundle must get its URLs here, because
- * `tools/bundle.ts` gives a whole bundle the `import.meta.url` of this module.
+ * a bundle has one `import.meta.url`, and `tools/bundle.ts` makes it fit only this module.
  *
  * Each URL is a literal, so that the file tracers of deployment tools find it. Each is in a function, because an
  * application's CommonJS bundle has no `import.meta.url`, and must load far enough to report that it is bundled.

@@ -107,6 +107,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   }
 
   static {
+    // esbuild renames a class that refers to itself.
+    Object.defineProperty(this, 'name', { value: 'Cluster' });
     clusterOf = (client) => new Cluster(client);
     checkMethods('Cluster', this, { start: { parameters: ['options', 'start'] } });
     checkMethods('cluster', this.prototype, clusterSignatures);

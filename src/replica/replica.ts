@@ -120,6 +120,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
   #stopped: Promise<void> | null = null;
 
   static {
+    // esbuild renames a class that refers to itself.
+    Object.defineProperty(this, 'name', { value: 'Replica' });
     checkMethods('Replica', this, { start: { parameters: ['options', limits] } });
     checkMethods('replica', this.prototype, {
       lead: {

@@ -69,11 +69,11 @@ export function buildReference(): Reference {
 /** Lists the exports of every entry point, and then the unexported types that those mention. */
 function collectSections(): Section[] {
   const { exports } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as {
-    readonly exports: Readonly<Record<string, { readonly default?: string }>>;
+    readonly exports: Readonly<Record<string, { readonly types?: string }>>;
   };
-  const entries = Object.entries(exports).flatMap(([subpath, { default: built }]) => {
+  const entries = Object.entries(exports).flatMap(([subpath, { types: built }]) => {
     if (built === undefined) return [];
-    const file = fileURLToPath(new URL(built.replace('dist/', '').replace(/js$/u, 'ts'), root));
+    const file = fileURLToPath(new URL(built.replace('dist/', '').replace('.d.ts', '.ts'), root));
     return [{ name: `electorate${subpath.slice(1)}`, file, page: subpath === './lab' ? 'lab.md' : 'api.md' }];
   });
   const api = new PublicApi(entries.map(({ file }) => file));
