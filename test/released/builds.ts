@@ -12,7 +12,9 @@ import type { Need } from '../requirements.js';
 export const releases = ['cc8e636', 'd02c2cb'] as const;
 /** The first release that uses store format 2. It does not know the log's end file. */
 export const thirdRelease = '41f75d43';
-export const allReleases: readonly string[] = [...releases, thirdRelease, '6158ad09'];
+/** The last release without probes and repeated vote requests. */
+export const fourthRelease = '6158ad09';
+export const allReleases: readonly string[] = [...releases, thirdRelease, fourthRelease];
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const run = promisify(execFile);

@@ -11,12 +11,20 @@ import { freePorts } from '../network/support.js';
 import { growPastCopy, startWithCopy } from '../replica/old-copy.js';
 import { endlessLeases, Processes } from '../replica/processes.js';
 import { testRequiring } from '../requirements.js';
-import { buildReleases, fileOf, history, importFrom, releases, thirdRelease } from './builds.js';
+import {
+  allReleases,
+  buildReleases,
+  fileOf,
+  fourthRelease,
+  history,
+  importFrom,
+  releases,
+} from './builds.js';
 
 const [first, second] = releases;
 const withRelease = testRequiring('posix', history).serial;
 
-buildReleases([...releases, thirdRelease]);
+buildReleases(allReleases);
 
 function programOf(commit: string): string {
   return fileOf(commit, 'test/children/replica.js');
@@ -25,7 +33,7 @@ function programOf(commit: string): string {
 /** `UPGRADES=10` takes some minutes. */
 const upgrades = Number(process.env['UPGRADES'] ?? 1);
 
-for (const commit of [first, second, thirdRelease])
+for (const commit of allReleases)
   withRelease(
     `a group of ${commit} is upgraded one by one and rolled back while all write, and each version leads the other`,
     async (t) => {
@@ -44,7 +52,7 @@ for (const commit of [first, second, thirdRelease])
           await (at === 1 ? processes.kill(id) : processes.end(id));
           await processes.leading();
           const isRollback = roll % 2 === 1;
-          if (isRollback && commit !== thirdRelease)
+          if (isRollback && (commit === first || commit === second))
             t.regex((await electorate(['downgrade', join(processes.path, id)])).stdout, /: converted to/u);
           await processes.start(id, isRollback ? { program } : {});
           await Promise.all(processes.ids.map((each) => processes.writes(each)));
@@ -106,6 +114,42 @@ withRelease(`beside ${second}, a result that is not strict JSON is no error and 
   for (let round = 0; round < 10; round += 1) await earlier.read(null);
   for (const watch of watches) t.deepEqual(watch.all('outcomesDiffer'), []);
 });
+
+withRelease(
+  `a replica of ${fourthRelease} rejects no message while the other followers probe their links`,
+  async (t) => {
+    t.timeout(120_000);
+    const released = await importFrom<{ readonly Replica: typeof Replica }>(fourthRelease, 'src/index.js');
+    await using data = await temporaryFolder();
+    const members = Object.fromEntries(
+      (await freePorts(4)).map((port, at) => ['abcd'[at], `127.0.0.1:${port}`]),
+    );
+    const optionsOf = (id: string): ReplicaOptions => ({
+      id,
+      group: 'g',
+      members,
+      dataDir: join(data.path, id),
+      electionTimeoutMs: 2_000,
+      heartbeatMs: 30,
+      // With so short a slot, even loopback counts as a long link.
+      successorSlotMs: 0.01,
+      stopOnSigterm: false,
+    });
+    await using a = await Replica.start(optionsOf('a'));
+    await using b = await Replica.start(optionsOf('b'));
+    await using c = await Replica.start(optionsOf('c'));
+    await using earlier = await released.Replica.start(optionsOf('d'));
+    await Promise.all([a, b, c, earlier].map((replica) => replica.propose(0)));
+    const watches = [a, b, c, earlier].map((replica) => new Watch(replica));
+    await a.transferLeadership('c');
+    await eventually(async () => {
+      const peers = (await c.status()).node?.peers ?? [];
+      return peers.length === 3 && peers.every(({ heartbeatsAnswered }) => heartbeatsAnswered > 20);
+    });
+    t.like(await c.transferLeadership('d'), { id: 'd' });
+    for (const watch of watches) t.deepEqual(watch.all('messageRejected'), []);
+  },
+);
 
 withRelease(`a copy from before the group grew is excluded when its peers run ${first}`, async (t) => {
   const program = programOf(first);
