@@ -12,13 +12,12 @@ import { isNodeId } from '../../options/members.js';
 import { plainText } from '../../text/plain-text.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import { isConfiguration } from '../../storage/parse-stored.js';
-import { manifest } from '../../base/version.js';
 import type { FromHosted, ToHosted, RemoteMethod } from './hosted-node.js';
 import { isNodeEvent } from '../../supervision/leader-view.js';
 import { signals, type Signal } from './node-process.js';
 
-/** The WebSocket subprotocol. It includes the package version, because both sides must run the same one. */
-export const hostProtocol: string = `electorate-host-json-${manifest.version}`;
+/** The WebSocket subprotocol. It names the oldest compatible release, so change it only with an incompatible frame. */
+export const hostProtocol = 'electorate-host-json-0.2.0';
 
 /**
  * A frame from a cluster to a host. `process` is the cluster's own number for a node process on that host.
