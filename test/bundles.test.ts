@@ -1,8 +1,12 @@
 /** Tests what `tools/bundle.ts` adds to the compiled modules. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { nodeFileTrace } from '@vercel/nft';
 import test from 'ava';
 import { FailureError } from '../src/base/failure.js';
+import { packageFiles } from '../src/base/package-files.js';
 import { manifest } from '../src/base/version.js';
 import * as electorate from '../src/index.js';
 
@@ -81,4 +85,15 @@ test('the committed notices are those of the bundled libraries', (t) => {
 
 test('the program has the version and description of package.json', (t) => {
   t.like(JSON.parse(read('package.json')), manifest, 'Update src/base/version.ts');
+});
+
+test.serial('regression: a deployment file tracer finds each file that is loaded by URL', async (t) => {
+  const base = fileURLToPath(root);
+  const entry = require.resolve('electorate');
+  // The other files count as empty, because parsing them takes seconds.
+  const readFile = async (path: string): Promise<string | null> =>
+    existsSync(path) ? (path === entry || path.endsWith('.json') ? readFileSync(path, 'utf8') : '') : null;
+  const { fileList } = await nodeFileTrace([entry], { base, readFile });
+  for (const [name, urlOf] of Object.entries(packageFiles))
+    t.true(fileList.has(relative(base, fileURLToPath(urlOf()))), name);
 });
