@@ -22,7 +22,7 @@ test('every import follows the layers', (t) => {
   t.deepEqual(sources.flatMap(forbiddenImports), []);
 });
 
-test('src/raft is pure: it imports nothing outside itself, and uses no clock, randomness, thread or promise', (t) => {
+test('src/raft is deterministic: it imports nothing outside itself, and uses no clock, randomness, thread or promise', (t) => {
   t.true(sources.some(({ path }) => path === 'src/raft/step.ts'));
   const core = sources.filter(({ path }) => path.startsWith('src/raft/'));
   t.deepEqual(
