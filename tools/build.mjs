@@ -2,25 +2,31 @@
  * `npm run build` and `npm run watch`: runs `tsc`, and then `bundle.ts`. This file is JavaScript because it runs before
  * the compiler.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 
 const require = createRequire(import.meta.url);
 const projects = ['tsconfig.json', 'src/live/browser'];
 const bundle = 'dist/tools/bundle.js';
 
-const tsc = join(findTool('typescript'), 'bin/tsc');
-findTool('esbuild');
+process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+const tsc = needing('typescript', () => {
+  const script = join(require.resolve('typescript/package.json'), '../bin/tsc');
+  execFileSync(process.execPath, [script, '--version'], { stdio: 'ignore' });
+  return script;
+});
+needing('esbuild', () => require('esbuild').transformSync(''));
 if (process.argv.includes('--watch')) watch();
 else build();
 
-/** Returns the folder of a build tool, or exits if it is not installed. */
-function findTool(name) {
+/** Tries a build tool out, and exits if the tool or its native binary is not installed. */
+function needing(name, tryOut) {
   try {
-    return join(require.resolve(`${name}/package.json`), '..');
+    return tryOut();
   } catch {
     console.error(
       `Cannot build without ${name}, so dist is unchanged. Run "npm ci --include=dev" to install it.`,
