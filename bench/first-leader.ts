@@ -3,10 +3,8 @@
  * the shortest that cause no overload warning on two cores. Usage: `first-leader.js [FOLDER]`, where FOLDER is
  * another built checkout to compare with.
  */
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type * as Electorate from '../src/cluster/cluster.js';
-import { checkTarget, isSmoke, otherBuild, ownBuild, printHeader } from './support/harness.js';
+import { checkTarget, isSmoke, otherBuild, ownBuild, printHeader, libraryOf } from './support/harness.js';
 
 const clusters = isSmoke
   ? [{ nodes: 11, electionTimeoutMs: 500 }]
@@ -20,9 +18,7 @@ printHeader('Time to the first leader of a large cluster, with logs in memory');
 for (const options of clusters) {
   for (const routing of ['direct', 'supervisor'] as const) {
     for (const build of [ownBuild, ...otherBuild()]) {
-      const { Cluster } = (await import(
-        pathToFileURL(join(build, 'dist/src/index.js')).href
-      )) as typeof Electorate;
+      const { Cluster } = (await import(libraryOf(build))) as typeof Electorate;
       await using cluster = await Cluster.start({ ...options, routing, store: 'memory' });
       const startedMs = performance.now();
       const tookMs = await cluster.waitForLeader({ signal: AbortSignal.timeout(15_000) }).then(

@@ -6,11 +6,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { median } from '../src/lab/result/statistics.js';
 import { renderText } from '../src/report/text.js';
-import { checkTarget, figure, ownBuild, printHeader, size } from './support/harness.js';
+import { checkTarget, figure, ownBuild, printHeader, size, libraryOf } from './support/harness.js';
 import type { Calls } from './support/replica-cost-service.js';
 import { ReplicaGroup, type JobReport } from './support/replica-group.js';
 import { ForkedReplica } from './support/replica-process.js';
@@ -64,7 +63,7 @@ checkTarget('idle leader', median(samplesOf(own, 'leader')), '≤', 2, '% of a c
 checkTarget('idle follower', median(samplesOf(own, 'follower')), '≤', 2, '% of a core');
 
 async function measureBuild(build: string): Promise<Samples> {
-  const library = pathToFileURL(join(build, 'dist/src/index.js')).href;
+  const library = libraryOf(build);
   await using group = await ReplicaGroup.start(ids, (options) => fork(library, JSON.stringify(options)));
   const cpuMsOf = async (id: string, when: keyof Calls): Promise<number> =>
     (await group.process(id).call(when)).cpuMs;

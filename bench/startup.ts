@@ -6,17 +6,23 @@
  * `node dist/bench/startup.js [FOLDER]` also measures FOLDER, a built checkout.
  */
 import { execFileSync } from 'node:child_process';
-import { createRequire } from 'node:module';
-import { join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { median } from '../src/lab/result/statistics.js';
-import { checkTarget, figure, inTurns, otherBuild, ownBuild, printHeader, size } from './support/harness.js';
+import {
+  checkTarget,
+  figure,
+  inTurns,
+  otherBuild,
+  ownBuild,
+  printHeader,
+  size,
+  libraryOf,
+} from './support/harness.js';
 
 const builds = [ownBuild, ...otherBuild()];
 const rounds = size(7, 1);
 const turn = [fileURLToPath(new URL('./support/startup-turn.js', import.meta.url)), String(size(6, 2))];
-const libraryOf = (build: string): string =>
-  pathToFileURL(createRequire(resolve(build, 'package.json')).resolve('electorate')).href;
 
 printHeader(`Start times in ms: medians of ${rounds} rounds`);
 const importMs = Array.from({ length: size(25, 1) }, () => {

@@ -1,7 +1,8 @@
 /** What the benchmarks share: the builds to compare, the machine, the results, and whether each target was met. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describeMachine, type Machine } from '../../src/lab/result/machine.js';
 import type { Result } from '../../src/lab/result/result.js';
 import { reportOf } from '../../src/report/report.js';
@@ -17,6 +18,11 @@ export function size(full: number, smoke: number): number {
 
 /** The root folder of this build. */
 export const ownBuild: string = fileURLToPath(new URL('../../..', import.meta.url));
+
+/** Returns the URL of the module that `import 'electorate'` loads from a built checkout. */
+export function libraryOf(build: string): string {
+  return pathToFileURL(createRequire(resolve(build, 'package.json')).resolve('electorate')).href;
+}
 
 /** Returns the built checkout that the command line names, if any. Exits if the folder is not one. */
 export function otherBuild(): string[] {

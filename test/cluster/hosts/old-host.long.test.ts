@@ -3,18 +3,22 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { freePorts } from '../../network/support.js';
-import { buildReleases, fileOf, history } from '../../released/builds.js';
+import { buildReleases, fileOf, fourthRelease, history, thirdRelease } from '../../released/builds.js';
 import { testRequiring } from '../../requirements.js';
 
-buildReleases(['41f75d43']);
+buildReleases([thirdRelease, fourthRelease]);
 
-testRequiring('posix', history)('regression: a hang does not end a cluster on a host of 0.2.0', async (t) => {
-  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-  const host = spawn(process.execPath, [fileOf('41f75d43', 'src/cli/main.js'), 'host', '--listen', address]);
-  t.teardown(async () => void (host.kill() && (await once(host, 'exit'))));
-  await Promise.race([once(host.stdout, 'data'), once(host.stderr, 'data')]);
-  await using cluster = await Cluster.start({ nodes: 1, hosts: [address] });
-  await cluster.hang('n1');
-  await cluster.resume('n1');
-  await t.notThrowsAsync(cluster.propose(1));
-});
+for (const commit of [thirdRelease, fourthRelease])
+  testRequiring('posix', history).serial(
+    `regression: a hang does not end a cluster on a host of ${commit}`,
+    async (t) => {
+      const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+      const host = spawn(process.execPath, [fileOf(commit, 'src/cli/main.js'), 'host', '--listen', address]);
+      t.teardown(async () => void (host.kill() && (await once(host, 'exit'))));
+      await Promise.race([once(host.stdout, 'data'), once(host.stderr, 'data')]);
+      await using cluster = await Cluster.start({ nodes: 1, hosts: [address] });
+      await cluster.hang('n1');
+      await cluster.resume('n1');
+      await t.notThrowsAsync(cluster.propose(1));
+    },
+  );
