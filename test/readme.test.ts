@@ -30,7 +30,7 @@ test('every link of a page leads to a file, or to a heading of one', (t) => {
       const heading = target.hash.slice(1);
       target.hash = '';
       t.true(existsSync(target), `${page} links to ${link}`);
-      if (heading !== '') t.true(headingsOf(texts.get(target.href) ?? '').includes(heading), link);
+      if (heading !== '') t.true(headingsOf(readFileSync(target, 'utf8')).includes(heading), link);
     }
   }
 });
