@@ -36,8 +36,12 @@ test('each URL in a bundle comes from package-files.ts, and leads to a file', (t
     }
 });
 
-test('the main entry point loads only two more modules of the package', (t) => {
-  const text = readFileSync(require.resolve('electorate'), 'utf8');
+test('regression: the command is at cli/main.js relative to the resolved package, as in earlier releases', (t) => {
+  t.true(existsSync(new URL('cli/main.js', import.meta.resolve('electorate'))));
+});
+
+test('the main bundle loads only two more modules of the package', (t) => {
+  const text = read('dist/src/bundled/index.js');
   const imported = [...text.matchAll(/^import .*"(?!node:)(.*)";$/gmu)].map(([, from]) => from);
   t.deepEqual([...new Set(imported)].toSorted(), ['../base/errors.js', '../base/linked-coverage.js']);
 });
@@ -90,9 +94,10 @@ test('the program has the version and description of package.json', (t) => {
 test.serial('regression: a deployment file tracer finds each file that is loaded by URL', async (t) => {
   const base = fileURLToPath(root);
   const entry = require.resolve('electorate');
+  const parsed = new Set([entry, require.resolve('../src/bundled/index.js')]);
   // The other files count as empty, because parsing them takes seconds.
   const readFile = async (path: string): Promise<string | null> =>
-    existsSync(path) ? (path === entry || path.endsWith('.json') ? readFileSync(path, 'utf8') : '') : null;
+    existsSync(path) ? (parsed.has(path) || path.endsWith('.json') ? readFileSync(path, 'utf8') : '') : null;
   const { fileList } = await nodeFileTrace([entry], { base, readFile });
   for (const [name, urlOf] of Object.entries(packageFiles))
     t.true(fileList.has(relative(base, fileURLToPath(urlOf()))), name);

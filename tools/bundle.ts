@@ -70,6 +70,8 @@ const main = await bundle({
   sourcemap: true,
   sourcesContent: false,
 });
+// Programs find `cli/main.js` relative to the resolved package, as examples/three-replicas.js does.
+writeFileSync('dist/src/entry.js', "export * from './bundled/index.js';\n");
 
 await bundleEntry('dist/src/index');
 await bundleEntry('dist/src/systems/system');

@@ -57,7 +57,10 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
   test.serial('regression: a start that is aborted at once starts no node', async (t) => {
     const controller = new AbortController();
     const events: ClusterEvent[] = [];
-    const starting = Cluster.start(quick, { signal: controller.signal, onEvent: (event) => events.push(event) });
+    const starting = Cluster.start(quick, {
+      signal: controller.signal,
+      onEvent: (event) => events.push(event),
+    });
     controller.abort(new Error('enough'));
     await t.throwsAsync(starting, { message: 'enough' });
     t.deepEqual(events, []);
