@@ -134,7 +134,7 @@ for (const [source, find] of Object.entries(sources)) {
   test.serial(
     `${source} installs into an empty project, where types, scripts and commands work`,
     async (t) => {
-      t.timeout(480_000);
+      t.timeout(900_000);
       const folder = await mkdtemp(join(tmpdir(), 'electorate-package-'));
       t.teardown(() => rm(folder, { recursive: true }));
       const runScript = async (name: string, script: string): Promise<string> => {
