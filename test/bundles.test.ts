@@ -40,6 +40,14 @@ test('regression: the command is at cli/main.js relative to the resolved package
   t.true(existsSync(new URL('cli/main.js', import.meta.resolve('electorate'))));
 });
 
+test('regression: each source of a bundle is a file, without which Node.js reports no coverage', (t) => {
+  for (const folder of ['dist/workers/bundled/', 'dist/src/bundled/'])
+    for (const name of readdirSync(new URL(folder, root)).filter((file) => file.endsWith('.map'))) {
+      const { sources } = JSON.parse(read(folder + name)) as { sources: string[] };
+      for (const source of sources) t.true(existsSync(new URL(folder + source, root)), source);
+    }
+});
+
 test('the main bundle loads only two more modules of the package', (t) => {
   const text = read('dist/src/bundled/index.js');
   const imported = [...text.matchAll(/^import .*"(?!node:)(.*)";$/gmu)].map(([, from]) => from);

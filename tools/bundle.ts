@@ -3,7 +3,7 @@
  * "Bundles" in docs/architecture.md says why each kind exists.
  */
 import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
-import { posix } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { noticesOf } from './notices.js';
@@ -24,14 +24,10 @@ const threads = [
 /** Turns the lazy import of LevelDB into a `require`, because `import` would wait for the thread pool. */
 const requireLevel: Plugin = {
   name: 'require LevelDB',
-  setup: ({ onResolve, onLoad }) => {
-    onResolve({ filter: /^classic-level$/ }, ({ kind, path }) =>
-      kind === 'dynamic-import' ? { path, namespace: 'required' } : null,
-    );
-    onLoad({ filter: /^/, namespace: 'required' }, () => ({
-      contents: 'export { ClassicLevel } from "classic-level";',
-    }));
-  },
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^classic-level$/ }, ({ kind }) =>
+      kind === 'dynamic-import' ? { path: resolve('dist/tools/required-level.js') } : null,
+    ),
 };
 
 const libraries = await bundle({

@@ -1,7 +1,7 @@
 /** The coverage of `node --test` in a project that links the package, as `npm install ../electorate` does. */
 import test from 'ava';
 import { runProgram, sumMembers, writeProgram } from './program.js';
-import { nodeBinary } from './tools.js';
+import { newestNode, nodeBinary } from './tools.js';
 
 const files = {
   'sum.mjs': `export default class { apply(n) { return (this.n += n); } ${sumMembers} }`,
@@ -24,7 +24,7 @@ const files = {
     test('map', () => void new ReplicatedMap().apply({ set: 'a', to: 1 }));`,
 };
 
-for (const version of ['20.19.0', 24] as const)
+for (const version of ['20.19.0', 24, newestNode] as const)
   for (const flags of [[], ['--enable-source-maps']])
     test.serial(
       `${['node --test', ...flags].join(' ')} reports coverage on Node.js ${version}`,
