@@ -28,6 +28,7 @@ import {
 import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
+import { waitForWinnerMs } from './extensions/first-election.js';
 import { firstTimeout, rejoinSlot } from './extensions/slots.js';
 import { laterOf, type Time } from './time.js';
 import {
@@ -337,8 +338,8 @@ function loseVote(
   const begunMs = round.waitBegun ? state.timers.vote.deadlineMs - turn.time.runningMs : null;
   if (rules.stepDownOnVoteTimeout) {
     becomeFollower(turn, reason === 'timedOut' ? 'voteTimedOut' : 'roundLost', 'callerArms');
-    if (begunMs !== null) armTimer(turn, 'election', begunMs);
-    const retryInMs = begunMs ?? armRetryWait(turn);
+    const retryInMs = waitForWinnerMs(state, round) + (begunMs ?? drawRetryWait(turn, true));
+    if (isVotingMember(state)) armTimer(turn, 'election', retryInMs);
     reportLoss(turn, round, reason, retryInMs);
     return;
   }

@@ -12,6 +12,7 @@ import {
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { waitAfterExitNoticeMs } from './election.js';
+import { yieldsPreVote } from './extensions/first-election.js';
 import { postponeCampaign } from './extensions/slots.js';
 import { findPeer } from './progress.js';
 import { resume, sendHeartbeat } from './replicator.js';
@@ -26,6 +27,10 @@ export function handlePreVoteRequest(turn: Turn, request: PreVoteRequest): void 
   const reason = refusePreVote(turn, request);
   sendVoteReply(turn, request, reason);
   if (reason === null && wasFollower) postponeCampaign(turn);
+  if (reason === null && yieldsPreVote(state, request.from)) {
+    reportLoss(turn, closeRound(turn), 'votedForAnother', null);
+    armElectionTimer(turn);
+  }
   // The candidate is campaigning because it has not heard from this leader, so contact it now.
   if (state.role === 'leader' && (reason === 'staleTerm' || reason === 'leaderActive'))
     resendToCandidate(turn, request);

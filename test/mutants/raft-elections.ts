@@ -470,7 +470,7 @@ export const raftElections: MutantsByFile = {
     ],
     ['a vote is forgotten', '    state.votedFor = request.from;\n', ''],
     ['pitfall 5: a vote is not written', '    state.hardStateDirty = true;\n', ''],
-    ['a vote does not re-arm the timer', '    armElectionTimer(turn);\n', ''],
+    ['a vote does not re-arm the timer', 'Dirty = true;\n    armElectionTimer(turn);', 'Dirty = true;'],
     // Both.
     ['a node without a configuration refuses all', 'configuration.voters.length === 0 || ', ''],
     [

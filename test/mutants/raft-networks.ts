@@ -32,6 +32,11 @@ export const raftNetworks: MutantsByFile = {
     ['a survey is never repeated', 'leadership.surveyAge > surveyInterval', 'false'],
     ['a changed link starts no survey', 'hasMoved(peer, options)', 'false'],
   ],
+  'raft/extensions/first-election.ts': [
+    ['both replicas give up their pre-votes', 'rival < state.id', 'true'],
+    ['a loser does not wait for the winner', "2 * expectedReplyMs(state, 'vote')", '0'],
+    ['a ranked successor waits for its rival', ' && contact === null', ''],
+  ],
   'raft/extensions/slots.ts': [
     ['a late lease is not awaited', '(state.longLinks?.leewayMs ?? 0)', '0'],
     ['a rival postpones a campaign again and again', 'state.hasPostponed = true;', ''],

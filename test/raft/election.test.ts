@@ -365,7 +365,7 @@ for (const [how, reason, cause] of [
   };
 
   test(`a vote round ${how}: the candidate becomes follower, keeps its term and vote, backs off, then starts a pre-vote`, (t) => {
-    const node = candidate();
+    const node = candidate({ rules: { rankedSuccessors: false } });
     const outcome = end(node);
     t.like(outcome.event('steppedDown'), { from: 'candidate', reason: cause });
     t.like(outcome.event('roundLost'), { phase: 'vote', reason });
@@ -448,7 +448,7 @@ test('a candidate of 5 that needs a silent peer’s vote is elected if that vote
 });
 
 test('a candidate of 5 that loses the vote during its backoff continues that backoff', (t) => {
-  const node = candidate(five);
+  const node = candidate({ ...five, rules: { rankedSuccessors: false } });
   node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
   node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
   const remainingMs = node.remainingMs('vote');

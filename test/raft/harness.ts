@@ -68,6 +68,7 @@ export interface Setup {
   readonly snapshot?: Snapshot;
   readonly incarnation?: number;
   readonly seed?: number;
+  readonly isReplica?: boolean;
   readonly options?: Partial<Omit<CoreOptions, 'rules'>>;
   readonly rules?: Partial<Rules>;
 }
@@ -126,6 +127,7 @@ export function stateOf(setup: Setup = {}): RaftState {
       options: optionsOf(setup),
       configuration: members(voters ?? [], setup.oldVoters ?? null, setup.learners ?? []),
       seed: setup.seed ?? 7,
+      isReplica: setup.isReplica ?? false,
       hardState: {
         currentTerm: asTerm(setup.term ?? 0),
         votedFor: setup.votedFor === undefined ? null : asNodeId(setup.votedFor),
@@ -346,7 +348,9 @@ export class TestNode {
     assert.ok(effects.filter((effect) => effect.type === 'persist' && effect.hardState !== null).length <= 1);
     for (const effect of effects) this.#carryOut(effect, input.id);
     if (state.participating) {
-      assert.deepEqual(this.#durable, { currentTerm: state.currentTerm, votedFor: state.votedFor });
+      const { currentTerm, votedFor } = this.#durable;
+      assert.deepEqual([currentTerm, votedFor], [state.currentTerm, state.votedFor]);
+      assert.ok(state.isReplica || this.#durable.promiseMs === undefined, 'only a replica stores its lease');
       assert.deepEqual(this.#disk, { base: state.log.base, entries: state.log.entries });
     }
     for (const [timer, { armed, generation, deadlineMs }] of Object.entries(state.timers)) {
