@@ -65,7 +65,7 @@ test.serial(
   'when the leading replica is killed, the scheduler continues on another with a higher token',
   async (t) => {
     const pattern =
-      /leads with fencing token (\d+)[^]* job 5\n.* Killing [^]*leads with fencing token (\d+)\n.* job (\d+)\n[^]* Failover succeeded/u;
+      /leads with fencing token (\d+)\n(?:(?!.* leads ).*\n)+.* Killing [^]*leads with fencing token (\d+)\n.* job (\d+)\n[^]* Failover succeeded/u;
     const [first = 0, second = 0, next = 0] = await run('three-replicas.js', pattern);
     t.true(second > first);
     t.true(next > 5);

@@ -141,7 +141,8 @@ withRelease(
     await using earlier = await released.Replica.start(optionsOf('d'));
     await Promise.all([a, b, c, earlier].map((replica) => replica.propose(0)));
     const watches = [a, b, c, earlier].map((replica) => new Watch(replica));
-    await a.transferLeadership('c');
+    const { id: elected } = await c.waitForLeader();
+    await [a, b, earlier].find(({ id }) => id === elected)?.transferLeadership('c');
     await eventually(async () => {
       const peers = (await c.status()).node?.peers ?? [];
       return peers.length === 3 && peers.every(({ heartbeatsAnswered }) => heartbeatsAnswered > 20);

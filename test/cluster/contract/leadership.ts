@@ -59,7 +59,9 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
 
     t.like(await steppedDown, { reason: 'handedOver' });
     t.like(await takingOver, { leaderId: old.id, term: old.term });
-    t.deepEqual([...watch.all('suspected'), ...watch.all('voteRefused')], []);
+    // A loser of the previous election can still have a request in flight, so only the transfer's vote counts.
+    const refusals = watch.all('voteRefused', { phase: 'vote', term: next.term });
+    t.deepEqual([...watch.all('suspected', { term: old.term }), ...refusals], []);
   });
 
   test.serial(
