@@ -66,6 +66,11 @@ test('each bundle of the main entry point exports the same classes, under their 
     );
 });
 
+test('a stack trace through the main bundle names its functions', async (t) => {
+  const error = await t.throwsAsync(main.Cluster.start({ nodes: 0 }));
+  t.regex(error.stack ?? '', /at resolveClusterOptions /u);
+});
+
 test('Node.js gives `require` and `import` the same error class', (t) => {
   t.is(main.ElectorateError, electorate.ElectorateError);
 });

@@ -3,7 +3,7 @@
  * minimum.
  */
 import test from 'ava';
-import type { Cluster } from '../../src/cluster/cluster.js';
+import { Cluster } from '../../src/cluster/cluster.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import { shareCluster } from './shared.js';
@@ -60,4 +60,13 @@ test.serial('slow links raise the election timeout for as long as they are slow'
   await cluster.heal();
   await poll(cluster, async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
   while (watch.all('timeoutChanged').at(-1)?.toMs !== floorMs) await cluster.waitFor('timeoutChanged');
+});
+
+test.serial('a leader whose real thread is blocked raises the election timeout on all nodes', async (t) => {
+  await using cluster = await Cluster.start({ ...adaptive, engine: 'threads' });
+  const { id } = await cluster.settle();
+  await cluster.burden(id, { type: 'hog', forMs: 150, everyMs: 400, random: false });
+  await t.notThrowsAsync(
+    poll(cluster, async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs > floorMs)),
+  );
 });

@@ -70,6 +70,16 @@ for (const keep of [false, true]) {
   );
 }
 
+test.serial('an added node refuses a foreign folder in `dataDir`, and writes nothing', async (t) => {
+  await using folder = await temporaryFolder();
+  await using cluster = await Cluster.start({ ...quick, nodes: 1, store: 'disk', dataDir: folder.path });
+  const path = join(folder.path, 'n2');
+  await mkdir(path);
+  await writeFile(join(path, 'diary.txt'), 'mine');
+  await t.throwsAsync(cluster.addNode('n2'), { code: 'storeForeign' });
+  t.deepEqual(await readdir(path), ['diary.txt']);
+});
+
 test.serial(
   'a temporary store has no LevelDB files, and its copy opens even under the same name',
   async (t) => {

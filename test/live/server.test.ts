@@ -190,6 +190,7 @@ test.serial('any request body gets a result or a clear error, and the server kee
       told.emit({ text: 'still here' });
       told.flush();
       await storyUntil(served.address, stillHere);
+      t.is((await ask(served.address)).code, 200);
     }),
     seeded(40),
   );

@@ -9,7 +9,7 @@ const errorWith = (code: string, message = 'it failed'): Error => Object.assign(
 
 test('a shortage, an I/O error and a held lock may pass, as Node.js and LevelDB report them', (t) => {
   for (const [errno, cause] of [
-    ...['ENFILE', 'ENOMEM', 'EIO', 'ENOSPC'].map((code) => [code, errorWith(code)] as const),
+    ...['ENFILE', 'ENOMEM', 'EIO', 'ENOSPC', 'EDQUOT'].map((code) => [code, errorWith(code)] as const),
     ['EBUSY', Object.assign(errorWith('UNKNOWN'), { errno: -constants.errno.EBUSY })],
     ['EAGAIN', errorWith('ERR_WORKER_INIT_FAILED', 'Worker initialization failure: EAGAIN')],
     ['EMFILE', errorWith('LEVEL_IO_ERROR', 'IO error: /data/LOCK: Too many open files')],
