@@ -28,7 +28,7 @@ import {
 import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
-import { waitForWinnerMs } from './extensions/first-election.js';
+import { awaitsWinner, rivalWaitMs } from './extensions/first-election.js';
 import { firstTimeout, rejoinSlot } from './extensions/slots.js';
 import { laterOf, type Time } from './time.js';
 import {
@@ -338,7 +338,8 @@ function loseVote(
   const begunMs = round.waitBegun ? state.timers.vote.deadlineMs - turn.time.runningMs : null;
   if (rules.stepDownOnVoteTimeout) {
     becomeFollower(turn, reason === 'timedOut' ? 'voteTimedOut' : 'roundLost', 'callerArms');
-    const retryInMs = waitForWinnerMs(state, round) + (begunMs ?? drawRetryWait(turn, true));
+    const waitMs = awaitsWinner(state, round) ? rivalWaitMs(state) : 0;
+    const retryInMs = waitMs + (begunMs ?? drawRetryWait(turn, true));
     if (isVotingMember(state)) armTimer(turn, 'election', retryInMs);
     reportLoss(turn, round, reason, retryInMs);
     return;

@@ -272,6 +272,8 @@ export interface RaftState {
   successorWaitMs: number | null;
   /** Whether this node has postponed its next campaign for a rival's. */
   hasPostponed: boolean;
+  /** Whether this incarnation has abandoned a pre-vote for a rival's. */
+  hasYielded: boolean;
   /** The last leader's estimates for this node, or null if it has reported no long links. */
   longLinks: LongLinks | null;
   roundTrips: RoundTrips[];
@@ -381,6 +383,7 @@ export function createState(init: StateInit): RaftState {
     leaderStore: undefined,
     successorWaitMs: null,
     hasPostponed: false,
+    hasYielded: false,
     longLinks: null,
     roundTrips: [],
     lastReplyMs: null,

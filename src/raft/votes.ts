@@ -12,7 +12,7 @@ import {
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { waitAfterExitNoticeMs } from './election.js';
-import { yieldsPreVote } from './extensions/first-election.js';
+import { rivalWaitMs, yieldsPreVote } from './extensions/first-election.js';
 import { postponeCampaign } from './extensions/slots.js';
 import { findPeer } from './progress.js';
 import { resume, sendHeartbeat } from './replicator.js';
@@ -28,8 +28,10 @@ export function handlePreVoteRequest(turn: Turn, request: PreVoteRequest): void 
   sendVoteReply(turn, request, reason);
   if (reason === null && wasFollower) postponeCampaign(turn);
   if (reason === null && yieldsPreVote(state, request.from)) {
-    reportLoss(turn, closeRound(turn), 'votedForAnother', null);
-    armElectionTimer(turn);
+    const waitMs = rivalWaitMs(state);
+    state.hasYielded = true;
+    reportLoss(turn, closeRound(turn), 'votedForAnother', waitMs);
+    armTimer(turn, 'election', waitMs);
   }
   // The candidate is campaigning because it has not heard from this leader, so contact it now.
   if (state.role === 'leader' && (reason === 'staleTerm' || reason === 'leaderActive'))

@@ -33,7 +33,8 @@ export const raftNetworks: MutantsByFile = {
     ['a changed link starts no survey', 'hasMoved(peer, options)', 'false'],
   ],
   'raft/extensions/first-election.ts': [
-    ['both replicas give up their pre-votes', 'rival < state.id', 'true'],
+    ['both replicas abandon their pre-votes', 'rival < id', 'true'],
+    ['a rival suppresses a replica again and again', ' && !hasYielded', ''],
     ['a loser does not wait for the winner', "2 * expectedReplyMs(state, 'vote')", '0'],
     ['a ranked successor waits for its rival', ' && contact === null', ''],
   ],
