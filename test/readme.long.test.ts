@@ -35,8 +35,9 @@ test.serial('the script of the README prints what the README says it does', asyn
   const expected = /^n\d leads term \d+\ncommitted at \d+\nn\d is isolated, n\d leads term \d+\n$/u;
   t.regex(stdout, expected);
   t.regex(codeBlock('ten lines output'), expected);
-  const [told, printed] = [codeBlock('ten lines output'), stdout].map((text) => text.split('\n')[1]);
-  t.is(told, printed);
+  // On threads, a second election before the proposal would raise its index.
+  const exact = await run(codeBlock('ten lines').replace('start({', "$& engine: 'simulation', seed: 1,"));
+  t.is(exact.split('\n')[1], codeBlock('ten lines output').split('\n')[1]);
 });
 
 test.serial('the map example of docs/scripts.md prints what its comments say', async (t) => {

@@ -10,7 +10,7 @@ test.serial(
   'a proposal queued behind the leader’s failed write goes to the next leader, and the status names the failed disk',
   async (t) => {
     await using cluster = await startWith(quick, { node });
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.settle();
     const fatal = t.throwsAsync(cluster.node(leader.id).propose({ poison: leader.id }));
     // This proposal may have been in the same write batch.
     const behind = t.throwsAsync(cluster.node(leader.id).propose('behind'), { instanceOf: ElectorateError });

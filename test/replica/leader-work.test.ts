@@ -59,6 +59,7 @@ test.serial(
   async (t) => {
     await using group = await Group.create();
     const replicas = await group.startAll(patient);
+    await Promise.all(replicas.map((replica) => replica.propose({ set: 'key', to: 0 })));
     const { replica: first } = await nextMandate(replicas);
     const [second, third] = replicas.filter((replica) => replica !== first) as [Replica, Replica];
     await eventually(async () => {

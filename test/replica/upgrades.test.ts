@@ -151,6 +151,7 @@ test.serial(
   'a Cluster halts too, and responds to a proposal without retries and to a follower read',
   async (t) => {
     await using cluster = await Cluster.start({ ...quick, stateMachine: stock('old') });
+    await cluster.settle();
     const halts = cluster.nodeIds.map((node) => cluster.waitFor('machineHalted', { node }));
     await t.throwsAsync(cluster.propose('remove', { retry: false }), {
       code: 'outcomeUnknown',

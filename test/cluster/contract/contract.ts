@@ -13,7 +13,8 @@ import { testStateMachine } from './state-machine.js';
 import { testWaits } from './waits.js';
 
 export function testContract(engine: NonNullable<ClusterOptions['engine']>): void {
-  const options = { ...quick, engine };
+  // The tests count terms, so a vote must outlast the delays of a busy machine.
+  const options = { ...quick, engine, voteTimeoutMs: 700 };
   const calm = shareCluster(options);
   testLifecycle(options, calm);
   testFaults(options, calm);

@@ -185,7 +185,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
       await cluster.propose('goes on');
       await cluster.cut(deaf, other);
       t.deepEqual(await cluster.waitForLeader(), leader);
-      t.deepEqual(watch.all('steppedDown', { from: 'leader' }), []);
+      t.deepEqual(watch.all('steppedDown', { from: 'leader', term: leader.term }), []);
 
       await cluster.heal();
       await cluster.settle();

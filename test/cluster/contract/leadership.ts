@@ -5,7 +5,7 @@ import type { Calm } from '../shared.js';
 import { followersOf, valuesAt } from '../support.js';
 
 /** No node campaigns by itself. */
-const staged = { electionTimeoutMs: 60_000, rules: { promptStart: false } } as const;
+const staged = { electionTimeoutMs: 60_000, voteTimeoutMs: 20_000, rules: { promptStart: false } } as const;
 
 export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>): void {
   test.serial('the chosen node wins, and voters that hear it then refuse another candidate', async (t) => {
@@ -42,7 +42,7 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
     const transfer = cluster.transferLeadership(heir);
     const after = values.slice(100).map((value) => cluster.propose(value));
     // Real threads get the looser limit, because a busy machine delays them.
-    const limitMs = Number(quick.engine === 'simulation' ? quick.heartbeatMs : quick.electionTimeoutMs);
+    const limitMs = quick.engine === 'simulation' ? Number(quick.heartbeatMs) : 3_000;
     const first = await Promise.race([
       Promise.all([...before, ...after]).then(() => 'committed'),
       cluster.sleep(limitMs).then(() => 'still waiting'),

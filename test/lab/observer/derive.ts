@@ -50,7 +50,6 @@ export function failoversOf(log: Log): Failover[] {
       ofType(during, 'roundWon').filter(({ phase }) => phase === 'preVote').length;
     const isChallenged = events.some(
       (event) =>
-        event.atMs > (lastReady?.atMs ?? 0) &&
         event.atMs < atMs &&
         'term' in event &&
         ((event.type === 'roundOpened' && event.term > term) ||

@@ -5,7 +5,7 @@ import { quick } from '../../cluster/support.js';
 
 test('a leader that was only cut off stays lost until it has a successor', async (t) => {
   await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 800 });
-  const { id, term } = await cluster.waitForLeader();
+  const { id, term } = await cluster.settle();
   const { signal } = new AbortController();
   const struck = await injectLeaderFaults(cluster, 'isolate', {
     forMs: 1,

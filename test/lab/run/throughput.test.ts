@@ -120,8 +120,8 @@ test('at a fixed rate no more calls are made once one has failed', async (t) => 
 test.serial(
   'regression: at a fixed rate, a long latency does not lower the rate, and a backlog does',
   async (t) => {
-    const far = await callSteadily(100, 1, () => setTimeout(600), after(200));
-    // The replies span 800 ms, so counting all of that time would give a quarter of the rate.
+    const far = await callSteadily(100, 1, () => setTimeout(1500), after(500));
+    // The replies span 2 s, so counting all of that time would give a quarter of the rate.
     t.true(far.perSecond > 0.5 * (far.offeredPerSecond ?? Infinity), JSON.stringify(far));
     let queue = Promise.resolve();
     const slow = await callSteadily(100, 1, () => (queue = queue.then(() => setTimeout(30))), after(200));
