@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { treeOf } from '../../../src/base/process-tree.js';
 import { readResult, runExperiment } from '../../../src/lab/index.js';
@@ -46,7 +46,8 @@ function startJob(t: ExecutionContext, line: string) {
 async function runOf(command: number, isReady: (run: number) => boolean): Promise<number[]> {
   for (;;) {
     const run = runsOf(command).find(isReady);
-    if (run !== undefined) return treeOf(run);
+    // `ps` blocks this thread. If it is the command, it has yet to read what the run has sent meanwhile.
+    if (run !== undefined) return await setImmediate(treeOf(run));
     await setTimeout(200, null, { ref: false });
   }
 }
