@@ -7,13 +7,13 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Calls } from '../src/lab/result/result.js';
 import { after, callAgain, callSteadily } from '../src/lab/run/throughput.js';
 import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/systems/loopback.js';
-import { checkTarget, figure, printHeader, size } from './support/harness.js';
+import { checkTarget, figure, libraryOf, printHeader, size } from './support/harness.js';
 
 type Library = typeof import('../src/cluster/cluster.js') & typeof import('../src/replica/replica.js');
 
@@ -94,7 +94,7 @@ function latencyOf({ p50, p99 }: Calls['ms']): string {
 }
 
 async function measure({ folder, target, rate }: Case): Promise<Measured> {
-  const build = (await import(pathToFileURL(join(folder, 'dist/src/index.js')).href)) as Library;
+  const build = (await import(libraryOf(folder))) as Library;
   const measured = await (target === 'cluster' ? measureCluster : measureReplicas)(build, rate);
   return { ...measured, peakMb: process.resourceUsage().maxRSS / 1000 };
 }

@@ -10,14 +10,14 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { measureWarmNodes } from '../src/supervision/measured.js';
 import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/systems/loopback.js';
 import { median } from '../src/lab/result/statistics.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
-import { printHeader, figure, size } from './support/harness.js';
+import { printHeader, figure, libraryOf, size } from './support/harness.js';
 
 measureWarmNodes();
 
@@ -58,8 +58,7 @@ function turnOf(folder: string): Figures {
 }
 
 async function measure(folder: string): Promise<Figures> {
-  const library = pathToFileURL(join(folder, 'dist/src/index.js')).href;
-  const build = (await import(library)) as Library;
+  const build = (await import(libraryOf(folder))) as Library;
   if (values.disk === true) return await measureCluster(build, 'disk');
   return { ...(await measureCluster(build, 'memory')), ...(await measureReplicas(build)) };
 }

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 /** The tests for each folder of `src`, fastest first. */
 const suites: Readonly<Record<string, readonly string[]>> = {
   raft: [
-    ...'succession resend survey campaign votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
+    ...'succession resend first-election survey campaign votes transfer election suspicion follower leader roles step options lease invariants adaptive-timeout peak membership'.split(
       ' ',
     ),
     ...'messages time log progress configuration random ballot replay reads snapshots halt service identity starved-replica others-bugs'.split(
