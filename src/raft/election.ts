@@ -28,7 +28,7 @@ import {
 import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
-import { awaitsWinner, rivalWaitMs } from './extensions/first-election.js';
+import { waitForWinnerMs } from './extensions/first-election.js';
 import { firstTimeout, rejoinSlot } from './extensions/slots.js';
 import { laterOf, type Time } from './time.js';
 import {
@@ -208,7 +208,7 @@ export function handleVoteReply(turn: Turn, message: VoteReply): void {
     // After a split vote, only peers that are probably dead could complete a quorum, and the candidate must not
     // wait for them. Start the backoff now, but keep the round open in case one of them replies.
     const { state, time } = turn;
-    const waitMs = drawRetryWait(turn, false);
+    const waitMs = waitForWinnerMs(state, round) + drawRetryWait(turn, false);
     if (time.runningMs + waitMs >= state.timers.vote.deadlineMs) return;
     state.failedRounds += 1;
     round.waitBegun = true;
@@ -338,8 +338,7 @@ function loseVote(
   const begunMs = round.waitBegun ? state.timers.vote.deadlineMs - turn.time.runningMs : null;
   if (rules.stepDownOnVoteTimeout) {
     becomeFollower(turn, reason === 'timedOut' ? 'voteTimedOut' : 'roundLost', 'callerArms');
-    const waitMs = awaitsWinner(state, round) ? rivalWaitMs(state) : 0;
-    const retryInMs = waitMs + (begunMs ?? drawRetryWait(turn, true));
+    const retryInMs = begunMs ?? waitForWinnerMs(state, round) + drawRetryWait(turn, true);
     if (isVotingMember(state)) armTimer(turn, 'election', retryInMs);
     reportLoss(turn, round, reason, retryInMs);
     return;

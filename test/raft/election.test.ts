@@ -379,7 +379,7 @@ for (const [how, reason, cause] of [
   });
 
   test(`rule stepDownOnVoteTimeout off, a vote round ${how}: the node stays candidate during the backoff, then campaigns in term + 1`, (t) => {
-    const node = candidate({ rules: { stepDownOnVoteTimeout: false } });
+    const node = candidate({ rules: { stepDownOnVoteTimeout: false, rankedSuccessors: false } });
     const outcome = end(node);
     t.like(outcome.event('roundLost'), { phase: 'vote', reason });
     t.is(node.state.role, 'candidate');
@@ -394,7 +394,7 @@ for (const [how, reason, cause] of [
 }
 
 test('pitfall 21: on a split vote with two of 5 dead, the candidate starts its backoff without waiting for them', (t) => {
-  const node = candidate(five);
+  const node = candidate({ ...five, rules: { rankedSuccessors: false } });
   // n2 and n3 formed the pre-vote quorum. One of them voted for a rival, and n4 and n5 have never replied.
   node.peer('n2').repliesToVote();
   const outcome = node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
@@ -411,7 +411,7 @@ test('pitfall 21: on a split vote with two of 5 dead, the candidate starts its b
 });
 
 test('on a split vote among 5, the candidate waits for peers that replied to the pre-vote, but not for silent ones', (t) => {
-  const node = candidate(five);
+  const node = candidate({ ...five, rules: { rankedSuccessors: false } });
   const { generation } = node.timer('vote');
   node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
   t.is(node.timer('vote').generation, generation, 'n3 replied to the pre-vote, and may yet reply');
@@ -448,7 +448,7 @@ test('a candidate of 5 that needs a silent peer’s vote is elected if that vote
 });
 
 test('a candidate of 5 that loses the vote during its backoff continues that backoff', (t) => {
-  const node = candidate({ ...five, rules: { rankedSuccessors: false } });
+  const node = candidate(five);
   node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
   node.peer('n3').repliesToVote({ reason: 'votedForAnother' });
   const remainingMs = node.remainingMs('vote');

@@ -19,6 +19,15 @@ test('regression: the loser of the first election waits for the winner’s heart
   t.true(waitAfterRefusals(follower(), 0.9 * T) <= 2 * T);
 });
 
+test('regression: a refused candidate waits for a rival that has not replied yet', (t) => {
+  const node = follower();
+  node.stand();
+  node.advance(10);
+  node.peer('n2').repliesToVote({ reason: 'votedForAnother' });
+  t.true(node.state.round?.waitBegun);
+  t.true(node.remainingMs('vote') > 2 * 10);
+});
+
 test('a loser only backs off if no rival can have won, if it has had a leader, or without ranks', (t) => {
   t.true(waitAfterRefusals(follower(four), 20, ['n4']) <= 20);
   t.true(waitAfterRefusals(follower({ rules: { rankedSuccessors: false } })) <= 20);

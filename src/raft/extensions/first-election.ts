@@ -20,13 +20,13 @@ export function yieldsPreVote(state: RaftState, rival: NodeId): boolean {
 }
 
 /**
- * Whether a refused candidate waits for a rival that may have won. Until the winner's first heartbeat arrives, its
- * voters hold no lease and would grant the pre-vote that deposes it.
+ * Returns how long a refused candidate waits for a rival that may have won. Until the winner's first heartbeat
+ * arrives, its voters hold no lease and would grant the pre-vote that deposes it.
  */
-export function awaitsWinner(state: RaftState, { ballot }: OpenRound): boolean {
+export function waitForWinnerMs(state: RaftState, { ballot }: OpenRound): number {
   const { configuration, granted, refused } = ballot;
   const others = otherVoters(configuration, state.id).filter((id) => !granted.includes(id));
-  return awaitsRank(state) && refused.length > 0 && isQuorum(configuration, others);
+  return awaitsRank(state) && refused.length > 0 && isQuorum(configuration, others) ? rivalWaitMs(state) : 0;
 }
 
 /** Returns the time that a rival gets to win and to announce it. */
