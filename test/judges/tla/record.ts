@@ -262,6 +262,9 @@ class Recorder implements WorldObserver {
         break;
       case 'roundLost':
         if (!impliedReasons.has(event.reason)) this.#add(node, 'CloseRound');
+        // Unlike a vote, a granted pre-vote ends no round in the specification. Yielding is a separate action.
+        else if (input.type === 'message' && input.message.type === 'preVoteRequest')
+          this.#add(node, 'CloseRound');
         break;
       case 'elected':
         life.leads = true;
