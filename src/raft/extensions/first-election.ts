@@ -12,7 +12,8 @@ function awaitsRank({ contact, options }: RaftState): boolean {
 /**
  * Whether a replica abandons its own pre-vote after granting that of a rival. Replicas campaign while they connect, so
  * their pre-votes would all succeed at the same moment and split the vote. The lower id goes first, but only once, so
- * that a rival that cannot win does not suppress this node.
+ * that a rival that cannot win does not suppress this node. The nodes of a cluster never yield: they are connected
+ * before they begin, and a script must be able to stage a split vote.
  */
 export function yieldsPreVote(state: RaftState, rival: NodeId): boolean {
   const { hasYielded, id, isReplica, round } = state;
