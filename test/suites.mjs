@@ -23,7 +23,7 @@ const slow = [
   'cluster/old-copy',
   'cluster/random-calls',
   'cluster/state-machine',
-  'judges/porcupine',
+  'checkers/porcupine',
   'lab/every-option',
   'lab/compare-instrument',
   'lab/long-result',
@@ -47,7 +47,7 @@ const slow = [
 
 /** The long tests that `.ci/run` runs even without `--full`. */
 const essential = [
-  'evidence/flush-order.long',
+  'storage/flush-order.long',
   'examples.long',
   'lab/observer.long',
   'lab/threads.long',

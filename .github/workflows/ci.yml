@@ -39,7 +39,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version: stable
-          cache-dependency-path: test/judges/porcupine/go.sum
+          cache-dependency-path: test/checkers/porcupine/go.sum
       - name: Default run
         if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: .ci/run

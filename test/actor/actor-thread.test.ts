@@ -9,7 +9,7 @@ import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import { command } from '../storage/stores.js';
 import { startThread } from './harness.js';
 import { heartbeat, voteRequest } from './messages.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 function diskStore(t: ExecutionContext): Pick<NodeInit, 'store'> {
   const folder = mkdtempSync(join(tmpdir(), 'electorate-actor-'));

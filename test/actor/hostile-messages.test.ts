@@ -13,7 +13,7 @@ import { step } from '../../src/raft/step.js';
 import { maxCount } from '../../src/base/guards.js';
 import { nothing } from '../storage/stores.js';
 import { slow } from './harness.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 
 const ids = ['n1', 'n2', 'n3'];
 const peers = new Set(['n2', 'n3']);

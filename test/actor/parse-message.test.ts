@@ -8,7 +8,7 @@ import type { Entry } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import { baseAt, command } from '../storage/stores.js';
 import { append, appendReply, heartbeat, timeoutNow, voteReply, voteRequest } from './messages.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 
 const peers = new Set(['n2', 'n3']);
 

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { temporaryFolder } from '../cluster/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const test = testRequiring('posix', { program: 'mkfifo' }).serial;
 const run = promisify(execFile);
-const program = fileURLToPath(new URL('../children/blocked-pool.js', import.meta.url));
+const program = fileURLToPath(new URL('../child-programs/blocked-pool.js', import.meta.url));
 
 /** A state machine of two ES modules, which `import` would read through the pool. */
 const modules = {

@@ -9,7 +9,7 @@ import { freePorts } from '../network/support.js';
 import { newestNode, nodeBinary, toolsFolder } from './tools.js';
 
 const cli = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
-const script = fileURLToPath(new URL('../children/fake-timers.js', import.meta.url));
+const script = fileURLToPath(new URL('../child-programs/fake-timers.js', import.meta.url));
 
 for (const version of ['this Node.js', 'the newest Node.js'])
   for (const library of ['node:test', 'sinon'])

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { packageRoot, runProgram, sumMembers, writeProgram } from './program.js';
 import { nodeBinary, toolsFolder } from './tools.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import ava from 'ava';
 import { freePorts } from '../network/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { documentedCommand, documentedFile, Installation } from './project.js';
 import { newestNode, nodeBinary, toolsFolder } from './tools.js';
 

@@ -1,6 +1,6 @@
 /** The simulation loads a state machine on the caller's thread, where test runners and compilers have their own loaders. */
 import ava from 'ava';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { exampleTests } from './example-tests.js';
 import { packageRoot, runProgram, sumMembers, writeProgram } from './program.js';
 import { Installation, type Project } from './project.js';

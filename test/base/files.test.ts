@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { flushFolder, makeFolder, putFile, putFileAsync, removePath } from '../../src/base/files.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { freshFolder } from '../storage/folders.js';
 
 /** Replaces a function of `node:fs` until the test ends. */

@@ -13,7 +13,7 @@ import { readCertificate } from '../../src/network/credentials.js';
 import { readCredentials } from '../../src/replica/options.js';
 import { claim, findIdentity } from '../../src/supervision/data-dir/identity.js';
 import { temporaryFolder } from '../cluster/support.js';
-import { savedVariants } from '../saved-variants.js';
+import { savedVariants } from '../support/saved-variants.js';
 
 const result = await runExperiment('bench', [{ engine: 'simulation', elections: 2, name: 'größer' }]);
 const pems = await makeCredentials(await makeAuthority('billing', 1), { group: 'billing', id: 'a', days: 1 });

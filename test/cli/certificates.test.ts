@@ -6,7 +6,7 @@ import { certificates } from '../../src/cli/certificates.js';
 import { readCertificate } from '../../src/network/credentials.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { electorate, shell } from './electorate.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { programWith } from './program-with.js';
 
 /** Runs the command in this process, so it must fail before it prints anything. */

@@ -19,7 +19,7 @@ import { isStoreLocked } from '../../src/storage/lock-probe.js';
 import { readStoppedStore } from '../../src/storage/stopped-store.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { checksumsIn, copyReleased } from '../released/folders.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { electorate, shell } from './electorate.js';
 
 const owner = { group: 'billing', node: 'a' };

@@ -6,7 +6,7 @@ import { exitStatusOf, wrapMessage } from '../../src/cli/exit.js';
 import { ElectorateError } from '../../src/base/errors.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { shell } from './electorate.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 for (const [line, env, expected] of [
   ['$electorate --help > /dev/full', {}, 1],

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { repeatHeadline, showProgress } from '../../src/cli/terminal.js';
 import { say, type Report } from '../../src/report/blocks.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 /** Returns what is repeated after a report of this many lines on a screen of ten lines. */
 function repeated(lines: number, screen: object = { isTTY: true }): string {

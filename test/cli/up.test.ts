@@ -14,7 +14,7 @@ import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { explode } from '../cluster/entries/bomb.js';
 import { eventually, quick, temporaryFolder } from '../cluster/support.js';
 import { fakeCluster } from '../live/fake-cluster.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { main } from './electorate.js';
 
 const supervisor = new URL('../cluster/entries/supervisor.js', import.meta.url).href;

@@ -6,7 +6,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { shareOfLane, supervisorStopMs } from '../../src/base/limits.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { eventually, followersOf, quick, Watch } from './support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const telling: ReadonlySet<string> = new Set([
   'suspected',

@@ -4,7 +4,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { openHost } from '../../src/cluster/hosts/host.js';
 import type { ClusterOptions, LinkPolicy } from '../../src/index.js';
 import { childrenOf } from '../lab/processes.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { eventually, quick, valuesAt } from './support.js';
 
 /** Every fault hits the follower n3, and all but the burden keep later writes from it. */
@@ -79,7 +79,7 @@ const options: ClusterOptions = {
   ...quick,
   store: 'disk',
   snapshotAfter,
-  stateMachine: new URL('../children/exits-on-query.js', import.meta.url),
+  stateMachine: new URL('../state-machines/exits-on-query.js', import.meta.url),
 };
 
 async function restartIfRunning(cluster: Cluster, { lifecycle }: Fault): Promise<void> {

@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { temporaryFolder } from './support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
-const program = fileURLToPath(new URL('../children/full-disk.js', import.meta.url));
+const program = fileURLToPath(new URL('../child-programs/full-disk.js', import.meta.url));
 
 /** Runs a command with the folder of the disk as its last argument, and returns what it prints. */
 async function onSmallDisk(...command: string[]): Promise<string> {
@@ -32,7 +32,7 @@ for (const kind of ['cluster', 'replicas']) {
 
 for (const step of ['preallocation', 'a rotation', 'a snapshot']) {
   mounting(`a node recovers by itself from a disk that fills up during ${step}`, async (t) => {
-    const during = fileURLToPath(new URL('../children/full-disk-during.js', import.meta.url));
+    const during = fileURLToPath(new URL('../child-programs/full-disk-during.js', import.meta.url));
     t.deepEqual(JSON.parse(await onSmallDisk(process.execPath, during, step)), {
       whileFull: { reason: 'ENOSPC', hasSnapshot: false, segments: 1, hasExited: step !== 'a snapshot' },
       failed: 0,
@@ -44,7 +44,7 @@ for (const step of ['preallocation', 'a rotation', 'a snapshot']) {
 
 mounting('a replica whose disk was full when its group formed joins once there is free space', async (t) => {
   await using roomy = await temporaryFolder();
-  const early = fileURLToPath(new URL('../children/full-disk-early.js', import.meta.url));
+  const early = fileURLToPath(new URL('../child-programs/full-disk-early.js', import.meta.url));
   t.regex(await onSmallDisk(process.execPath, early, roomy.path), /^free disk space: /u);
 });
 

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type ReplicatedMap from '../../src/machine/map.js';
-import type LargeResults from '../children/large-results.js';
+import type LargeResults from '../state-machines/large-results.js';
 import { Group } from '../replica/group.js';
 import { segmentsOf } from './log-files.js';
 import { eventually, followersOf, quick, temporaryFolder, valuesAt, Watch } from './support.js';
 import { collectWarnings } from './warnings.js';
 
-const largeResults = new URL('../children/large-results.js', import.meta.url);
+const largeResults = new URL('../state-machines/large-results.js', import.meta.url);
 const map = new URL('../../src/machine/map.js', import.meta.url);
 const patient = { ...quick, store: 'disk', electionTimeoutMs: 2000 } as const;
 

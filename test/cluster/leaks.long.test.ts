@@ -7,7 +7,7 @@ import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { temporaryFolder } from './support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const run = promisify(execFile);
 const library = new URL('../../src/index.js', import.meta.url).href;

@@ -29,7 +29,7 @@ for (const placement of ['threads', 'processes'] as const) {
         await using cluster = await Cluster.start({
           ...options,
           learners: ['x', 'y'],
-          stateMachine: new URL('../children/exits-on-query.js', import.meta.url),
+          stateMachine: new URL('../state-machines/exits-on-query.js', import.meta.url),
         });
         const faults: Record<string, (id: string) => Promise<unknown>> = {
           entriesLost: (id) => cluster.setLink('*', id, { entriesLost: true }),

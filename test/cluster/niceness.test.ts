@@ -4,7 +4,7 @@ import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { priorityRefusal } from '../../src/supervision/priority.js';
 import { quick } from './support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const isLinux = process.platform === 'linux';
 

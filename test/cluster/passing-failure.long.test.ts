@@ -4,11 +4,11 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { startWith } from '../../src/cluster/cluster.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { quick, temporaryFolder } from './support.js';
 import { collectWarnings } from './warnings.js';
 
-const program = fileURLToPath(new URL('../children/descriptor-burst.js', import.meta.url));
+const program = fileURLToPath(new URL('../child-programs/descriptor-burst.js', import.meta.url));
 
 /** With more free descriptors, a start gets further: to the node's thread, the writer's, or the store. */
 for (const [step, free, count] of [

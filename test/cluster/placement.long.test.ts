@@ -3,7 +3,7 @@ import test from 'ava';
 import { childrenOf } from '../lab/processes.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { valuesAt } from './support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 testRequiring('posix').serial(
   'a killed leader process is replaced and restarts with its store, and no process leaks',

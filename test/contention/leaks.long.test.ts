@@ -1,7 +1,7 @@
 /** Counts the resources that contention leaks, in a child process because test files share theirs. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const at = (name: string): string => new URL(`../../src/contention/${name}.js`, import.meta.url).href;
 

@@ -17,7 +17,7 @@ import type { NeighbourLoad } from '../../src/contention/neighbour.js';
 import { holdInQuota } from '../../src/contention/quota.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { testRequiring, type Need } from '../requirements.js';
+import { testRequiring, type Need } from '../support/requirements.js';
 import { isThere, processStates, stateOf } from './process-state.js';
 
 /** Starts a CPU-burning process in its own process group, which runs until the test disposes of it. */
@@ -276,7 +276,7 @@ for (const [how, signal, target] of ends) {
   testRequiring('linux', '/proc').serial(
     `a holder that stops, limits and burns leaves nothing behind when ${how}`,
     async (t) => {
-      const holder = fileURLToPath(new URL('../children/holder.js', import.meta.url));
+      const holder = fileURLToPath(new URL('../child-programs/holder.js', import.meta.url));
       const running = spawn(process.execPath, [holder], {
         detached: true,
         stdio: ['ignore', 'pipe', 'inherit'],

@@ -1,7 +1,7 @@
 /** Reads the state of a process, from `/proc` or else from `ps`. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import type { Need } from '../requirements.js';
+import type { Need } from '../support/requirements.js';
 
 const hasProc = existsSync('/proc/self/stat');
 

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import test from 'ava';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { parseStealMs } from '../../src/contention/readings.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { stateOf, processStates } from './process-state.js';
 
 test('steal time is the eighth figure of the first line, in hundredths of a second', (t) => {

@@ -11,7 +11,7 @@ import { startContention } from '../../src/contention/start-contention.js';
 import { starve } from '../../src/contention/on-nodes.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { eventually, quick } from '../cluster/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { isThere } from './process-state.js';
 
 const onLinux = testRequiring('linux', '/proc');

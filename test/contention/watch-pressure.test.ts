@@ -8,7 +8,7 @@ import { spin } from '../../src/contention/burn.js';
 import { PressureSampler } from '../../src/contention/pressure-sampler.js';
 import type { ThreadPressure } from '../../src/contention/pressure.js';
 import { PressureWatch } from '../../src/contention/watch-pressure.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 /** A directory that mimics the kernel's statistics files. */
 class FakeSystem {

@@ -14,7 +14,7 @@ import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import type { TimelineEvent } from '../../src/live/browser/timeline.js';
 import { livePage } from '../../src/live/page.js';
 import { openPage } from '../report/browser.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const inBrowser = testRequiring('chromium');
 

@@ -11,7 +11,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import type { TimelineEvent } from '../../src/live/browser/timeline.js';
 import { livePage } from '../../src/live/page.js';
 import { eventually, quick } from '../cluster/support.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 
 const html = await livePage(methodsOf({}));
 

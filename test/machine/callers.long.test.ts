@@ -3,12 +3,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster, type Replica } from '../../src/index.js';
-import type Scripted from '../children/scripted.js';
+import type Scripted from '../state-machines/scripted.js';
 import { eventually, quick, temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { Group } from '../replica/group.js';
 
-const stateMachine = new URL('../children/scripted.js', import.meta.url);
+const stateMachine = new URL('../state-machines/scripted.js', import.meta.url);
 
 async function checkResults(
   t: ExecutionContext,

@@ -7,7 +7,7 @@ import { MachineThread } from '../../src/machine/machine-thread.js';
 import ReplicatedMap from '../../src/machine/map.js';
 import { isHalt } from '../../src/machine/state-machine.js';
 import { asLogIndex } from '../../src/raft/brands.js';
-import Stock from '../children/stock.js';
+import Stock from '../state-machines/stock.js';
 import { at, command, follower } from '../raft/harness.js';
 import { snapshotOf } from './support.js';
 
@@ -39,7 +39,7 @@ test('no mistyped command halts electorate/map', async (t) => {
 });
 
 test('a snapshot requested after the halting command is not saved, and every waiting client gets a reply', async (t) => {
-  const machine = new MachineThread(new URL('../children/stock.js', import.meta.url).href, 'n1');
+  const machine = new MachineThread(new URL('../state-machines/stock.js', import.meta.url).href, 'n1');
   t.teardown(() => machine.close());
   const { state, time } = follower({ term: 1, entries });
   state.commitIndex = asLogIndex(3);

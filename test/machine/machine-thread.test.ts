@@ -5,7 +5,7 @@ import { asLogIndex, asTerm } from '../../src/raft/brands.js';
 import type { Entry } from '../../src/raft/log.js';
 import { snapshotOf } from './support.js';
 
-const module = new URL('../children/kept-buffer.js', import.meta.url).href;
+const module = new URL('../state-machines/kept-buffer.js', import.meta.url).href;
 
 const command: Entry = {
   index: asLogIndex(1),

@@ -5,10 +5,10 @@ import { MachineThread } from '../../src/machine/machine-thread.js';
 import { digestOf } from '../../src/machine/outcomes.js';
 import { Sessions } from '../../src/machine/sessions.js';
 import { asLogIndex } from '../../src/raft/brands.js';
-import type LargeResults from '../children/large-results.js';
+import type LargeResults from '../state-machines/large-results.js';
 import { command } from '../raft/harness.js';
 
-const stateMachine = new URL('../children/large-results.js', import.meta.url);
+const stateMachine = new URL('../state-machines/large-results.js', import.meta.url);
 
 test('only awaited results and errors leave the thread of the state machine', async (t) => {
   const machine = new MachineThread(stateMachine.href, 'n1');

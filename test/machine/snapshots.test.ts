@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import test from 'ava';
 import { Cluster } from '../../src/index.js';
-import type Scripted from '../children/scripted.js';
+import type Scripted from '../state-machines/scripted.js';
 import { followersOf, simulated, Watch } from '../cluster/support.js';
 
-const stateMachine = new URL('../children/scripted.js', import.meta.url);
+const stateMachine = new URL('../state-machines/scripted.js', import.meta.url);
 
 test.serial('a node reports a failed snapshot, keeps serving, and compacts its log later', async (t) => {
   await using cluster = await Cluster.start<Scripted>({

@@ -6,7 +6,7 @@ import test, { type ExecutionContext } from 'ava';
 import type { JsonValue } from '../../src/index.js';
 import { MachineThread } from '../../src/machine/machine-thread.js';
 import { isHalt } from '../../src/machine/state-machine.js';
-import type { Command } from '../children/scripted.js';
+import type { Command } from '../state-machines/scripted.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { command } from '../raft/harness.js';
@@ -14,7 +14,7 @@ import { snapshotOf } from './support.js';
 
 async function start(t: ExecutionContext, module = 'scripted.js'): Promise<MachineThread> {
   t.timeout(60_000);
-  const machine = new MachineThread(new URL(`../children/${module}`, import.meta.url).href, 'n1');
+  const machine = new MachineThread(new URL(`../state-machines/${module}`, import.meta.url).href, 'n1');
   t.teardown(() => machine.close());
   await machine.apply([]);
   return machine;

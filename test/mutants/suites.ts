@@ -13,7 +13,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   ]
     .map((name) => `raft/${name}.test.js`)
     .concat(
-      'scenarios.test.js',
+      'scenarios/scenarios.test.js',
       'simulation/networks.test.js',
       'simulation/replay.test.js',
       'simulation/apply-lag.test.js',

@@ -16,8 +16,8 @@ import {
 import { ElectorateError } from '../../src/base/errors.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import { checkCredentials, type Credentials } from '../../src/network/credentials.js';
-import { alteredBytes } from '../altered.js';
-import { seeded } from '../seeded.js';
+import { alteredBytes } from '../support/altered.js';
+import { seeded } from '../support/seeded.js';
 
 const authority = await makeAuthority('billing', 1);
 const real = await makeCredentials(authority, { group: 'billing', id: 'a', days: 1 });

@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { temporaryFolder } from '../cluster/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
-const program = fileURLToPath(new URL('../children/names.js', import.meta.url));
+const program = fileURLToPath(new URL('../child-programs/names.js', import.meta.url));
 const script = `
   ip link set lo up
   printf 'nameserver 127.0.0.1\\nsearch .\\noptions timeout:2 attempts:1\\n' > resolv; touch hosts; mkfifo fifo
@@ -42,7 +42,7 @@ test('lookups at an unresponsive name server delay no other lookup, and a last k
 });
 
 test('while the thread pool is blocked, names resolve as the system resolves them, and may appear or move', async (t) => {
-  const blocked = fileURLToPath(new URL('../children/names-without-pool.js', import.meta.url));
+  const blocked = fileURLToPath(new URL('../child-programs/names-without-pool.js', import.meta.url));
   const output = await runApart(
     'env',
     'UV_THREADPOOL_SIZE=1',

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
-import type { Need } from '../requirements.js';
+import type { Need } from '../support/requirements.js';
 
 /** The two releases of version 0.1.0, which use store format 1. */
 export const releases = ['cc8e636', 'd02c2cb'] as const;

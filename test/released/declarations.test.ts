@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { Project, ts } from 'ts-morph';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { allReleases, extractReleases, folderOf, history } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
 

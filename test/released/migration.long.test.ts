@@ -14,13 +14,14 @@ import type { Store } from '../../src/storage/store.js';
 import { electorate } from '../cli/electorate.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { buildReleases, fileOf, history, importFrom, releases, thirdRelease } from './builds.js';
 import { checksumsIn, copyReleased } from './folders.js';
 
 const run = promisify(execFile);
 const limits = { timeout: 120_000, killSignal: 'SIGKILL' } as const;
-const childOf = (name: string): string => fileURLToPath(new URL(`../children/${name}.js`, import.meta.url));
+const childOf = (name: string): string =>
+  fileURLToPath(new URL(`../child-programs/${name}.js`, import.meta.url));
 const notOfAStore = /`wal(?:\.tmp)?` is no file of a store/u;
 
 /** Runs a command with the folder of a 1 MB disk as its last argument, and returns what it prints. */

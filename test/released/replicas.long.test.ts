@@ -4,13 +4,13 @@
  */
 import { join } from 'node:path';
 import { Replica, type ReplicaOptions } from '../../src/index.js';
-import type Scripted from '../children/scripted.js';
+import type Scripted from '../state-machines/scripted.js';
 import { electorate } from '../cli/electorate.js';
 import { eventually, temporaryFolder, Watch } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { growPastCopy, startWithCopy } from '../replica/old-copy.js';
 import { endlessLeases, Processes } from '../replica/processes.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import {
   allReleases,
   buildReleases,
@@ -95,7 +95,7 @@ withRelease(`beside ${second}, a result that is not strict JSON is no error and 
     group: 'g',
     members: { a: `127.0.0.1:${portA}`, b: `127.0.0.1:${portB}` },
     dataDir: join(data.path, id),
-    stateMachine: new URL('../children/scripted.js', import.meta.url),
+    stateMachine: new URL('../state-machines/scripted.js', import.meta.url),
     electionTimeoutMs: 2_000,
     stopOnSigterm: false,
   });

@@ -40,7 +40,7 @@ for (const [command, names, told] of [
 
 test.serial('a slightly altered file is read, or rejected by name, in bounded memory', async (t) => {
   await using folder = await temporaryFolder();
-  const program = fileURLToPath(new URL('../children/changed-files.js', import.meta.url));
+  const program = fileURLToPath(new URL('../child-programs/changed-files.js', import.meta.url));
   const options = ['--max-old-space-size=100', program, folder.path];
   await t.notThrowsAsync(promisify(execFile)(process.execPath, options, { timeout: 100_000 }));
 });

@@ -5,7 +5,7 @@ import { Replica } from '../../src/index.js';
 import type ReplicatedMap from '../../src/machine/map.js';
 import { electorate } from '../cli/electorate.js';
 import { temporaryFolder } from '../cluster/support.js';
-import { imageOf, restore, type Image } from '../evidence/damages.js';
+import { imageOf, restore, type Image } from '../storage/durability/damages.js';
 import { freePorts } from '../network/support.js';
 
 const stateMachine = new URL('../../src/machine/map.js', import.meta.url);

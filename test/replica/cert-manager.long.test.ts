@@ -16,7 +16,7 @@ import { makeAuthority } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import { resolveReplicaOptions, type TlsSource } from '../../src/replica/options.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { Group } from './group.js';
 
 const test = testRequiring('posix', { program: 'openssl' }).serial;

@@ -1,4 +1,4 @@
-/** Collects the writes and job runs that the `children/service.ts` processes report, and finds violations in them. */
+/** Collects the writes and job runs that the `child-programs/service.ts` processes report, and finds violations in them. */
 
 interface Run {
   readonly id: string;

@@ -11,7 +11,7 @@ import { eventually, temporaryFolder } from '../cluster/support.js';
 import { Hosts, networkNamespaces } from './hosts.js';
 import type { Place } from './processes.js';
 import { asProcessOne, ProcessOne } from './process-one.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const pages = ['jobs', 'deploying'].map((page) => readFileSync(`${root}docs/${page}.md`, 'utf8')).join('');

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { eventually } from '../cluster/support.js';
 import { Processes } from './processes.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 /** A long timeout keeps a busy machine from causing an election. */
 const patient = { electionTimeoutMs: 1_000 };

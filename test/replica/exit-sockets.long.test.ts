@@ -1,7 +1,7 @@
 /** Exit sockets between real processes on one machine: a death is noticed at once, and nothing else is. */
 import { fileURLToPath } from 'node:url';
 import { eventually } from '../cluster/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { endlessLeases, Processes } from './processes.js';
 
 const withProcesses = testRequiring('posix').serial;
@@ -50,7 +50,7 @@ withProcesses(
 );
 
 withProcesses('a replica in a worker thread is noticed when that thread is terminated', async (t) => {
-  const program = fileURLToPath(new URL('../children/replica-in-worker.js', import.meta.url));
+  const program = fileURLToPath(new URL('../child-programs/replica-in-worker.js', import.meta.url));
   await using processes = await Processes.start({ ...endlessLeases, program });
   await processes.untilAllWatch('local');
   const { leader } = processes;

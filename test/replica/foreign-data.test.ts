@@ -11,7 +11,7 @@ import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { checkReply } from '../../src/replica/foreign-data.js';
 import { spoilt } from '../network/spoilt.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 
 const id = asNodeId('b');
 const configuration = { voters: ['a', 'b'], oldVoters: null, learners: [] };

@@ -7,7 +7,7 @@ import { listen } from '../../src/network/server.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/founding.js';
 import { spoilt, textOf } from '../network/spoilt.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 
 const addresses = { a: 'h:1', b: 'h:2', c: 'h:3' };
 const members = ['a', 'b', 'c'].map(asNodeId);

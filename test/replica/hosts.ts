@@ -6,7 +6,7 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
-import type { Need } from '../requirements.js';
+import type { Need } from '../support/requirements.js';
 import type { Place } from './processes.js';
 
 /** The PATH omits npm binaries, because one of them is also called `nft`. */

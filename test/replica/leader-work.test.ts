@@ -160,7 +160,7 @@ test.serial(
   },
 );
 
-const program = fileURLToPath(new URL('../children/lone-replica.js', import.meta.url));
+const program = fileURLToPath(new URL('../child-programs/lone-replica.js', import.meta.url));
 
 async function optionsIn(path: string): Promise<string> {
   const [port] = await freePorts(1);

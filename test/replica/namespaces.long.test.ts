@@ -7,7 +7,7 @@ import { eventually } from '../cluster/support.js';
 import { Hosts, networkNamespaces } from './hosts.js';
 import { Processes } from './processes.js';
 import { SlowLinks } from './slow-links.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const withHosts = testRequiring(
   'root',

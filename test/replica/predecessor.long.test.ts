@@ -7,7 +7,7 @@ import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
 import { freePorts } from '../network/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { Group } from './group.js';
 
 const patient = { predecessorTimeoutMs: 120_000, windUpMs: 0 };

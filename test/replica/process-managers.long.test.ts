@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { toolsFolder } from '../apps/tools.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const test = testRequiring('posix').serial;
 const root = fileURLToPath(new URL('../../../', import.meta.url));

@@ -13,8 +13,8 @@ import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import type { ReplicaStatus } from '../../src/replica/replica.js';
 import { temporaryFolder } from '../cluster/support.js';
-import { Clients } from '../evidence/lives.js';
-import type { Counts } from '../children/in-order.js';
+import { Clients } from '../storage/durability/lives.js';
+import type { Counts } from '../state-machines/in-order.js';
 import { Processes } from './processes.js';
 
 test.serial('blocking the main thread for 5 s causes no election, and the mandate stays valid', async (t) => {

@@ -8,12 +8,12 @@ import { makeAuthority, makeCredentials } from '../../src/network/certificates.j
 import type { Credentials } from '../../src/network/credentials.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { ReplicaStatus } from '../../src/replica/replica.js';
-import type { Counts } from '../children/in-order.js';
+import type { Counts } from '../state-machines/in-order.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { Clients } from '../evidence/lives.js';
+import { Clients } from '../storage/durability/lives.js';
 import { freePorts } from '../network/support.js';
 
-const ownProgram = fileURLToPath(new URL('../children/replica.js', import.meta.url));
+const ownProgram = fileURLToPath(new URL('../child-programs/replica.js', import.meta.url));
 
 /** The time in which one replica could act as leader. */
 export interface Leadership {

@@ -7,9 +7,9 @@ import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { asProcessOne, ProcessOne } from './process-one.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
-const script = fileURLToPath(new URL('../children/signalled.js', import.meta.url));
+const script = fileURLToPath(new URL('../child-programs/signalled.js', import.meta.url));
 
 async function start(
   t: ExecutionContext,

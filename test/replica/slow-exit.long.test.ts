@@ -2,11 +2,11 @@
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { eventually } from '../cluster/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { endlessLeases, Processes } from './processes.js';
 
 const options = {
-  program: fileURLToPath(new URL('../children/slow-exit.js', import.meta.url)),
+  program: fileURLToPath(new URL('../child-programs/slow-exit.js', import.meta.url)),
   mayFail: true,
 };
 const unwatched = { ...options, hidesMachine: true };

@@ -7,7 +7,7 @@ import { eventually, temporaryFolder } from '../cluster/support.js';
 import { heartbeat, voteRequest } from '../actor/messages.js';
 import { Caller, freePorts, helloOf } from '../network/support.js';
 import { spoilt, textOf } from '../network/spoilt.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 
 const configuration = { voters: ['a'], oldVoters: null, learners: [] };
 const places = { a: { address: '127.0.0.1:1', store: 's' } };

@@ -10,7 +10,7 @@ import { Group } from './group.js';
 
 type Release = 'old' | 'new' | 'careless';
 
-const stock = (release: Release): URL => new URL(`../children/stock.js?${release}`, import.meta.url);
+const stock = (release: Release): URL => new URL(`../child-programs/stock.js?${release}`, import.meta.url);
 const read = (replica: Replica): Promise<unknown> => replica.read(null as never);
 const resultOf = async (replica: Replica, command: string): Promise<unknown> =>
   (await replica.propose(command)).result;

@@ -12,7 +12,7 @@ import { freePorts } from '../network/support.js';
 import { Chronicle } from './chronicle.js';
 import { Processes, type Place } from './processes.js';
 
-const program = fileURLToPath(new URL('../children/service.js', import.meta.url));
+const program = fileURLToPath(new URL('../child-programs/service.js', import.meta.url));
 const { ids } = Processes;
 const [firstAuthority, secondAuthority] = [await makeAuthority('g', 400), await makeAuthority('g', 400)];
 const winter = { release: 1, electionTimeoutMs: 1_000, authority: firstAuthority, days: 100 };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
-import { findChromium } from '../requirements.js';
+import { findChromium } from '../support/requirements.js';
 
 interface ShownPage extends AsyncDisposable {
   readonly page: Page;

@@ -4,7 +4,7 @@ import { renderPage } from '../../src/report/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { showPage } from './browser.js';
 import { cellOf, needlessOf, resultOf, runOf } from './fixture.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const inBrowser = testRequiring('chromium');
 

@@ -12,7 +12,7 @@ import { renderPage } from '../../src/report/page.js';
 import { renderPictures } from '../../src/report/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/text.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf, throughputOf, unwon } from './fixture.js';
 
 const around = (ms: number, count = 40): Election[] =>

@@ -9,7 +9,7 @@ import { ClassicLevel } from 'classic-level';
 import * as fc from 'fast-check';
 import { openDiskStore } from '../../src/storage/disk-store.js';
 import { ownerOf } from '../../src/storage/store.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 import { freshFolder, reopened } from './folders.js';
 import { after, baseAt, batch, batchesFrom, command, nothing, owner, vote } from './stores.js';
 

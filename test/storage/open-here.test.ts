@@ -11,7 +11,7 @@ import { ClassicLevel } from 'classic-level';
 import { openDiskStore } from '../../src/storage/disk-store.js';
 import { ownerOf } from '../../src/storage/store.js';
 import { temporaryFolder } from '../cluster/support.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const owner = ownerOf('group', 'n1');
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { openDiskStore } from '../../src/storage/disk-store.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { freshFolder } from './folders.js';
 import { readOldStore, storeWithHistory } from './format-1/old-stores.js';
 import { batch, command, owner, vote } from './stores.js';
@@ -21,7 +21,7 @@ for (const format of [1, 2])
       const path = await storeWithHistory(t);
       if (format === 1) await readOldStore(path);
       else await (await openDiskStore(path, owner)).close();
-      const child = fileURLToPath(new URL('../children/few-descriptors.js', import.meta.url));
+      const child = fileURLToPath(new URL('../child-programs/few-descriptors.js', import.meta.url));
       const limited = ['-c', 'ulimit -n 128 && exec "$@"', 'sh', process.execPath, child, path];
       const lines = (await run('sh', limited, limits)).stdout.trim().split('\n');
       t.deepEqual([...new Set(lines)], ['dataDirUnusable 50', 'opened 50']);

@@ -10,12 +10,12 @@ import { assert, property, constant, oneof, uint8Array } from 'fast-check';
 import { ElectorateError } from '../../src/base/errors.js';
 import type { Snapshot } from '../../src/raft/log.js';
 import { SnapshotFile, verifySnapshot } from '../../src/storage/snapshot-file.js';
-import { alteredBytes, alteredJson } from '../altered.js';
-import { testRequiring } from '../requirements.js';
+import { alteredBytes, alteredJson } from '../support/altered.js';
+import { testRequiring } from '../support/requirements.js';
 import { putFiles } from './folders.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { baseAt } from './stores.js';
-import { seeded } from '../seeded.js';
+import { seeded } from '../support/seeded.js';
 
 function pathFor(t: ExecutionContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'electorate-snapshot-'));

@@ -9,7 +9,7 @@ import { openDiskStore } from '../../src/storage/disk-store.js';
 import { downgradeStore } from '../../src/storage/downgrade.js';
 import { snapshotPieceBytes } from '../../src/storage/snapshot-file.js';
 import { segmentName } from '../../src/storage/wal/segment.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 import { filesOf, flipped, freshFolder, putFiles, reopened } from './folders.js';
 import { readOldStore, storeWithHistory } from './format-1/old-stores.js';
 import { baseAt, batch, command, owner, vote } from './stores.js';

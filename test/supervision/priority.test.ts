@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { lowerPriority } from '../../src/supervision/priority.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 /** Reads the 19th field of /proc/…/stat. The second field is a name in parentheses. */
 function niceOf(threadId: number): number {

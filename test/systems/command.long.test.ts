@@ -7,7 +7,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { compare, explain, readResult } from '../../src/lab/index.js';
 import { main } from '../cli/electorate.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 /** Every test looks for leaked processes in `/proc`. */
 function needing(program: string) {

@@ -3,7 +3,7 @@ import test from 'ava';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { measureSystems } from '../../src/systems/measure.js';
 import { GroupObserver } from '../../src/systems/group-observer.js';
-import { testRequiring } from '../requirements.js';
+import { testRequiring } from '../support/requirements.js';
 
 const { signal } = new AbortController();
 const never = (): Promise<never> => new Promise(() => {});

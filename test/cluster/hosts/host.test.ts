@@ -20,7 +20,7 @@ import { readRefusal } from '../../../src/network/peer-connection.js';
 import type { Refusal } from '../../../src/network/refusal.js';
 import { coreOptions } from '../../../src/options/core-options.js';
 import { anywhere, Guest, secretOf, startWith } from './guest.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 
 /** Connects to a host as an arbitrary client. Resolves to null if the host accepts the connection. */
 async function call(address: string, headers: Readonly<Record<string, string>>): Promise<Refusal | null> {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { freePorts } from '../../network/support.js';
 import { buildReleases, fileOf, fourthRelease, history, thirdRelease } from '../../released/builds.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 
 buildReleases([thirdRelease, fourthRelease]);
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { childrenOf, groupOf } from '../../lab/processes.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 import { eventually, temporaryFolder } from '../support.js';
 
 const withProcesses = testRequiring('posix').serial;

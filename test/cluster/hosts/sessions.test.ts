@@ -15,8 +15,8 @@ import { heartbeat, voteRequest } from '../../actor/messages.js';
 import { spoilt } from '../../network/spoilt.js';
 import { anywhere, Guest, secretOf, startWith } from './guest.js';
 import { temporaryFolder } from '../support.js';
-import { seeded } from '../../seeded.js';
-import { testRequiring } from '../../requirements.js';
+import { seeded } from '../../support/seeded.js';
+import { testRequiring } from '../../support/requirements.js';
 
 const call = (verb: string, ...values: readonly unknown[]): object => ({
   type: 'call',

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import * as fc from 'fast-check';
-import { seeded } from '../../seeded.js';
+import { seeded } from '../../support/seeded.js';
 import { calls } from './calls.js';
 import { runScenario } from './run.js';
 import { scenarios, type Scenario } from './scenario.js';

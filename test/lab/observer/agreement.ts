@@ -1,5 +1,5 @@
 /** Declares the tests in which a command must agree with the observer. */
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 import { disagreementsOf } from './disagreements.js';
 import { observe, titleOf, type Scenario } from './observe.js';
 

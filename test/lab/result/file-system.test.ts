@@ -6,7 +6,7 @@ import test from 'ava';
 import { findMount } from '../../../src/lab/result/file-system.js';
 import { observeMachine } from '../../../src/lab/result/machine.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 
 test('the mount table of Linux gives the innermost and latest mount of a path', (t) => {
   const table = [

@@ -12,7 +12,7 @@ import { reportOf } from '../../../src/report/report.js';
 import { main } from '../../cli/electorate.js';
 import { eventually } from '../../cluster/support.js';
 import { isThere, stateOf } from '../../contention/process-state.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 import { childrenOf, runsOf } from '../processes.js';
 
 const test = testRequiring('/proc').serial;

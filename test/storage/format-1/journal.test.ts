@@ -4,7 +4,7 @@ import test, { type ExecutionContext } from 'ava';
 import * as fc from 'fast-check';
 import type { Entry } from '../../../src/raft/log.js';
 import { openDiskStore } from '../../../src/storage/disk-store.js';
-import { seeded } from '../../seeded.js';
+import { seeded } from '../../support/seeded.js';
 import { reopened } from '../folders.js';
 import { batch, command, owner, vote } from '../stores.js';
 import { journalOf, oldStore, readOldStore, storeWithHistory } from './old-stores.js';

@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import { openDiskStore } from '../../../src/storage/disk-store.js';
 import { replaceContent } from '../../../src/storage/format-1/level-records.js';
 import { ownerOf } from '../../../src/storage/store.js';
-import { seeded } from '../../seeded.js';
+import { seeded } from '../../support/seeded.js';
 import { freshFolder, reopened } from '../folders.js';
 import { after, baseAt, batch, batchesFrom, command, nothing, owner, vote } from '../stores.js';
 import { oldStore, readOldStore, saveSnapshot, storeWithHistory } from './old-stores.js';

@@ -6,7 +6,7 @@ import test from 'ava';
 import { maxBatchBytes } from '../../../src/raft/log.js';
 import { createLog, hasLog, removeLog } from '../../../src/storage/wal/create-log.js';
 import { readLog } from '../../../src/storage/wal/read-log.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 import { freshFolder } from '../folders.js';
 import { baseAt, command, nothing, owner, vote } from '../stores.js';
 

@@ -2,7 +2,7 @@
 import test from 'ava';
 import * as fc from 'fast-check';
 import { decodeSegment, encodeRecord, segmentName, segmentNumber } from '../../../src/storage/wal/segment.js';
-import { seeded } from '../../seeded.js';
+import { seeded } from '../../support/seeded.js';
 import { flipped } from '../folders.js';
 
 const salt = 0x01020304;

@@ -21,11 +21,11 @@ import {
 import { findIdentity } from '../../../src/supervision/data-dir/identity.js';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
-import { alteredBytes, alteredJson } from '../../altered.js';
+import { alteredBytes, alteredJson } from '../../support/altered.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { seeded } from '../../seeded.js';
+import { seeded } from '../../support/seeded.js';
 import { flipped } from '../../storage/folders.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 
 const source = new URL('../../../src/supervision/data-dir/data-dir.js', import.meta.url);
 const withFolder = test as TestFn<{ folder: string }>;

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import test from 'ava';
 import { tmpdirVariable } from '../../../src/base/files.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { testRequiring } from '../../requirements.js';
+import { testRequiring } from '../../support/requirements.js';
 
 const library = new URL('../../../src/supervision/data-dir/process-folder.js', import.meta.url).href;
 

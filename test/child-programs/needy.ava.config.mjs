@@ -1,0 +1,1 @@
+export default { files: ['dist/test/child-programs/needy.js'], workerThreads: false };

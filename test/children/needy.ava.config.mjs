@@ -1,1 +1,0 @@
-export default { files: ['dist/test/children/needy.js'], workerThreads: false };

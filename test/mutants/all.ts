@@ -1,0 +1,45 @@
+/**
+ * All mutants: one for each guard of each Raft handler, for each pitfall of the protocol, and for the rules of member
+ * identity (`npm run mutations -- identity`). They are listed by source area in this folder.
+ */
+import { actor } from './actor.js';
+import { client } from './client.js';
+import { machine } from './machine.js';
+import { mandate } from './mandate.js';
+import type { Mutant, MutantsByFile } from './mutant.js';
+import { network } from './network.js';
+import { raftElections } from './raft-elections.js';
+import { raftLeases } from './raft-leases.js';
+import { raftMembership } from './raft-membership.js';
+import { raftNetworks } from './raft-networks.js';
+import { raftReplication } from './raft-replication.js';
+import { raftRoles } from './raft-roles.js';
+import { raftStep } from './raft-step.js';
+import { raftTimeouts } from './raft-timeouts.js';
+import { replica } from './replica.js';
+import { storage } from './storage.js';
+
+export const mutants: MutantsByFile = merge([
+  actor,
+  client,
+  machine,
+  mandate,
+  network,
+  raftElections,
+  raftLeases,
+  raftMembership,
+  raftNetworks,
+  raftReplication,
+  raftRoles,
+  raftStep,
+  raftTimeouts,
+  replica,
+  storage,
+]);
+
+/** Keeps the mutants of a source file that several areas list. */
+function merge(areas: readonly MutantsByFile[]): MutantsByFile {
+  const all: Record<string, Mutant[]> = {};
+  for (const [file, list] of areas.flatMap((area) => Object.entries(area))) (all[file] ??= []).push(...list);
+  return all;
+}

@@ -1,0 +1,79 @@
+/** Compiles mutants of `all.ts`, and makes the copies of the project that they are put into. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { mutants } from './all.js';
+
+export interface Broken {
+  readonly name: string;
+  readonly file: string;
+  /** Where the broken file was compiled to. */
+  readonly compiled: string;
+}
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+/** Writes each mutant whose file or name has one of the words beside its original and compiles them all at once. */
+export function compile(work: string, words: readonly string[]): Broken[] {
+  const source = join(work, 'src');
+  for (const room of new Set(Object.keys(mutants).map(dirname))) {
+    cpSync(join(root, 'src', room), join(source, room), { recursive: true });
+  }
+  const broken: Broken[] = [];
+  for (const [file, list] of Object.entries(mutants)) {
+    const original = readFileSync(join(source, file), 'utf8');
+    for (const [name, from, to] of list) {
+      const found = original.split(from).length - 1;
+      if (found !== 1)
+        throw new Error(`Expected the text of "${name}" once in ${file}, found it ${found} times: ${from}`);
+      if (!words.some((word) => `${file} ${name}`.includes(word))) continue;
+      const stem = `${file.slice(0, -'.ts'.length)}.${broken.length}`;
+      writeFileSync(
+        join(source, `${stem}.ts`),
+        original.replace(from, () => to),
+      );
+      broken.push({ name, file, compiled: join(work, 'broken', `${stem}.js`) });
+    }
+  }
+  const compilerOptions = {
+    noCheck: true,
+    verbatimModuleSyntax: true,
+    target: 'es2022',
+    module: 'nodenext',
+    types: [],
+    rootDir: 'src',
+    outDir: 'broken',
+  };
+  writeFileSync(join(work, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(work, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: ['src'] }));
+  tsc('-p', work);
+  return broken;
+}
+
+/** A compiled copy of the project whose only test file imports the others. */
+export function createLane(work: string, index: number): string {
+  const lane = join(work, `lane-${index}`);
+  mkdirSync(lane);
+  cpSync(join(root, 'dist'), join(lane, 'dist'), { recursive: true });
+  // A bundle would not load the broken file, so each thread imports its compiled modules, without the code cache.
+  const bundles = join(lane, 'dist/workers/bundled');
+  rmSync(join(bundles, 'package.json'));
+  for (const name of readdirSync(bundles).filter((file) => file.endsWith('.js')))
+    writeFileSync(join(bundles, name), `import '../${name.replace('cached-node', 'raft-node')}';\n`);
+  // Tests read their transcripts and plans from the source tree.
+  for (const folder of ['test', 'node_modules'])
+    symlinkSync(join(root, folder), join(lane, folder), 'junction');
+  const config = {
+    type: 'module',
+    ava: { files: ['dist/test/suite.test.js'], workerThreads: false, timeout: '10m' },
+  };
+  writeFileSync(join(lane, 'package.json'), JSON.stringify(config));
+  return lane;
+}
+
+function tsc(...words: string[]): void {
+  execFileSync(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), ...words], {
+    stdio: 'inherit',
+  });
+}

@@ -1,0 +1,133 @@
+/** Every public function checks its arguments, and accepts exactly those that its declaration has. */
+import { setImmediate } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { Project, ts, type Symbol as Declared } from 'ts-morph';
+import * as electorate from '../../src/index.js';
+import * as lab from '../../src/lab/index.js';
+import { collectWarnings } from '../cluster/warnings.js';
+
+const { Cluster, Replica } = electorate;
+
+/** No release has had these, so they refuse. All others only warn. */
+const refusing = /^(?:cluster\.(?:waitFor|settle|sleep|campaign)|record|recording\.\w+)$/u;
+
+/** These parameters are data, or options that an option table has always validated. */
+const validatedElsewhere =
+  /^(?:Cluster\.start [01]|cluster\.setLink 2|(?:Replica\.start|ablate|adviseTimeouts|measure\w+|stress) 0)$/u;
+
+test.serial('every public signature reports a surplus argument and an unknown option', async (t) => {
+  const project = new Project({
+    compilerOptions: { module: ts.ModuleKind.NodeNext, strict: true, lib: ['lib.es2023.d.ts'], types: [] },
+  });
+  const source = project.createSourceFile(
+    fileURLToPath(new URL('walked.ts', import.meta.url)),
+    `import * as main from '../../src/index.js';
+    import * as functions from '../../src/lab/index.js';
+    declare const electorate: typeof main, lab: typeof functions, Cluster: typeof main.Cluster, cluster: main.Cluster,
+      node: main.NodeHandle, Replica: typeof main.Replica, replica: main.Replica, recording: functions.Recording;`,
+  );
+  const typeOf = (symbol: Declared) => symbol.getTypeAtLocation(source);
+  const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
+  const [node, recording] = [cluster.node('n1'), lab.record(cluster)];
+  await cluster.stop();
+  const warnings = collectWarnings(t);
+  const holders = { electorate, lab, Cluster, cluster, node, Replica, replica: Replica.prototype, recording };
+  let walked = 0;
+  for (const [holderName, holder] of Object.entries(holders)) {
+    for (const member of source.getVariableDeclarationOrThrow(holderName).getType().getProperties()) {
+      const parameters = typeOf(member)
+        .getCallSignatures()
+        .map((overload) => overload.getParameters())
+        .toSorted((a, b) => b.length - a.length)[0];
+      const method: unknown = parameters && Reflect.get(holder, member.getName());
+      if (parameters === undefined || typeof method !== 'function') continue;
+      walked += 1;
+      const name = `${holderName}.${member.getName()}`.replace('lab.', '');
+      // `ablate` reads a number as the default options, and would run all of its cases.
+      const invalid = name === 'ablate' ? { elections: -1 } : -1;
+      /** Calls with this value at one position. The invalid values before it keep the call from doing any work. */
+      const complaintOf = async (position: number, value: unknown): Promise<string> => {
+        const before = parameters
+          .slice(0, position)
+          .map((each) => (optionsOf(each).length > 0 && refusing.test(name) ? undefined : invalid));
+        const call = async (): Promise<unknown> => Reflect.apply(method, holder, [...before, value]);
+        const error = await call().then(
+          () => null,
+          (thrown: electorate.ElectorateError) => thrown,
+        );
+        await setImmediate();
+        const warned = warnings.splice(0).join('\n');
+        if (refusing.test(name)) return error?.code === 'invalidOption' ? error.message : '';
+        t.notRegex(error?.message ?? '', /Usage/u, name);
+        return warned;
+      };
+      const surplus = await complaintOf(parameters.length, 'surplus');
+      t.regex(surplus, /to be omitted, got 'surplus'/u, name);
+      const usage = /Usage: .*\((.*)\)$/mu.exec(surplus)?.[1]?.match(/\{.*?\}|\w+/gu) ?? [];
+      t.is(usage.length, parameters.length, name);
+      for (const [position, parameter] of parameters.entries()) {
+        const options = optionsOf(parameter);
+        if (options.length === 0 || validatedElsewhere.test(`${name} ${position}`)) continue;
+        t.deepEqual(usage[position]?.match(/\w+/gu)?.toSorted(), options.toSorted(), name);
+        t.regex(await complaintOf(position, { bogus: 1 }), /`bogus` to be the name of an option/u, name);
+      }
+    }
+  }
+  t.true(walked >= 60, `${walked} signatures`);
+
+  /** An options object is one whose properties are all optional. */
+  function optionsOf(parameter: Declared): string[] {
+    const type = typeOf(parameter);
+    return (type.isUnion() ? type.getUnionTypes() : [type])
+      .map((part) => part.getProperties())
+      .filter((properties) => properties.every((property) => property.isOptional()))
+      .flatMap((properties) => properties.map((property) => property.getName()));
+  }
+});
+
+test.serial('a warning suggests the likely form, once for each mistake', async (t) => {
+  const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
+  await cluster.stop();
+  const warnings = collectWarnings(t);
+  const stop = new AbortController();
+  for (const [method, values, expected] of [
+    ['waitForLeader', [{ after: 1 }], 'did you mean `afterTerm`'],
+    ['waitForLeader', [{ timeout: 1 }], 'did you mean `timeoutMs`'],
+    ['waitForLeader', [500], '`{ afterTerm }` or `{ timeoutMs }`'],
+    ['waitForLeader', [{ timeoutMs: '5s' }], "number of milliseconds, at least 0, got '5s'"],
+    ['propose', [1, stop.signal], 'did you mean `{ signal }`?'],
+    ['propose', [1, { signal: stop }], 'to be an AbortSignal'],
+    ['read', [1, { consistency: 'local' }], 'cluster.node(id).read'],
+    ['changeMembers', [{ voters: ['n1'], learner: ['n2'] }], 'did you mean `learners`'],
+    ['changeMembers', [{ voters: ['n1'], timeoutMs: 5 }], 'to be passed in argument 2'],
+    ['addNode', ['n2', { learner: 'yes' }], 'true or false'],
+    ['status', [{ tls: { key: 'secret' } }], 'got an object with { key }.'],
+    ['waitForLeader', [{ afterTerm: { term: 1 } }], 'to be a term'],
+    ['cut', ['n1', 'n2', true], 'did you mean `{ oneWay }`'],
+    ['stallDisk', ['n1', { ms: 5 }], 'did you mean `forMs`'],
+    ['hang', ['n1', { forMs: 5 }], 'cluster.resume(id)'],
+  ] as const) {
+    await Promise.allSettled([1, 2].map(() => Reflect.apply(cluster[method], cluster, values)));
+    await setImmediate();
+    t.is(warnings.length, 1, expected);
+    t.true(warnings.pop()?.includes(expected), expected);
+  }
+});
+
+test.serial('regression: null in the place of options causes a warning, and no TypeError', async (t) => {
+  await using cluster = await Cluster.start({ engine: 'simulation', nodes: 3 });
+  const warnings = collectWarnings(t);
+  const calls = [
+    ['waitForLeader'],
+    ['propose', 1],
+    ['addNode', 'n4'],
+    ['slowDisk', 'n1', 1],
+    ['cut', 'n1', 'n2'],
+    ['isolate', 'n1'],
+  ] as const;
+  for (const [method, ...values] of calls) await Reflect.apply(cluster[method], cluster, [...values, null]);
+  await setImmediate();
+  t.is(warnings.length, calls.length);
+  await t.throwsAsync(cluster.changeMembers(null as never), { code: 'invalidOption' });
+});

@@ -1,0 +1,125 @@
+/** The README and the pages of docs/: links lead somewhere, commands are accepted, tables are up to date. */
+import { existsSync, readFileSync } from 'node:fs';
+import test from 'ava';
+import { pages, runSessions, tables } from '../../tools/docs.js';
+import { certificates } from '../../src/cli/certificates.js';
+import { checks } from '../../src/cli/checks.js';
+import { downgrade } from '../../src/cli/downgrade.js';
+import { measuring } from '../../src/cli/experiments.js';
+import { host } from '../../src/cli/host.js';
+import { recover } from '../../src/cli/recover.js';
+import { results } from '../../src/cli/results.js';
+import { status } from '../../src/cli/status.js';
+import { up } from '../../src/cli/up.js';
+import { programWith } from '../cli/program-with.js';
+
+const root = new URL('../../../', import.meta.url);
+const texts = new Map(
+  [...pages, new URL('../../../bench/README.md', import.meta.url)].map((page) => [
+    page.href,
+    readFileSync(page, 'utf8'),
+  ]),
+);
+
+test('every link of a page leads to a file, or to a heading of one', (t) => {
+  t.true(pages.length > 5);
+  for (const [page, text] of texts) {
+    const links = [...text.matchAll(/\]\(([^)\s]+)\)/gu)].map(([, link = '']) => link);
+    for (const link of links.filter((to) => !/^https?:/u.test(to))) {
+      const target = new URL(link, page);
+      const heading = target.hash.slice(1);
+      target.hash = '';
+      t.true(existsSync(target), `${page} links to ${link}`);
+      if (heading !== '') t.true(headingsOf(readFileSync(target, 'utf8')).includes(heading), link);
+    }
+  }
+});
+
+/** As a link names them. */
+function headingsOf(text: string): string[] {
+  return [...text.matchAll(/^#+ (.*)$/gmu)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w\- ]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+test('every command that a page shows is accepted with its options, and every script is there', async (t) => {
+  const commands = [
+    up,
+    ...measuring,
+    ...results,
+    host,
+    certificates,
+    status,
+    recover,
+    downgrade,
+    ...checks,
+  ].map((spec) => ({
+    ...spec,
+    run: () => {},
+  }));
+  const shown = [...texts.values()].flatMap((text) => [
+    // The shell replaces `>(command)` with a file name.
+    ...text
+      .replaceAll(/>\([^)\n]*\)/gu, 'file')
+      .matchAll(/(?<=^(?:\$ )?(?:npx )?|`)electorate [a-z][^\n`|>#]*/gmu),
+  ]);
+  t.true(shown.length > 20);
+  for (const [line] of shown) {
+    const words = [...line.matchAll(/"([^"]*)"|\S+/gu)].map(([word, quoted]) => quoted ?? word);
+    // Without options or arguments it only names a command.
+    if (words.length === 2)
+      t.true(
+        commands.some(({ usage }) => usage.split(' ')[0] === words[1]),
+        line,
+      );
+    else await t.notThrowsAsync(programWith(commands).parseAsync(['node', ...words]), line);
+  }
+  for (const [file] of [...texts.values()].join('').matchAll(/(?<=node )dist\/\w+\/[\w/-]+\.js/gu)) {
+    t.true(existsSync(new URL(file, root)), file);
+  }
+});
+
+test('the tables of the pages say what those of the program say', (t) => {
+  const all = [...texts.values()].join('\n');
+  for (const [name, table] of Object.entries(tables)) {
+    const shown = new RegExp(`<!-- table:${name} -->(.*?)<!-- /table:${name} -->`, 'su').exec(all)?.[1] ?? '';
+    t.is(withoutPadding(shown).trim(), withoutPadding(table), 'run node dist/tools/write-docs.js');
+  }
+});
+
+function withoutPadding(text: string): string {
+  return text.replaceAll(/ +/gu, ' ').replaceAll(/-{3,}/gu, '---');
+}
+
+test('a session keeps its commands, and outputs that were cut stay as short', (t) => {
+  t.is(runSessions(sessionOf(''), print), sessionOf('busy!\nanswer  2\nmore\nend\n'));
+  t.is(runSessions(sessionOf('answer  1\n…\n'), print), sessionOf('busy!\nanswer  2\n…\n'));
+});
+
+function print(command: string): string {
+  return command === 'quiet' ? '' : 'busy!\nanswer  2\nmore\nend';
+}
+
+function sessionOf(output: string): string {
+  return `\`\`\`console\n$ quiet\n$ loud\n${output}\`\`\`\n`;
+}
+
+test('every source path that a page names exists', (t) => {
+  let named = 0;
+  for (const [page, text] of texts) {
+    for (const [, path = ''] of text.matchAll(/`((?:[\w-]+\/)+[\w.-]+\.(?:ts|tla))`/gu)) {
+      named += 1;
+      // A page names files from the project's root or from `src`.
+      t.true(
+        [path, `src/${path}`].some((each) => existsSync(new URL(each, root))),
+        `${page} names ${path}`,
+      );
+    }
+    for (const [, path = ''] of text.matchAll(/\bdist\/((?:bench|test|tools)\/[\w./-]+)\.js\b/gu))
+      t.true(existsSync(new URL(`${path}.ts`, root)), `${page} runs dist/${path}.js`);
+  }
+  t.true(named > 50);
+});

@@ -1,0 +1,48 @@
+/** The API reference is complete and matches the sources. `npm run docs:reference` regenerates it. */
+import { readFileSync } from 'node:fs';
+import test from 'ava';
+import * as electorate from '../../src/index.js';
+import * as lab from '../../src/lab/index.js';
+import { optionLines } from '../../src/options/option-table.js';
+import { clusterOptionTable } from '../../src/options/cluster-options.js';
+import { buildReference } from '../../tools/reference/pages.js';
+
+const { pages, undocumented } = buildReference();
+const committed = (name: string): string =>
+  readFileSync(new URL(`../../../docs/reference/${name}`, import.meta.url), 'utf8');
+
+test('every public member has a doc comment', (t) => {
+  t.deepEqual(undocumented, []);
+});
+
+for (const [name, text] of Object.entries(pages)) {
+  test(`docs/reference/${name} is what \`npm run docs:reference\` writes`, (t) => {
+    t.is(committed(name), text);
+  });
+}
+
+// The tests below compare the pages with the running code, so they also catch what the generator overlooks.
+
+test('the reference has a section for every exported function and class', (t) => {
+  for (const name of Object.keys(electorate)) t.true(committed('api.md').includes(`\n### ${name}\n`), name);
+  for (const name of Object.keys(lab)) t.true(committed('lab.md').includes(`\n### ${name}\n`), name);
+});
+
+test('the reference has a section for every method of Cluster and Replica', (t) => {
+  for (const type of [electorate.Cluster, electorate.Replica]) {
+    const names = [type, type.prototype, Object.getPrototypeOf(type.prototype)]
+      .filter((holder) => holder !== Object.prototype)
+      .flatMap((holder) => Object.getOwnPropertyNames(holder))
+      .filter((name) => !['length', 'name', 'prototype', 'constructor'].includes(name));
+    for (const name of names) t.true(committed('api.md').includes(`#### \`${type.name}.${name}\``), name);
+  }
+});
+
+test('the generator has resolved every type', (t) => {
+  for (const text of Object.values(pages)) t.notRegex(text, /\| `any` \|/u);
+});
+
+test('the reference lists every cluster option', (t) => {
+  for (const { option } of optionLines(clusterOptionTable))
+    t.true(committed('options.md').includes(`| \`${option}?\` |`), option);
+});
