@@ -1,5 +1,0 @@
-/**
- * Loaded before each test file. AVA turns source maps on, and threads and child processes would inherit that. Each would
- * then parse the map of its bundle and do without the code cache, which costs a quarter of their CPU time.
- */
-process.execArgv = process.execArgv.filter((flag) => flag !== '--enable-source-maps');

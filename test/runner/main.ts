@@ -1,0 +1,98 @@
+/**
+ * `npm test [-- TIER... FILE...]` runs the tiers `quick` and `smoke`, or those given, and prints the failures and a
+ * summary. A source file or a folder, such as `test/raft`, narrows the run; without a tier, it runs all but `long`.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { tierOf, tiers, type Tier } from './tiers.js';
+
+/** One run of AVA. */
+interface Job {
+  readonly name: string;
+  readonly args: readonly string[];
+}
+
+/** Holds the generated files of this run. */
+const joined = `dist/test/joined/${process.pid}`;
+const counts = { passed: 0, failed: 0, skipped: 0 };
+const files = filesOf(process.argv.slice(2));
+await Promise.all(jobsOf(files).map(run));
+rmSync(joined, { recursive: true });
+console.log(summaryOf(counts));
+process.exitCode = counts.failed === 0 ? 0 : 1;
+
+function filesOf(words: readonly string[]): string[] {
+  const named = tiers.filter((tier) => words.includes(tier));
+  const paths = words.filter((word) => !named.includes(word as Tier));
+  const byDefault = paths.length === 0 ? ['quick', 'smoke'] : tiers.filter((tier) => tier !== 'long');
+  const chosen: readonly string[] = named.length > 0 ? named : byDefault;
+  const all = readdirSync('dist/test', { recursive: true, encoding: 'utf8' })
+    .map((file) => `dist/test/${file.replaceAll('\\', '/')}`)
+    .filter((file) => file.endsWith('.test.js') && !file.startsWith('dist/test/joined/'))
+    .toSorted();
+  const found = (paths.length > 0 ? paths : ['test']).flatMap((word) => {
+    const path = `dist/${relative('.', word)
+      .replaceAll('\\', '/')
+      .replace(/^dist\//u, '')
+      .replace(/\.ts$/u, '.js')}`;
+    const own = all.filter(
+      (file) => file === path || (file.startsWith(`${path}/`) && chosen.includes(tierOf(file))),
+    );
+    if (own.length > 0) return own;
+    console.error(
+      `Expected a tier (${tiers.join(', ')}), or a file or folder with tests to run, got "${word}"`,
+    );
+    return process.exit(2);
+  });
+  return [...new Set(found)];
+}
+
+/**
+ * Starting a process takes longer than most quick files need to run, so those share two processes. Their tests run one
+ * at a time, so that none can disturb another. Every other file has its own process.
+ */
+function jobsOf(all: readonly string[]): Job[] {
+  const quick = all.filter((file) => tierOf(file) === 'quick');
+  const others = all.filter((file) => tierOf(file) !== 'quick');
+  const halves = [0, 1].map((half) => quick.filter((_, index) => index % 2 === half));
+  mkdirSync(joined, { recursive: true });
+  const jobs = halves
+    .filter((half) => half.length > 0)
+    .map((half, index) => {
+      const path = `${joined}/quick-${index + 1}.test.js`;
+      writeFileSync(path, half.map((file) => `import '../../../../${file}';\n`).join(''));
+      return { name: `quick ${index + 1}`, args: ['--serial', '--timeout=2m', path] };
+    });
+  return others.length === 0
+    ? jobs
+    : [...jobs, { name: [...new Set(others.map(tierOf))].join(', '), args: others }];
+}
+
+async function run({ name, args }: Job): Promise<void> {
+  const startMs = performance.now();
+  const ava = spawn(process.execPath, ['node_modules/ava/entrypoints/cli.mjs', '--no-color', ...args], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let output = '';
+  for (const stream of [ava.stdout, ava.stderr])
+    stream.setEncoding('utf8').on('data', (text) => (output += text));
+  const [code] = await once(ava, 'close');
+
+  const count = (what: string): number =>
+    Number(new RegExp(`^ +(\\d+) ${what}`, 'mu').exec(output)?.[1] ?? 0);
+  // A run can also fail by a timeout, an uncaught exception or a file that does not load.
+  const failed = Math.max(count('tests? failed'), code === 0 ? 0 : 1);
+  const own = { passed: count('tests? passed'), failed, skipped: count('tests? skipped') };
+  for (const key of ['passed', 'failed', 'skipped'] as const) counts[key] += own[key];
+
+  // The pattern also matches the lines that a passed test has logged.
+  if (failed > 0) console.log(output.replaceAll(/^ {2}[✔√] .*\n(?: {4,}.*\n)*/gmu, ''));
+  else for (const line of output.match(/^ +- \[skip\].*/gmu) ?? []) console.log(line);
+  console.log(`${name} in ${Math.round((performance.now() - startMs) / 1000)} s: ${summaryOf(own)}`);
+}
+
+function summaryOf({ passed, failed, skipped }: typeof counts): string {
+  return `${passed} passed, ${failed} failed, ${skipped} skipped`;
+}
