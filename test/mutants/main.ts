@@ -1,38 +1,32 @@
 /**
  * Mutation testing: `npm run mutations [-- WORD...]` applies each mutant of this folder to a temporary copy of the project and
  * reports the first test that fails. A WORD selects the mutants whose name or file contains it, and `--markdown FILE` writes
- * the table to a file. Exits with 1 if a mutant survives, or if its text no longer occurs exactly once in its source file.
+ * the table to a file. Exits with 1 if a mutant survives or does not load, or if its text no longer occurs exactly once in its source file.
  */
-import { spawn } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { renderText } from '../../src/report/text.js';
 import { compile, createLane, type Broken } from './broken-copies.js';
+import { runBatch, type Outcome } from './run-batch.js';
 import { suiteOf } from './suites.js';
 
 interface Verdict {
   readonly broken: Broken;
-  /** The title of the first test that failed; null when all passed. */
+  /** The title of the first test that failed; null when none did. */
   readonly killedBy: string | null;
 }
 
-/**
- * How long the suite may go without finishing a test, in ms. A mutant can cause an endless loop, or make a test wait
- * forever. A limit on the whole suite would count a survivor as killed on a busy machine.
- */
-const testLimitMs = 90_000;
-
-/** A function that kills each running batch. Batches have their own process groups, so an interrupt does not reach them. */
-const runningBatches = new Set<() => void>();
+/** Kills the running batches. They have their own process groups, so an interrupt does not reach them. */
+const interrupted = new AbortController();
 
 async function main(words: readonly string[], markdown: string | undefined): Promise<number> {
   const work = mkdtempSync(join(tmpdir(), 'electorate-mutations-'));
   const clean = (): void => rmSync(work, { recursive: true, force: true });
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
-      for (const kill of runningBatches) kill();
+      interrupted.abort();
       clean();
       process.exit(1);
     });
@@ -62,8 +56,8 @@ async function checkUnbroken(lanes: readonly string[], broken: readonly Broken[]
   const failures: string[] = [];
   const work = async (lane: string): Promise<void> => {
     for (const file of files) {
-      const title = await firstFailure(lane, file);
-      if (title !== null) failures.push(`${topFolderOf(file)}: ${title}`);
+      const outcome = await firstFailure(lane, file);
+      if (outcome.type !== 'passed') failures.push(`${topFolderOf(file)}: ${outcome.text}`);
     }
   };
   await Promise.all(lanes.map(work));
@@ -78,10 +72,11 @@ async function runAll(lanes: readonly string[], broken: readonly Broken[]): Prom
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const target = join(lane, 'dist', 'src', next.file.replace(/ts$/u, 'js'));
       copyFileSync(next.compiled, target);
-      const killedBy = await firstFailure(lane, next.file);
+      const outcome = await firstFailure(lane, next.file);
       copyFileSync(join(dirname(next.compiled), basename(target)), target);
-      verdicts.push({ broken: next, killedBy });
-      process.stderr.write(killedBy === null ? `\nsurvives: ${next.file}: ${next.name}\n` : '.');
+      verdicts.push({ broken: next, killedBy: outcome.type === 'failed' ? outcome.text : null });
+      const why = outcome.type === 'passed' ? 'survives' : `is invalid (${outcome.text})`;
+      process.stderr.write(outcome.type === 'failed' ? '.' : `\n${why}: ${next.file}: ${next.name}\n`);
     }
   };
   await Promise.all(lanes.map(work));
@@ -91,50 +86,15 @@ async function runAll(lanes: readonly string[], broken: readonly Broken[]): Prom
   );
 }
 
-/** Runs the tests for a source file until one fails. Returns its title, or null if all pass. */
-async function firstFailure(lane: string, file: string): Promise<string | null> {
+/** Runs the tests for a source file until one fails. A batch that does not load decides only if no other does. */
+async function firstFailure(lane: string, file: string): Promise<Outcome> {
+  let outcome: Outcome = { type: 'passed' };
   for (const batch of suiteOf(file)) {
-    const title = await runBatch(lane, batch);
-    if (title !== null) return title;
+    const next = await runBatch(lane, [`../src/${file.replace(/ts$/u, 'js')}`, ...batch], interrupted.signal);
+    if (next.type === 'failed') return next;
+    if (outcome.type === 'passed') outcome = next;
   }
-  return null;
-}
-
-/** Runs test files in one process, which saves a start of AVA for each. */
-async function runBatch(lane: string, tests: readonly string[]): Promise<string | null> {
-  const imports = tests.map((name) => `import './${name}';\n`);
-  writeFileSync(join(lane, 'dist', 'test', 'suite.test.js'), imports.join(''));
-  const ava = join(lane, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
-  // Use a separate process group, so that a timeout also kills AVA's child process.
-  const child = spawn(process.execPath, [ava, '--tap', '--serial', '--fail-fast'], {
-    cwd: lane,
-    detached: true,
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
-  const kill = (): void => void (child.pid !== undefined && process.kill(-child.pid, 'SIGKILL'));
-  runningBatches.add(kill);
-  let hung = false;
-  const timer = setTimeout(() => {
-    hung = true;
-    kill();
-  }, testLimitMs);
-  let output = '';
-  for await (const chunk of child.stdout) {
-    output += String(chunk);
-    timer.refresh();
-  }
-  clearTimeout(timer);
-  runningBatches.delete(kill);
-  if (hung) {
-    const last = [...output.matchAll(/^ok \d+ - (.*)$/gmu)].at(-1)?.[1];
-    const test = last === undefined ? `the first test of ${tests[0]}` : `the test after "${last}"`;
-    return `${test}, which did not end within ${testLimitMs / 1000} s`;
-  }
-  const title = /^not ok \d+ - (?<title>.*)$/mu.exec(output)?.groups?.['title'];
-  if (title !== undefined) return title;
-  if (!/^# pass [1-9]/mu.test(output) || !/^# fail 0$/mu.test(output))
-    throw new Error(`No test failed, yet the run did:\n${output.slice(-2000)}`);
-  return null;
+  return outcome;
 }
 
 function topFolderOf(file: string): string {

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';
 
 const root = new URL('../../../', import.meta.url);
-const exempt = new Set(['test/project/portability.test.ts', 'test/support/requirements.ts']);
+const exempt = new Set(['test/project/portability.lint.test.ts', 'test/support/requirements.ts']);
 
 const sources = ['bench', 'src', 'test', 'tools', 'workers']
   .flatMap((folder) =>
