@@ -1,4 +1,4 @@
-/** The layers of the source tree. docs/architecture.md shows them, and test/project/architecture.test.ts enforces them. */
+/** The layers of the source tree. docs/architecture.md shows them, and test/project/architecture.lint.test.ts enforces them. */
 
 interface Layer {
   /** What the layer contains, as Markdown. */

@@ -80,16 +80,17 @@ async function run({ name, args }: Job): Promise<void> {
     stream.setEncoding('utf8').on('data', (text) => (output += text));
   const [code] = await once(ava, 'close');
 
-  const count = (what: string): number =>
-    Number(new RegExp(`^ +(\\d+) ${what}`, 'mu').exec(output)?.[1] ?? 0);
+  // AVA's own summary leaves the passed tests out if one has failed.
+  const linesOf = (start: string): string[] => output.match(new RegExp(`^ {2}${start}.*`, 'gmu')) ?? [];
+  const skipped = linesOf('- \\[skip\\]');
   // A run can also fail by a timeout, an uncaught exception or a file that does not load.
-  const failed = Math.max(count('tests? failed'), code === 0 ? 0 : 1);
-  const own = { passed: count('tests? passed'), failed, skipped: count('tests? skipped') };
+  const failed = Math.max(linesOf('. \\[fail\\]').length, code === 0 ? 0 : 1);
+  const own = { passed: linesOf('[✔√] ').length, failed, skipped: skipped.length };
   for (const key of ['passed', 'failed', 'skipped'] as const) counts[key] += own[key];
 
   // The pattern also matches the lines that a passed test has logged.
   if (failed > 0) console.log(output.replaceAll(/^ {2}[✔√] .*\n(?: {4,}.*\n)*/gmu, ''));
-  else for (const line of output.match(/^ +- \[skip\].*/gmu) ?? []) console.log(line);
+  else for (const line of skipped) console.log(line);
   console.log(`${name} in ${Math.round((performance.now() - startMs) / 1000)} s: ${summaryOf(own)}`);
 }
 

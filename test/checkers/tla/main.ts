@@ -14,6 +14,7 @@ import { describeRejection, TraceChecker } from './traces.js';
 interface Options {
   readonly for: number;
   readonly seed?: number;
+  readonly seeds?: number;
   readonly profile: Profile;
   readonly models?: true;
   readonly mutants?: true;
@@ -40,25 +41,24 @@ async function main(options: Options): Promise<boolean> {
   install(work);
   if (options.models) return checkModels(work);
   if (options.mutants) return [await checkMutants(work), await checkWrongRules(work)].every(Boolean);
-  return checkHistories(work, profile, seed, options.for);
+  return checkHistories(work, seed, options);
 }
 
 /** A few histories take TLC more than ten minutes. They count as neither accepted nor rejected. */
 const historyLimitMs = 120_000;
 
 /** Checks at least one history, and continues after a rejection. */
-async function checkHistories(
-  work: string,
-  profile: Profile,
-  firstSeed: number,
-  seconds: number,
-): Promise<boolean> {
-  console.log(`Histories of the profile ${profile} from seed ${firstSeed} on, for ${seconds} s`);
+async function checkHistories(work: string, firstSeed: number, options: Options): Promise<boolean> {
+  const { profile, seeds, for: seconds } = options;
+  const extent = seeds === undefined ? `for ${seconds} s` : `${seeds} in all`;
+  console.log(`Histories of the profile ${profile} from seed ${firstSeed} on, ${extent}`);
   const checker = new TraceChecker(work);
   const endMs = performance.now() + seconds * 1000;
+  const isDue = (seed: number): boolean =>
+    seeds === undefined ? performance.now() < endMs : seed < firstSeed + seeds;
   const actions = new Map<string, number>();
   const counts = { accepted: 0, rejected: 0, broken: 0, steps: 0 };
-  for (let seed = firstSeed; seed === firstSeed || performance.now() < endMs; seed += 1) {
+  for (let seed = firstSeed; seed === firstSeed || isDue(seed); seed += 1) {
     const { lines, result } = record(planOf(seed, profile));
     if (result.violation !== null) {
       counts.broken += 1;
@@ -94,9 +94,14 @@ function wholeNumber(given: string): number {
   return Number(given);
 }
 
-const ofHistories = ['for', 'seed', 'profile', 'etcd'];
+const ofHistories = ['for', 'seed', 'seeds', 'profile', 'etcd'];
 const command = new Command('npm run judge:tla --')
   .option('--for <seconds>', 'check histories for so long; 0: one history', wholeNumber, 60)
+  .addOption(
+    new Option('--seeds <count>', 'check so many histories instead')
+      .argParser(wholeNumber)
+      .conflicts(['for', 'etcd']),
+  )
   .option('--seed <number>', 'the first seed (default: a fresh one)', wholeNumber)
   .addOption(new Option('--profile <name>', 'as in `electorate simulate`').choices(profiles).default('mixed'))
   .addOption(

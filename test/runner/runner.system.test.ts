@@ -1,0 +1,72 @@
+/** Runs `npm test` on small made-up projects. */
+import { execFile } from 'node:child_process';
+import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { temporaryFolder } from '../cluster/support.js';
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+async function runWith(files: Record<string, string>, ...args: string[]) {
+  await using project = await temporaryFolder();
+  for (const path of ['ava.config.mjs', 'package.json', 'dist/test/runner'])
+    cpSync(join(root, path), join(project.path, path), {
+      recursive: true,
+      filter: (file) => !file.includes('.test.'),
+    });
+  symlinkSync(join(root, 'node_modules'), join(project.path, 'node_modules'), 'junction');
+  for (const [name, code] of Object.entries(files))
+    writeFileSync(join(project.path, `dist/test/${name}.test.js`), `import test from 'ava';\n${code}`);
+  return await new Promise<{ code: unknown; output: string }>((resolve) => {
+    execFile(
+      process.execPath,
+      ['dist/test/runner/main.js', ...args],
+      { cwd: project.path },
+      (error, out, err) => resolve({ code: error?.code ?? 0, output: out + err }),
+    );
+  });
+}
+
+test('a run prints its failures, its skipped tests and a summary, and leaves the other tiers out', async (t) => {
+  const { code, output } = await runWith({
+    a: "test('fine', (t) => t.is(1, 1)); test('wrong', (t) => t.is(1, 2));",
+    'b.smoke': "test('fine', (t) => t.truthy(setTimeout(() => {}))); test['skip']('left out', () => {});",
+    'c.real': "test('not run', (t) => t.fail());",
+  });
+  t.is(code, 1);
+  t.regex(output, /\[fail\]: wrong/u);
+  t.regex(output, /\[skip\] left out/u);
+  t.notRegex(output, /✔|not run/u);
+  t.true(output.endsWith('\n2 passed, 1 failed, 1 skipped\n'));
+});
+
+test('a quick test that uses a real resource fails the run, even if it catches the error', async (t) => {
+  const uses = [
+    ['a thread', "new Worker('', { eval: true })"],
+    ['a socket', "createServer().listen(0, '127.0.0.1')"],
+    ['a process', "spawn(process.execPath, ['-v'])"],
+    ['a process', "spawnSync(process.execPath, ['-v'])"],
+    ['a real timer', 'setTimeout(() => {})'],
+    ['a real timer', 'sleep(1)'],
+    ['a real timer', 'Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)'],
+  ];
+  const { code, output } = await runWith({
+    a: `import { spawn, spawnSync } from 'node:child_process';
+      import { createServer } from 'node:net';
+      import { setTimeout as sleep } from 'node:timers/promises';
+      import { Worker } from 'node:worker_threads';
+      test('catches', (t) => { ${uses.map(([, use]) => `t.throws(() => ${use});`).join('\n')} });`,
+  });
+  t.is(code, 1);
+  t.deepEqual(
+    output.match(/(?<=must not use )[^.]+/gu),
+    uses.map(([what]) => what),
+  );
+});
+
+test('a word that names no tier and no test is refused', async (t) => {
+  const { code, output } = await runWith({ a: '' }, 'smok');
+  t.is(code, 2);
+  t.regex(output, /Expected a tier \(quick, smoke.*got "smok"/u);
+});
