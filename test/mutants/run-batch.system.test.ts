@@ -11,7 +11,7 @@ for (const [title, mutant, type, text] of [
     'regression: an import error is no kill',
     "export { one } from 'node:fs';",
     'invalid',
-    /export named 'one'/u,
+    /does not provide an export/u,
   ],
   [
     'regression: an unknown name is no kill',
