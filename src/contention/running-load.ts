@@ -1,5 +1,5 @@
 /** Helpers for loads that run until they are stopped, continuously or periodically. */
-import { setTimeout } from 'node:timers/promises';
+import { heldTimeout } from '../base/held-timers.js';
 import { drawGapMs } from '../options/delay.js';
 import { createRandom } from '../raft/random.js';
 import type { DutyCycle } from './level.js';
@@ -44,12 +44,15 @@ export function repeat(
 }
 
 /** Sleeps for `ms`. Returns false if the signal aborted first. */
-export async function passed(ms: number, signal: AbortSignal): Promise<boolean> {
-  try {
-    await setTimeout(ms, undefined, { signal });
-    return true;
-  } catch (error) {
-    if (signal.aborted) return false;
-    throw error;
-  }
+export function passed(ms: number, signal: AbortSignal): Promise<boolean> {
+  return new Promise((resolve) => {
+    if (signal.aborted) return resolve(false);
+    const end = (): void => {
+      cancel();
+      signal.removeEventListener('abort', end);
+      resolve(!signal.aborted);
+    };
+    const cancel = heldTimeout(ms, end);
+    signal.addEventListener('abort', end);
+  });
 }

@@ -3,7 +3,7 @@
  * does.
  */
 import { dirname, join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { heldSleep } from '../base/held-timers.js';
 import type { Cgroup } from './cgroup.js';
 import { codeOf, systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { restoreCpu } from './cgroup-v2.js';
@@ -86,7 +86,7 @@ export async function removeGroup(
     } catch (error) {
       if (codeOf(error) === 'ENOENT') break;
       if (leftMs <= 0) throw error;
-      await setTimeout(retryMs);
+      await heldSleep(retryMs);
     }
   }
   try {

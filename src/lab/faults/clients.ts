@@ -3,10 +3,12 @@
  * outage that an election causes.
  */
 import { EventEmitter } from 'node:events';
+import { heldInterval, heldTimeout } from '../../base/held-timers.js';
 import { sharedNowMs } from '../../base/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeHandle } from '../../cluster/node-handle.js';
 import { ElectorateError } from '../../base/errors.js';
+import type { Cancel } from '../../base/event-loop.js';
 import type { NodeId } from '../../raft/brands.js';
 import { firstFound } from './waiting.js';
 
@@ -37,7 +39,7 @@ export class Clients implements Disposable {
   readonly #cluster: ClientCluster;
   readonly #ended = new AbortController();
   readonly #acknowledged: Acknowledged[] = [];
-  readonly #timers: NodeJS.Timeout[] = [];
+  readonly #timers: Cancel[] = [];
   readonly #dueMs: number[] = [];
   readonly #replies = new EventEmitter();
 
@@ -62,9 +64,9 @@ export class Clients implements Disposable {
       };
       const begin = (): void => {
         tick();
-        this.#timers.push(setInterval(tick, intervalMs));
+        this.#timers.push(heldInterval(intervalMs, tick));
       };
-      this.#timers.push(setTimeout(begin, afterMs));
+      this.#timers.push(heldTimeout(afterMs, begin));
     }
   }
 
@@ -92,7 +94,7 @@ export class Clients implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const timer of this.#timers) clearTimeout(timer);
+    for (const cancel of this.#timers) cancel();
     this.#ended.abort();
   }
 

@@ -2,7 +2,8 @@
  * The faults that can be injected into a leader. Each entry has its description and its implementations for
  * threads and for the simulation.
  */
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { heldSleep } from '../../base/held-timers.js';
+import { realImmediate } from '../../base/real-timers.js';
 import { sharedNowMs } from '../../base/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
@@ -222,7 +223,7 @@ async function remove(cluster: Cluster, leader: NodeId): Promise<number> {
   });
   const askedMs = await retryUntilAccepted(() => cluster.removeNode(leader));
   // The thread has exited, but its last events arrive on a different port than the reply.
-  await setImmediate();
+  await realImmediate();
   unsubscribe();
   return steppedDownMs ?? askedMs;
 }
@@ -279,7 +280,7 @@ async function writeUntilStalled(cluster: Cluster, leader: NodeId, until: AbortS
       if (!(error instanceof ElectorateError)) throw error;
       // On a busy machine, even a healthy leader may have to wait for its next heartbeat reply.
       if (error.code !== 'leaderUnconfirmed') return;
-      await setTimeout(cluster.options.heartbeatMs);
+      await heldSleep(cluster.options.heartbeatMs);
     }
   }
 }

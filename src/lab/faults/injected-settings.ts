@@ -2,7 +2,7 @@
  * Tracks the link policies, slow disks and load that are injected into a cluster, whether by the case or by a
  * script's `onCluster`. A cluster has no method that returns them, so they are read from its events.
  */
-import { setImmediate } from 'node:timers/promises';
+import { realImmediate } from '../../base/real-timers.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../supervision/events.js';
@@ -96,8 +96,8 @@ export class InjectedSettings implements Disposable {
   /** Waits for the events of all calls so far. They arrive on another port, at most one loop turn after a reply. */
   async #eventsSoFar(): Promise<void> {
     await this.#cluster.status();
-    await setImmediate();
-    await setImmediate();
+    await realImmediate();
+    await realImmediate();
   }
 
   #see(event: ClusterEvent): void {

@@ -1,6 +1,7 @@
 /** Cancellable waits and time limits, so that no step of a measurement can hang. */
 import { once, type EventEmitter } from 'node:events';
-import { setImmediate } from 'node:timers/promises';
+import { realImmediate } from '../../base/real-timers.js';
+import { sharedNowMs } from '../../base/clock.js';
 import { timerSlackMs } from '../../base/timer-resolution.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
@@ -13,11 +14,11 @@ import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
  * @throws The signal's reason itself, not wrapped in an `AbortError`.
  */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  const endMs = performance.now() + ms;
+  const endMs = sharedNowMs() + ms;
   // Timers count whole milliseconds and can fire up to 2 ms early.
   do {
-    if (!(await passed(Math.max(0, Math.ceil(endMs - performance.now())), signal))) throw signal.reason;
-  } while (performance.now() < endMs);
+    if (!(await passed(Math.max(0, Math.ceil(endMs - sharedNowMs())), signal))) throw signal.reason;
+  } while (sharedNowMs() < endMs);
 }
 
 /** Like {@link pause}, but resolves early when `interrupted` aborts. */
@@ -30,9 +31,9 @@ export async function pauseUnless(interrupted: AbortSignal, ms: number, signal: 
  * ms.
  */
 export async function pausePrecisely(ms: number, signal: AbortSignal): Promise<void> {
-  const endMs = performance.now() + ms;
+  const endMs = sharedNowMs() + ms;
   await pause(Math.max(0, ms - 2 - timerSlackMs()), signal);
-  while (performance.now() < endMs) await setImmediate();
+  while (sharedNowMs() < endMs) await realImmediate();
 }
 
 /**

@@ -1,8 +1,7 @@
 /** Describes the machine on which a measurement ran, so that its numbers can be interpreted. */
 import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } from 'node:os';
-import { setTimeout } from 'node:timers/promises';
-import { nodeEventLoop } from '../../base/clock.js';
+import { heldEventLoop, heldSleep } from '../../base/held-timers.js';
 import { learnTimerResolution } from '../../base/timer-resolution.js';
 import { priorityRefusal } from '../../supervision/priority.js';
 import { ownQuota } from '../../contention/own-quota.js';
@@ -90,12 +89,12 @@ const watchMs = 250;
 export async function observeMachine(cells: readonly Cell[] = []): Promise<Machine> {
   const machine = describeMachine();
   const [before, own] = [processorTimes(), process.cpuUsage()];
-  const [measuredMs] = await Promise.all([learnTimerResolution(nodeEventLoop), setTimeout(watchMs)]);
+  const [measuredMs] = await Promise.all([learnTimerResolution(heldEventLoop), heldSleep(watchMs)]);
   const [after, { user, system }] = [processorTimes(), process.cpuUsage(own)];
   const allMs = after.allMs - before.allMs;
   const othersMs = after.busyMs - before.busyMs - (user + system) / 1000;
   const busy = allMs > 0 ? Math.min(1, Math.max(0, othersMs / allMs)) : 0;
-  const timerResolutionMs = measuredMs ?? (await learnTimerResolution(nodeEventLoop));
+  const timerResolutionMs = measuredMs ?? (await learnTimerResolution(heldEventLoop));
   const memoryLimit = process.constrainedMemory() ?? 0;
   const writing = cells.find(writesLocalLogs);
   const fileSystem = writing && fileSystemOf(writing.cluster.dataDir ?? tmpdir());

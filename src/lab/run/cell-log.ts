@@ -2,6 +2,7 @@
  * Collects the measurements of one cell. All elections are kept, but only the slowest keep their timelines,
  * so that result files stay small.
  */
+import { sharedNowMs } from '../../base/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';
@@ -100,7 +101,7 @@ export class CellLog {
 
   /** Starts timing a turn. */
   begin(): void {
-    this.#beganMs = performance.now();
+    this.#beganMs = sharedNowMs();
   }
 
   /** Stops timing the current turn. */
@@ -151,7 +152,7 @@ export class CellLog {
   }
 
   #timeMs(): number {
-    return this.#spentMs + (this.#beganMs === null ? 0 : performance.now() - this.#beganMs);
+    return this.#spentMs + (this.#beganMs === null ? 0 : sharedNowMs() - this.#beganMs);
   }
 
   #dropFastest(): void {

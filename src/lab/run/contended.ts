@@ -7,6 +7,7 @@ import { addAbortListener, on, once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { heldInterval } from '../../base/held-timers.js';
 import { ownProcessEnvironment } from '../../base/launch.js';
 import { killTree } from '../../base/process-tree.js';
 import { seedOf } from '../../base/random-streams.js';
@@ -151,12 +152,12 @@ class RunProcess {
     const ended = new AbortController();
     let leftMs = (durationMs ?? 0) + electionLimitMs(cluster) + overheadMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.
-    const timer = setInterval(() => {
+    const stopTicks = heldInterval(tickMs, () => {
       leftMs -= tickMs;
       if (leftMs <= 0) ended.abort(failed('the child process did not finish in time'));
       // A child that is suspended cannot report. The reply to `measured` throws any error.
       else if (signal.aborted && leftMs <= reportMs - relieveMs) this.#relieve().catch(() => {});
-    }, tickMs);
+    });
     const listener = addAbortListener(signal, () => {
       if (!this.hasBegun) return ended.abort(signal.reason);
       leftMs = reportMs;
@@ -179,7 +180,7 @@ class RunProcess {
       ended.signal.throwIfAborted();
       throw error;
     } finally {
-      clearInterval(timer);
+      stopTicks();
       listener[Symbol.dispose]();
     }
     const { exitCode, signalCode } = this.#child;

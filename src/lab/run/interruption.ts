@@ -1,6 +1,9 @@
 /** Lets a throughput run that is interrupted end early with its measurements. */
 import { addAbortListener } from 'node:events';
+import { heldTimeout } from '../../base/held-timers.js';
+import { sharedNowMs } from '../../base/clock.js';
 import { ElectorateError } from '../../base/errors.js';
+import type { Cancel } from '../../base/event-loop.js';
 
 /** The minimum length of a shortened phase. A result needs both writes and reads. */
 const minPhaseMs = 1_000;
@@ -15,7 +18,7 @@ export class Interruption implements Disposable {
   /** Aborts at once when the run is interrupted. */
   readonly interrupted: AbortSignal;
   readonly #listener: Disposable;
-  #timer: NodeJS.Timeout | undefined;
+  #cancelTimer: Cancel | undefined;
   #isKept = false;
 
   constructor(interrupted: AbortSignal) {
@@ -23,7 +26,8 @@ export class Interruption implements Disposable {
     this.#listener = addAbortListener(interrupted, () => {
       const reason: unknown = interrupted.reason;
       const isBroken = reason instanceof ElectorateError && reason.code === 'storeFailed';
-      if (this.#isKept && !isBroken) this.#timer = setTimeout(() => this.#discard.abort(reason), graceMs);
+      if (this.#isKept && !isBroken)
+        this.#cancelTimer = heldTimeout(graceMs, () => this.#discard.abort(reason));
       else this.#discard.abort(reason);
     });
   }
@@ -35,12 +39,12 @@ export class Interruption implements Disposable {
 
   /** Extends the end condition of a phase that begins now, so that an interruption also ends it. */
   shorten(isOver: () => boolean): () => boolean {
-    const earliestMs = performance.now() + minPhaseMs;
-    return () => isOver() || (this.interrupted.aborted && performance.now() >= earliestMs);
+    const earliestMs = sharedNowMs() + minPhaseMs;
+    return () => isOver() || (this.interrupted.aborted && sharedNowMs() >= earliestMs);
   }
 
   [Symbol.dispose](): void {
     this.#listener[Symbol.dispose]();
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
   }
 }

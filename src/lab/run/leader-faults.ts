@@ -1,4 +1,5 @@
 /** Injects the same fault into the current leader once a second, and undoes it each time. */
+import { sharedNowMs } from '../../base/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Leader } from '../../supervision/leader-view.js';
 import { invariant } from '../../raft/invariant.js';
@@ -40,9 +41,9 @@ export async function injectLeaderFaults(
   const injected: InjectedLeaderFault[] = [];
   const leaderAfter = (afterTerm: number): Promise<Leader | null> =>
     within(electionTimeLimitMs, signal, (limit) => cluster.waitForLeader({ afterTerm, signal: limit }));
-  const endMs = performance.now() + forMs;
-  while (performance.now() < endMs && !interrupted.aborted) {
-    const dueMs = performance.now() + everyMs;
+  const endMs = sharedNowMs() + forMs;
+  while (sharedNowMs() < endMs && !interrupted.aborted) {
+    const dueMs = sharedNowMs() + everyMs;
     const leader = await leaderAfter(0);
     if (leader !== null) {
       await pausePrecisely(drawBetween(random, 0, cluster.options.heartbeatMs), signal);
@@ -54,7 +55,7 @@ export async function injectLeaderFaults(
       await leaderAfter(leader.term);
       await end();
     }
-    await pauseUnless(interrupted, Math.max(0, Math.min(dueMs, endMs) - performance.now()), signal);
+    await pauseUnless(interrupted, Math.max(0, Math.min(dueMs, endMs) - sharedNowMs()), signal);
   }
   // End the run with a leader, if the cluster can elect one.
   await leaderAfter(0);

@@ -3,9 +3,10 @@
  * order of the inputs, so a result does not depend on the number of threads.
  */
 import { availableParallelism } from 'node:os';
-import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { Piscina } from 'piscina';
+import { realImmediate } from '../../base/real-timers.js';
+import { sharedNowMs } from '../../base/clock.js';
 import { ownThreadOptions } from '../../base/launch.js';
 
 /** A deterministic computation. Its setting, inputs and outputs are plain data, because they cross threads. */
@@ -93,14 +94,14 @@ export class SimulationPool {
       if (next < all.length) {
         const own = take();
         while (this.#shouldDelegate(all.length - next)) this.#delegate(job.name, setting, take());
-        const beganMs = performance.now();
+        const beganMs = sharedNowMs();
         own.outputs = computeUntilError(compute, own);
-        const tookMs = performance.now() - beganMs;
+        const tookMs = sharedNowMs() - beganMs;
         // The cost of one input ranges from microseconds to seconds.
         size = Math.min(2 * size, Math.ceil((own.inputs.length * batchMs) / Math.max(tookMs, 0.001)));
         this.#spentMs += tookMs;
         if (this.#spentMs >= startAfterMs) void this.start();
-        await setImmediate();
+        await realImmediate();
       } else await pending[0]?.arrived;
       for (let first = pending[0]; first?.outputs; first = pending[0]) {
         pending.shift();

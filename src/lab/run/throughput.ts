@@ -2,7 +2,9 @@
  * Measures write and read throughput on a replicated map, with closed-loop clients or at a fixed request
  * rate.
  */
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { heldSleep } from '../../base/held-timers.js';
+import { realImmediate } from '../../base/real-timers.js';
+import { sharedNowMs } from '../../base/clock.js';
 import { timerSlackMs } from '../../base/timer-resolution.js';
 import { Cluster } from '../../cluster/cluster.js';
 import type ReplicatedMap from '../../machine/map.js';
@@ -135,7 +137,7 @@ export async function callAgain(clients: number, call: Call, isOver: () => boole
           break;
         } catch (error) {
           if (!isRefusal(error)) throw error;
-          await setTimeout(1);
+          await heldSleep(1);
         }
       }
       sinceMs = timed.complete(sinceMs);
@@ -173,7 +175,7 @@ export async function callSteadily(
       settleOne();
     };
     const fail = (error: unknown): void => {
-      if (isRefusal(error)) refusedMs.push(performance.now() - sentMs);
+      if (isRefusal(error)) refusedMs.push(sharedNowMs() - sentMs);
       else failures.push(error);
       settleOne();
     };
@@ -183,7 +185,7 @@ export async function callSteadily(
   };
   // Stop sending after an error, because the cluster may have stopped.
   while (failures.length === 0) {
-    const nowMs = performance.now();
+    const nowMs = sharedNowMs();
     const dueMs = timed.beganMs + (1000 * sent) / perSecond;
     if (endMs === Infinity && isOver()) endMs = nowMs;
     // Requests that were due before the end are still sent. Skipping them would hide the longest latencies.
@@ -193,14 +195,14 @@ export async function callSteadily(
       // wake-up time. Nor is the wait for a coarse timer's next tick part of their latency.
       const sleepMs = Math.max(dueMs - nowMs, 1);
       wakeMs = nowMs + sleepMs + timerSlackMs();
-      await setTimeout(sleepMs);
+      await heldSleep(sleepMs);
       continue;
     }
     send(Math.min(nowMs, Math.max(dueMs, wakeMs)), nowMs);
     // Yield regularly, so that replies are processed even when sending is behind schedule.
-    if (sent % 100 === 0) await setImmediate();
+    if (sent % 100 === 0) await realImmediate();
   }
-  const sendingMs = Math.max(performance.now() - timed.beganMs, (1000 * sent) / perSecond);
+  const sendingMs = Math.max(sharedNowMs() - timed.beganMs, (1000 * sent) / perSecond);
   if (settled < sent && failures.length === 0) await new Promise<void>((resolve) => (onSettled = resolve));
   if (failures.length > 0) throw failures[0];
   return {
@@ -221,7 +223,7 @@ const maxEdgeSamples = 10;
 
 /** Records the latency and count of completed requests. */
 class TimedCalls {
-  readonly beganMs: number = performance.now();
+  readonly beganMs: number = sharedNowMs();
   readonly #took: number[] = [];
   #lastMs: number = this.beganMs;
   #gapBeganMs: number = this.beganMs;
@@ -234,7 +236,7 @@ class TimedCalls {
 
   /** Records that a request has completed, and returns the current time. */
   complete(sinceMs: number): number {
-    const nowMs = performance.now();
+    const nowMs = sharedNowMs();
     this.#took.push(nowMs - sinceMs);
     this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - this.#gapBeganMs);
     this.#lastMs = nowMs;
@@ -268,8 +270,8 @@ class TimedCalls {
 
 /** Returns a function that reports whether `ms` milliseconds have passed since this call. */
 export function after(ms: number): () => boolean {
-  const endMs = performance.now() + ms;
-  return () => performance.now() >= endMs;
+  const endMs = sharedNowMs() + ms;
+  return () => sharedNowMs() >= endMs;
 }
 
 /** Rejects with the signal's reason when the signal aborts. */
