@@ -1,8 +1,8 @@
 /**
- * The second step of the build. It adds bundles to the output of `tsc`, and changes none of that output.
- * "Bundles" in docs/architecture.md says why each kind exists.
+ * The second step of the build. It adds bundles to the output of `tsc`, and redirects the modules of the public classes
+ * to the main bundle. "Bundles" in docs/architecture.md says why each kind exists.
  */
-import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
@@ -21,6 +21,13 @@ const threads = [
   'supervisor',
 ];
 
+/**
+ * The modules of the public classes, below `dist/src`. Each is replaced by a re-export from the main bundle, so that
+ * the lab, which is not bundled, uses the same class. The compiled module is kept as `NAME.unbundled.js`.
+ */
+const classModules = ['cluster/cluster', 'replica/replica'];
+const redirect = `export * from ${JSON.stringify('../bundled/index.js')};\n`;
+
 /** Turns the lazy import of LevelDB into a `require`, because `import` would wait for the thread pool. */
 const requireLevel: Plugin = {
   name: 'require LevelDB',
@@ -29,6 +36,11 @@ const requireLevel: Plugin = {
       kind === 'dynamic-import' ? { path: resolve('dist/tools/required-level.js') } : null,
     ),
 };
+
+// `tsc --watch` writes only the modules that have changed.
+for (const stem of classModules)
+  if (readFileSync(`dist/src/${stem}.js`, 'utf8') === redirect)
+    renameSync(`dist/src/${stem}.unbundled.js`, `dist/src/${stem}.js`);
 
 const libraries = await bundle({
   entryPoints: readdirSync('src/base/libraries').map((name) => ({
@@ -56,9 +68,12 @@ const threadBundles = await bundle({
 writeFileSync('dist/workers/bundled/package.json', '{ "type": "commonjs" }\n');
 
 const main = await bundle({
-  entryPoints: ['dist/src/index.js'],
+  stdin: {
+    contents: ['index', ...classModules].map((stem) => `export * from './${stem}.js';`).join('\n'),
+    resolveDir: 'dist/src',
+  },
   // Beside `base`, so that the relative URLs of `package-files.js` stay valid.
-  outdir: 'dist/src/bundled',
+  outfile: 'dist/src/bundled/index.js',
   format: 'esm',
   // The other entry points import these two modules too, and must get the same instances.
   external: ['./dist/src/base/errors.js', './dist/src/base/linked-coverage.js'],
@@ -67,7 +82,10 @@ const main = await bundle({
   sourcesContent: false,
 });
 // Programs find `cli/main.js` relative to the resolved package, as examples/three-replicas.js does.
-writeFileSync('dist/src/entry.js', "export * from './bundled/index.js';\n");
+writeFileSync(
+  'dist/src/entry.js',
+  "export { Cluster, ElectorateError, Replica } from './bundled/index.js';\n",
+);
 
 await bundleEntry('dist/src/index');
 await bundleEntry('dist/src/systems/system');
@@ -75,6 +93,11 @@ await bundleEntry('dist/src/machine/map', { hasDefault: true });
 // A second copy of the lab would be larger than all other entry points together.
 writeFileSync('dist/src/lab/index.cjs', "module.exports = require('./index.js');\n");
 writeTypes('dist/src/lab/index', ['*']);
+
+for (const stem of classModules) {
+  renameSync(`dist/src/${stem}.js`, `dist/src/${stem}.unbundled.js`);
+  writeFileSync(`dist/src/${stem}.js`, redirect);
+}
 
 // A test compares this file with THIRD-PARTY-NOTICES.md.
 writeFileSync('dist/notices.md', noticesOf([libraries, threadBundles, main]));

@@ -186,17 +186,24 @@ export class ElectorateError extends Error {
   }
 }
 
-// Each bundle contains this module. The brand makes `instanceof` treat their copies of the class as one.
-const brand = Symbol.for('electorate.ElectorateError');
-Object.defineProperty(ElectorateError.prototype, brand, { value: true });
-Object.defineProperty(ElectorateError, Symbol.hasInstance, {
-  value(this: unknown, value: unknown): boolean {
-    // Subclasses inherit this method, and keep the ordinary check.
-    return this === ElectorateError
-      ? brand in Object(value)
-      : Function.prototype[Symbol.hasInstance].call(this, value);
-  },
-});
+recognizeCopies(ElectorateError, 'ElectorateError');
+
+/**
+ * Makes `instanceof` treat all copies of a class as one. Node.js loads each public class once, but Jest's `require`
+ * loads the `.cjs` bundles, which have copies of their own.
+ */
+export function recognizeCopies(Class: { readonly prototype: object }, name: string): void {
+  const brand = Symbol.for(`electorate.${name}`);
+  Object.defineProperty(Class.prototype, brand, { value: true });
+  Object.defineProperty(Class, Symbol.hasInstance, {
+    value(this: unknown, value: unknown): boolean {
+      // Subclasses inherit this method, and keep the ordinary check.
+      return this === Class
+        ? brand in Object(value)
+        : Function.prototype[Symbol.hasInstance].call(this, value);
+    },
+  });
+}
 
 /** Converts an error to plain data. `cause` is dropped; messages include its text where that matters. */
 export function toWire(error: ElectorateError): WireError {

@@ -1,4 +1,5 @@
 /** The public `Cluster` class. Its fault methods are in `fault-methods.ts`. */
+import { recognizeCopies } from '../base/errors.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import { checkMethods, isSignal, isTimeoutMs } from '../options/arguments.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../options/cluster-options.js';
@@ -37,6 +38,12 @@ const changeUnfinished = 'The membership change had not finished.';
 const clientKey = Symbol.for('electorate.clusterClient');
 
 let clusterOf: (client: ClusterClient) => Cluster;
+let hasStarted = false;
+
+/** Whether this thread has ever started a cluster. Not part of the public API. */
+export function hasStartedCluster(): boolean {
+  return hasStarted;
+}
 
 /** Like `Cluster.start`, with internal settings. Not part of the public API. */
 export async function startWith(
@@ -104,11 +111,13 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     this.#client = client;
     this.options = client.options;
     Object.defineProperty(this, clientKey, { value: client });
+    hasStarted = true;
   }
 
   static {
     // esbuild renames a class that refers to itself.
     Object.defineProperty(this, 'name', { value: 'Cluster' });
+    recognizeCopies(this, 'Cluster');
     clusterOf = (client) => new Cluster(client);
     checkMethods('Cluster', this, { start: { parameters: ['options', 'start'] } });
     checkMethods('cluster', this.prototype, clusterSignatures);

@@ -17,7 +17,7 @@ import type { SupervisedNode } from '../supervision/supervised.js';
 import { nodeDown, notLeader, transferFailed, type Applied } from '../supervision/client/remote-node.js';
 import { checkRuntime } from '../supervision/client/check-runtime.js';
 import { SupervisorThread, type SupervisorCall } from '../supervision/client/supervisor-thread.js';
-import { ElectorateError } from '../base/errors.js';
+import { ElectorateError, recognizeCopies } from '../base/errors.js';
 import { packageFiles } from '../base/package-files.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import type { Applicant } from '../network/admission.js';
@@ -122,6 +122,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   static {
     // esbuild renames a class that refers to itself.
     Object.defineProperty(this, 'name', { value: 'Replica' });
+    recognizeCopies(this, 'Replica');
     checkMethods('Replica', this, { start: { parameters: ['options', limits] } });
     checkMethods('replica', this.prototype, {
       lead: {

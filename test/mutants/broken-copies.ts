@@ -61,6 +61,8 @@ export function createLane(work: string, index: number): string {
   rmSync(join(bundles, 'package.json'));
   for (const name of readdirSync(bundles).filter((file) => file.endsWith('.js')))
     writeFileSync(join(bundles, name), `import '../${name.replace('cached-node', 'raft-node')}';\n`);
+  for (const stem of ['cluster/cluster', 'replica/replica'])
+    cpSync(join(lane, `dist/src/${stem}.unbundled.js`), join(lane, `dist/src/${stem}.js`));
   // Tests read their transcripts and plans from the source tree.
   for (const folder of ['test', 'node_modules'])
     symlinkSync(join(root, folder), join(lane, folder), 'junction');

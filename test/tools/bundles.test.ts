@@ -1,62 +1,13 @@
-/** Tests what `tools/bundle.ts` adds to the compiled modules. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+/** Tests the classes that the bundles of `tools/bundle.ts` export. */
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { nodeFileTrace } from '@vercel/nft';
 import test from 'ava';
 import { FailureError } from '../../src/base/failure.js';
-import { packageFiles } from '../../src/base/package-files.js';
-import { manifest } from '../../src/base/version.js';
 import * as electorate from '../../src/index.js';
 
 const require = createRequire(import.meta.url);
-const root = new URL('../../../', import.meta.url);
-const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
-const threads = readdirSync(new URL('dist/workers/bundled', root))
-  .filter((name) => name.endsWith('.js'))
-  .map((name) => read(`dist/workers/bundled/${name}`));
 const main = require('electorate') as typeof electorate;
 const commonJs = require('../../src/index.cjs') as typeof electorate;
-
-test('a bundled thread requires only Node.js and libraries, and imports no file of the package', (t) => {
-  for (const text of threads) {
-    for (const [, from = ''] of text.matchAll(/\brequire\("(.*?)"\)/gu))
-      t.regex(from, /^(?:node:|ws$|classic-level$|\.\.\/\.\.\/src\/base\/libraries\/)/u);
-    t.notRegex(text, /\bimport\("(?!node:)/u);
-  }
-});
-
-test('each URL in a bundle comes from package-files.ts, and leads to a file', (t) => {
-  const module = 'dist/src/base/package-files.js';
-  for (const text of [...threads, read('dist/src/index.cjs')])
-    for (const [, path = ''] of text.matchAll(/new URL\("(.*?)", __moduleUrl\)/gu)) {
-      t.true(read(module).includes(`'${path}'`), path);
-      t.true(existsSync(new URL(path, new URL(module, root))), path);
-    }
-});
-
-test('regression: the command is at cli/main.js relative to the resolved package, as in earlier releases', (t) => {
-  t.true(existsSync(new URL('cli/main.js', import.meta.resolve('electorate'))));
-});
-
-test('regression: each source of a bundle is a file, without which Node.js reports no coverage', (t) => {
-  for (const folder of ['dist/workers/bundled/', 'dist/src/bundled/'])
-    for (const name of readdirSync(new URL(folder, root)).filter((file) => file.endsWith('.map'))) {
-      const { sources } = JSON.parse(read(folder + name)) as { sources: string[] };
-      for (const source of sources) t.true(existsSync(new URL(folder + source, root)), source);
-    }
-});
-
-test('the main bundle loads only two more modules of the package', (t) => {
-  const text = read('dist/src/bundled/index.js');
-  const imported = [...text.matchAll(/^import .*"(?!node:)(.*)";$/gmu)].map(([, from]) => from);
-  t.deepEqual([...new Set(imported)].toSorted(), ['../base/errors.js', '../base/linked-coverage.js']);
-});
-
-test('the bundle of a node needs nothing that the code cache does not provide', (t) => {
-  t.notRegex(read('dist/workers/bundled/raft-node.js'), /\bimport\(|\b__filename\b|\bmodule\.exports\b/u);
-});
 
 test('each bundle of the main entry point exports the same classes, under their own names', (t) => {
   for (const entry of [electorate, main, commonJs])
@@ -93,25 +44,21 @@ test('an error of any bundle is an instance of the error class of every entry po
   t.true(Object.create(FailureError.prototype) instanceof FailureError);
 });
 
-test('the committed notices are those of the bundled libraries', (t) => {
-  const name = 'THIRD-PARTY-NOTICES.md';
-  t.is(read(name), read('dist/notices.md'), `Copy dist/notices.md to ${name}`);
-  const { version } = require('comlink/package.json') as { version: string };
-  t.true(read(name).includes(`## comlink ${version} `));
+test('regression: a stack trace through the main bundle names the line of the TypeScript source', async (t) => {
+  const { stack = '' } = await t.throwsAsync(main.Cluster.start({ nodes: 0 }));
+  // AVA runs this process with source maps.
+  const [, file = '', line] = /^ +at .*?\((.*\.ts):(\d+):\d+\)$/mu.exec(stack) ?? [];
+  t.regex(readFileSync(file, 'utf8').split('\n')[Number(line) - 1] ?? '', /new ElectorateError\(/u);
 });
 
-test('the program has the version and description of package.json', (t) => {
-  t.like(JSON.parse(read('package.json')), manifest, 'Update src/base/version.ts');
-});
+for (const name of Object.keys(electorate) as (keyof typeof electorate)[]) {
+  test(`regression: the package and the modules that the lab imports have the same ${name}`, (t) => {
+    t.is(main[name], electorate[name]);
+  });
 
-test.serial('regression: a deployment file tracer finds each file that is loaded by URL', async (t) => {
-  const base = fileURLToPath(root);
-  const entry = require.resolve('electorate');
-  const parsed = new Set([entry, require.resolve('../../src/bundled/index.js')]);
-  // The other files count as empty, because parsing them takes seconds.
-  const readFile = async (path: string): Promise<string | null> =>
-    existsSync(path) ? (parsed.has(path) || path.endsWith('.json') ? readFileSync(path, 'utf8') : '') : null;
-  const { fileList } = await nodeFileTrace([entry], { base, readFile });
-  for (const [name, urlOf] of Object.entries(packageFiles))
-    t.true(fileList.has(relative(base, fileURLToPath(urlOf()))), name);
-});
+  test(`\`instanceof\` recognizes the ${name} that Jest's \`require\` loads`, (t) => {
+    t.true(Object.create(commonJs[name].prototype) instanceof main[name]);
+    t.true(Object.create(main[name].prototype) instanceof commonJs[name]);
+    t.false({} instanceof main[name]);
+  });
+}
