@@ -2,13 +2,17 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setPriority } from 'node:os';
+import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { ownProcessEnvironment } from '../base/launch.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import type { Cancel } from '../base/event-loop.js';
+import { heldInterval } from '../base/held-timers.js';
 import { checkNotBundled } from '../base/installation.js';
-import { maxBurners } from '../base/limits.js';
+import { maxBurners, maxDurationMs } from '../base/limits.js';
+import { hasStartedCluster } from '../cluster/cluster.js';
 import { checkValue } from '../options/option-table.js';
 import { spinMs } from './burn.js';
 import { HelperThread } from './helper-thread.js';
@@ -108,7 +112,8 @@ let burning: Promise<RunningLoad | null> = Promise.resolve(null);
 
 /**
  * Sets the number of busy-looping threads in this process, replacing those of an earlier call. They compete
- * for CPU time with every cluster in the process. `burn(0)` stops them. They do not keep the process alive.
+ * for CPU time with every cluster in the process. `burn(0)` stops them. They keep the process alive only in a script
+ * that starts no cluster and ends with this call.
  *
  * @param threads The number of threads, from 0 to 1024.
  * @throws {ElectorateError} `invalidOption` if `threads` is out of range.
@@ -117,10 +122,43 @@ export async function burn(threads: number): Promise<void> {
   checkValue('threads', { type: 'count', min: 0, max: maxBurners }, threads);
   const next = burning.then(async (before) => {
     await before?.end();
-    return threads === 0 ? null : await burnInThreads(threads, 0);
+    return threads === 0 ? null : heldIfLastStep(await burnInThreads(threads, 0), threads);
   });
   burning = next.catch(() => null);
   await next;
+}
+
+/** A script that has waited this long after `burn` has made use of the load, in ms. */
+const usedAfterMs = 100;
+
+/**
+ * Keeps the process alive if it would exit before anything has made use of the load, which is then the script's whole
+ * purpose. Any other script must end, even if it has failed before it could call `burn(0)`.
+ */
+function heldIfLastStep(load: RunningLoad, threads: number): RunningLoad {
+  // Test runners listen to this event, and a test must end.
+  if (process.listenerCount('beforeExit') > 0) return load;
+  // Unlike a clock, the event loop's idle time does not advance while the burners keep this thread from running.
+  const idleMs = (): number => performance.nodeTiming.idleTime;
+  const usedAtMs = idleMs() + usedAfterMs;
+  let release: Cancel | undefined;
+  const hold = (): void => {
+    if (hasStartedCluster() || idleMs() >= usedAtMs || Number(process.exitCode ?? 0) !== 0) return;
+    release = heldInterval(maxDurationMs, () => {});
+    process.emitWarning(
+      `\`burn(${threads})\` is the last step of this script, so it runs until it is interrupted. ` +
+        'To let the script end, add `await burn(0)`',
+      'ElectorateWarning',
+    );
+  };
+  process.once('beforeExit', hold);
+  return {
+    end() {
+      process.off('beforeExit', hold);
+      release?.();
+      return load.end();
+    },
+  };
 }
 
 /** Sets the priority of the process, and resolves when it is ready to start. */
