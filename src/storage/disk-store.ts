@@ -14,6 +14,7 @@ import { hasNoRecords } from './format-1/level-files.js';
 import { hasContent, readContent, replaceContent } from './format-1/level-records.js';
 import { openFailure } from './open-failure.js';
 import { snapshotPieceBytes, verifySnapshot } from './snapshot-file.js';
+import { openStoreFolder } from './store-folder.js';
 import {
   checkIdentity,
   initialHardState,
@@ -24,7 +25,7 @@ import {
   type StoredState,
   type StoreOwner,
 } from './store.js';
-import { createLog, hasLog, makeStoreFolder } from './wal/create-log.js';
+import { createLog, hasLog } from './wal/create-log.js';
 import { readLog, type ReadOptions } from './wal/read-log.js';
 import { batchRecord, markRecord } from './wal/records.js';
 import { WriterThread } from './writer-thread.js';
@@ -69,7 +70,7 @@ export async function openDiskStore(
     if (options.isLockedUntilExit !== true) await lock?.close();
   };
   try {
-    if (options.isTemporary === true) makeStoreFolder(path);
+    if (options.isTemporary === true) openStoreFolder(path);
     // The lock needs LevelDB, which takes almost as long to load as the writer's thread takes to start.
     else lock = await (await import('./store-lock.js')).lockStore(path, options.founded ?? false);
     return storeOf(path, await load(path, owner, options, lock, writer), writer, close);

@@ -8,18 +8,16 @@ import type { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { errnoOf } from '../base/errno.js';
 import { flushFolder, hasCode, removePath } from '../base/files.js';
-import { isSystemFile } from '../base/system-files.js';
 import { checkLevelFiles, hasNoRecords, isLevelDamage } from './format-1/level-files.js';
 import { loadLevel } from './load-level.js';
 import { openFailure } from './open-failure.js';
 import { markOpenHere, unlessOpenHere } from './open-here.js';
-import { draftFolderName, hasLog, makeStoreFolder } from './wal/create-log.js';
+import { levelFile, openStoreFolder } from './store-folder.js';
+import { hasLog } from './wal/create-log.js';
 import { logFolderName } from './wal/segment.js';
 
 /** Buffers are small because one process may run many nodes. */
 const levelOptions = { cacheSize: 64 * 1024, writeBufferSize: 256 * 1024, maxOpenFiles: 64 };
-const levelFile = /^(?:CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d+|\d+\.(?:log|ldb|sst|dbtmp))$/u;
-const otherFiles = new Set([logFolderName, draftFolderName, 'snapshot', 'snapshot.new']);
 
 /**
  * Locks the store at `path` until the returned database is closed. Creates the folder if it is missing.
@@ -30,14 +28,7 @@ const otherFiles = new Set([logFolderName, draftFolderName, 'snapshot', 'snapsho
 export async function lockStore(path: string, founded: boolean): Promise<ClassicLevel> {
   const Level = await loadLevel();
   try {
-    const names = listOrCreate(path);
-    const foreign = names.find((name) => !levelFile.test(name) && !otherFiles.has(name));
-    if (foreign !== undefined)
-      throw openFailure(
-        'storeForeign',
-        path,
-        `\`${foreign}\` is not a file of an electorate store. Move it out of that folder, or choose another \`dataDir\``,
-      );
+    const names = openStoreFolder(path);
     if (!names.includes(logFolderName)) checkLevelFiles(path, names, founded);
     const level = await unlessOpenHere(path, () => openLevel(Level, path, founded));
     if (level === null) throw openFailure('storeLocked', path, 'it is already open in this process');
@@ -45,12 +36,6 @@ export async function lockStore(path: string, founded: boolean): Promise<Classic
   } catch (error) {
     throw error instanceof ElectorateError ? error : openError(path, error);
   }
-}
-
-/** Lists the folder without the files that the system has left there. */
-function listOrCreate(path: string): string[] {
-  makeStoreFolder(path);
-  return readdirSync(path).filter((name) => !isSystemFile(name));
 }
 
 async function openLevel(Level: typeof ClassicLevel, path: string, founded: boolean): Promise<ClassicLevel> {
@@ -68,7 +53,7 @@ async function openLevel(Level: typeof ClassicLevel, path: string, founded: bool
     if (!isUnreadable && !isLevelDamage(reasonOf(error))) throw error;
     // A corrupt database is replaced if it holds no data: beside a write-ahead log, or after a power loss during
     // its creation. The file `LOCK` stays, because another process may have locked it by now.
-    const names = listOrCreate(path);
+    const names = openStoreFolder(path);
     if (!hasLog(path) && (founded || !hasNoRecords(path, names))) throw error;
     // A killed migration may have left the log's name unflushed.
     flushFolder(path);

@@ -2,7 +2,7 @@
  * Temporary folders that are named after their owning process. A killed process leaves its folder behind; the
  * next process that creates one sees that the owner is gone and removes it.
  */
-import { readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { lstat, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -23,9 +23,8 @@ type Kind = 'data' | 'cell' | 'host';
  */
 export async function makeProcessFolder(kind: Kind): Promise<string> {
   await Promise.all((await temporaryFolders()).map(removeAbandoned));
-  return await makeTemporaryFolder(
-    `electorate-${kind}-${pidScope()}-${process.pid}-${startOf(process.pid) ?? 0}-`,
-  );
+  const owner = `${pidScope()}-${process.pid}-${startOf(process.pid) ?? 0}`;
+  return await makeTemporaryFolder(`electorate-${kind}-${owner}-${idOf(tmpdir())}_`);
 }
 
 /**
@@ -42,18 +41,17 @@ export async function findProcessFolders(kind: Kind): Promise<string[]> {
 
 /**
  * Whether the path leads to the temporary data folder of a running cluster. Its stores have no locks, so its name is
- * the only sign that they are in use. A copy with the same name in another place does not count.
+ * the only sign that they are in use. The name includes the id of its parent folder, so a copy
+ * elsewhere does not count.
  */
 export function isTemporaryInUse(dataDir: string): boolean {
   try {
     const path = realpathSync.native(dataDir);
-    return (
-      folderName.exec(path)?.groups?.['kind'] === 'data' &&
-      isOwnerRunning(path) === true &&
-      dirname(path) === realpathSync.native(tmpdir())
-    );
+    // The first release without locks recorded no parent.
+    const { kind, parent = idOf(tmpdir()) } = folderName.exec(path)?.groups ?? {};
+    return kind === 'data' && isOwnerRunning(path) === true && parent === idOf(dirname(path));
   } catch {
-    // One of the two folders is missing or unreadable. Opening `dataDir` reports that if it matters.
+    // The folder is missing or unreadable. Opening `dataDir` reports that if it matters.
     return false;
   }
 }
@@ -78,7 +76,19 @@ export async function makeTemporaryFolder(name: string): Promise<string> {
   }
 }
 
-const folderName = /electorate-(?<kind>data|cell|host)-(?<place>\w+)-(?<pid>\d+)-(?<start>\d+)-\w+$/u;
+const folderName =
+  /electorate-(?<kind>data|cell|host)-(?<place>\w+)-(?<pid>\d+)-(?<start>\d+)-(?:(?<parent>\w+)_)?\w+$/u;
+
+/** Identifies a folder, whichever link or mount leads to it. */
+function idOf(folder: string): string {
+  try {
+    const { dev, ino } = statSync(folder, { bigint: true });
+    return `${dev.toString(36)}_${ino.toString(36)}`;
+  } catch {
+    // An attempt to use the folder reports the reason.
+    return '0';
+  }
+}
 
 async function temporaryFolders(): Promise<string[]> {
   const parent = resolve(tmpdir());
