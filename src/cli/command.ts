@@ -7,7 +7,7 @@ import { ElectorateError } from '../base/errors.js';
 import { maxCells } from '../base/limits.js';
 import { optionLines, refuseOption, type OptionLine, type OptionTable } from '../options/option-table.js';
 import { stderrLine } from './exit.js';
-import { parseFlagValue, unitWarning } from './flag-values.js';
+import { parseFlagValue } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';
 
 /** The definition of one subcommand. */
@@ -106,12 +106,7 @@ function flagOf(
   if (flag === undefined) return null;
   const [long = ''] = flag.split(' ');
   if (!flag.includes('<')) return new Option(flag, about);
-  const parse = (text: string): unknown => {
-    const value = parseFlagValue(flag, spec, text);
-    const warning = unitWarning(flag, spec, text);
-    if (warning !== null) process.stderr.write(stderrLine(`warning: ${warning}`));
-    return value;
-  };
+  const parse = (text: string): unknown => parseFlagValue(flag, spec, text);
   // Assignments such as `n1=2,n2=1` are one value.
   const isList = (text: string): boolean =>
     takesLists === true &&

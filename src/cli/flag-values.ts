@@ -62,14 +62,6 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
   }
 }
 
-/** Returns a warning if the valid length of a run has no unit, and may have been meant in seconds. */
-export function unitWarning(flag: string, spec: OptionSpec, text: string): string | null {
-  const [typed, long] = [text.trim(), flag.split(' ')[0]];
-  return fitsAsSeconds(flag, spec, typed)
-    ? `${long} ${typed} is read as milliseconds. Write ${typed}ms, or ${typed}s for seconds`
-    : null;
-}
-
 /** Whether the text is a bare number for the length of a run, and would be valid as seconds. */
 function fitsAsSeconds(flag: string, spec: OptionSpec, typed: string): boolean {
   if (spec.type !== 'number' || !/^--(?:duration|watch) <ms>$/u.test(flag)) return false;

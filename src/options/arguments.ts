@@ -3,7 +3,7 @@
  * an options object. JavaScript ignores all of these, so a script would run another scenario than it describes. Each
  * function validates its values itself.
  */
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { ElectorateError } from '../base/errors.js';
 import { nearestName } from './option-table.js';
 
@@ -43,7 +43,8 @@ export function checked<F extends AnyFunction>(
   run: F,
   owner?: object,
 ): F {
-  function call(this: object | undefined, ...values: unknown[]): unknown {
+  function call(this: object | undefined, ...given: unknown[]): unknown {
+    const values = isIteration(given) ? given.slice(0, Math.min(1, signature.parameters.length)) : given;
     for (const { option, value, rule } of mistakesIn(values, signature)) {
       const shown = describe(value);
       const text = `Expected \`${option}\` ${rule}, got ${shown}. Usage: ${usageOf(name, signature)}`;
@@ -88,6 +89,17 @@ export function isTimeoutMs(value: unknown): value is number {
 /** Whether the value can serve as `signal`. It may come from another realm, as under Jest. */
 export function isSignal(value: unknown): value is AbortSignal {
   return typeof (value as Partial<AbortSignal> | null | undefined)?.aborted === 'boolean';
+}
+
+/** Whether `map`, `forEach` or the like has made the call, and added a key and the collection to the one argument. */
+function isIteration(values: readonly unknown[]): boolean {
+  if (values.length !== 3) return false;
+  const [value, key, all] = values;
+  if (types.isSet(all)) return Object.is(value, key) && all.has(value);
+  if (types.isMap(all)) return all.has(key) && Object.is(all.get(key), value);
+  return (
+    (Array.isArray(all) || types.isTypedArray(all)) && typeof key === 'number' && Object.is(all[key], value)
+  );
 }
 
 function mistakesIn(values: readonly unknown[], signature: Signature): Mistake[] {

@@ -1,4 +1,7 @@
-/** Renders a result as CSV, with one row for each election, throughput run or contention run. */
+/**
+ * Renders a result as CSV, with one row for each election, throughput run or contention run. A new column goes last,
+ * because scripts also read columns by position.
+ */
 import { stringify } from '../base/libraries/csv-stringify.cjs';
 import { isFalseElection, isStalled, type Election } from '../lab/result/election.js';
 import type { Calls, CellResult, Result } from '../lab/result/result.js';
@@ -114,6 +117,7 @@ function contentionRows({ cell, runs, elections }: CellResult, from: number): Ro
         ? figures
         : Object.fromEntries(Object.keys(figures).map((name) => [name, null]))),
       reason: run.missing?.reason,
+      handovers: run.missing === null ? run.handovers : null,
     };
   });
 }
@@ -138,7 +142,6 @@ function figuresOf(run: Run, elections: readonly Election[]): Row {
     unelected: latencies.filter((ms) => ms === Infinity).length,
     electedP50Ms: latencies.length === 0 ? null : median(latencies),
     violations: run.violations,
-    handovers: run.handovers,
   };
 }
 

@@ -36,10 +36,7 @@ for (const [line, message] of [
   ['$electorate help bnech', /^error: unknown command 'bnech'\n\(Did you mean bench\?\)\n$/u],
   ['$electorate bench --duration 3', /got 3\. A number without a unit is in milliseconds: .* write 3s/u],
   ['$electorate advise --watch 5', /write 5s/u],
-  [
-    '$electorate stress --duration 3600 --runs 0',
-    /^warning: --duration 3600 is read as milliseconds.* 3600s/u,
-  ],
+  ['$electorate stress --duration 3600 --runs 0', /^error: Expected `--runs/u],
   ['$electorate stress --duration 3600ms --runs 0', /^error: Expected `--runs/u],
   ['$electorate stress --duration 10000 --runs 0', /^error: Expected `--runs/u],
   ['$electorate bench --system utf-16.mjs', /to be saved as UTF-8/u],
