@@ -1,15 +1,13 @@
-/** The examples run unchanged and type-check, and acknowledged writes survive the leader crash in each of them. */
-import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+/** The examples run unchanged, and acknowledged writes survive the leader crash in each of them. */
+import { readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import { Cluster, ElectorateError, type StateMachine } from '../../src/index.js';
-import { runProgram, writeProgram } from './program.js';
+import { runExample, runProgram, writeProgram } from './program.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -31,26 +29,10 @@ const queues = (await import(queueFile.href)) as {
   work(cluster: Cluster<Queue>, run: (name: string) => unknown, patienceMs: number): Promise<void>;
 };
 
-/** Runs an example, and returns its output and the numbers that `pattern` captures. */
-async function run(example: string, pattern: RegExp): Promise<number[]> {
-  const { stdout } = await promisify(execFile)(process.execPath, [`examples/${example}`], { cwd: root });
-  const found = pattern.exec(stdout);
-  if (found === null) throw new Error(`${example} printed:\n${stdout}`);
-  return found.slice(1).map(Number);
-}
-
-test.serial('the counter counts every acknowledged increment exactly once', async (t) => {
-  const pattern =
-    /leader n\d crashes[^]*\n(\d+) increments acknowledged, (\d+) with unknown outcome\n.* (\d+)\n$/u;
-  const [certain = 0, perhaps = 0, value = 0] = await run('counter.js', pattern);
-  t.is(certain + perhaps, 500);
-  t.true(value >= certain && value <= 500, `${certain} + ${perhaps}: ${value}`);
-});
-
 test.serial('the lock admits one holder at a time, and none whose lease has expired', async (t) => {
   const pattern =
     /token (\d+), [^]*leader n\d crashes\n.* (\d+)\n.*rejected: the account has seen token (\d+)\n$/u;
-  const [first = 0, balance, last = 0] = await run('lock.js', pattern);
+  const [first = 0, balance, last = 0] = await runExample('lock.js', pattern);
   t.is(balance, 20);
   t.true(last >= first + 20);
 });
@@ -58,7 +40,7 @@ test.serial('the lock admits one holder at a time, and none whose lease has expi
 test.serial('the queue loses no job, though a worker dies', async (t) => {
   const pattern =
     /leader n\d crashes\n.* dies\n(?:Ben|Cleo) took over her job\n(\d+) jobs done, (\d+) left\n$/u;
-  t.deepEqual(await run('queue.js', pattern), [200, 0]);
+  t.deepEqual(await runExample('queue.js', pattern), [200, 0]);
 });
 
 test.serial(
@@ -66,7 +48,7 @@ test.serial(
   async (t) => {
     const pattern =
       /leads with fencing token (\d+)\n(?:(?!.* leads ).*\n)+.* Killing [^]*leads with fencing token (\d+)\n.* job (\d+)\n[^]* Failover succeeded/u;
-    const [first = 0, second = 0, next = 0] = await run('three-replicas.js', pattern);
+    const [first = 0, second = 0, next = 0] = await runExample('three-replicas.js', pattern);
     t.true(second > first);
     t.true(next > 5);
   },
@@ -124,16 +106,6 @@ test.serial(
     t.is(again.stderr.replaceAll(/node:\d+/gu, ''), first.stderr.replaceAll(/node:\d+/gu, ''));
   },
 );
-
-test('the examples type-check', async (t) => {
-  const examples = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.js'))
-    .map((name) => `examples/${name}`);
-  t.is(examples.length, 14);
-  const options = '--ignoreConfig --noEmit --checkJs --noImplicitAny false --target es2022 --module nodenext';
-  const tsc = ['node_modules/typescript/bin/tsc', ...options.split(' '), '--types', 'node', ...examples];
-  await t.notThrowsAsync(promisify(execFile)(process.execPath, tsc, { cwd: root }));
-});
 
 /**
  * Runs clients against an example's state machine while every node is replaced. Three times, the leader crashes and

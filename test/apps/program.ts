@@ -1,9 +1,10 @@
 /** Writes a small application that has electorate installed, and runs it as a user would. */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import type { ExecutionContext } from 'ava';
 
 /** The root of the built package. */
@@ -60,4 +61,14 @@ export function runProgram(
       if (until !== undefined && output.stdout.includes(until)) child.kill();
     });
   return new Promise((resolve, reject) => child.once('error', reject).once('close', () => resolve(output)));
+}
+
+/** Runs an example, and returns the numbers that `pattern` captures. */
+export async function runExample(example: string, pattern: RegExp): Promise<number[]> {
+  const { stdout } = await promisify(execFile)(process.execPath, [`examples/${example}`], {
+    cwd: packageRoot,
+  });
+  const found = pattern.exec(stdout);
+  if (found === null) throw new Error(`${example} printed:\n${stdout}`);
+  return found.slice(1).map(Number);
 }

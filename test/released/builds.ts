@@ -14,7 +14,9 @@ export const releases = ['cc8e636', 'd02c2cb'] as const;
 export const thirdRelease = '41f75d43';
 /** The last release without probes and repeated vote requests. */
 export const fourthRelease = '6158ad09';
-export const allReleases: readonly string[] = [...releases, thirdRelease, fourthRelease];
+/** Version 0.3.0. It is the first release whose threads run only from bundles. */
+export const latestRelease = 'd51f322c';
+export const allReleases: readonly string[] = [...releases, thirdRelease, fourthRelease, latestRelease];
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const run = promisify(execFile);
@@ -38,6 +40,7 @@ export function extractReleases(commits: readonly string[]): void {
       const cwd = folderOf(commit);
       await mkdir(cwd);
       const files = ['package.json', 'tsconfig.json', 'src', 'workers', 'test/children'];
+      if (commit === latestRelease) files.push('tools');
       await run('git', ['archive', '--output', join(cwd, 'code.tar'), commit, ...files], { cwd: root });
       await run('tar', ['-xf', 'code.tar'], { cwd });
       // A release runs on today's packages. `cli-progress` is a devDependency only because the CLI of 41f75d43 imports it.
@@ -52,8 +55,15 @@ export function buildReleases(commits: readonly string[] = releases): void {
   extractReleases(commits);
   test.serial.before('build the releases', async () => {
     if (!isInHistory) return;
-    for (const commit of commits)
-      await run(join(root, 'node_modules/.bin/tsc'), ['--noCheck'], { cwd: folderOf(commit) });
+    for (const commit of commits) {
+      const cwd = folderOf(commit);
+      await run(
+        join(root, 'node_modules/.bin/tsc'),
+        ['--noCheck', '--declaration', 'false', '--isolatedDeclarations', 'false'],
+        { cwd },
+      );
+      if (commit === latestRelease) await run(process.execPath, ['dist/tools/bundle.js'], { cwd });
+    }
   });
 }
 
@@ -64,6 +74,11 @@ export function folderOf(commit: string): string {
 /** Returns the path of a compiled file of a release, such as `src/index.js`. */
 export function fileOf(commit: string, file: string): string {
   return join(folderOf(commit), 'dist', file);
+}
+
+/** Returns the path of the program that runs a replica of a release. */
+export function programOf(commit: string): string {
+  return fileOf(commit, 'test/children/replica.js');
 }
 
 export async function importFrom<Module>(commit: string, file: string): Promise<Module> {

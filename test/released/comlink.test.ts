@@ -19,8 +19,7 @@ const exchanges = recorded
   .filter(({ type }) => type === 'APPLY')
   .map((call) => ({ call, reply: recorded.find(({ id, type }) => id === call.id && type !== 'APPLY') }));
 
-test('comlink is pinned to one version', (t) => {
-  t.regex(JSON.parse(read('package.json')).dependencies.comlink, /^\d+\.\d+\.\d+$/u);
+test('the recording of cc8e636 has two calls of comlink', (t) => {
   t.is(exchanges.length, 2);
 });
 

@@ -5,7 +5,6 @@
 import { join } from 'node:path';
 import { Replica, type ReplicaOptions } from '../../src/index.js';
 import type Scripted from '../state-machines/scripted.js';
-import { electorate } from '../cli/electorate.js';
 import { eventually, temporaryFolder, Watch } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { growPastCopy, startWithCopy } from '../replica/old-copy.js';
@@ -14,55 +13,22 @@ import { testRequiring } from '../support/requirements.js';
 import {
   allReleases,
   buildReleases,
-  fileOf,
   fourthRelease,
   history,
   importFrom,
+  latestRelease,
+  programOf,
   releases,
 } from './builds.js';
+import { testRollingUpgrade } from './rolling-upgrade.js';
 
 const [first, second] = releases;
+const olderReleases = allReleases.filter((commit) => commit !== latestRelease);
 const withRelease = testRequiring('posix', history).serial;
 
-buildReleases(allReleases);
+buildReleases(olderReleases);
 
-function programOf(commit: string): string {
-  return fileOf(commit, 'test/children/replica.js');
-}
-
-/** `UPGRADES=10` takes some minutes. */
-const upgrades = Number(process.env['UPGRADES'] ?? 1);
-
-for (const commit of allReleases)
-  withRelease(
-    `a group of ${commit} is upgraded one by one and rolled back while all write, and each version leads the other`,
-    async (t) => {
-      t.timeout(300_000 * upgrades);
-      const program = programOf(commit);
-      await using processes = await Processes.create({
-        electionTimeoutMs: 500,
-        counts: true,
-        snapshotAfter: 200,
-      });
-      await Promise.all(processes.ids.map((id) => processes.start(id, { program })));
-      for (let roll = 0; roll < 2 * upgrades; roll += 1) {
-        await processes.leading();
-        // Replace the leader first, so that it then follows a leader that runs its previous version.
-        for (const [at, id] of [processes.leader, ...processes.followers].entries()) {
-          await (at === 1 ? processes.kill(id) : processes.end(id));
-          await processes.leading();
-          const isRollback = roll % 2 === 1;
-          if (isRollback && (commit === first || commit === second))
-            t.regex((await electorate(['downgrade', join(processes.path, id)])).stdout, /: converted to/u);
-          await processes.start(id, isRollback ? { program } : {});
-          await Promise.all(processes.ids.map((each) => processes.writes(each)));
-          t.deepEqual(await processes.wrongWrites(id), []);
-        }
-      }
-      t.log(processes.summary);
-      t.deepEqual(processes.overlaps, []);
-    },
-  );
+for (const commit of olderReleases) testRollingUpgrade(commit);
 
 withRelease(
   `a replica of ${second} has no exit socket, and votes at once for a peer that has one`,

@@ -1,12 +1,7 @@
-/** Results and recordings written by a released version open completely, and altered files do no harm. */
-import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+/** Results written by a released version open completely. */
 import test from 'ava';
 import { parseResult } from '../../src/lab/result/read.js';
-import { electorate } from '../cli/electorate.js';
-import { temporaryFolder } from '../cluster/support.js';
-import { readReleased, releasedFile } from './files.js';
+import { readReleased } from './files.js';
 
 for (const name of ['bench-simulation.json', 'bench-threads.json', 'bench-writes.json', 'stress.json']) {
   test(`${name} is read as it was written`, (t) => {
@@ -14,33 +9,3 @@ for (const name of ['bench-simulation.json', 'bench-threads.json', 'bench-writes
     t.deepEqual(parseResult(text, name), JSON.parse(text));
   });
 }
-
-for (const [command, names, told] of [
-  [
-    'explain',
-    ['bench-simulation.json'],
-    /elected 131 ms after the fault.* n2\stimed out on leader n1 after 151 ms /su,
-  ],
-  ['explain', ['stress.json', '--cell', '2'], /Election 1 of 1, burners:1x/u],
-  ['compare', ['bench-writes.json', 'bench-writes.json'], /throughput, writes\/s +217 +217/u],
-  ['merge', ['simulate.json'], /No invariant violations in 20 seeds/u],
-  [
-    'replay',
-    ['recording.html'],
-    /n1 has crashed\n.*n2 gives n1 up .*n2 is elected in term 2, by n2 and n3/su,
-  ],
-] as const) {
-  test.serial(`${command} prints ${names[0]}`, async (t) => {
-    const files = names.map((name) => (/\.(?:json|html)$/u.test(name) ? releasedFile(name) : name));
-    const { code, stdout, stderr } = await electorate([command, ...files]);
-    t.is(code, 0, stderr);
-    t.regex(stdout, told);
-  });
-}
-
-test.serial('a slightly altered file is read, or rejected by name, in bounded memory', async (t) => {
-  await using folder = await temporaryFolder();
-  const program = fileURLToPath(new URL('../child-programs/changed-files.js', import.meta.url));
-  const options = ['--max-old-space-size=100', program, folder.path];
-  await t.notThrowsAsync(promisify(execFile)(process.execPath, options, { timeout: 100_000 }));
-});

@@ -1,10 +1,11 @@
-/** The scripts in the README and docs/scripts.md run unchanged and print the documented output. */
+/** The scripts in the README and docs/scripts.md, and one example, run unchanged and print the documented output. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { runExample } from './program.js';
 
 const readme = ['README.md', 'docs/scripts.md']
   .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))
@@ -53,4 +54,12 @@ test.serial('the experiment of the README prints a median for each case', async 
 
 test.serial('the simulated script of the README prints exactly what the README shows', async (t) => {
   t.is(await run(codeBlock('simulation')), codeBlock('simulation output'));
+});
+
+test.serial('the counter counts every acknowledged increment exactly once', async (t) => {
+  const pattern =
+    /leader n\d crashes[^]*\n(\d+) increments acknowledged, (\d+) with unknown outcome\n.* (\d+)\n$/u;
+  const [certain = 0, perhaps = 0, value = 0] = await runExample('counter.js', pattern);
+  t.is(certain + perhaps, 500);
+  t.true(value >= certain && value <= 500, `${certain} + ${perhaps}: ${value}`);
 });

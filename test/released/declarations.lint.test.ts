@@ -59,6 +59,14 @@ testRequiring(history).serial('the check fails when a field of an event is renam
   t.regex(breaksSince('6158ad09').join('\n'), /\(\w+\)\.sharedSilentMs is gone/u);
 });
 
+test('comlink is pinned to one version', (t) => {
+  // Its private messages are part of the protocol between replicas.
+  t.regex(
+    JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).dependencies.comlink,
+    /^\d+\.\d+\.\d+$/u,
+  );
+});
+
 /** Each row has the old and the new declarations, a program that uses the old ones, and the expected break. */
 const changes = [
   ['export const a = 1', 'export const b = 1', 'm.a', 'a is gone'],

@@ -128,3 +128,18 @@ for (const [name, use] of [
     t.deepEqual(readdirSync(folder.path), readdirSync(join(released, '45b309b', name)));
   });
 }
+
+for (const [name, use] of [
+  ['cluster', useCluster],
+  ['values', useValues],
+  ['replica', useReplica],
+] as const) {
+  test(`a directory from d51f322c (${name}) opens completely, and keeps its format versions`, async (t) => {
+    await using folder = await temporaryFolder();
+    cpSync(join(released, 'd51f322c', name), folder.path, { recursive: true });
+    const formats = await formatsIn(folder.path);
+    await use(t, folder.path);
+    t.deepEqual(await formatsIn(folder.path), formats);
+    t.deepEqual(readdirSync(folder.path), readdirSync(join(released, 'd51f322c', name)));
+  });
+}

@@ -1,0 +1,4 @@
+/** What a user gets who installs the tarball. */
+import { packed, testInstallation } from './installed-package.js';
+
+testInstallation('the packed tarball', packed);
