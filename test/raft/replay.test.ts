@@ -14,6 +14,7 @@ import { standardRules, vanillaRules, type CoreOptions } from '../../src/raft/op
 import { cloneState } from '../../src/raft/state-copies.js';
 import type { RaftState } from '../../src/raft/state.js';
 import { step } from '../../src/raft/step.js';
+import { seeded } from '../support/seeded.js';
 import { at, commands, configurationEntry, h, members, stateOf, T, type Setup } from './harness.js';
 
 /** The next random input. Its details are derived from the node's state at that point. */
@@ -273,8 +274,6 @@ function isDocumented(error: unknown): boolean {
   );
 }
 
-const runs = { numRuns: 1500 };
-
 test('under any well-formed messages, timers and clocks, a node keeps its invariants and throws only its one documented error', (t) => {
   const holds = fc.check(
     fc.property(setups, fc.array(moves, { maxLength: 60 }), (setup, list) => {
@@ -295,7 +294,7 @@ test('under any well-formed messages, timers and clocks, a node keeps its invari
         if (!isDocumented(error)) throw error;
       }
     }),
-    runs,
+    seeded(1500),
   );
   t.false(holds.failed, `${holds.errorInstance} with ${JSON.stringify(holds.counterexample)}`);
 });
@@ -327,7 +326,7 @@ test('a seed and a list of inputs replay a node exactly: same effects, same stat
         t.deepEqual(copy, state);
       }
     }),
-    { numRuns: 200 },
+    seeded(200),
   );
 });
 

@@ -15,6 +15,7 @@ import {
   drawHistory,
   type Operation,
 } from '../../src/simulation/checks/linearizability.js';
+import { seeded } from '../support/seeded.js';
 
 function write(client: string, value: string, calledAt: number, returnedAt: number | null): Operation {
   return { client, key: 'x', kind: 'write', value, calledAt, returnedAt };
@@ -109,7 +110,7 @@ test('agrees with the definition on small random histories', (t) => {
       const telling = history.filter(({ kind, returnedAt }) => kind !== 'read' || returnedAt !== null);
       return linearizable === someOrderExplains(telling);
     }),
-    { numRuns: 3000, seed: 7 },
+    seeded(3000),
   );
   t.is(verdicts.size, 2);
 });

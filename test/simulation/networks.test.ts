@@ -5,6 +5,7 @@ import { createWorld } from '../../src/lab/run/simulated.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
+import { seedCount } from '../support/seeded.js';
 
 const n1 = asNodeId('n1');
 
@@ -137,7 +138,7 @@ test('regions: a change of the leader’s own link starts a survey within twelve
 });
 
 test('regions: jitter does not make the first rank flap among equally distant nodes', (t) => {
-  for (const seed of [1, 2, 3]) {
+  for (let seed = 1; seed <= seedCount(3); seed += 1) {
     const { world, first } = settled(
       { ...cities, regionDelay: { type: 'uniform', minMs: 40, maxMs: 60 } },
       seed,
@@ -175,7 +176,7 @@ for (const [name, options, share] of [
 }
 
 test('with 10 % loss, no election of three nodes waits for a second timeout', (t) => {
-  for (let seed = 0; seed < 40; seed += 1) {
+  for (let seed = 0; seed < seedCount(40); seed += 1) {
     const { world } = start({ linkLoss: 0.1, cluster: { nodes: 3 } }, seed);
     world.run(1000);
     world.crash(world.leader()?.id ?? n1);

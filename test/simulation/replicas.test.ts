@@ -16,6 +16,7 @@ import { Replicas } from '../../src/simulation/checks/replicas.js';
 import { SafetyChecker } from '../../src/simulation/checks/safety.js';
 import { joinObservers } from '../../src/simulation/observer.js';
 import { World } from '../../src/simulation/world.js';
+import { seedCount } from '../support/seeded.js';
 import { foundPlan } from './found.js';
 
 const T = 100;
@@ -297,7 +298,7 @@ test('the leader stays if no replica is willing to lead', (t) => {
 });
 
 test('histories of replicas break no rule', (t) => {
-  for (let seed = 280; seed < 300; seed += 1)
+  for (let seed = 280; seed < 280 + seedCount(20); seed += 1)
     t.is(
       runHistory(planHistory(seed, { profile: 'replicas', nodes: [1, 2, 3, 4, 5] })).violation,
       null,

@@ -4,6 +4,7 @@ import { asNodeId } from '../../src/raft/brands.js';
 import { recordWriteLatency, quorumWriteTimeoutMs } from '../../src/raft/extensions/disks.js';
 import { fixedDelay, type Delay } from '../../src/options/delay.js';
 import type { World } from '../../src/simulation/world.js';
+import { seedCount } from '../support/seeded.js';
 import { createWorld, followersOf, idsOf, leaderOf } from './worlds.js';
 
 /** A simulation, and a function that measures how long a value takes to commit under any leader. */
@@ -38,7 +39,7 @@ for (const [minMs, maxMs] of [
 ] as const) {
   test(`groups whose writes all take ${minMs} to ${maxMs} ms elect a leader, replace it and keep the next one`, (t) => {
     for (const nodes of [3, 5]) {
-      for (let seed = 1; seed <= 10; seed += 1) {
+      for (let seed = 1; seed <= seedCount(10); seed += 1) {
         const what = `${nodes} nodes, seed ${seed}`;
         const { world, write } = createSlowWorld(nodes, seed, { type: 'uniform', minMs, maxMs });
         t.true(write() < 10 * maxMs, what);
