@@ -121,12 +121,25 @@ function countHandovers(cluster: Cluster): (untilTerm: number) => number {
 
 type Call = (client: number) => Promise<unknown>;
 
+/** The clock by which requests are paced and timed. Tests pass a virtual one. */
+interface Clock {
+  nowMs(): number;
+  sleep(ms: number): Promise<void>;
+}
+
+const systemClock: Clock = { nowMs: sharedNowMs, sleep: heldSleep };
+
 /**
  * Closed loop: each client sends its next request when the previous one completes. Resolves once `isOver`
  * holds and all requests have completed. A refused request is retried, which counts towards its latency.
  */
-export async function callAgain(clients: number, call: Call, isOver: () => boolean): Promise<Calls> {
-  const timed = new TimedCalls();
+export async function callAgain(
+  clients: number,
+  call: Call,
+  isOver: () => boolean,
+  clock: Clock = systemClock,
+): Promise<Calls> {
+  const timed = new TimedCalls(clock);
   const serve = async (client: number): Promise<void> => {
     let sinceMs = timed.beganMs;
     // Each client calls at least once, because a stall may outlast a short duration before the first check.
@@ -137,7 +150,7 @@ export async function callAgain(clients: number, call: Call, isOver: () => boole
           break;
         } catch (error) {
           if (!isRefusal(error)) throw error;
-          await heldSleep(1);
+          await clock.sleep(1);
         }
       }
       sinceMs = timed.complete(sinceMs);
@@ -158,8 +171,9 @@ export async function callSteadily(
   clients: number,
   call: Call,
   isOver: () => boolean,
+  clock: Clock = systemClock,
 ): Promise<Calls> {
-  const timed = new TimedCalls();
+  const timed = new TimedCalls(clock);
   const refusedMs: number[] = [];
   const failures: unknown[] = [];
   let [sent, settled, wakeMs, endMs] = [0, 0, timed.beganMs, Infinity];
@@ -175,7 +189,7 @@ export async function callSteadily(
       settleOne();
     };
     const fail = (error: unknown): void => {
-      if (isRefusal(error)) refusedMs.push(sharedNowMs() - sentMs);
+      if (isRefusal(error)) refusedMs.push(clock.nowMs() - sentMs);
       else failures.push(error);
       settleOne();
     };
@@ -185,7 +199,7 @@ export async function callSteadily(
   };
   // Stop sending after an error, because the cluster may have stopped.
   while (failures.length === 0) {
-    const nowMs = sharedNowMs();
+    const nowMs = clock.nowMs();
     const dueMs = timed.beganMs + (1000 * sent) / perSecond;
     if (endMs === Infinity && isOver()) endMs = nowMs;
     // Requests that were due before the end are still sent. Skipping them would hide the longest latencies.
@@ -195,14 +209,14 @@ export async function callSteadily(
       // wake-up time. Nor is the wait for a coarse timer's next tick part of their latency.
       const sleepMs = Math.max(dueMs - nowMs, 1);
       wakeMs = nowMs + sleepMs + timerSlackMs();
-      await heldSleep(sleepMs);
+      await clock.sleep(sleepMs);
       continue;
     }
     send(Math.min(nowMs, Math.max(dueMs, wakeMs)), nowMs);
     // Yield regularly, so that replies are processed even when sending is behind schedule.
     if (sent % 100 === 0) await realImmediate();
   }
-  const sendingMs = Math.max(sharedNowMs() - timed.beganMs, (1000 * sent) / perSecond);
+  const sendingMs = Math.max(clock.nowMs() - timed.beganMs, (1000 * sent) / perSecond);
   if (settled < sent && failures.length === 0) await new Promise<void>((resolve) => (onSettled = resolve));
   if (failures.length > 0) throw failures[0];
   return {
@@ -223,11 +237,19 @@ const maxEdgeSamples = 10;
 
 /** Records the latency and count of completed requests. */
 class TimedCalls {
-  readonly beganMs: number = sharedNowMs();
+  readonly beganMs: number;
+  readonly #clock: Clock;
   readonly #took: number[] = [];
-  #lastMs: number = this.beganMs;
-  #gapBeganMs: number = this.beganMs;
+  #lastMs: number;
+  #gapBeganMs: number;
   #longestGapMs = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.beganMs = clock.nowMs();
+    this.#lastMs = this.beganMs;
+    this.#gapBeganMs = this.beganMs;
+  }
 
   /** Records that a request fell due while none was pending. The time before it is no gap. */
   endIdleTime(dueMs: number): void {
@@ -236,7 +258,7 @@ class TimedCalls {
 
   /** Records that a request has completed, and returns the current time. */
   complete(sinceMs: number): number {
-    const nowMs = sharedNowMs();
+    const nowMs = this.#clock.nowMs();
     this.#took.push(nowMs - sinceMs);
     this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - this.#gapBeganMs);
     this.#lastMs = nowMs;
@@ -269,9 +291,9 @@ class TimedCalls {
 }
 
 /** Returns a function that reports whether `ms` milliseconds have passed since this call. */
-export function after(ms: number): () => boolean {
-  const endMs = sharedNowMs() + ms;
-  return () => sharedNowMs() >= endMs;
+export function after(ms: number, clock: Clock = systemClock): () => boolean {
+  const endMs = clock.nowMs() + ms;
+  return () => clock.nowMs() >= endMs;
 }
 
 /** Rejects with the signal's reason when the signal aborts. */
