@@ -7,7 +7,6 @@ import {
 } from '../../../src/lab/analysis/compare.js';
 import { runSamples } from '../../../src/lab/analysis/figure-samples.js';
 import type { Election } from '../../../src/lab/result/election.js';
-import { runExperiment } from '../../../src/lab/run/experiment.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import {
   cellOf,
@@ -18,6 +17,7 @@ import {
   throughputOf,
   unwon,
 } from '../../report/fixture.js';
+import { lazily, simulateBench } from '../simulate.js';
 
 /** Adds 2 ms of jitter to every delay, so that no two delays are equal. */
 function simulate(
@@ -26,14 +26,16 @@ function simulate(
 ): Promise<Result> {
   const linkDelay = { type: 'uniform', minMs: 0.1, maxMs: 2.1 } as const;
   const cell = { engine: 'simulation', elections, linkDelay, cluster: { nodes: 3, ...cluster } } as const;
-  return runExperiment('bench', [cell]);
+  return simulateBench([cell]);
 }
 
-const [first, second, slower] = await Promise.all([
-  simulate(300, { seed: 1 }),
-  simulate(300, { seed: 2 }),
-  simulate(300, { seed: 4, electionTimeoutMs: 200 }),
-]);
+const measured = lazily(() =>
+  Promise.all([
+    simulate(300, { seed: 1 }),
+    simulate(300, { seed: 2 }),
+    simulate(300, { seed: 4, electionTimeoutMs: 200 }),
+  ]),
+);
 
 function only(a: Result, b: Result, maxRegression?: number): ComparedCells {
   const [cells] = compare(a, b, maxRegression);
@@ -45,7 +47,8 @@ function regressions({ figures }: ComparedCells): number {
   return figures.filter(({ regressed }) => regressed).length;
 }
 
-test('two measurements of the same thing show no difference', (t) => {
+test('two measurements of the same thing show no difference', async (t) => {
+  const [first, second] = await measured();
   const same = only(first, second);
   t.deepEqual(
     same.figures.filter(({ shown }) => shown !== 'none'),
@@ -55,7 +58,8 @@ test('two measurements of the same thing show no difference', (t) => {
   t.true((same.distanceP ?? 0) > 0.01);
 });
 
-test('a worse default shows in the detection time and the total, and is a regression', (t) => {
+test('a worse default shows in the detection time and the total, and is a regression', async (t) => {
+  const [first, , slower] = await measured();
   const worse = only(first, slower);
   t.deepEqual(
     worse.figures
@@ -68,7 +72,8 @@ test('a worse default shows in the detection time and the total, and is a regres
   t.true(Math.abs((worse.figures[0]?.difference ?? 0) - 50) < 5);
 });
 
-test('a regression within the limit passes, and an improvement always passes', (t) => {
+test('a regression within the limit passes, and an improvement always passes', async (t) => {
+  const [first, , slower] = await measured();
   t.true(regressions(only(first, slower, 0.2)) > 0);
   t.is(regressions(only(first, slower, 0.5)), 0);
   const better = only(slower, first);
@@ -77,21 +82,23 @@ test('a regression within the limit passes, and an improvement always passes', (
 });
 
 /** Joins the cases of several results, and names each by its position. */
-function named(...results: Result[]): Result {
+function named(...results: [Result, ...Result[]]): Result {
   const cells = results.flatMap((result) => result.cells);
   return {
-    ...first,
+    ...results[0],
     cells: cells.map((each, at) => ({ ...each, cell: { ...each.cell, name: `case ${at}` } })),
   };
 }
 
-test('results are compared case by case', (t) => {
+test('results are compared case by case', async (t) => {
+  const [first, second, slower] = await measured();
   const [a, b] = [named(first, first), named(second, slower)];
   t.deepEqual(compare(a, b).map(regressions), [0, 4]);
   t.throws(() => compare(first, a), { code: 'invalidOption', message: /is missing from the first result/u });
 });
 
 test('two elections give no verdict, and fewer than 300 give no p99', async (t) => {
+  const [first, second] = await measured();
   const few = only(await simulate(2, { seed: 1 }), first);
   t.true(few.figures.every(({ shown, interval }) => shown === 'none' && interval === null));
   t.false(few.figures.some(({ statistic }) => statistic === 'p99'));
@@ -145,7 +152,8 @@ function writesOf(...rates: readonly number[]): Result {
   ]);
 }
 
-test('lower write and read throughput is a regression, and higher is an improvement', (t) => {
+test('lower write and read throughput is a regression, and higher is an improvement', async (t) => {
+  const [first] = await measured();
   const [few, many] = [writesOf(1000, 1010, 1020, 1030, 1040), writesOf(2000, 2010, 2020, 2030, 2040)];
   const worse = only(many, few);
   t.deepEqual(
@@ -212,7 +220,8 @@ test('in interleaved runs, machine noise that affects both sides cancels out', (
   t.is(few?.figures[0]?.shown, 'none');
 });
 
-test('interleaved runs are rejected if one side lacks a turn or the sides are mixed', (t) => {
+test('interleaved runs are rejected if one side lacks a turn or the sides are mixed', async (t) => {
+  const [first, second, slower] = await measured();
   t.throws(() => compareTurns([first, second], [slower]), { code: 'invalidOption', message: /got 2 and 1/u });
   t.throws(() => compareTurns([], []), { code: 'invalidOption' });
   t.throws(() => compareTurns([first, slower, second], [slower, first, slower]), {

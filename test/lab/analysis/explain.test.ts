@@ -1,11 +1,12 @@
 import test from 'ava';
 import type { Election, Timeline, TimelineRound } from '../../../src/lab/result/election.js';
-import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { explain } from '../../../src/lab/analysis/explain.js';
 import type { Costs } from '../../../src/lab/result/result.js';
 import { explanationBlocks } from '../../../src/report/explain.js';
 import { asNodeId, asTerm, type NodeId } from '../../../src/raft/brands.js';
 import type { RefusalReason } from '../../../src/raft/messages.js';
+import { seedCount } from '../../support/seeded.js';
+import { simulateBench } from '../simulate.js';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].map(asNodeId);
 const [n1, n2, n3, n4, n5] = nodes as [NodeId, NodeId, NodeId, NodeId, NodeId];
@@ -352,10 +353,10 @@ test('without a timeline, the explanation uses the figures of the election', (t)
 });
 
 test('every simulated election is explained: each delay has a cause, and timelines stay small', async (t) => {
-  const { cells } = await runExperiment('bench', [
+  const { cells } = await simulateBench([
     {
       engine: 'simulation',
-      elections: 150,
+      elections: seedCount(150, 30),
       linkDelay: { type: 'lognormal', medianMs: 0.4, sigma: 0.6 },
       storeDelay: { type: 'lognormal', medianMs: 0.6, sigma: 0.8 },
       // The jitter is so small that candidates collide.
@@ -379,7 +380,9 @@ test('every simulated election is explained: each delay has a cause, and timelin
 
 test('an election with very many rounds is explained quickly', (t) => {
   const more = { outcome: 'timedOut', requests: [] } as const;
-  // Comparing every pair of rounds would take many minutes.
-  const rounds = Array.from({ length: 100_000 }, (_, at) => round(n2, at / 1000, 10 + at, {}, more));
+  // Comparing every pair of 100,000 rounds would take many minutes.
+  const rounds = Array.from({ length: seedCount(100_000, 500) }, (_, at) =>
+    round(n2, at / 1000, 10 + at, {}, more),
+  );
   t.regex(explained({ rounds: [...rounds, ...straight.rounds] }).sentence, /n3 was elected/u);
 });

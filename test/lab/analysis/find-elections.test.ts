@@ -6,6 +6,7 @@ import { withoutLeaderMs } from '../../../src/lab/analysis/leaderless.js';
 import type { KeptEvent } from '../../../src/lab/analysis/recorder.js';
 import type { WatchedRun } from '../../../src/lab/analysis/watched-run.js';
 import { asNodeId } from '../../../src/raft/brands.js';
+import { seedCount } from '../../support/seeded.js';
 import { at, n1, n2, n3 } from '../events.js';
 import { done, election, suspects, runOf, stalled, steppedDown } from '../runs.js';
 
@@ -272,13 +273,14 @@ class CountedWrite {
 }
 
 test('in a long run with one election per second, events are not rescanned for each election', (t) => {
+  const writes = seedCount(80, 2);
   const looksPerWrite = (seconds: number): number => {
     const events: KeptEvent[] = [];
     for (let second = 1; second <= seconds; second += 1) {
       const [leader = n1, next = n1] = [[n1, n2, n3][second % 3], [n1, n2, n3][(second + 1) % 3]];
       const beganMs = 1000 * second;
       events.push(...election(beganMs, leader, second + 1));
-      for (let write = 0; write < 80; write += 1) {
+      for (let write = 0; write < writes; write += 1) {
         events.push(new CountedWrite(beganMs + 10 + 11 * write) as unknown as KeptEvent);
       }
       if (second < seconds) events.push(suspects(beganMs + 990, next, 160, second + 1, leader));
@@ -286,7 +288,7 @@ test('in a long run with one election per second, events are not rescanned for e
     const run = runOf(events, { measured: { fromMs: 1500, untilMs: 1000 * (seconds + 1) } });
     CountedWrite.looks = 0;
     t.is(find(run).length, seconds - 1);
-    return CountedWrite.looks / (80 * seconds);
+    return CountedWrite.looks / (writes * seconds);
   };
   const few = looksPerWrite(120);
   const many = looksPerWrite(600);

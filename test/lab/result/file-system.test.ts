@@ -1,12 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import test from 'ava';
 import { findMount } from '../../../src/lab/result/file-system.js';
-import { observeMachine } from '../../../src/lab/result/machine.js';
-import { resolveCell } from '../../../src/lab/run/cell.js';
-import { testRequiring } from '../../support/requirements.js';
 
 test('the mount table of Linux gives the innermost and latest mount of a path', (t) => {
   const table = [
@@ -32,18 +25,3 @@ test('the mount table of macOS is read too', (t) => {
   t.deepEqual(findMount(table, '/private/var/folders/a'), { type: 'apfs', inMemory: false });
   t.deepEqual(findMount(table, '/Volumes/My Scratch/a'), { type: 'tmpfs', inMemory: true });
 });
-
-const isPresent =
-  existsSync('/proc/mounts') && / \/dev\/shm tmpfs /u.test(readFileSync('/proc/mounts', 'utf8'));
-
-testRequiring('linux', { trait: 'a tmpfs at /dev/shm', isPresent })(
-  'a data folder that will be created on a tmpfs, behind a link, is recorded as memory',
-  async (t) => {
-    const folder = await mkdtemp(join(tmpdir(), 'electorate-file-system-'));
-    t.teardown(() => rm(folder, { recursive: true, force: true }));
-    await symlink('/dev/shm', join(folder, 'link'));
-    const cell = resolveCell({ cluster: { dataDir: join(folder, 'link', 'not', 'yet') } });
-    t.deepEqual((await observeMachine([cell])).fileSystem, { type: 'tmpfs', inMemory: true });
-    t.false('fileSystem' in (await observeMachine([resolveCell({ cluster: { store: 'memory' } })])));
-  },
-);

@@ -2,7 +2,8 @@
 import test from 'ava';
 import { fixedDelay } from '../../../src/options/delay.js';
 import { isWon } from '../../../src/lab/result/election.js';
-import { runExperiment } from '../../../src/lab/run/experiment.js';
+import { seedCount } from '../../support/seeded.js';
+import { simulateBench } from '../simulate.js';
 
 const timeouts = [
   ['500 ms', { electionTimeoutMs: 500 }],
@@ -12,10 +13,10 @@ const timeouts = [
 for (const [name, cluster] of timeouts) {
   for (const delayMs of [0.1, 2, 20, 50]) {
     test(`${delayMs} ms one way, election timeout ${name}: each simulated election takes as long as the closed form says`, async (t) => {
-      const { cells } = await runExperiment('bench', [
+      const { cells } = await simulateBench([
         {
           engine: 'simulation',
-          elections: 20,
+          elections: seedCount(20),
           linkDelay: fixedDelay(delayMs),
           storeDelay: fixedDelay(1),
           cluster: { ...cluster, seed: 1 },
@@ -23,7 +24,7 @@ for (const [name, cluster] of timeouts) {
       ]);
       const { elections = [], summary } = cells[0] ?? {};
       const won = elections.filter(isWon);
-      t.is(won.length, 20);
+      t.is(won.length, seedCount(20));
       for (const { electedMs, timeline } of won) {
         // The time from the last heartbeat to the crash is random. The election is longest when the heartbeat has just
         // been sent.

@@ -2,15 +2,21 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { ElectorateError } from '../../../src/base/errors.js';
-import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { parseResult, readResult } from '../../../src/lab/result/read.js';
-import { stress } from '../../../src/lab/experiments/stress.js';
-import { explain } from '../../../src/lab/analysis/explain.js';
 import { setupDifferences } from '../../../src/report/setup-differences.js';
 import { temporaryFolder } from '../../cluster/support.js';
+import { lazily, simulateBench } from '../simulate.js';
 
-const result = await runExperiment('bench', [{ engine: 'simulation', elections: 2, cluster: { seed: 1 } }]);
-const [cell] = result.cells;
+const sample = lazily(async () => {
+  const result = await simulateBench([{ engine: 'simulation', elections: 2, cluster: { seed: 1 } }]);
+  const [cell] = result.cells;
+  /** Returns the result with its case, or its first election, changed. */
+  const changed = (change: object, ofElection: object = {}): string => {
+    const elections = [{ ...cell?.elections[0], ...ofElection }];
+    return JSON.stringify({ ...result, cells: [{ ...cell, elections, ...change }] });
+  };
+  return { result, cell, changed };
+});
 
 function messageOf(source: string): string {
   const error = (): unknown => parseResult(source, 'a.json');
@@ -23,17 +29,13 @@ function messageOf(source: string): string {
   return 'nothing was wrong';
 }
 
-/** Returns the result with its case, or its first election, changed. */
-function changed(change: object, ofElection: object = {}): string {
-  const elections = [{ ...cell?.elections[0], ...ofElection }];
-  return JSON.stringify({ ...result, cells: [{ ...cell, elections, ...change }] });
-}
-
-test('a result is read back as it was written', (t) => {
+test('a result is read back as it was written', async (t) => {
+  const { result } = await sample();
   t.deepEqual(parseResult(JSON.stringify(result), 'a.json'), result);
 });
 
-test('fields are validated in any order, and an unknown field is dropped wherever it appears', (t) => {
+test('fields are validated in any order, and an unknown field is dropped wherever it appears', async (t) => {
+  const { cell, changed } = await sample();
   const phases = cell?.elections[0]?.phases;
   const parts = Object.entries<unknown>({ ...phases });
   for (const order of [parts, parts.toReversed()]) {
@@ -50,7 +52,8 @@ test('fields are validated in any order, and an unknown field is dropped whereve
   }
 });
 
-test('a file that is not a result is rejected with the reason', (t) => {
+test('a file that is not a result is rejected with the reason', async (t) => {
+  const { result, changed } = await sample();
   const text = JSON.stringify(result);
   for (const [source, message] of [
     ['', /^a\.json is empty$/],
@@ -78,7 +81,8 @@ test('a file that is not a result is rejected with the reason', (t) => {
   }
 });
 
-test('an election stored with only its phases gets the default figures', (t) => {
+test('an election stored with only its phases gets the default figures', async (t) => {
+  const { result, cell } = await sample();
   const phases = { detect: 150, lostRounds: 0, preVote: 1, vote: 2, establish: 3, ready: 0.5 };
   const { cells } = parseResult(
     JSON.stringify({ ...result, cells: [{ ...cell, elections: [{ phases }] }] }),
@@ -94,7 +98,8 @@ test('an election stored with only its phases gets the default figures', (t) => 
   });
 });
 
-test('control codes in names are escaped, and unknown keys are dropped or rejected', (t) => {
+test('control codes in names are escaped, and unknown keys are dropped or rejected', async (t) => {
+  const { cell, changed } = await sample();
   const named = changed(
     { cell: { ...cell?.cell, name: '\u001b[2Jn1\nWorse' } },
     { lateMs: { constructor: 5, timer: 1 }, refusals: { toString: 1 } },
@@ -109,7 +114,8 @@ test('control codes in names are escaped, and unknown keys are dropped or reject
   t.regex(messageOf('{"schema":"\\u001b[2J"}'), /its schema is ␛\[2J$/u);
 });
 
-test('conditions of a file are shown as plain text, whatever their names and values are', (t) => {
+test('conditions of a file are shown as plain text, whatever their names and values are', async (t) => {
+  const { result, cell, changed } = await sample();
   const odd = { fault: null, engine: { '\u001b[2J': 'a\nWorse', ms: { toString: 1 } }, constructor: 1 };
   const read = parseResult(changed({ cell: { ...cell?.cell, ...odd } }, {}), 'a.json');
   const shown = setupDifferences([read], [result]).flatMap(Object.values).join();
@@ -117,15 +123,16 @@ test('conditions of a file are shown as plain text, whatever their names and val
   t.notRegex(shown, /\p{Cc}|native code/u);
 });
 
-const withMachine = (machine: object): string => JSON.stringify({ ...result, machine });
-
-test('a field nested too deeply, or a non-numeric machine figure, is named in the error', (t) => {
+test('a field nested too deeply, or a non-numeric machine figure, is named in the error', async (t) => {
+  const { result } = await sample();
+  const withMachine = (machine: object): string => JSON.stringify({ ...result, machine });
   const nested = withMachine({ cpu: 'deep' }).replace('"deep"', '['.repeat(10_000) + ']'.repeat(10_000));
   t.regex(messageOf(nested), /`machine\.cpu\[0\].* nested at most 16 levels/u);
   t.regex(messageOf(withMachine({ busy: 'very' })), /`machine\.busy` .* a number/u);
 });
 
 test('a file is read however another program has saved it', async (t) => {
+  const { result } = await sample();
   await using folder = await temporaryFolder();
   const file = join(folder.path, 'a.json');
   const text = `\ufeff${JSON.stringify(result, null, 2).replaceAll('\n', '\r\n')}`;
@@ -145,16 +152,4 @@ test('a missing file is named in the error', async (t) => {
     code: 'resultUnreadable',
     message: /^Cannot read .*none\.json: ENOENT/,
   });
-});
-
-test.serial('a stress run is read and explained like any other result', async (t) => {
-  await using folder = await temporaryFolder();
-  const file = join(folder.path, 'stress.json');
-  const cluster = { nodes: 3, store: 'memory', electionTimeoutMs: 60 } as const;
-  const measured = await stress({ contentions: [], durationMs: 1500, fault: 'crash', clients: 0, cluster });
-  await writeFile(file, JSON.stringify(measured));
-  const [quiet] = (await readResult(file)).cells;
-  const [election] = quiet?.elections ?? [];
-  if (quiet === undefined || election === undefined) return t.fail('no leader was lost');
-  t.regex(explain(election, quiet).sentence, /\.$/);
 });

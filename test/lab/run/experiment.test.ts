@@ -1,40 +1,7 @@
 import test from 'ava';
-import { resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
+import { resolveCell } from '../../../src/lab/run/cell.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
-import type { Result } from '../../../src/lab/result/result.js';
-
-test('an aborted simulation keeps its results so far', async (t) => {
-  const controller = new AbortController();
-  const cell = { engine: 'simulation', elections: 1_000_000 } as const;
-  const result = await runExperiment('bench', [cell], {
-    signal: controller.signal,
-    onElection: () => controller.abort(),
-  });
-  const { length = 0 } = result.cells[0]?.elections ?? [];
-  t.true(!result.complete && length > 0 && length < 1_000_000, `${length}`);
-});
-
-function simulated(elections: number): CellOptions {
-  return { engine: 'simulation', elections, cluster: { seed: 1 } };
-}
-
-test('the slowest elections get a step-by-step timeline, and all elections are kept', async (t) => {
-  const result: Result = await runExperiment('bench', [simulated(400), simulated(10)]);
-  const [many, few] = result.cells.map(({ elections }) => elections);
-  t.deepEqual([many?.length, few?.length], [400, 10]);
-  t.true(few?.every(({ timeline }) => timeline !== null));
-  const told = many?.filter(({ timeline }) => timeline !== null) ?? [];
-  t.is(told.length, 250);
-  const slowest = many?.map(({ electedMs }) => electedMs ?? 0).toSorted((a, b) => b - a) ?? [];
-  t.is(
-    told.reduce((least, { electedMs }) => Math.min(least, electedMs ?? 0), Infinity),
-    slowest[249] ?? 0,
-  );
-  for (const { winner, electedMs, timeline } of told) {
-    t.like(timeline?.leaders.at(-1), { node: winner, electedMs });
-  }
-});
 
 test('exit notices are off unless requested', (t) => {
   t.false(resolveCell({}).cluster.rules.exitNotice);

@@ -1,8 +1,14 @@
-/** Tests the cells that `stress` plans. The signal is aborted from the start, so nothing runs. */
+/** Tests the cells that `stress` plans, and the result of a run. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import test from 'ava';
+import { explain } from '../../../src/lab/analysis/explain.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
 import type { Cell } from '../../../src/lab/result/cell.js';
+import { readResult } from '../../../src/lab/result/read.js';
+import { temporaryFolder } from '../../cluster/support.js';
 
+/** The signal is aborted from the start, so nothing runs. */
 async function planned(options: Parameters<typeof stress>[0]): Promise<Cell[]> {
   const { cells } = await stress(options, { signal: AbortSignal.abort() });
   return cells.map(({ cell }) => cell);
@@ -45,4 +51,16 @@ test('a list of levels after one kind is refused with the spelling that works', 
       t.true(message.includes(`(write ${meant})`), message);
     }
   }
+});
+
+test.serial('a stress run is read and explained like any other result', async (t) => {
+  await using folder = await temporaryFolder();
+  const file = join(folder.path, 'stress.json');
+  const cluster = { nodes: 3, store: 'memory', electionTimeoutMs: 60 } as const;
+  const measured = await stress({ contentions: [], durationMs: 1500, fault: 'crash', clients: 0, cluster });
+  await writeFile(file, JSON.stringify(measured));
+  const [quiet] = (await readResult(file)).cells;
+  const [election] = quiet?.elections ?? [];
+  if (quiet === undefined || election === undefined) return t.fail('no leader was lost');
+  t.regex(explain(election, quiet).sentence, /\.$/);
 });

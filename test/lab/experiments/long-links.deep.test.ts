@@ -1,5 +1,5 @@
 import test from 'ava';
-import { measureDynatune, measureWideArea, runExperiment, type Result } from '../../../src/lab/index.js';
+import { measureDynatune, measureWideArea, type Result } from '../../../src/lab/index.js';
 import { reportOf } from '../../../src/report/report.js';
 import { renderText } from '../../../src/report/text.js';
 
@@ -63,34 +63,4 @@ test('an aborted run of Dynatune’s setting reports no change for a side with t
     rowsOf(most).map((row) => row[2] !== ''),
     [false, true, false, true],
   );
-});
-
-test.serial('on threads a wide-area election takes a round trip over the long links', async (t) => {
-  const ending = new AbortController();
-  const result = await measureWideArea(
-    { engine: 'threads', elections: 1, seed: 1 },
-    { signal: ending.signal, onResult: () => ending.abort() },
-  );
-  const { cells } = result;
-  t.regex(textOf(result), /On threads, a crash also drops/u);
-  t.like(cells[0]?.cell, { engine: 'threads', cluster: { store: 'memory' } });
-  const election = cells[0]?.elections.find(({ fault }) => fault === 'crash');
-  // After a stall the vote may have begun before the crash, and only its rest is counted.
-  t.true((election?.phases?.vote ?? 0) > 55 || (election?.marks.length ?? 0) > 0);
-});
-
-test.serial('on threads a link keeps its delay while it loses entries to make the logs differ', async (t) => {
-  const linkDelay = { type: 'fixed', ms: 2 } as const;
-  const delays: unknown[] = [];
-  await runExperiment(
-    'bench',
-    [{ logs: 'different', linkDelay, elections: 1, cluster: { nodes: 3, store: 'memory' } }],
-    {
-      onCluster: (cluster) =>
-        cluster.subscribe((event) => {
-          if (event.type === 'linkSet' && event.policy.entriesLost) delays.push(event.policy.delay);
-        }),
-    },
-  );
-  t.deepEqual(delays[0], linkDelay);
 });

@@ -1,9 +1,10 @@
-/** Results of more elections than a string can hold. */
+/** Results of more elections than get a timeline, and of more than a string can hold. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
 import type { Election } from '../../../src/lab/result/election.js';
+import type { CellOptions } from '../../../src/lab/run/cell.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { readLines, textOf } from '../../../src/lab/result/long-result.js';
 import { temporaryFolder } from '../../cluster/support.js';
@@ -45,5 +46,26 @@ test('a long file keeps its elections when it is one line, or pretty-printed', a
   for (const indent of [0, 2]) {
     await writeFile(file, JSON.stringify({ cells }, null, indent));
     t.true(isDeepStrictEqual(await readLines(file), { cells }));
+  }
+});
+
+function simulated(elections: number): CellOptions {
+  return { engine: 'simulation', elections, cluster: { seed: 1 } };
+}
+
+test('the slowest elections get a step-by-step timeline, and all elections are kept', async (t) => {
+  const result = await runExperiment('bench', [simulated(400), simulated(10)]);
+  const [many, few] = result.cells.map(({ elections }) => elections);
+  t.deepEqual([many?.length, few?.length], [400, 10]);
+  t.true(few?.every(({ timeline }) => timeline !== null));
+  const told = many?.filter(({ timeline }) => timeline !== null) ?? [];
+  t.is(told.length, 250);
+  const slowest = many?.map(({ electedMs }) => electedMs ?? 0).toSorted((a, b) => b - a) ?? [];
+  t.is(
+    told.reduce((least, { electedMs }) => Math.min(least, electedMs ?? 0), Infinity),
+    slowest[249] ?? 0,
+  );
+  for (const { winner, electedMs, timeline } of told) {
+    t.like(timeline?.leaders.at(-1), { node: winner, electedMs });
   }
 });

@@ -8,7 +8,7 @@ import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 
 const options = resolveClusterOptions({
   nodes: 3,
-  // The timeout also bounds the wait, during which other tests in this process may block for seconds.
+  // The timeout also bounds the wait, during which the process may stall.
   electionTimeoutMs: 10_000,
   electionJitterMs: 0,
   heartbeatMs: 2,

@@ -2,7 +2,12 @@ import test from 'ava';
 import { situationJob } from '../../../src/lab/experiments/situation-job.js';
 import type { CellResult, JudgedSituation } from '../../../src/lab/result/result.js';
 import { resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
-import { resolveCells, runWithPool, type ExperimentRun } from '../../../src/lab/run/experiment.js';
+import {
+  resolveCells,
+  runExperiment,
+  runWithPool,
+  type ExperimentRun,
+} from '../../../src/lab/run/experiment.js';
 import { electionJob } from '../../../src/lab/run/simulated.js';
 import { SimulationPool } from '../../../src/lab/run/simulation-pool.js';
 import { InvariantError } from '../../../src/raft/invariant.js';
@@ -120,3 +125,14 @@ test.serial(
     }
   },
 );
+
+test.serial('an aborted simulation keeps its results so far', async (t) => {
+  const controller = new AbortController();
+  const cell = { engine: 'simulation', elections: 1_000_000 } as const;
+  const result = await runExperiment('bench', [cell], {
+    signal: controller.signal,
+    onElection: () => controller.abort(),
+  });
+  const { length = 0 } = result.cells[0]?.elections ?? [];
+  t.true(!result.complete && length > 0 && length < 1_000_000, `${length}`);
+});
