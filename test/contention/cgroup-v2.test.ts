@@ -1,12 +1,14 @@
 /** Tests `quota` and `freeze` outside the root of a cgroup v2 hierarchy, with a fake kernel. */
 import { dirname, join } from 'node:path';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import type { Cgroup } from '../../src/contention/cgroup.js';
 import { enableCpu, parentFor } from '../../src/contention/cgroup-v2.js';
 import { holdInCgroup, refusalOf } from '../../src/contention/hold-in-cgroup.js';
 import type { ExternalLoad, HeldProcess } from '../../src/contention/load-generator.js';
 import { holdInQuota } from '../../src/contention/quota.js';
 import { removeGroup } from '../../src/contention/temporary-cgroup.js';
+import { Watchdog } from '../../src/cluster/watchdog.js';
+import { replace } from '../support/replace.js';
 import { FakeKernel, root } from './fake-kernel.js';
 
 const slice = join(root, 'slice');
@@ -170,6 +172,13 @@ for (const order of ['quota+freeze', 'freeze+quota']) {
   });
 }
 
+/** Tries a quota as a command does before its run. The fake kernel needs no real watchdog. */
+async function tryQuota(t: ExecutionContext, machine: Machine): Promise<string | null> {
+  const watchdog = { holdCgroup() {}, releaseCgroup() {}, async [Symbol.asyncDispose]() {} };
+  replace(t, Watchdog, 'start', async () => watchdog);
+  return await refusalOf('cpu', (group) => group.limit(50, 100), machine);
+}
+
 const obstacles: readonly (readonly [string, RegExp, (machine: Machine) => void])[] = [
   [
     'no delegation',
@@ -197,18 +206,18 @@ const obstacles: readonly (readonly [string, RegExp, (machine: Machine) => void]
 ];
 
 for (const [obstacle, remedy, arrange] of obstacles) {
-  test(`cgroup v2: with ${obstacle}, a quota is refused with the remedy, and nothing changes`, async (t) => {
+  test.serial(`cgroup v2: with ${obstacle}, a quota is refused with the remedy, and nothing changes`, async (t) => {
     const machine = new Machine();
     arrange(machine);
     const before = machine.folders.describe();
-    t.regex((await refusalOf('cpu', (group) => group.limit(50, 100), machine)) ?? '', remedy);
+    t.regex((await tryQuota(t, machine)) ?? '', remedy);
     t.deepEqual(machine.folders.describe(), before);
   });
 }
 
-test('cgroup v2: the trial of a quota leaves no change', async (t) => {
+test.serial('cgroup v2: the trial of a quota leaves no change', async (t) => {
   const machine = new Machine();
   const before = machine.folders.describe();
-  t.is(await refusalOf('cpu', (group) => group.limit(50, 100), machine), null);
+  t.is(await tryQuota(t, machine), null);
   t.deepEqual(machine.folders.describe(), before);
 });

@@ -172,3 +172,9 @@ test('a contention counts as effective only if its figures reach the threshold o
   t.regex(show('hog:100/500@n1', burdened({ blockedMs: 1000 })).evidence, /: n1 1000 ms$/);
   t.regex(show('disk:2').evidence, /3 disk writes: p50 0\.10 ms, max 2\.3 ms/);
 });
+
+test('the pool contention takes a count and no target', (t) => {
+  t.is(readContention('pool:16x', 2).generators[0]?.text, 'pool:32');
+  t.throws(() => readContention('pool:0'), { message: /count from 1 to 1024/u });
+  t.throws(() => readContention('pool:32@leader'), { message: /no @target/u });
+});

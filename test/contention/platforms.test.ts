@@ -1,34 +1,29 @@
-/** Tests which contentions are refused on other systems, in a child process that imitates the platform. */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import test from 'ava';
+/** Tests which contentions are refused on other systems, by imitating the platform. */
+import test, { type ExecutionContext } from 'ava';
+import { readContention } from '../../src/contention/contentions.js';
 
 const linuxOnly = ['quota:50', 'freeze:1/2', 'realtime:1/2', 'starve:1@leader'];
 const posixOnly = ['stop:1/2', 'spawns:1'];
 const everywhere = ['burners:1', 'processes:1', 'hog:1/2@leader', 'flushes:1', 'disk:5'];
 
-async function refusalsOn(platform: NodeJS.Platform): Promise<Record<string, string | null>> {
-  const code = `
-    const { readContention } = await import(process.argv[1]);
-    Object.defineProperty(process, 'platform', { value: '${platform}' });
-    const reasons = {};
-    for (const text of process.argv.slice(2)) {
-      reasons[text] = (await readContention(text).generators[0].refusal?.()) ?? null;
-    }
-    console.log(JSON.stringify(reasons));`;
-  const { href } = new URL('../../src/contention/contentions.js', import.meta.url);
-  const args = ['--input-type=module', '-e', code, href, ...linuxOnly, ...posixOnly, ...everywhere];
-  return JSON.parse((await promisify(execFile)(process.execPath, args, { timeout: 60_000 })).stdout);
+async function refusalsOn(t: ExecutionContext, platform: NodeJS.Platform): Promise<Record<string, string | null>> {
+  const real = process.platform;
+  t.teardown(() => Object.defineProperty(process, 'platform', { value: real }));
+  Object.defineProperty(process, 'platform', { value: platform });
+  const reasons: Record<string, string | null> = {};
+  for (const text of [...linuxOnly, ...posixOnly, ...everywhere])
+    reasons[text] = (await readContention(text).generators[0]?.refusal?.()) ?? null;
+  return reasons;
 }
 
-test('on macOS, contention that needs Linux is refused before it starts', async (t) => {
-  const reasons = await refusalsOn('darwin');
+test.serial('on macOS, contention that needs Linux is refused before it starts', async (t) => {
+  const reasons = await refusalsOn(t, 'darwin');
   for (const text of linuxOnly) t.regex(reasons[text] ?? '', /only available on Linux/u, text);
   for (const text of [...posixOnly, ...everywhere]) t.is(reasons[text], null, text);
 });
 
-test('on Windows, contention that needs Linux, signals or POSIX programs is refused before it starts', async (t) => {
-  const reasons = await refusalsOn('win32');
+test.serial('on Windows, contention that needs Linux, signals or POSIX programs is refused before it starts', async (t) => {
+  const reasons = await refusalsOn(t, 'win32');
   for (const text of linuxOnly) t.regex(reasons[text] ?? '', /only available on Linux/u, text);
   for (const text of posixOnly) t.regex(reasons[text] ?? '', /Windows/u, text);
   for (const text of everywhere) t.is(reasons[text], null, text);

@@ -1,49 +1,118 @@
-/** Contention inside the process, on real clusters. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
-import { getPriority, tmpdir } from 'node:os';
+/** Tests how loads start and follow `@current-leader`, on stub clusters that record the loads of their nodes. */
+import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
+import { ElectorateError } from '../../src/base/errors.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { burnInProcesses, burnInThreads, startNeighbours } from '../../src/contention/burners.js';
 import { readContention } from '../../src/contention/contentions.js';
+import { allHave } from '../../src/contention/evidence.js';
 import { startContention } from '../../src/contention/start-contention.js';
-import { starve } from '../../src/contention/on-nodes.js';
 import { asNodeId } from '../../src/raft/brands.js';
-import { eventually, quick } from '../cluster/support.js';
-import { testRequiring } from '../support/requirements.js';
-import { isThere } from './process-state.js';
 
-const onLinux = testRequiring('linux', '/proc');
+class StubCluster {
+  readonly nodeIds = ['n1', 'n2', 'n3'];
+  readonly down = new Set<string>();
+  readonly listeners = new Set<(event: object) => void>();
+  readonly #loads = new Set<string>();
 
-test.serial('all contention on the nodes is removed at the end', async (t) => {
-  await using cluster = await Cluster.start(quick);
-  const { id } = await cluster.waitForLeader();
-  const slowMs = 2000;
-  const contention = readContention(`hog:20/40@leader+memory:50+flood:0.1x+disk:${slowMs}+disk:5000/5001`);
-  const exerted = await startContention(contention, cluster, { leader: id, seed: 1 });
-  await eventually(async () => (await cluster.node(id).status()).strain.blockedMs > 0);
-  await exerted.end();
-  const freed = new Set<string>();
-  // A disk that is still slow takes the full delay for every write. Earlier writes may finish only now.
-  cluster.subscribe((event) => {
-    if (event.type === 'written' && event.durationMs < slowMs) freed.add(event.node);
-  });
-  // Retry, because leadership may change when the delayed writes complete.
-  const areFree = async (): Promise<boolean> => {
-    await cluster.propose(null, { signal: AbortSignal.timeout(1000) }).catch(() => {});
-    return freed.size === cluster.nodeIds.length;
+  get loads(): string[] {
+    return [...this.#loads].toSorted();
+  }
+
+  async start(contention: string): ReturnType<typeof startContention> {
+    const first = { leader: asNodeId('n1'), seed: 1 };
+    return await startContention(readContention(contention), this as unknown as Cluster, first);
+  }
+
+  /** Resolves when the listeners have reacted, since all methods of the stub respond at once. */
+  async emit(event: object): Promise<void> {
+    for (const listener of this.listeners) listener(event);
+    await setImmediate();
+  }
+
+  subscribe(listener: (event: object) => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
+  async burden(id: string, burden: { readonly type: string } | null): Promise<void> {
+    if (burden === null) for (const type of ['hog', 'memory']) this.#loads.delete(`${id} ${type}`);
+    else this.#set(id, burden.type, true);
+  }
+
+  async slowDisk(id: string, { ms }: { readonly ms: number }): Promise<void> {
+    this.#set(id, 'disk', ms > 0);
+  }
+
+  #set(id: string, type: string, isOn: boolean): void {
+    if (this.down.has(id)) throw new ElectorateError('nodeDown', `${id} is down`);
+    if (isOn) this.#loads.add(`${id} ${type}`);
+    else this.#loads.delete(`${id} ${type}`);
+  }
+}
+
+const elected = (node: string, term: number): object => ({ type: 'elected', node, term });
+
+test('@current-leader moves to each new leader, while @leader stays on the first', async (t) => {
+  const cluster = new StubCluster();
+  const load = await cluster.start('hog:1/2@current-leader+memory:1@leader');
+  t.deepEqual(cluster.loads, ['n1 hog', 'n1 memory']);
+  await cluster.emit(elected('n2', 3));
+  t.deepEqual(cluster.loads, ['n1 memory', 'n2 hog']);
+  // The event of an earlier term arrives late.
+  await cluster.emit(elected('n3', 2));
+  t.deepEqual(cluster.loads, ['n1 memory', 'n2 hog']);
+  await load.end();
+  t.deepEqual([cluster.loads, cluster.listeners.size], [[], 0]);
+});
+
+test('a leader that crashed loses the load of @current-leader when it restarts, and keeps the others', async (t) => {
+  const cluster = new StubCluster();
+  const load = await cluster.start('disk:5@current-leader+hog:1/2@current-leader+memory:1@n1');
+  cluster.down.add('n1');
+  await cluster.emit(elected('n2', 2));
+  cluster.down.clear();
+  await cluster.emit({ type: 'restarted', node: 'n1' });
+  t.deepEqual(cluster.loads, ['n1 memory', 'n2 disk', 'n2 hog']);
+  await load.end();
+  t.deepEqual(cluster.loads, []);
+});
+
+test('@current-leader skips a leader that is already down, and loads the next', async (t) => {
+  const cluster = new StubCluster();
+  const load = await cluster.start('memory:1@current-leader');
+  cluster.down.add('n2');
+  await cluster.emit(elected('n2', 2));
+  await cluster.emit(elected('n3', 3));
+  t.deepEqual(cluster.loads, ['n3 memory']);
+  await t.notThrowsAsync(load.end());
+});
+
+test('the effect of @current-leader is summed over the leaders', (t) => {
+  const blocked = ['n1', 'n2'].map((node) => ({ node, amount: 60 }));
+  t.deepEqual([100, 130].map((min) => allHave(blocked, 'current-leader', min)), [true, false]); // prettier-ignore
+});
+
+test('starve refuses @current-leader with the reason', (t) => {
+  t.throws(() => readContention('starve:2@current-leader'), { code: 'invalidOption', message: /priority/u });
+});
+
+test('no two loads draw the same random intervals, even after one has followed the leader', async (t) => {
+  const seeds: number[] = [];
+  const { text, generators } = readContention('disk:1/~5@current-leader+main:1/~5');
+  const begin = async ({ seed }: { readonly seed: number }) => {
+    seeds.push(seed);
+    return { end: async () => {} };
   };
-  await t.notThrowsAsync(eventually(areFree), 'a disk is slow still');
-  // Each status covers the time since the previous one. A node may learn of the end only after the first status.
-  let calmLooks = 0;
-  const areCalm = async (): Promise<boolean> => {
-    const statuses = await Promise.all(cluster.nodeIds.map((node) => cluster.node(node).status()));
-    const isCalm = statuses.every(({ strain }) => strain.blockedMs === 0 && strain.allocatedMb === 0);
-    calmLooks = isCalm ? calmLooks + 1 : 0;
-    return calmLooks === 20;
-  };
-  await t.notThrowsAsync(eventually(areCalm), 'a thread is burdened still');
+  const cluster = new StubCluster();
+  const load = await startContention(
+    { text, generators: generators.map((generator) => Object.assign(generator, { begin })) },
+    cluster as unknown as Cluster,
+    { leader: asNodeId('n1'), seed: 1 },
+  );
+  await cluster.emit(elected('n2', 3));
+  await load.end();
+  t.is(new Set(seeds).size, 3);
+  t.false(seeds.includes(1), "the run's own seed times the leader faults");
 });
 
 test('a start that fails halfway undoes what it had started', async (t) => {
@@ -67,93 +136,3 @@ test('a start that fails halfway undoes what it had started', async (t) => {
     'burden n1 null',
   ]);
 });
-
-onLinux.serial('burners run at the given priority, or fail to start with the reason', async (t) => {
-  const before = nices();
-  const threads = await burnInThreads(2, 7);
-  const processes = await burnInProcesses(1, 9);
-  t.is(niceOf(`/proc/${childrenOf(process.pid)[0] ?? 0}/stat`), 9);
-  t.is(nices().filter((nice) => nice === 7).length, 2 + before.filter((nice) => nice === 7).length);
-  t.is(niceOf('/proc/self/stat'), before[0] ?? 0);
-  await Promise.all([threads.end(), processes.end()]);
-  // This priority is unattainable for any user.
-  for (const burn of [burnInThreads, burnInProcesses]) {
-    await t.throwsAsync(burn(2, 100), {
-      code: 'startFailed',
-      message: /Cannot run CPU burner \w+ at priority 100: ./u,
-    });
-  }
-  t.deepEqual(childrenOf(process.pid), []);
-});
-
-test.serial('other programs write and fsync files', async (t) => {
-  const flushing = await startNeighbours(1, { type: 'flush', folder: tmpdir() });
-  t.teardown(flushing.end);
-  await t.notThrowsAsync(eventually(async () => flushing.flushes() > 1));
-});
-
-onLinux.serial('other programs spawn processes, and none is left at the end', async (t) => {
-  const spawning = await startNeighbours(1, { type: 'spawn' });
-  t.teardown(spawning.end);
-  const [spawner = 0] = childrenOf(process.pid);
-  await eventually(async () => childrenOf(spawner).length > 0);
-  await spawning.end();
-  t.deepEqual(childrenOf(process.pid), []);
-});
-
-/** Starves a stand-in for a node's thread, because only root could raise the priority of this process again. */
-async function prioritiesWhenStarved(): Promise<Record<'before' | 'during' | 'after', number>> {
-  const idle = spawn(process.execPath, ['-e', 'process.stdin.resume()']);
-  try {
-    const pid = idle.pid ?? 0;
-    const cluster = { status: async () => ({ nodes: [{ id: 'n1', threadId: pid }] }) };
-    const before = getPriority(pid);
-    const starved = await starve(cluster as unknown as Cluster, [asNodeId('n1')], 1);
-    const during = getPriority(pid);
-    await starved.end();
-    return { before, during, after: getPriority(pid) };
-  } finally {
-    idle.kill('SIGKILL');
-    await once(idle, 'close');
-  }
-}
-
-onLinux.serial('a starved thread has the lowest priority, and its burners end with the load', async (t) => {
-  t.is((await prioritiesWhenStarved()).during, 19);
-  t.deepEqual(childrenOf(process.pid), []);
-});
-
-testRequiring('root', 'linux').serial('a starved thread gets its priority back', async (t) => {
-  const { before, after } = await prioritiesWhenStarved();
-  t.is(after, before);
-});
-
-onLinux.serial('burner processes exit with their parent, even if it is killed', async (t) => {
-  const code = `import { burnInProcesses } from '${new URL('../../src/contention/burners.js', import.meta.url).href}';
-    await burnInProcesses(2, 0);
-    console.log('burning');`;
-  const holder = spawn(process.execPath, ['--input-type=module', '-e', code], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  await once(holder.stdout, 'data');
-  const burners = childrenOf(holder.pid ?? 0);
-  t.is(burners.length, 2);
-  holder.kill('SIGKILL');
-  await once(holder, 'exit');
-  await eventually(async () => burners.every((pid) => !isThere(pid)));
-});
-
-function childrenOf(pid: number): number[] {
-  const text = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
-  return text === '' ? [] : text.split(' ').map(Number);
-}
-
-/** Returns the niceness of each thread of this process, in no particular order. */
-function nices(): number[] {
-  return readdirSync('/proc/self/task').map((id) => niceOf(`/proc/self/task/${id}/stat`));
-}
-
-/** Reads the 19th field. The second field is a name in parentheses. */
-function niceOf(path: string): number {
-  return Number(readFileSync(path, 'utf8').split(') ')[1]?.split(' ')[16]);
-}

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { Cgroup } from '../../src/contention/cgroup.js';
 import { membersOf, TemporaryCgroup, removeGroup } from '../../src/contention/temporary-cgroup.js';
+import { skipSleeps } from '../support/replace.js';
 import { FakeKernel, root } from './fake-kernel.js';
 
 const own = (version: 1 | 2): Cgroup => ({ version, folder: root, mount: root });
@@ -38,7 +39,8 @@ test('cgroup v2: one file holds the quota and its period', (t) => {
   t.deepEqual(group.read(), { periods: 5, throttledPeriods: 3, throttledMs: 2 });
 });
 
-test('a briefly busy cgroup is removed on a retry, and one that is already gone is no error', async (t) => {
+test.serial('a briefly busy cgroup is removed on a retry, and one that is already gone is no error', async (t) => {
+  skipSleeps(t);
   const kernel = new FakeKernel(1);
   kernel.make(mine);
   kernel.busy = 3;
@@ -48,7 +50,8 @@ test('a briefly busy cgroup is removed on a retry, and one that is already gone 
   await t.notThrowsAsync(removeGroup(join(mine, 'container'), own(1), kernel));
 });
 
-test('a cgroup that cannot be removed is reported', async (t) => {
+test.serial('a cgroup that cannot be removed is reported', async (t) => {
+  skipSleeps(t);
   const kernel = new FakeKernel(1);
   new TemporaryCgroup(own(1), mine, kernel).admit(9);
   kernel.stuck.add(9);

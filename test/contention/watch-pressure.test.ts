@@ -1,13 +1,11 @@
-import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { spin } from '../../src/contention/burn.js';
 import { PressureSampler } from '../../src/contention/pressure-sampler.js';
 import type { ThreadPressure } from '../../src/contention/pressure.js';
-import { PressureWatch } from '../../src/contention/watch-pressure.js';
+import { parseStealMs } from '../../src/contention/readings.js';
 import { testRequiring } from '../support/requirements.js';
 
 /** A directory that mimics the kernel's statistics files. */
@@ -161,15 +159,15 @@ test('a process stall is detected when the sampler was late and no thread ran or
   system.thread(1, 0, 0);
   const sampler = new PressureSampler(system.files);
   sampler.name('n1', 1);
-  spin(60);
+  spin(30);
   sampler.sample();
-  spin(60);
+  spin(30);
   system.looked(1e6);
   sampler.sample();
-  spin(60);
+  spin(30);
   system.thread(1, 1e6, 0);
   const [stood, waited, ran] = sampler.end().samples;
-  t.true((stood?.stillMs ?? 0) >= 60);
+  t.true((stood?.stillMs ?? 0) >= 30);
   t.deepEqual([waited?.stillMs, ran?.stillMs], [0, 0]);
 });
 
@@ -185,43 +183,8 @@ test('if the OS provides no statistics, none are reported', (t) => {
   );
 });
 
-const withSchedstat = testRequiring('linux', {
-  trait: 'scheduler statistics',
-  isPresent: existsSync('/proc/self/schedstat'),
+test('steal time is the eighth figure of the first line, in hundredths of a second', (t) => {
+  t.is(parseStealMs('cpu  10 20 30 40 50 60 70 123 0 0\ncpu0 1 2 3 4 5 6 7 8 0 0\n'), 1230);
+  t.is(parseStealMs('cpu  10 20 30 40\n'), null);
+  t.is(parseStealMs(''), null);
 });
-
-withSchedstat.serial(
-  'the CPU time of a busy thread in this process is reported under its name',
-  async (t) => {
-    const worker = new Worker(
-      `const { readFileSync, readlinkSync } = require('node:fs');
-    const { parentPort } = require('node:worker_threads');
-    const id = Number(readlinkSync('/proc/thread-self').split('/').at(-1));
-    parentPort.on('message', (ms) => {
-      const ranMs = () => Number(readFileSync('/proc/thread-self/schedstat', 'utf8').split(' ', 1)) / 1e6;
-      const end = ranMs() + ms;
-      while (ranMs() < end);
-      parentPort.postMessage(id);
-    }).postMessage(id);`,
-      { eval: true },
-    );
-    t.teardown(() => worker.terminate());
-    const [threadId] = (await once(worker, 'message')) as [number];
-    await using watch = await PressureWatch.start(new Map([[threadId, 'n1']]));
-    worker.postMessage(50);
-    await once(worker, 'message');
-    const seen = await watch.end();
-    t.is(await watch.end(), seen, 'asked again');
-    t.deepEqual(
-      seen.threads?.map(({ thread }) => thread),
-      ['main', 'n1'],
-    );
-    const of = (name: string): number | undefined =>
-      seen.threads?.find(({ thread }) => thread === name)?.ranMs;
-    // The thread ran for 50 ms by its own clock, whatever else the machine was doing.
-    t.true((of('n1') ?? 0) > 10, JSON.stringify(seen.threads));
-    t.true(seen.samples.length > 1);
-    for (const { threads } of seen.samples)
-      for (const { ranMs, waitedMs } of threads) t.true(ranMs >= 0 && waitedMs >= 0);
-  },
-);

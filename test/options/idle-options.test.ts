@@ -55,7 +55,7 @@ test.serial(
 test.serial('a cluster and a replica warn too', async (t) => {
   const options = { successorSlotMs: 3, rules: { rankedSuccessors: false, resendVoteRequests: false } };
   const start = async (): Promise<void> =>
-    (await Cluster.start({ ...options, nodes: 1, store: 'memory' })).stop();
+    (await Cluster.start({ ...options, nodes: 1, engine: 'simulation' })).stop();
   t.deepEqual(await idleIn(start), ['successorSlotMs']);
   const replica = { ...options, id: 'a', group: 'billing', members: { a: '127.0.0.1:1' }, dataDir: 'unused' };
   t.deepEqual(await idleIn(() => resolveReplicaOptions(replica)), ['successorSlotMs']);

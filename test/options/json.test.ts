@@ -3,12 +3,14 @@ import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { assert, jsonValue, property } from 'fast-check';
 import { toJson, type Jsonable } from '../../src/options/json.js';
+import { seeded } from '../support/seeded.js';
 
 test('any JSON value is accepted', (t) => {
   assert(
     property(jsonValue({ maxDepth: 5 }), (value) => {
       toJson(value, 1_000_000);
     }),
+    seeded(100),
   );
   t.notThrows(() => toJson({ a: [1, null, 'x', { b: false }] }, 1_000_000));
 });

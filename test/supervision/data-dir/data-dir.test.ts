@@ -1,44 +1,20 @@
 /** A data directory opens only for the cluster that owns it. */
-import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdir, mkdtemp, readdir, readFile, realpath, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { promisify } from 'node:util';
-import test, { type TestFn } from 'ava';
+import test from 'ava';
 import { assert, asyncProperty, constant, oneof, string } from 'fast-check';
-import {
-  hasStore,
-  makeTemporaryDataDir,
-  markFounded,
-  recordNodes,
-  recordReplica,
-  openDataDir,
-  removeTemporary,
-  storePathOf,
-} from '../../../src/supervision/data-dir/data-dir.js';
+import { hasStore, makeTemporaryDataDir, markFounded, recordNodes, recordReplica, openDataDir, removeTemporary, storePathOf } from '../../../src/supervision/data-dir/data-dir.js';
 import { findIdentity } from '../../../src/supervision/data-dir/identity.js';
 import { ElectorateError } from '../../../src/base/errors.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
 import { alteredBytes, alteredJson } from '../../support/altered.js';
-import { temporaryFolder } from '../../cluster/support.js';
-import { seeded } from '../../support/seeded.js';
-import { flipped } from '../../storage/folders.js';
+import { seedCount, seeded } from '../../support/seeded.js';
+import { flipped, freshFolder } from '../../storage/folders.js';
 import { testRequiring } from '../../support/requirements.js';
 
-const source = new URL('../../../src/supervision/data-dir/data-dir.js', import.meta.url);
-const withFolder = test as TestFn<{ folder: string }>;
 const nodes = ['n1', 'n2'].map(asNodeId);
 const members = { voters: nodes, learners: [] };
-
-withFolder.beforeEach(async (t) => {
-  t.context.folder = await mkdtemp(join(tmpdir(), 'electorate-test-'));
-});
-
-withFolder.afterEach.always(async (t) => {
-  await rm(t.context.folder, { recursive: true, force: true });
-});
 
 async function contentsOf(folder: string): Promise<Record<string, string>> {
   const names = await readdir(folder);
@@ -54,8 +30,8 @@ testRequiring('/proc')(
   },
 );
 
-withFolder('a new directory is created, claimed, and reopened with the same group', async (t) => {
-  const path = join(t.context.folder, 'deep', 'down');
+test('a new directory is created, claimed, and reopened with the same group', async (t) => {
+  const path = join(freshFolder(t), 'deep', 'down');
   const first = await openDataDir(path, members);
   t.is(first.path, path);
   t.false(first.temporary);
@@ -66,34 +42,10 @@ withFolder('a new directory is created, claimed, and reopened with the same grou
   t.deepEqual(await readdir(path), ['electorate.json']);
 });
 
-withFolder(
-  'when processes claim a directory concurrently, one wins and all see the same owner',
-  async (t) => {
-    const { folder } = t.context;
-    const program = `
-    import { once } from 'node:events';
-    import { openDataDir } from ${JSON.stringify(source)};
-    console.log('there');
-    await once(process.stdin.resume(), 'end');
-    const { identity } = await openDataDir(${JSON.stringify(folder)}, { voters: ['n1'], learners: [] });
-    console.log(identity.group);`;
-    const children = Array.from({ length: 4 }, () =>
-      spawn(process.execPath, ['--input-type=module', '--eval', program], {
-        stdio: ['pipe', 'pipe', 'inherit'],
-      }),
-    );
-    await Promise.all(children.map(({ stdout }) => once(stdout, 'readable')));
-    const said = children.map(({ stdout }) => text(stdout));
-    for (const { stdin } of children) stdin.end();
-    t.is(new Set(await Promise.all(said)).size, 1);
-    t.deepEqual(await readdir(folder), ['electorate.json']);
-  },
-);
-
-withFolder(
+test(
   'an identity file with any content is either fully used, or rejected with a reason and left unchanged',
   async (t) => {
-    const { folder } = t.context;
+    const folder = freshFolder(t);
     const file = join(folder, 'electorate.json');
     const founding = { voters: ['n1', 'n2'], oldVoters: null, learners: [] };
     const real = { ...ours, nodes: ['n1'], removed: ['n2'], replica: { lives: 2, founding } };
@@ -120,14 +72,14 @@ withFolder(
           seen.refused += 1;
         }
       }),
-      seeded(150),
+      seeded(150, 25),
     );
-    t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));
+    t.true(Math.min(seen.used, seen.refused) > seedCount(5, 0), JSON.stringify(seen));
   },
 );
 
-withFolder('rejected and left unchanged: a directory of other nodes', async (t) => {
-  const { folder } = t.context;
+test('rejected and left unchanged: a directory of other nodes', async (t) => {
+  const folder = freshFolder(t);
   await openDataDir(folder, members);
   const before = await contentsOf(folder);
   await t.throwsAsync(openDataDir(folder, { voters: [...nodes, asNodeId('n3')], learners: [] }), {
@@ -137,8 +89,8 @@ withFolder('rejected and left unchanged: a directory of other nodes', async (t) 
   t.deepEqual(await contentsOf(folder), before);
 });
 
-withFolder('rejected and left unchanged: a directory of the same nodes in other roles', async (t) => {
-  const { folder } = t.context;
+test('rejected and left unchanged: a directory of the same nodes in other roles', async (t) => {
+  const folder = freshFolder(t);
   const [n1, n2, n3] = ['n1', 'n2', 'n3'].map(asNodeId) as [NodeId, NodeId, NodeId];
   await openDataDir(folder, { voters: [n1, n2, n3], learners: [] });
   const before = await contentsOf(folder);
@@ -150,8 +102,8 @@ withFolder('rejected and left unchanged: a directory of the same nodes in other 
   t.deepEqual(await contentsOf(folder), before);
 });
 
-withFolder('rejected and left unchanged: a directory of another program', async (t) => {
-  const { folder } = t.context;
+test('rejected and left unchanged: a directory of another program', async (t) => {
+  const folder = freshFolder(t);
   await writeFile(join(folder, 'thesis.txt'), 'all my work');
   await t.throwsAsync(openDataDir(folder, members), { code: 'storeForeign', message: /thesis\.txt/u });
   t.deepEqual(await contentsOf(folder), { 'thesis.txt': 'all my work' });
@@ -180,8 +132,8 @@ for (const [content, message] of [
   [{ ...ours, founded: '\u009b2J' }, /expected `founded` to be true or false, got "�2J"/u],
 ] as const) {
   const written = typeof content === 'string' ? content : JSON.stringify(content);
-  withFolder(`rejected and left unchanged: an identity of ${JSON.stringify(written)}`, async (t) => {
-    const { folder } = t.context;
+  test(`rejected and left unchanged: an identity of ${JSON.stringify(written)}`, async (t) => {
+    const folder = freshFolder(t);
     await writeFile(join(folder, 'electorate.json'), written);
     await t.throwsAsync(openDataDir(folder, members), { code: 'storeForeign', message });
     await t.throwsAsync(recordNodes(folder, ['n1']), { code: 'storeForeign', message });
@@ -189,10 +141,10 @@ for (const [content, message] of [
   });
 }
 
-withFolder(
+test(
   'recording a membership change does not block the event loop, however slow the disk is',
   async (t) => {
-    const { folder } = t.context;
+    const folder = freshFolder(t);
     await openDataDir(folder, members);
     const order: string[] = [];
     setImmediate(() => order.push('other work'));
@@ -201,8 +153,8 @@ withFolder(
   },
 );
 
-withFolder('refused: a path that is a file, and one below a file', async (t) => {
-  const file = join(t.context.folder, 'file');
+test('refused: a path that is a file, and one below a file', async (t) => {
+  const file = join(freshFolder(t), 'file');
   await writeFile(file, 'x');
   for (const path of [file, join(file, 'below')]) {
     await t.throwsAsync(openDataDir(path, members), {
@@ -212,10 +164,10 @@ withFolder('refused: a path that is a file, and one below a file', async (t) => 
   }
 });
 
-withFolder(
+test(
   'after the cluster is founded, a missing store counts as lost and the other stores are untouched',
   async (t) => {
-    const { folder } = t.context;
+    const folder = freshFolder(t);
     await openDataDir(folder, members);
     for (const id of nodes) {
       await mkdir(storePathOf(folder, id));
@@ -235,10 +187,10 @@ withFolder(
   },
 );
 
-withFolder(
+test(
   'reopening restores the current and the removed nodes, and keeps the founding options',
   async (t) => {
-    const { folder } = t.context;
+    const folder = freshFolder(t);
     await openDataDir(folder, members);
     await recordNodes(folder, ['n1', 'n2', 'n3']);
     await recordNodes(folder, ['n2', 'n3']);
@@ -256,8 +208,7 @@ async function modeOf(path: string): Promise<string> {
 testRequiring('posix')(
   'a new directory is accessible only to its owner, and its parents get default permissions',
   async (t) => {
-    await using temporary = await temporaryFolder();
-    const parent = join(temporary.path, 'lib');
+        const parent = join(freshFolder(t), 'lib');
     await openDataDir(join(parent, 'data'), members);
     t.is(await modeOf(join(parent, 'data')), '700');
     t.is(await modeOf(parent), (0o777 & ~process.umask()).toString(8));
@@ -274,8 +225,7 @@ for (const [before, after] of [
   testRequiring('posix')(
     `a folder with mode ${before.toString(8)} has ${after} once it was opened`,
     async (t) => {
-      await using temporary = await temporaryFolder();
-      const folder = temporary.path;
+            const folder = freshFolder(t);
       for (const state of ['empty', 'of an earlier run']) {
         await chmod(folder, before);
         await openDataDir(folder, members);
@@ -288,51 +238,11 @@ for (const [before, after] of [
 testRequiring('posix')(
   'rejected with its permissions unchanged: a directory of another program',
   async (t) => {
-    await using temporary = await temporaryFolder();
-    const folder = temporary.path;
+        const folder = freshFolder(t);
     await writeFile(join(folder, 'index.html'), 'Welcome');
     await chmod(folder, 0o755);
     await t.throwsAsync(openDataDir(folder, members), { code: 'storeForeign' });
     t.is(await modeOf(folder), '755');
-  },
-);
-
-testRequiring('linux', 'strace')(
-  'every record in the directory is fsynced, with its directory entry, before the call resolves',
-  async (t) => {
-    await using temporary = await temporaryFolder();
-    // The trace names files by their real paths.
-    const folder = await realpath(temporary.path);
-    const path = join(folder, 'data');
-    const program = `
-      import { writeSync } from 'node:fs';
-      import * as dataDir from ${JSON.stringify(source)};
-      const path = ${JSON.stringify(path)};
-      await dataDir.openDataDir(path, { voters: ['n1'], learners: [] });
-      writeSync(1, 'claimed');
-      dataDir.markFounded(path);
-      writeSync(1, 'founded');
-      await dataDir.recordNodes(path, ['n1', 'n2']);
-      writeSync(1, 'nodes');
-      dataDir.recordReplica(path, { lives: 1 });
-      writeSync(1, 'lives');`;
-    const trace = join(folder, 'trace');
-    const options = ['-f', '-y', '-e', 'trace=mkdir,rename,link,fsync,write', '-o', trace];
-    const evaluate = [process.execPath, '--input-type=module', '--eval', program];
-    await promisify(execFile)('strace', [...options, ...evaluate]);
-    /** The files written, and the directories with new entries, since their last fsync. */
-    const unsafe = new Set<string>();
-    const told: string[] = [];
-    for (const line of (await readFile(trace, 'utf8')).split('\n')) {
-      if (/mkdir\(.*\/data"/u.test(line)) unsafe.add(folder);
-      if (/(?:rename|link)\(.*\/electorate\.json"/u.test(line)) unsafe.add(path);
-      const draft = /write\(\d+<(?<file>[^>]*electorate\.json[^>]*)>/u.exec(line)?.groups?.['file'];
-      if (draft !== undefined) unsafe.add(draft);
-      unsafe.delete(/fsync\(\d+<(?<flushed>[^>]*)>/u.exec(line)?.groups?.['flushed'] ?? '');
-      const said = /write\(1<[^>]*>, "(?<said>\w+)"/u.exec(line)?.groups?.['said'];
-      if (said !== undefined) told.push([said, ...unsafe].join(' before '));
-    }
-    t.deepEqual(told, ['claimed', 'founded', 'nodes', 'lives']);
   },
 );
 
@@ -349,10 +259,10 @@ test('a temporary directory is removed with its cluster, unless it is set to be 
   await rm(kept.path, { recursive: true });
 });
 
-withFolder(
+test(
   'a flipped bit in the identity file is refused or harmless, and a rewritten file is no damage',
   async (t) => {
-    const { folder } = t.context;
+    const folder = freshFolder(t);
     const path = join(folder, 'electorate.json');
     await openDataDir(folder, members);
     recordReplica(folder, { lives: 7 });

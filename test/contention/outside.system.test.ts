@@ -1,21 +1,27 @@
-/** Tests external contention on real processes, and the cleanup when the process that applies it is killed. */
-import { spawn } from 'node:child_process';
+/** Contention on and by real processes, and the cleanup when the process that applies it is killed. */
+import { spawn, execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import test from 'ava';
 import { readContention } from '../../src/contention/contentions.js';
 import { ownCgroup, type Controller } from '../../src/contention/cgroup.js';
-import type { HeldProcess, ExternalLoad } from '../../src/contention/load-generator.js';
-import { systemFolders, type CgroupFolders } from '../../src/contention/cgroup-folders.js';
+import type { ExternalLoad } from '../../src/contention/load-generator.js';
+import { systemFolders } from '../../src/contention/cgroup-folders.js';
 import { parentFor } from '../../src/contention/cgroup-v2.js';
 import { membersOf } from '../../src/contention/temporary-cgroup.js';
 import type { NeighbourLoad } from '../../src/contention/neighbour.js';
-import { holdInQuota } from '../../src/contention/quota.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
+import { Cluster } from '../../src/cluster/cluster.js';
+import { burnInProcesses, burnInThreads, startNeighbours } from '../../src/contention/burners.js';
+import { starve } from '../../src/contention/on-nodes.js';
+import { asNodeId } from '../../src/raft/brands.js';
+import { sharedNowMs } from '../../src/base/clock.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 import { testRequiring, type Need } from '../support/requirements.js';
 import { isThere, processStates, stateOf } from './process-state.js';
@@ -149,79 +155,6 @@ for (const quota of ['quota:20/10', 'quota:20/10@pod']) {
   });
 }
 
-testRequiring('linux').serial('a lower priority needs no permission', async (t) => {
-  t.is(await refusalOf('burners:1@nice3'), null);
-});
-
-testRequiring('an ordinary user').serial(
-  'an unattainable priority is rejected before anything starts',
-  async (t) => {
-    t.regex((await refusalOf('processes:1@nice-20')) ?? '', /Cannot run CPU burner \w+ at/u);
-  },
-);
-
-/** Fakes cgroup v1 as a kernel provides it, except that the given calls fail. */
-function placeThat(refuses: ReadonlySet<keyof CgroupFolders>): Parameters<typeof holdInQuota>[2] {
-  const orRefuse = (call: keyof CgroupFolders): void => {
-    if (refuses.has(call)) throw Object.assign(new Error(`EBUSY: ${call}`), { code: 'EBUSY' });
-  };
-  const folders: CgroupFolders = {
-    make: () => orRefuse('make'),
-    remove: () => orRefuse('remove'),
-    write: () => orRefuse('write'),
-    children: () => [],
-    checkWritable: () => {},
-    read: (path) => {
-      orRefuse('read');
-      return path.endsWith('cpu.stat') ? 'nr_periods 5\nnr_throttled 3\nthrottled_time 2000000\n' : '';
-    },
-  };
-  return { own: { version: 1, folder: '/cg', mount: '/cg' }, folders };
-}
-
-let lastPid = 4242;
-
-function holdIn(refuses: ReadonlySet<keyof CgroupFolders>): {
-  readonly held: Set<string>;
-  readonly outside: Promise<ExternalLoad>;
-} {
-  const held = new Set<string>();
-  const watchdog: HeldProcess['watchdog'] = {
-    holdCgroup: ({ folder }) => void held.add(folder),
-    releaseCgroup: (folder) => void held.delete(folder),
-  };
-  const limit = { percent: 50, periodMs: 100, isAbove: false };
-  lastPid += 1;
-  return { held, outside: holdInQuota(limit, { pid: lastPid, watchdog }, placeThat(refuses)) };
-}
-
-test('a cgroup that cannot be removed is reported, and the watchdog keeps tracking it', async (t) => {
-  const { held, outside } = holdIn(new Set(['remove']));
-  await t.throwsAsync((await outside)[Symbol.asyncDispose](), { code: 'leftBehind', message: /EBUSY/u });
-  t.is(held.size, 1);
-});
-
-test('when a process cannot be moved into its cgroup, everything else is released', async (t) => {
-  for (const call of ['make', 'write'] as const) {
-    const { held, outside } = holdIn(new Set([call]));
-    await t.throwsAsync(outside, { code: 'startFailed', message: new RegExp(`EBUSY: ${call}`, 'u') });
-    t.is(held.size, 0);
-  }
-});
-
-test('a quota that cannot be set or removed is a failure, and an unreadable one gives no evidence', async (t) => {
-  const refuses = new Set<keyof CgroupFolders>();
-  const [unset, unlifted, unread] = await Promise.all([1, 2, 3].map(() => holdIn(refuses).outside));
-  unlifted?.begin(1);
-  unread?.begin(1);
-  refuses.add('write');
-  t.throws(() => unset?.begin(1), { code: 'startFailed' });
-  await t.throwsAsync(async () => await unlifted?.end(), { code: 'leftBehind' });
-  refuses.clear();
-  refuses.add('read');
-  t.like(await unread?.end(), { exerted: false });
-});
-
 withSignals.serial(
   'an empty watchdog touches nothing, and a watchdog cleans up what it still tracks when it exits',
   async (t) => {
@@ -318,3 +251,137 @@ function cgroupsOf(pid: number, controller: Controller = 'cpu'): string[] {
   const names = readdirSync(parent).filter((name) => name.startsWith(`electorate-${pid}-`));
   return names.toSorted().map((name) => join(parent, name));
 }
+
+const onLinux = testRequiring('linux', '/proc');
+
+onLinux.serial('burners run at the given priority, or fail to start with the reason', async (t) => {
+  const before = nices();
+  const threads = await burnInThreads(2, 7);
+  const processes = await burnInProcesses(1, 9);
+  t.is(niceOf(`/proc/${childrenOf(process.pid)[0] ?? 0}/stat`), 9);
+  t.is(nices().filter((nice) => nice === 7).length, 2 + before.filter((nice) => nice === 7).length);
+  t.is(niceOf('/proc/self/stat'), before[0] ?? 0);
+  await Promise.all([threads.end(), processes.end()]);
+  // This priority is unattainable for any user.
+  for (const burn of [burnInThreads, burnInProcesses]) {
+    await t.throwsAsync(burn(2, 100), {
+      code: 'startFailed',
+      message: /Cannot run CPU burner \w+ at priority 100: ./u,
+    });
+  }
+  t.deepEqual(childrenOf(process.pid), []);
+});
+
+test.serial('other programs write and fsync files', async (t) => {
+  const flushing = await startNeighbours(1, { type: 'flush', folder: tmpdir() });
+  t.teardown(flushing.end);
+  await t.notThrowsAsync(eventually(async () => flushing.flushes() > 1));
+});
+
+onLinux.serial('other programs spawn processes, and none is left at the end', async (t) => {
+  const spawning = await startNeighbours(1, { type: 'spawn' });
+  t.teardown(spawning.end);
+  const [spawner = 0] = childrenOf(process.pid);
+  await eventually(async () => childrenOf(spawner).length > 0);
+  await spawning.end();
+  t.deepEqual(childrenOf(process.pid), []);
+});
+
+/** Starves a stand-in for a node's thread, because only root could raise the priority of this process again. */
+async function prioritiesWhenStarved(): Promise<Record<'before' | 'during' | 'after', number>> {
+  const idle = spawn(process.execPath, ['-e', 'process.stdin.resume()']);
+  try {
+    const pid = idle.pid ?? 0;
+    const cluster = { status: async () => ({ nodes: [{ id: 'n1', threadId: pid }] }) };
+    const before = getPriority(pid);
+    const starved = await starve(cluster as unknown as Cluster, [asNodeId('n1')], 1);
+    const during = getPriority(pid);
+    await starved.end();
+    return { before, during, after: getPriority(pid) };
+  } finally {
+    idle.kill('SIGKILL');
+    await once(idle, 'close');
+  }
+}
+
+onLinux.serial('a starved thread has the lowest priority, and its burners end with the load', async (t) => {
+  t.is((await prioritiesWhenStarved()).during, 19);
+  t.deepEqual(childrenOf(process.pid), []);
+});
+
+testRequiring('root', 'linux').serial('a starved thread gets its priority back', async (t) => {
+  const { before, after } = await prioritiesWhenStarved();
+  t.is(after, before);
+});
+
+onLinux.serial('burner processes exit with their parent, even if it is killed', async (t) => {
+  const code = `import { burnInProcesses } from '${new URL('../../src/contention/burners.js', import.meta.url).href}';
+    await burnInProcesses(2, 0);
+    console.log('burning');`;
+  const holder = spawn(process.execPath, ['--input-type=module', '-e', code], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  await once(holder.stdout, 'data');
+  const burners = childrenOf(holder.pid ?? 0);
+  t.is(burners.length, 2);
+  holder.kill('SIGKILL');
+  await once(holder, 'exit');
+  await eventually(async () => burners.every((pid) => !isThere(pid)));
+});
+
+function childrenOf(pid: number): number[] {
+  const text = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
+  return text === '' ? [] : text.split(' ').map(Number);
+}
+
+/** Returns the niceness of each thread of this process, in no particular order. */
+function nices(): number[] {
+  return readdirSync('/proc/self/task').map((id) => niceOf(`/proc/self/task/${id}/stat`));
+}
+
+/** Reads the 19th field. The second field is a name in parentheses. */
+function niceOf(path: string): number {
+  return Number(readFileSync(path, 'utf8').split(') ')[1]?.split(' ')[16]);
+}
+
+/** Use a child process, because the whole process is suspended and resumed. */
+const program = `
+import { StallMonitor } from ${JSON.stringify(new URL('../../src/contention/stall-monitor.js', import.meta.url).href)};
+const monitor = await StallMonitor.start();
+await monitor.longestMs();
+const told = new Promise((resolve) => process.once('SIGUSR2', resolve));
+// Signals alone keep no process alive.
+const alive = setInterval(() => {}, 1000);
+process.stdout.write('ready');
+await told;
+clearInterval(alive);
+const latenessMs = await monitor.longestMs();
+await monitor[Symbol.asyncDispose]();
+process.stdout.write(' ' + latenessMs);
+`;
+
+testRequiring('posix', processStates).serial(
+  'the monitor thread detects a 60 ms stall of its process, and exits',
+  async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'electorate-stall-'));
+    t.teardown(() => rm(folder, { recursive: true }));
+    const script = join(folder, 'watch.mjs');
+    await writeFile(script, program);
+    const running = promisify(execFile)(process.execPath, [script], {
+      timeout: 60_000,
+      killSignal: 'SIGKILL',
+    });
+    const { child } = running;
+    await Promise.race([running, new Promise((resolve) => child.stdout?.once('data', resolve))]);
+    child.kill('SIGSTOP');
+    // On a busy machine the process keeps running until one of its threads is scheduled.
+    while (!['T', ''].includes(stateOf(child.pid ?? 0)))
+      await new Promise((resolve) => setImmediate(resolve));
+    const stoppedMs = sharedNowMs();
+    while (sharedNowMs() < stoppedMs + 60) await new Promise((resolve) => setImmediate(resolve));
+    child.kill('SIGCONT');
+    child.kill('SIGUSR2');
+    const [, latenessMs] = (await running).stdout.split(' ');
+    t.true(Number(latenessMs) >= 50, latenessMs);
+  },
+);

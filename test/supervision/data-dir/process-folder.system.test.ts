@@ -1,15 +1,19 @@
-/** The next start removes the directories of killed processes and keeps those of running ones. */
+/** Data directories as several processes see them: who claims one, what is durable, and who removes it. */
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chown, mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
+import { chown, mkdir, readdir, symlink, writeFile, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { string } from 'fast-check';
 import { tmpdirVariable } from '../../../src/base/files.js';
+import { openDataDir } from '../../../src/supervision/data-dir/data-dir.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';
+import { freshFolder } from '../../storage/folders.js';
 
+const source = new URL('../../../src/supervision/data-dir/data-dir.js', import.meta.url);
 const library = new URL('../../../src/supervision/data-dir/process-folder.js', import.meta.url).href;
 
 /** Spawns a process that creates such a directory in `parent`, prints its path, and runs until killed. */
@@ -121,5 +125,67 @@ testRequiring('/proc', { trait: 'user namespaces', isPresent })(
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     t.is(await text(child.stdout), 'true\n');
+  },
+);
+
+test(
+  'when processes claim a directory concurrently, one wins and all see the same owner',
+  async (t) => {
+    const folder = freshFolder(t);
+    const program = `
+    import { once } from 'node:events';
+    import { openDataDir } from ${JSON.stringify(source)};
+    console.log('there');
+    await once(process.stdin.resume(), 'end');
+    const { identity } = await openDataDir(${JSON.stringify(folder)}, { voters: ['n1'], learners: [] });
+    console.log(identity.group);`;
+    const children = Array.from({ length: 4 }, () =>
+      spawn(process.execPath, ['--input-type=module', '--eval', program], {
+        stdio: ['pipe', 'pipe', 'inherit'],
+      }),
+    );
+    await Promise.all(children.map(({ stdout }) => once(stdout, 'readable')));
+    const said = children.map(({ stdout }) => text(stdout));
+    for (const { stdin } of children) stdin.end();
+    t.is(new Set(await Promise.all(said)).size, 1);
+    t.deepEqual(await readdir(folder), ['electorate.json']);
+  },
+);
+
+testRequiring('linux', 'strace')(
+  'every record in the directory is fsynced, with its directory entry, before the call resolves',
+  async (t) => {
+        // The trace names files by their real paths.
+    const folder = await realpath(freshFolder(t));
+    const path = join(folder, 'data');
+    const program = `
+      import { writeSync } from 'node:fs';
+      import * as dataDir from ${JSON.stringify(source)};
+      const path = ${JSON.stringify(path)};
+      await dataDir.openDataDir(path, { voters: ['n1'], learners: [] });
+      writeSync(1, 'claimed');
+      dataDir.markFounded(path);
+      writeSync(1, 'founded');
+      await dataDir.recordNodes(path, ['n1', 'n2']);
+      writeSync(1, 'nodes');
+      dataDir.recordReplica(path, { lives: 1 });
+      writeSync(1, 'lives');`;
+    const trace = join(folder, 'trace');
+    const options = ['-f', '-y', '-e', 'trace=mkdir,rename,link,fsync,write', '-o', trace];
+    const evaluate = [process.execPath, '--input-type=module', '--eval', program];
+    await promisify(execFile)('strace', [...options, ...evaluate]);
+    /** The files written, and the directories with new entries, since their last fsync. */
+    const unsafe = new Set<string>();
+    const told: string[] = [];
+    for (const line of (await readFile(trace, 'utf8')).split('\n')) {
+      if (/mkdir\(.*\/data"/u.test(line)) unsafe.add(folder);
+      if (/(?:rename|link)\(.*\/electorate\.json"/u.test(line)) unsafe.add(path);
+      const draft = /write\(\d+<(?<file>[^>]*electorate\.json[^>]*)>/u.exec(line)?.groups?.['file'];
+      if (draft !== undefined) unsafe.add(draft);
+      unsafe.delete(/fsync\(\d+<(?<flushed>[^>]*)>/u.exec(line)?.groups?.['flushed'] ?? '');
+      const said = /write\(1<[^>]*>, "(?<said>\w+)"/u.exec(line)?.groups?.['said'];
+      if (said !== undefined) told.push([said, ...unsafe].join(' before '));
+    }
+    t.deepEqual(told, ['claimed', 'founded', 'nodes', 'lives']);
   },
 );
