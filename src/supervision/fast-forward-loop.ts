@@ -26,22 +26,27 @@ export class FastForwardLoop implements EventLoop {
   #skippedMs = 0;
   #wasRead = false;
   readonly #pause: Pause | undefined;
-  #deadlineMs = sharedNowMs() + timeoutMs;
-  #sliceSinceMs = sharedNowMs();
+  readonly #realNowMs: () => number;
+  #deadlineMs: number;
+  #sliceSinceMs: number;
 
-  constructor(pause?: Pause) {
+  /** @param realNowMs The clock that this loop runs ahead of. Tests replace it, so that no stall uses up the time. */
+  constructor(pause?: Pause, realNowMs: () => number = sharedNowMs) {
     this.#pause = pause;
+    this.#realNowMs = realNowMs;
+    this.#sliceSinceMs = realNowMs();
+    this.#deadlineMs = this.#sliceSinceMs + timeoutMs;
   }
 
   /** Whether the time is up, or a pause has ended the work. `until` then returns at once. */
   get isCutShort(): boolean {
-    return sharedNowMs() > this.#deadlineMs;
+    return this.#realNowMs() > this.#deadlineMs;
   }
 
   nowMs(): number {
     // Nodes read the clock whenever they do work, so a reading shows that the thread is not idle.
     this.#wasRead = true;
-    return sharedNowMs() + this.#skippedMs;
+    return this.#realNowMs() + this.#skippedMs;
   }
 
   after(delayMs: number, run: () => void): Cancel {
@@ -62,10 +67,10 @@ export class FastForwardLoop implements EventLoop {
 
   /** Pauses if the slice is over. The clock does not count the pause. */
   async #rest(pause: Pause): Promise<void> {
-    const fromMs = sharedNowMs();
+    const fromMs = this.#realNowMs();
     if (fromMs - this.#sliceSinceMs < sliceMs) return;
     const goesOn = await pause(fromMs - this.#sliceSinceMs);
-    this.#sliceSinceMs = sharedNowMs();
+    this.#sliceSinceMs = this.#realNowMs();
     const pausedMs = this.#sliceSinceMs - fromMs;
     // The clock must not go back behind a reading.
     if (!this.#wasRead) this.#skippedMs -= pausedMs;

@@ -20,11 +20,19 @@ const restPerWork = 4;
 /** The largest cluster whose nodes all warm up at the same time. */
 const maxWarmingUp = 9;
 
-/** Resolves when the node has stopped. A rejection means a bug and must end the thread. */
-export async function runNode(init: NodeInit, code?: CompiledCode): Promise<void> {
+/**
+ * Resolves when the node has stopped. A rejection means a bug and must end the thread.
+ *
+ * @param warmUpNowMs The clock that limits the duration of the warm-up, by default the shared clock.
+ */
+export async function runNode(
+  init: NodeInit,
+  code?: CompiledCode,
+  warmUpNowMs?: () => number,
+): Promise<void> {
   const warm = async (pause?: Pause): Promise<void> => {
     const elections = code?.isWarm === true ? warmUpElections.cached : warmUpElections.cold;
-    if (await warmUp(init, elections, pause)) code?.save('warm');
+    if (await warmUp(init, elections, pause, warmUpNowMs)) code?.save('warm');
   };
   if (init.isMeasured === true || init.options.electionTimeoutMs < shortTimeoutMs)
     await warmUpFirst(init, warm);

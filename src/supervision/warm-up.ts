@@ -37,11 +37,13 @@ const times = { electionTimeoutMs: 10, electionJitterMs: 10, heartbeatMs: 5, vot
  * Runs the warm-up elections. Resolves with false if they were cut short.
  *
  * @param node The real node. The warm-up uses its rules, so that it runs the same code paths.
+ * @param realNowMs The clock that limits the duration, by default the shared clock.
  */
 export async function warmUp(
   node: Pick<NodeInit, 'options' | 'mailbox' | 'snapshotAfter'>,
   elections: number,
   pause?: Pause,
+  realNowMs?: () => number,
 ): Promise<boolean> {
   const settings = {
     mailbox: node.mailbox,
@@ -54,7 +56,7 @@ export async function warmUp(
     stateMachineTimeoutMs: Number.POSITIVE_INFINITY,
     voteLog: null,
   };
-  const loop = new FastForwardLoop(pause);
+  const loop = new FastForwardLoop(pause, realNowMs);
   const wiring = new PortChannels();
   const nodes = new Map<NodeId, WarmUpNode>();
   const start = async (id: NodeId, incarnation: number, store: StoreInit): Promise<void> => {

@@ -1,11 +1,11 @@
-/** One node on the test's thread, with a store or a core that the test controls. */
+/** One node on the test's thread, with a store, a core or a clock that the test controls. */
 import { once } from 'node:events';
 import { readFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import type { Runtime } from '../../src/actor/runtime.js';
-import { nodeEventLoop, sharedNowMs } from '../../src/base/clock.js';
+import { nodeEventLoop } from '../../src/base/clock.js';
 import type { EventLoop } from '../../src/base/event-loop.js';
 import type { NodeEvent } from '../../src/actor/protocol.js';
 import { ElectorateError } from '../../src/base/errors.js';
@@ -21,6 +21,7 @@ import type { StoreBatch } from '../../src/storage/store.js';
 import { batch, command, vote } from '../storage/stores.js';
 import { HeldStore, slow, startLocal, type LocalNode } from './harness.js';
 import { append, heartbeat, voteReply, voteRequest } from './messages.js';
+import { SteppedLoop } from './stepped-loop.js';
 
 /** A scripted core that returns `effectsOf(input)` for each input. */
 function scripted(effectsOf: (input: Input) => readonly Effect[]): Pick<Runtime, 'step'> & {
@@ -47,15 +48,14 @@ async function settled(node: LocalNode): Promise<void> {
   for (let turn = 0; turn < 3; turn += 1) await node.control.status();
 }
 
-/**
- * The first matching event. It need not be the first of its type, because a busy machine also stalls threads.
- */
+/** Lets time pass until the first matching event. */
 function eventOf<T extends NodeEvent['type'], E extends Extract<NodeEvent, { type: T }>>(
   node: LocalNode,
   type: T,
   fits: (event: E) => boolean = () => true,
 ): Promise<E> {
-  return node.until(() => node.events.find((event): event is E => event.type === type && fits(event as E)));
+  const isIt = (event: NodeEvent): event is E => event.type === type && fits(event as E);
+  return node.loop.runUntil(node.until(() => node.events.find(isIt)));
 }
 
 test.serial('pitfall 5: a vote is sent only after it is flushed', async (t) => {
@@ -269,8 +269,11 @@ for (const runningClock of [false, true]) {
       node.deliver(heartbeat());
       await node.until(() => node.sent.length === 1);
       node.deliver(heartbeat());
-      stall(200);
+      stall(node, 200);
       await node.until(() => node.sent.length === 2);
+      // The node holds this kind of event back for 3 ms.
+      node.loop.advance(5);
+      await settled(node);
       t.false(node.events.some(({ type }) => type === 'suspected'));
       // Heartbeats that really are missed still cause a timeout.
       t.like(await eventOf(node, 'suspected'), {
@@ -285,8 +288,8 @@ test.serial('pitfall 1: a node’s own stall does not count toward its election 
   const node = await startLocal(t, { options: quick });
   node.deliver(heartbeat());
   await node.until(() => node.sent.length === 1);
-  stall(200);
-  const resumedMs = sharedNowMs();
+  stall(node, 200);
+  const resumedMs = node.loop.nowMs();
   const suspected = await eventOf(node, 'suspected');
   t.true(suspected.atMs - resumedMs > 20, `${suspected.atMs - resumedMs} ms after the stall`);
   t.true((await node.control.status()).lostMs > 150);
@@ -304,7 +307,7 @@ for (const drainBeforeSuspect of [true, false]) {
           : [];
       });
       const loop: EventLoop = {
-        ...nodeEventLoop,
+        ...new SteppedLoop().platform,
         soon(run) {
           const isExpiry = armed;
           armed = false;
@@ -355,8 +358,8 @@ test.serial('a stall is reported with its duration and the share caused by injec
 
   node.tell({ type: 'burden', burden: null });
   await settled(node);
-  const fromMs = sharedNowMs();
-  stall(200);
+  const fromMs = node.loop.nowMs();
+  stall(node, 200);
   const other = await eventOf(node, 'stalled', ({ atMs }) => atMs >= fromMs + 200);
   t.is(other.burdenMs, 0);
 });
@@ -364,10 +367,9 @@ test.serial('a stall is reported with its duration and the share caused by injec
 test.serial(
   'rule runningClock off: a stall is not subtracted from the clock, but is still reported',
   async (t) => {
-    const node = await startLocal(t, {
-      options: { ...slow, rules: { ...slow.rules, runningClock: false }, heartbeatMs: 20 },
-    });
-    stall(100);
+    const options = { ...slow, rules: { ...slow.rules, runningClock: false }, heartbeatMs: 20 };
+    const node = await startLocal(t, { options });
+    stall(node, 100);
     await t.notThrowsAsync(eventOf(node, 'stalled', ({ durationMs }) => durationMs >= 100));
     t.is((await node.control.status()).lostMs, 0);
   },
@@ -382,7 +384,7 @@ test.serial(
     await store.begun;
     node.deliver(voteRequest(), voteRequest(), append(1));
     while ((await node.control.status()).mailbox.data < 1);
-    stall(50);
+    stall(node, 50);
     const waiting = await node.control.status();
     t.deepEqual(waiting.strain.maxWaiting, { control: 2, data: 1 });
     t.true(waiting.strain.maxAgeMs >= 50);
@@ -402,20 +404,10 @@ test.serial(
   },
 );
 
-test.serial('injected load never prevents a node from stopping, and ends when it stops', async (t) => {
-  const node = await startLocal(t, { options: quick });
-  node.tell({ type: 'burden', burden: { type: 'hog', forMs: 20, everyMs: 20.001, random: true } });
-  node.tell({ type: 'burden', burden: { type: 'memory', megabytesPerSecond: 10 } });
-  node.tell({ type: 'burden', burden: { type: 'flood', fill: 0.1 } });
-  await eventOf(node, 'stalled', ({ burdenMs }) => burdenMs > 0);
-  node.close();
-  await t.notThrowsAsync(node.done);
-});
-
 test.serial('an injected flood sends well-formed messages to every peer', async (t) => {
   const node = await startLocal(t);
   node.tell({ type: 'burden', burden: { type: 'flood', fill: 0.1 } });
-  await node.until(() => new Set(node.sent.map(({ to }) => to)).size === 2);
+  await node.loop.runUntil(node.until(() => new Set(node.sent.map(({ to }) => to)).size === 2));
   t.deepEqual([...new Set(node.sent.map(({ type, from }) => `${type} ${from}`))], ['appendEntriesReply n1']);
   t.is(node.sent.filter(({ to }) => to === 'n2').length % 20, 0);
 });
@@ -430,16 +422,16 @@ test.serial(
               type: 'setTimer',
               timer: 'election',
               generation: 1,
-              deadlineMs: sharedNowMs() + 200,
+              deadlineMs: node.loop.nowMs() + 200,
               clock: 'now',
             },
           ]
         : [],
     );
-    const node = await startLocal(t, {}, core);
+    const node: LocalNode = await startLocal(t, {}, core);
     await node.until(() => core.inputs.length === 1);
     node.deliver(voteRequest());
-    stall(250);
+    stall(node, 250);
     await node.until(() => core.inputs.length === 3);
     t.deepEqual(
       core.inputs.map(({ type }) => type),
@@ -520,7 +512,7 @@ test.serial(
     node.deliver(voteRequest());
     const { id, cause, atMs, node: from, incarnation } = await eventOf(node, 'voteGranted');
     t.like(cause, { kind: 'voteRequest', from: 'n2', timer: null, deadlineMs: null });
-    const moments = [cause.sentMs, cause.arrivedMs, cause.handledMs, atMs, sharedNowMs()].map(Number);
+    const moments = [cause.sentMs, cause.arrivedMs, cause.handledMs, atMs, node.loop.nowMs()].map(Number);
     t.deepEqual(
       moments,
       moments.toSorted((a, b) => a - b),
@@ -631,7 +623,7 @@ test.serial('a stalled disk holds writes back and nothing else, until it ends', 
 
 test.serial('a disk stall with a duration ends after that duration', async (t) => {
   const node = await startLocal(t);
-  const untilMs = sharedNowMs() + 30;
+  const untilMs = node.loop.nowMs() + 30;
   node.tell({ type: 'stallDisk', untilMs });
   node.deliver(voteRequest());
   const { atMs, durationMs, heldMs = 0 } = await eventOf(node, 'written');
@@ -729,8 +721,10 @@ test.serial('the vote log has a line for each vote given, written before it is s
   t.is(readFileSync(voteLog, 'utf8'), '{"node":"n1","incarnation":3,"term":1,"votedFor":"n2"}\n');
 });
 
-function stall(ms: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+/** Blocks the node's thread. As in Node.js, the overdue timers then run before the messages that are waiting. */
+function stall({ loop }: LocalNode, ms: number): void {
+  loop.stall(ms);
+  loop.advance(0);
 }
 
 test.serial(

@@ -123,7 +123,7 @@ test.serial('a node counts and reports the drops of its senders as drops of its 
   t.like((await node.control.status()).mailbox, { droppedControl: 3, droppedData: 40, rejected: 0 });
   const reports = (): unknown[] =>
     node.events.flatMap((event) => (event.type === 'mailboxFull' ? [[event.lane, event.dropped]] : []));
-  await node.until(() => node.events.some(({ type }) => type === 'written'));
+  await node.loop.runUntil(node.until(() => node.events.some(({ type }) => type === 'written')));
   t.deepEqual(reports(), [
     ['control', 3],
     ['data', 40],

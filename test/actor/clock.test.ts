@@ -1,10 +1,9 @@
-import { Worker } from 'node:worker_threads';
-import { once } from 'node:events';
 import test from 'ava';
 import * as fc from 'fast-check';
-import { NodeClock, idleTickMsFor, sharedNowMs, tickMsFor } from '../../src/base/clock.js';
+import { NodeClock, idleTickMsFor, tickMsFor } from '../../src/base/clock.js';
 import { Timers } from '../../src/actor/timers.js';
 import { coreOptions } from '../../src/options/core-options.js';
+import { seeded } from '../support/seeded.js';
 import { FakeLoop } from './fake-loop.js';
 
 /** A clock together with the timers that drive its ticks. */
@@ -17,19 +16,6 @@ function ticking(...parts: ConstructorParameters<typeof NodeClock>): NodeClock {
 function clockOn(loop: FakeLoop): NodeClock {
   return ticking(loop, 7.5, true, () => {});
 }
-
-test('the shared clock has one origin in every thread', async (t) => {
-  const clock = JSON.stringify(new URL('../../src/base/clock.js', import.meta.url));
-  const program = `import(${clock}).then(({ sharedNowMs }) => require('node:worker_threads').parentPort.postMessage(sharedNowMs()))`;
-  const beforeMs = sharedNowMs();
-  const worker = new Worker(program, { eval: true });
-  // On a busy machine the thread may be gone by the time its message is read.
-  const exited = once(worker, 'exit');
-  const [thereMs] = (await once(worker, 'message')) as [number];
-  t.true(beforeMs < thereMs);
-  t.true(thereMs < sharedNowMs());
-  await exited;
-});
 
 test('the running clock keeps step while its thread runs, tick by tick and in between', (t) => {
   const loop = new FakeLoop();
@@ -112,6 +98,7 @@ test('the running clock never goes back, and never faster than the shared one', 
         last = next;
       }
     }),
+    seeded(100),
   );
 });
 

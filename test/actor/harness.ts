@@ -5,7 +5,7 @@ import { wrap, type Endpoint, type Remote } from 'comlink';
 import { coreOptions } from '../../src/options/core-options.js';
 import { runActor } from '../../src/actor/actor.js';
 import type { Runtime } from '../../src/actor/runtime.js';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { nodeEventLoop } from '../../src/base/clock.js';
 import { KeepAlive } from '../../src/supervision/client/keep-alive.js';
 import { Requests, type NodeReply } from '../../src/supervision/client/requests.js';
 import { flattenMessage, type FlatMessage } from '../../src/base/flat-entries.js';
@@ -25,7 +25,10 @@ import { step } from '../../src/raft/step.js';
 import { createJournal } from '../../src/storage/memory-store.js';
 import type { Store, StoreBatch, StoredState } from '../../src/storage/store.js';
 import { SharedCounters } from '../../src/actor/shared-counters.js';
+import type { EventLoop } from '../../src/base/event-loop.js';
+import { createBurdens } from '../../src/actor/burdens/burdens.js';
 import { nothing } from '../storage/stores.js';
+import { SteppedLoop } from './stepped-loop.js';
 
 const roster = ['n1', 'n2', 'n3'].map(asNodeId);
 
@@ -60,6 +63,8 @@ export interface TestNode {
 }
 
 export interface LocalNode extends Attached {
+  /** The node's time, unless the test has passed another loop. */
+  readonly loop: SteppedLoop;
   /** The promise returned by `runActor`. */
   readonly done: Promise<void>;
 }
@@ -113,7 +118,7 @@ interface Attached extends TestNode {
   notify(): void;
 }
 
-function attach(init: NodeInit, ports: Ports): Attached {
+function attach(init: NodeInit, ports: Ports, clock: Pick<EventLoop, 'nowMs'>): Attached {
   const received: FromNode[] = [];
   const counters = new SharedCounters(init.counters);
   const requests = new Requests(
@@ -151,7 +156,7 @@ function attach(init: NodeInit, ports: Ports): Attached {
     tell: (input) => ports.raft.postMessage(input),
     join: (end) => ports.raft.postMessage({ type: 'join', ...end } satisfies ToNode, [end.port]),
     deliver(...messages) {
-      const sentMs = sharedNowMs();
+      const sentMs = clock.nowMs();
       counters.toNode.enter(messages.length);
       ports.raft.postMessage({
         type: 'deliver',
@@ -171,7 +176,7 @@ function attach(init: NodeInit, ports: Ports): Attached {
   };
 }
 
-/** Runs a node on this thread, started by default, and stops it when the test ends. */
+/** Runs a node on this thread in virtual time, started by default, and stops it when the test ends. */
 export async function startLocal(
   t: ExecutionContext,
   changes: Partial<NodeInit> = {},
@@ -180,14 +185,18 @@ export async function startLocal(
 ): Promise<LocalNode> {
   const { init, ports } = prepare(changes);
   const stepOf = parts.step ?? step;
+  const loop = new SteppedLoop();
   const done = run(init, {
+    // An import on demand would take real time, which a test that steps the loop cannot wait for.
+    createBurdens: async (deps) => createBurdens(deps),
+    loop,
     ...parts,
     step(...turn) {
       setImmediate(() => node.notify());
       return stepOf(...turn);
     },
   });
-  const node = { ...attach(init, ports), done };
+  const node = { ...attach(init, ports, parts.loop ?? loop), loop, done };
   t.teardown(async () => {
     node.close();
     ports.request.close();
@@ -221,7 +230,7 @@ export async function startThread(
     });
     worker.once('exit', (code) => resolve({ code, error }));
   });
-  const node = { ...attach(init, ports), worker, exited };
+  const node = { ...attach(init, ports, nodeEventLoop), worker, exited };
   if (closed) node.close();
   t.teardown(async () => {
     ports.request.close();

@@ -13,7 +13,7 @@ import { step } from '../../src/raft/step.js';
 import { maxCount } from '../../src/base/guards.js';
 import { nothing } from '../storage/stores.js';
 import { slow } from './harness.js';
-import { seeded } from '../support/seeded.js';
+import { seedCount, seeded } from '../support/seeded.js';
 
 const ids = ['n1', 'n2', 'n3'];
 const peers = new Set(['n2', 'n3']);
@@ -148,7 +148,7 @@ for (const [profile, rules, adaptiveTimeout] of [
       }),
       seeded(400),
     );
-    t.true(accepted > 3000);
+    t.true(accepted > 7.5 * seedCount(400));
   });
 }
 

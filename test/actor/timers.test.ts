@@ -4,6 +4,7 @@ import { NodeClock } from '../../src/base/clock.js';
 import type { Expiry } from '../../src/actor/mail.js';
 import { Timers } from '../../src/actor/timers.js';
 import type { SetTimerEffect } from '../../src/raft/effects.js';
+import { seeded } from '../support/seeded.js';
 import { FakeLoop } from './fake-loop.js';
 
 interface Bench {
@@ -54,6 +55,7 @@ test('an election timer fires once, never early and no later than a timeout of 1
       t.true(expiry !== undefined && expiry.atMs >= expiry.deadlineMs);
       t.true(expiry !== undefined && expiry.lateMs <= 0.5 + loop.spinMs);
     }),
+    seeded(100),
   );
 });
 
@@ -90,6 +92,7 @@ test('no expiry spins for more than a millisecond', (t) => {
       loop.advance(400);
       t.true(loop.spins * loop.spinMs <= 1 + 2 * loop.spinMs);
     }),
+    seeded(100),
   );
 });
 
@@ -105,6 +108,7 @@ test('the heartbeat and the quorum check are never early and never spin', (t) =>
         t.is(loop.spins, 0);
         t.true((expiries[0]?.lateMs ?? -1) >= 0);
       }),
+      seeded(100),
     );
   }
 });

@@ -1,22 +1,11 @@
 /** File calls on systems that hold files open, or lack hard links, folder flushes or a root folder. */
 import fs, { mkdirSync, readdirSync, readFileSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { flushFolder, makeFolder, putFile, putFileAsync, removePath } from '../../src/base/files.js';
 import { testRequiring } from '../support/requirements.js';
 import { freshFolder } from '../storage/folders.js';
-
-/** Replaces a function of `node:fs` until the test ends. */
-function replace(t: ExecutionContext, api: object, name: string, fake: (...all: unknown[]) => unknown): void {
-  const real: unknown = Reflect.get(api, name);
-  const set = (value: unknown): void => {
-    Reflect.set(api, name, value);
-    syncBuiltinESMExports();
-  };
-  set(fake);
-  t.teardown(() => set(real));
-}
+import { replace, skipSleeps } from '../support/replace.js';
 
 /** Makes the next calls of a function fail with these codes, one each. */
 function refuse(t: ExecutionContext, api: object, name: string, codes: string[]): void {
@@ -36,6 +25,7 @@ testRequiring('/proc')('a directory on a file system without fsync still works',
 test.serial(
   'a rename or deletion that a virus scanner refuses is retried, and no other error is',
   async (t) => {
+    skipSleeps(t);
     const folder = freshFolder(t);
     const path = join(folder, 'file');
     refuse(t, fs, 'renameSync', ['EIO', 'EPERM', 'EACCES', 'EBUSY']);
@@ -56,7 +46,7 @@ test.serial(
 
 test.serial('a file that stays held fails the rename in the end, and leaves no draft', (t) => {
   const folder = freshFolder(t);
-  replace(t, Atomics, 'wait', () => 'timed-out');
+  skipSleeps(t);
   refuse(t, fs, 'renameSync', Array<string>(1000).fill('EPERM'));
   t.throws(() => putFile(join(folder, 'file'), ['text']), { code: 'EPERM' });
   t.deepEqual(readdirSync(folder), []);

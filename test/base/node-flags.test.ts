@@ -1,7 +1,6 @@
 /** The flags of Node.js, as an application passes them. */
 import test from 'ava';
 import {
-  acceptedByWorkers,
   formatNodeOptions,
   isForMainThread,
   isPnp,
@@ -43,9 +42,4 @@ test('flags that choose the program or open a debugger stay with the main thread
 test("only Yarn's own files count as Plug'n'Play", (t) => {
   const yarn = ['--require=/a b/.pnp.cjs', '--experimental-loader=file:///a/.pnp.loader.mjs'];
   t.deepEqual([...yarn, '--require=./my.pnp.cjs', '--title=/.pnp.cjs'].filter(isPnp), yarn);
-});
-
-test('flags that a worker refuses are left out, and the others keep their order', (t) => {
-  const kept = ['--require=./missing.cjs', '--enable-source-maps', '--dns-result-order=ipv4first'];
-  t.deepEqual(acceptedByWorkers(['--max-old-space-size=900', ...kept, '--title=a, b']), kept);
 });

@@ -1,8 +1,8 @@
 /** Every pending call settles exactly once and leaks nothing. */
-import { getEventListeners, once } from 'node:events';
-import { setImmediate, setTimeout as elapse } from 'node:timers/promises';
+import { getEventListeners } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import { PendingCalls, timeLimit } from '../../src/base/pending-calls.js';
+import { PendingCalls } from '../../src/base/pending-calls.js';
 import { ElectorateError } from '../../src/base/errors.js';
 
 const gone = new ElectorateError('nodeDown', 'gone');
@@ -73,22 +73,4 @@ test.serial('one signal can abort a hundred calls without a listener leak warnin
   t.deepEqual(warnings, []);
   lifeline.end(gone);
   await Promise.allSettled(racing);
-});
-
-test('a timeout may be any number of milliseconds, as computed timeouts are', async (t) => {
-  const alive = setInterval(() => {}, 1000);
-  t.teardown(() => clearInterval(alive));
-  for (const ms of [0, 0.4, 1.5]) {
-    const limit = timeLimit(ms);
-    if (!limit.aborted) await once(limit, 'abort');
-    t.is((limit.reason as Error).name, 'TimeoutError');
-  }
-  // The first value is a computed timeout with a rounding error. The second exceeds the timer range and must not expire
-  // at once.
-  const limits = [28_389.999999999996, 1e12].map((ms) => timeLimit(ms));
-  await elapse(5);
-  t.deepEqual(
-    limits.map(({ aborted }) => aborted),
-    [false, false],
-  );
 });

@@ -12,11 +12,13 @@ import { makeAuthority, makeCredentials } from '../../src/network/certificates.j
 import { readCertificate } from '../../src/network/credentials.js';
 import { readCredentials } from '../../src/replica/options.js';
 import { claim, findIdentity } from '../../src/supervision/data-dir/identity.js';
+import type { Result } from '../../src/lab/result/result.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { savedVariants } from '../support/saved-variants.js';
 
-const result = await runExperiment('bench', [{ engine: 'simulation', elections: 2, name: 'größer' }]);
-const pems = await makeCredentials(await makeAuthority('billing', 1), { group: 'billing', id: 'a', days: 1 });
+let measured: Promise<Result> | undefined;
+const someResult = (): Promise<Result> =>
+  (measured ??= runExperiment('bench', [{ engine: 'simulation', elections: 2, name: 'größer' }]));
 const members = { voters: ['n1', 'n2', 'n3'], learners: [] };
 
 async function folderOf(t: ExecutionContext): Promise<string> {
@@ -35,6 +37,7 @@ function editIdentity(folder: string, edit: (text: string) => string | Buffer): 
 
 for (const [name, save] of Object.entries(savedVariants)) {
   test(`a result with ${name} is the same result, whole or line by line`, async (t) => {
+    const result = await someResult();
     const file = join(await folderOf(t), 'result.json');
     writeFileSync(file, JSON.stringify(result));
     const expected = await readResult(file);
@@ -77,6 +80,11 @@ for (const [name, save] of Object.entries({
 })) {
   test(`certificates and keys with ${name} work from files, buffers and strings`, async (t) => {
     const folder = await folderOf(t);
+    const pems = await makeCredentials(await makeAuthority('billing', 1), {
+      group: 'billing',
+      id: 'a',
+      days: 1,
+    });
     const [ca, cert, key] = [save(pems.ca), save(pems.cert), save(pems.key)];
     for (const [file, bytes] of Object.entries({ ca, a: cert, 'a-key': key }))
       writeFileSync(join(folder, `${file}.pem`), bytes);
@@ -112,6 +120,7 @@ test('a small file that is far too large is refused', async (t) => {
 
 test('the phases of a result with sorted fields keep their order in time', async (t) => {
   const file = join(await folderOf(t), 'result.json');
+  const result = await someResult();
   const sorted = JSON.stringify(result, (name, value: object) =>
     name === 'phases' ? Object.fromEntries(Object.entries(value).toSorted()) : value,
   );

@@ -206,13 +206,16 @@ const obstacles: readonly (readonly [string, RegExp, (machine: Machine) => void]
 ];
 
 for (const [obstacle, remedy, arrange] of obstacles) {
-  test.serial(`cgroup v2: with ${obstacle}, a quota is refused with the remedy, and nothing changes`, async (t) => {
-    const machine = new Machine();
-    arrange(machine);
-    const before = machine.folders.describe();
-    t.regex((await tryQuota(t, machine)) ?? '', remedy);
-    t.deepEqual(machine.folders.describe(), before);
-  });
+  test.serial(
+    `cgroup v2: with ${obstacle}, a quota is refused with the remedy, and nothing changes`,
+    async (t) => {
+      const machine = new Machine();
+      arrange(machine);
+      const before = machine.folders.describe();
+      t.regex((await tryQuota(t, machine)) ?? '', remedy);
+      t.deepEqual(machine.folders.describe(), before);
+    },
+  );
 }
 
 test.serial('cgroup v2: the trial of a quota leaves no change', async (t) => {

@@ -1,7 +1,7 @@
 /** Loads that need real timers or threads. `outside.system.test.ts` has those that need other processes. */
 import { pbkdf2 } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';

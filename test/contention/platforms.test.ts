@@ -6,7 +6,10 @@ const linuxOnly = ['quota:50', 'freeze:1/2', 'realtime:1/2', 'starve:1@leader'];
 const posixOnly = ['stop:1/2', 'spawns:1'];
 const everywhere = ['burners:1', 'processes:1', 'hog:1/2@leader', 'flushes:1', 'disk:5'];
 
-async function refusalsOn(t: ExecutionContext, platform: NodeJS.Platform): Promise<Record<string, string | null>> {
+async function refusalsOn(
+  t: ExecutionContext,
+  platform: NodeJS.Platform,
+): Promise<Record<string, string | null>> {
   const real = process.platform;
   t.teardown(() => Object.defineProperty(process, 'platform', { value: real }));
   Object.defineProperty(process, 'platform', { value: platform });
@@ -22,9 +25,12 @@ test.serial('on macOS, contention that needs Linux is refused before it starts',
   for (const text of [...posixOnly, ...everywhere]) t.is(reasons[text], null, text);
 });
 
-test.serial('on Windows, contention that needs Linux, signals or POSIX programs is refused before it starts', async (t) => {
-  const reasons = await refusalsOn(t, 'win32');
-  for (const text of linuxOnly) t.regex(reasons[text] ?? '', /only available on Linux/u, text);
-  for (const text of posixOnly) t.regex(reasons[text] ?? '', /Windows/u, text);
-  for (const text of everywhere) t.is(reasons[text], null, text);
-});
+test.serial(
+  'on Windows, contention that needs Linux, signals or POSIX programs is refused before it starts',
+  async (t) => {
+    const reasons = await refusalsOn(t, 'win32');
+    for (const text of linuxOnly) t.regex(reasons[text] ?? '', /only available on Linux/u, text);
+    for (const text of posixOnly) t.regex(reasons[text] ?? '', /Windows/u, text);
+    for (const text of everywhere) t.is(reasons[text], null, text);
+  },
+);

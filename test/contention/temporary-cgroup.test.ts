@@ -39,16 +39,19 @@ test('cgroup v2: one file holds the quota and its period', (t) => {
   t.deepEqual(group.read(), { periods: 5, throttledPeriods: 3, throttledMs: 2 });
 });
 
-test.serial('a briefly busy cgroup is removed on a retry, and one that is already gone is no error', async (t) => {
-  skipSleeps(t);
-  const kernel = new FakeKernel(1);
-  kernel.make(mine);
-  kernel.busy = 3;
-  await removeGroup(mine, own(1), kernel);
-  t.deepEqual(kernel.children(root), []);
-  await t.notThrowsAsync(removeGroup(mine, own(1), kernel));
-  await t.notThrowsAsync(removeGroup(join(mine, 'container'), own(1), kernel));
-});
+test.serial(
+  'a briefly busy cgroup is removed on a retry, and one that is already gone is no error',
+  async (t) => {
+    skipSleeps(t);
+    const kernel = new FakeKernel(1);
+    kernel.make(mine);
+    kernel.busy = 3;
+    await removeGroup(mine, own(1), kernel);
+    t.deepEqual(kernel.children(root), []);
+    await t.notThrowsAsync(removeGroup(mine, own(1), kernel));
+    await t.notThrowsAsync(removeGroup(join(mine, 'container'), own(1), kernel));
+  },
+);
 
 test.serial('a cgroup that cannot be removed is reported', async (t) => {
   skipSleeps(t);

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { openDiskStore } from '../../src/storage/disk-store.js';
 import type { StoredState } from '../../src/storage/store.js';
+import { seedCount } from '../support/seeded.js';
 import { owner } from './stores.js';
+
+/** The step of a loop over the bytes of a file: every byte with `ALL_SEEDS=true`, and otherwise a sample. */
+export const byteStep: number = seedCount(1, 19);
 
 /** Creates an empty folder that is removed after the test. */
 export function freshFolder(t: ExecutionContext): string {

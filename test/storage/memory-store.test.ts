@@ -2,6 +2,7 @@ import test from 'ava';
 import * as fc from 'fast-check';
 import { createJournal, openMemoryStore } from '../../src/storage/memory-store.js';
 import { ownerOf } from '../../src/storage/store.js';
+import { seeded } from '../support/seeded.js';
 import { after, baseAt, batch, batchesFrom, command, nothing, owner, vote } from './stores.js';
 
 const choices = fc.array(
@@ -26,7 +27,7 @@ test('a memory store reopened after any sequence of writes holds their combined 
         t.deepEqual(openMemoryStore(journal, owner).initial, expected);
       }
     }),
-    { numRuns: 50 },
+    seeded(50),
   );
 });
 

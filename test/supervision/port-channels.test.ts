@@ -3,11 +3,9 @@ import test from 'ava';
 import { Gate } from '../../src/actor/direct-channel.js';
 import type { ChannelEnd } from '../../src/actor/protocol.js';
 import { SharedCounters } from '../../src/actor/shared-counters.js';
-import { Cluster } from '../../src/cluster/cluster.js';
 import { resolveLinkPolicy } from '../../src/supervision/link.js';
 import { Router } from '../../src/supervision/router.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
-import { eventually, quick } from '../cluster/support.js';
 
 const ids = ['a', 'b', 'c'].map(asNodeId);
 const [a, b] = ids as [NodeId, NodeId, NodeId];
@@ -130,60 +128,3 @@ test('messages in flight on a closed channel are counted under the cause of the 
   bench.router.disconnect(b, 1);
   t.like(lost(), { cut: 2, line: 2, dead: 3, direct: 0 });
 });
-
-/** Messages go through the router until both nodes have their channel ends, which takes longer on a busy machine. */
-async function untilMostGoDirect(cluster: Cluster): Promise<void> {
-  await eventually(async () => {
-    const { routed, direct } = (await cluster.status()).router;
-    return routed < direct;
-  });
-}
-
-test.serial(
-  'elections and entries bypass the supervisor, and an isolated leader is still replaced',
-  async (t) => {
-    await using cluster = await Cluster.start(quick);
-    const old = await cluster.settle();
-    const { index } = await cluster.propose('over lines');
-    await untilMostGoDirect(cluster);
-
-    const steppedDown = cluster.waitFor('steppedDown', {
-      node: old.id,
-      where: (event) => event.reason === 'quorumLost',
-    });
-    await cluster.isolate(old.id);
-    await steppedDown;
-    const next = await cluster.waitForLeader();
-    t.not(next.id, old.id);
-    t.true((await cluster.status()).router.dropped.cut > 0, 'what it then says is routed, and cut there');
-
-    const follows = cluster.waitFor('leaderKnown', {
-      node: old.id,
-      where: (event) => event.leaderId === next.id,
-    });
-    await cluster.heal();
-    await follows;
-    t.true((await cluster.node(next.id).status()).commitIndex >= index);
-  },
-);
-
-test.serial(
-  'the exit notice of a crashed leader has its term, and its next incarnation follows',
-  async (t) => {
-    await using cluster = await Cluster.start(quick);
-    const old = await cluster.settle();
-    const exited = cluster.waitFor('exited', { node: old.id });
-    const noticed = cluster.waitFor('exitNoticed', { where: (event) => event.leaderId === old.id });
-    await cluster.crash(old.id);
-    t.like(await exited, { term: old.term, noticed: true });
-    await noticed;
-    const next = await cluster.waitForLeader();
-    const follows = cluster.waitFor('leaderKnown', {
-      node: old.id,
-      where: (event) => event.leaderId === next.id,
-    });
-    await cluster.restart(old.id);
-    await follows;
-    await untilMostGoDirect(cluster);
-  },
-);

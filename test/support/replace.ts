@@ -4,7 +4,12 @@ import timers from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 
 /** Replaces a function of a built-in module or object until the test ends. Named imports get the fake too. */
-export function replace(t: ExecutionContext, api: object, name: string, fake: (...all: unknown[]) => unknown): void {
+export function replace(
+  t: ExecutionContext,
+  api: object,
+  name: string,
+  fake: (...all: unknown[]) => unknown,
+): void {
   const real: unknown = Reflect.get(api, name);
   const set = (value: unknown): void => {
     Reflect.set(api, name, value);

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { assert, property, string } from 'fast-check';
 import { plainText } from '../../src/text/plain-text.js';
+import { seeded } from '../support/seeded.js';
 
 test('control codes become pictures, and other text stays as it was', (t) => {
   t.is(plainText('\u001b[2J\u0007n1\r'), '␛[2J␇n1␍');
@@ -16,6 +17,6 @@ test('sanitized text contains no terminal control codes', (t) => {
       t.notRegex(shown, /[^\P{Cc}\n]|[\u202a-\u202e\u2066-\u2069]/u);
       t.is(plainText(shown), shown);
     }),
-    { seed: 1 },
+    seeded(100),
   );
 });

@@ -12,7 +12,7 @@ import { readLog } from '../../../src/storage/wal/read-log.js';
 import { batchRecord, closedJson, markRecord } from '../../../src/storage/wal/records.js';
 import { decodeSegment, segmentName } from '../../../src/storage/wal/segment.js';
 import { testRequiring } from '../../support/requirements.js';
-import { seeded } from '../../support/seeded.js';
+import { seedCount, seeded } from '../../support/seeded.js';
 import { putFiles } from '../folders.js';
 import { SimulatedDisk, type Fault } from '../simulated-disk.js';
 import { after, baseAt, batch, command, nothing, vote } from '../stores.js';
@@ -96,7 +96,7 @@ for (const kind of ['kill', 'error'] as const) {
   testRequiring('posix')(title, (t) => {
     const folders = [emptyLog(t), emptyLog(t)] as const;
     let step = 0;
-    for (; ; step += 1) {
+    for (; ; step += seedCount(1, 7)) {
       const log = new CheckedLog(t, folders, segmentBytes);
       if (!log.use([nextWrite, nextWrite, (state) => nextWrite(state, { compact: 9 })], { kind, step }))
         break;

@@ -11,8 +11,8 @@ import { readLog } from '../../../src/storage/wal/read-log.js';
 import { batchRecord, closedJson, markRecord } from '../../../src/storage/wal/records.js';
 import { decodeSegment, encodeRecord, segmentName } from '../../../src/storage/wal/segment.js';
 import { alteredBytes, alteredJson } from '../../support/altered.js';
-import { seeded } from '../../support/seeded.js';
-import { filesOf, flipped } from '../folders.js';
+import { seedCount, seeded } from '../../support/seeded.js';
+import { filesOf, flipped, byteStep } from '../folders.js';
 import { baseAt, batch, command, vote } from '../stores.js';
 import { emptyLog, emptySummary, filesAfter, history, resultOf, resume, stateOf } from './logs.js';
 
@@ -53,7 +53,7 @@ test('a log that is truncated or zeroed from any byte of its last records keeps 
   const files = filesAfter(t, batches, { isClosed: true });
   const bytes = segment(files, 1);
   const [summaryEnd = 0, ...ends] = endsOf(bytes);
-  for (let at = summaryEnd; at <= bytes.length; at += 1) {
+  for (let at = summaryEnd; at <= bytes.length; at += byteStep) {
     const expected = resultOf(batches.slice(0, ends.filter((end) => end <= at).length));
     for (const cut of [bytes.subarray(0, at), Buffer.from(bytes).fill(0, at)])
       t.deepEqual(stateOf(log, replacing(files, 1, cut)), expected, `byte ${at}`);
@@ -63,7 +63,7 @@ test('a log that is truncated or zeroed from any byte of its last records keeps 
 test('a segment that is cut within its summary is refused, because a crash cannot cause that', (t) => {
   const [log, files] = [emptyLog(t), filesAfter(t, history(1))];
   const bytes = segment(files, 1);
-  for (let at = 0; at < (endsOf(bytes)[0] ?? 0); at += 1) {
+  for (let at = 0; at < (endsOf(bytes)[0] ?? 0); at += byteStep) {
     const cut = replacing(files, 1, bytes.subarray(0, at));
     t.throws(() => stateOf(log, cut), { code: 'storeLost', message: /1\.wal` is damaged at byte 4\./u });
   }
@@ -72,7 +72,7 @@ test('a segment that is cut within its summary is refused, because a crash canno
 test('a full segment that is cut at any byte is refused', (t) => {
   const [log, files] = [emptyLog(t), filesAfter(t, history(3), { segmentBytes })];
   const bytes = segment(files, 1);
-  for (let at = 0; at < decodeSegment(bytes).end; at += 1) {
+  for (let at = 0; at < decodeSegment(bytes).end; at += byteStep) {
     const cut = replacing(files, 1, bytes.subarray(0, at));
     t.throws(() => stateOf(log, cut), { code: 'storeLost', message: /1\.wal` is damaged/u }, `byte ${at}`);
   }
@@ -87,7 +87,7 @@ for (const isClosed of [false, true]) {
     for (const number of [1, 2]) {
       const bytes = segment(files, number);
       const { lastAt, end } = decodeSegment(bytes);
-      for (let at = 0; at < bytes.length; at += 1) {
+      for (let at = 0; at < bytes.length; at += byteStep) {
         const damaged = replacing(files, number, flipped(bytes, at, 1 << (at % 8)));
         if (at < (number === 1 ? end : lastAt)) {
           t.throws(() => stateOf(log, damaged), { code: 'storeLost', message: /is damaged at byte/u });
@@ -144,7 +144,7 @@ for (const isClosed of [true, false]) {
     const files = filesAfter(t, batches, { isClosed, hasEndFile: true });
     const bytes = segment(files, 1);
     const [, , , thirdEnd = 0] = endsOf(bytes);
-    for (let at = 0; at <= bytes.length; at += 1) {
+    for (let at = 0; at <= bytes.length; at += byteStep) {
       for (const cut of [bytes.subarray(0, at), Buffer.from(bytes).fill(0, at)]) {
         const read = (): unknown => stateOf(log, replacing(files, 1, cut));
         if (at < thirdEnd)
@@ -178,7 +178,9 @@ test('a damaged or outdated end file is no reason to refuse a log', (t) => {
     writer.close();
     const files = filesOf(log.folder);
     const end = files.get('end') ?? Buffer.alloc(0);
-    const damaged = [...end.keys()].flatMap((at) => [flipped(end, at), end.subarray(0, at)]);
+    const damaged = [...end.keys()]
+      .filter((at) => at % byteStep === 0)
+      .flatMap((at) => [flipped(end, at), end.subarray(0, at)]);
     for (const bytes of [...(length === 2 ? damaged : []), Buffer.alloc(end.length), outdated])
       t.deepEqual(stateOf(log, new Map([...files, ['end', bytes]])), resultOf(history(length)));
   }
@@ -228,7 +230,7 @@ test('after a crash within a rotation, the unused segment exposes damage to the 
   const [full, next] = [segment(files, 1), segment(files, 2)];
   const { lastAt: continuedAt } = decodeSegment(full);
   const crashed = replacing(files, 2, next.subarray(0, endsOf(next)[0]));
-  for (let at = continuedAt; at <= full.length; at += 1)
+  for (let at = continuedAt; at <= full.length; at += byteStep)
     t.deepEqual(stateOf(log, replacing(crashed, 1, full.subarray(0, at))), resultOf(batches.slice(0, 2)));
   const damaged = replacing(crashed, 1, flipped(full.subarray(0, continuedAt), continuedAt - 1));
   t.throws(() => stateOf(log, damaged), { code: 'storeLost', message: /1\.wal` is damaged/u });
@@ -294,7 +296,7 @@ test('for any record content, a log is either read as valid state or refused wit
         seen.refused += 1;
       }
     }),
-    seeded(300),
+    seeded(300, 30),
   );
-  t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));
+  t.true(Math.min(seen.used, seen.refused) > seedCount(5, 0), JSON.stringify(seen));
 });

@@ -1,9 +1,8 @@
 /** Tests where a client sends its proposals while a node campaigns. The nodes are stubs on this thread. */
 import { EventEmitter, once } from 'node:events';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { nodeEventLoop } from '../../../src/base/clock.js';
 import { Control } from '../../../src/actor/control.js';
 import type { Mail } from '../../../src/actor/mail.js';
 import type { NodeEvent, Reply } from '../../../src/actor/protocol.js';
@@ -12,6 +11,7 @@ import { Nodes } from '../../../src/supervision/client/nodes.js';
 import { resolveClusterOptions, type ClusterOptions } from '../../../src/options/cluster-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import type { Proposal } from '../../../src/raft/log.js';
+import { SteppedLoop } from '../../actor/stepped-loop.js';
 
 interface Received {
   readonly node: string;
@@ -24,10 +24,12 @@ const committed = { type: 'committed', index: asLogIndex(1), term: asTerm(1), re
 /** Creates the client of replica b, or of a cluster, with one command pending at the leader a. */
 async function withPendingCommand(t: ExecutionContext, localId: string | null, options: ClusterOptions = {}) {
   const keepAlive = new KeepAlive({ ref: () => {}, unref: () => {} });
+  const loop = new SteppedLoop();
   const nodes = new Nodes(
     resolveClusterOptions(options),
     keepAlive,
     localId === null ? null : asNodeId(localId),
+    loop.platform,
   );
   t.teardown(() => nodes.close());
   const arrivals = new EventEmitter();
@@ -43,7 +45,7 @@ async function withPendingCommand(t: ExecutionContext, localId: string | null, o
       return null;
     };
     const ports = { controlPort: control.port2, requestPort: requests.port2 };
-    const stub = new Control(nodeEventLoop, ports, { enqueue } as ConstructorParameters<typeof Control>[2]);
+    const stub = new Control(loop, ports, { enqueue } as ConstructorParameters<typeof Control>[2]);
     const ends = { controlPort: control.port1, requestPort: requests.port1, eventPort: events.port1 };
     nodes.add({ node, incarnation: 1, ...ends }, () => {});
   }
@@ -55,7 +57,7 @@ async function withPendingCommand(t: ExecutionContext, localId: string | null, o
   (await next()).reply(committed);
   const campaign = (phase: string, term: number): void =>
     publish({ type: 'roundOpened', node: 'b', phase, term });
-  return { result, pending: await next(), next, campaign };
+  return { result, pending: await next(), next, campaign, loop };
 }
 
 test("a replica's candidate gets the pending commands, with their tickets, before it is elected", async (t) => {
@@ -78,7 +80,7 @@ test('a command returns to the leader if the candidate loses', async (t) => {
 });
 
 test('candidacies that keep failing do not extend the wait for a leader', async (t) => {
-  const { result, pending, next, campaign } = await withPendingCommand(t, 'b', {
+  const { result, pending, next, campaign, loop } = await withPendingCommand(t, 'b', {
     electionTimeoutMs: 5,
     heartbeatMs: 1,
   });
@@ -89,12 +91,16 @@ test('candidacies that keep failing do not extend the wait for a leader', async 
   const refusal = { type: 'notLeader', leaderId: null } as const;
   pending.reply({ type: 'outcomeUnknown' });
   (await next()).reply(refusal);
-  for (let term = 6; ; term += 1) {
-    await setTimeout(10);
+  // The wait ends after 100 election timeouts, which are 50 of these candidacies.
+  for (let term = 6; term < 66; term += 1) {
+    // The reply takes one turn to leave the stub, and one to reach the client.
+    for (const _ of ['sent', 'received']) await setImmediate();
+    loop.advance(10);
     campaign('vote', term);
     const outcome = await Promise.race([failure, next().then((moved) => moved.reply(refusal))]);
     if (outcome !== undefined) return void t.like(outcome, { code: 'outcomeUnknown' });
   }
+  t.fail('the wait has no end');
 });
 
 for (const [what, localId, phase, term] of [

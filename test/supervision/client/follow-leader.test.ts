@@ -4,7 +4,6 @@ import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { Control } from '../../../src/actor/control.js';
 import type { NodeEvent, Reply } from '../../../src/actor/protocol.js';
-import { nodeEventLoop } from '../../../src/base/clock.js';
 import { Membership } from '../../../src/cluster/membership.js';
 import { transfer } from '../../../src/cluster/transfer.js';
 import { resolveClusterOptions } from '../../../src/options/cluster-options.js';
@@ -13,6 +12,7 @@ import { changeMembers } from '../../../src/replica/change-members.js';
 import { transferFrom } from '../../../src/supervision/client/follow-leader.js';
 import { KeepAlive } from '../../../src/supervision/client/keep-alive.js';
 import { Nodes } from '../../../src/supervision/client/nodes.js';
+import { SteppedLoop } from '../../actor/stepped-loop.js';
 
 const [a, b, c] = [asNodeId('a'), asNodeId('b'), asNodeId('c')];
 const changed = { type: 'membersChanged' } as const;
@@ -33,7 +33,8 @@ function stubbed(t: ExecutionContext) {
     unref: () => void (held.isHeld = false),
   };
   const options = resolveClusterOptions({ nodes: [a, b, c], electionTimeoutMs: 30_000 });
-  const nodes = new Nodes(options, new KeepAlive(held));
+  const loop = new SteppedLoop();
+  const nodes = new Nodes(options, new KeepAlive(held), null, loop.platform);
   t.teardown(() => nodes.close());
   const arrivals = new EventEmitter();
   const queue = on(arrivals, 'request');
@@ -45,7 +46,7 @@ function stubbed(t: ExecutionContext) {
     };
     const ports = { controlPort: control.port2, requestPort: requests.port2 };
     const actor = { enqueue, status: () => ({ configuration, strain: null }) };
-    const stub = new Control(nodeEventLoop, ports, actor as never);
+    const stub = new Control(loop, ports, actor as never);
     const ends = { controlPort: control.port1, requestPort: requests.port1, eventPort: events.port1 };
     nodes.add({ node, incarnation: 1, ...ends }, () => {});
   }

@@ -1,7 +1,6 @@
 /** Tests calls to one incarnation of a node. The node's end of the channel runs on this thread. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import test from 'ava';
-import { nodeEventLoop } from '../../../src/base/clock.js';
 import { Control } from '../../../src/actor/control.js';
 import type { Mail } from '../../../src/actor/mail.js';
 import { KeepAlive } from '../../../src/supervision/client/keep-alive.js';
@@ -10,17 +9,19 @@ import { ElectorateError } from '../../../src/base/errors.js';
 import { maxLaneBytes, maxProposalsAtOnce } from '../../../src/base/limits.js';
 import { asLogIndex, asNodeId, asTerm } from '../../../src/raft/brands.js';
 import { maxBatchBytes, type Proposal } from '../../../src/raft/log.js';
+import { SteppedLoop } from '../../actor/stepped-loop.js';
 
 /** Creates a stub node with scripted replies, and the client connected to it. */
 function connect(
   controlled: object,
   onEvents: () => void = () => undefined,
 ): { readonly node: Control; readonly remote: RemoteNode; readonly events: MessagePort } {
+  const loop = new SteppedLoop();
   const control = new MessageChannel();
   const requests = new MessageChannel();
   const events = new MessageChannel();
   const ports = { controlPort: control.port2, requestPort: requests.port2 };
-  const node = new Control(nodeEventLoop, ports, {
+  const node = new Control(loop, ports, {
     status: fail,
     log: fail,
     query: fail,

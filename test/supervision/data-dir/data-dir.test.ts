@@ -1,20 +1,22 @@
 /** A data directory opens only for the cluster that owns it. */
-import { once } from 'node:events';
 import { chmod, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import test from 'ava';
-import { assert, asyncProperty, constant, oneof, string } from 'fast-check';
-import { hasStore, makeTemporaryDataDir, markFounded, recordNodes, recordReplica, openDataDir, removeTemporary, storePathOf } from '../../../src/supervision/data-dir/data-dir.js';
+import {
+  hasStore,
+  makeTemporaryDataDir,
+  markFounded,
+  recordNodes,
+  recordReplica,
+  openDataDir,
+  removeTemporary,
+  storePathOf,
+} from '../../../src/supervision/data-dir/data-dir.js';
 import { findIdentity } from '../../../src/supervision/data-dir/identity.js';
-import { ElectorateError } from '../../../src/base/errors.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
-import { alteredBytes, alteredJson } from '../../support/altered.js';
-import { seedCount, seeded } from '../../support/seeded.js';
-import { flipped, freshFolder } from '../../storage/folders.js';
+import { flipped, freshFolder, byteStep } from '../../storage/folders.js';
 import { testRequiring } from '../../support/requirements.js';
-
-const nodes = ['n1', 'n2'].map(asNodeId);
-const members = { voters: nodes, learners: [] };
+import { members, nodes, ours } from './two-nodes.js';
 
 async function contentsOf(folder: string): Promise<Record<string, string>> {
   const names = await readdir(folder);
@@ -41,42 +43,6 @@ test('a new directory is created, claimed, and reopened with the same group', as
   await removeTemporary(again);
   t.deepEqual(await readdir(path), ['electorate.json']);
 });
-
-test(
-  'an identity file with any content is either fully used, or rejected with a reason and left unchanged',
-  async (t) => {
-    const folder = freshFolder(t);
-    const file = join(folder, 'electorate.json');
-    const founding = { voters: ['n1', 'n2'], oldVoters: null, learners: [] };
-    const real = { ...ours, nodes: ['n1'], removed: ['n2'], replica: { lives: 2, founding } };
-    const content = oneof(
-      constant(Buffer.from(JSON.stringify(real))),
-      string().map((said) => Buffer.from(said)),
-      alteredBytes(Buffer.from(JSON.stringify(real))),
-      alteredJson(real).map((said) => Buffer.from(JSON.stringify(said))),
-    );
-    const seen = { used: 0, refused: 0 };
-    await assert(
-      asyncProperty(content, async (written) => {
-        await writeFile(file, written);
-        try {
-          const { identity } = await openDataDir(folder, members);
-          for (const id of identity.nodes) t.is(dirname(storePathOf(folder, id)), folder);
-          recordReplica(folder, {});
-          await recordNodes(folder, identity.nodes);
-          t.deepEqual((await openDataDir(folder, members)).identity.nodes, identity.nodes);
-          seen.used += 1;
-        } catch (error) {
-          if (!(error instanceof ElectorateError) || !error.message.includes(folder)) throw error;
-          t.deepEqual(await readFile(file), written);
-          seen.refused += 1;
-        }
-      }),
-      seeded(150, 25),
-    );
-    t.true(Math.min(seen.used, seen.refused) > seedCount(5, 0), JSON.stringify(seen));
-  },
-);
 
 test('rejected and left unchanged: a directory of other nodes', async (t) => {
   const folder = freshFolder(t);
@@ -109,17 +75,6 @@ test('rejected and left unchanged: a directory of another program', async (t) =>
   t.deepEqual(await contentsOf(folder), { 'thesis.txt': 'all my work' });
 });
 
-const ours = {
-  format: 1,
-  group: 'g',
-  voters: ['n1', 'n2'],
-  learners: [],
-  founded: false,
-  nodes: ['n1', 'n2'],
-  removed: [],
-  replica: null,
-};
-
 for (const [content, message] of [
   ['', /Cannot parse .*electorate\.json: Unexpected end/u],
   ['{', /JSON/u],
@@ -141,18 +96,6 @@ for (const [content, message] of [
   });
 }
 
-test(
-  'recording a membership change does not block the event loop, however slow the disk is',
-  async (t) => {
-    const folder = freshFolder(t);
-    await openDataDir(folder, members);
-    const order: string[] = [];
-    setImmediate(() => order.push('other work'));
-    await recordNodes(folder, ['n1']);
-    t.deepEqual([...order, ...(await readdir(folder))], ['other work', 'electorate.json']);
-  },
-);
-
 test('refused: a path that is a file, and one below a file', async (t) => {
   const file = join(freshFolder(t), 'file');
   await writeFile(file, 'x');
@@ -164,42 +107,25 @@ test('refused: a path that is a file, and one below a file', async (t) => {
   }
 });
 
-test(
-  'after the cluster is founded, a missing store counts as lost and the other stores are untouched',
-  async (t) => {
-    const folder = freshFolder(t);
-    await openDataDir(folder, members);
-    for (const id of nodes) {
-      await mkdir(storePathOf(folder, id));
-      await writeFile(join(storePathOf(folder, id), 'CURRENT'), '');
-      t.true(hasStore(storePathOf(folder, id)));
-    }
-    markFounded(folder);
-    markFounded(folder);
-    t.true((await openDataDir(folder, members)).identity.founded);
+test('after the cluster is founded, a missing store counts as lost and the other stores are untouched', async (t) => {
+  const folder = freshFolder(t);
+  await openDataDir(folder, members);
+  for (const id of nodes) {
+    await mkdir(storePathOf(folder, id));
+    await writeFile(join(storePathOf(folder, id), 'CURRENT'), '');
+    t.true(hasStore(storePathOf(folder, id)));
+  }
+  markFounded(folder);
+  markFounded(folder);
+  t.true((await openDataDir(folder, members)).identity.founded);
 
-    await rm(storePathOf(folder, asNodeId('n2')), { recursive: true });
-    await t.throwsAsync(openDataDir(folder, members), {
-      code: 'storeLost',
-      message: /store of n2 is missing/u,
-    });
-    t.deepEqual(await readdir(folder), ['electorate.json', 'n1']);
-  },
-);
-
-test(
-  'reopening restores the current and the removed nodes, and keeps the founding options',
-  async (t) => {
-    const folder = freshFolder(t);
-    await openDataDir(folder, members);
-    await recordNodes(folder, ['n1', 'n2', 'n3']);
-    await recordNodes(folder, ['n2', 'n3']);
-    const { identity } = await openDataDir(folder, members);
-    t.deepEqual([identity.voters, identity.nodes, identity.removed], [['n1', 'n2'], ['n2', 'n3'], ['n1']]);
-    await recordNodes(folder, ['n1', 'n3']);
-    t.deepEqual((await openDataDir(folder, members)).identity.removed, ['n2']);
-  },
-);
+  await rm(storePathOf(folder, asNodeId('n2')), { recursive: true });
+  await t.throwsAsync(openDataDir(folder, members), {
+    code: 'storeLost',
+    message: /store of n2 is missing/u,
+  });
+  t.deepEqual(await readdir(folder), ['electorate.json', 'n1']);
+});
 
 async function modeOf(path: string): Promise<string> {
   return ((await stat(path)).mode & 0o777).toString(8);
@@ -208,7 +134,7 @@ async function modeOf(path: string): Promise<string> {
 testRequiring('posix')(
   'a new directory is accessible only to its owner, and its parents get default permissions',
   async (t) => {
-        const parent = join(freshFolder(t), 'lib');
+    const parent = join(freshFolder(t), 'lib');
     await openDataDir(join(parent, 'data'), members);
     t.is(await modeOf(join(parent, 'data')), '700');
     t.is(await modeOf(parent), (0o777 & ~process.umask()).toString(8));
@@ -225,7 +151,7 @@ for (const [before, after] of [
   testRequiring('posix')(
     `a folder with mode ${before.toString(8)} has ${after} once it was opened`,
     async (t) => {
-            const folder = freshFolder(t);
+      const folder = freshFolder(t);
       for (const state of ['empty', 'of an earlier run']) {
         await chmod(folder, before);
         await openDataDir(folder, members);
@@ -238,7 +164,7 @@ for (const [before, after] of [
 testRequiring('posix')(
   'rejected with its permissions unchanged: a directory of another program',
   async (t) => {
-        const folder = freshFolder(t);
+    const folder = freshFolder(t);
     await writeFile(join(folder, 'index.html'), 'Welcome');
     await chmod(folder, 0o755);
     await t.throwsAsync(openDataDir(folder, members), { code: 'storeForeign' });
@@ -259,29 +185,26 @@ test('a temporary directory is removed with its cluster, unless it is set to be 
   await rm(kept.path, { recursive: true });
 });
 
-test(
-  'a flipped bit in the identity file is refused or harmless, and a rewritten file is no damage',
-  async (t) => {
-    const folder = freshFolder(t);
-    const path = join(folder, 'electorate.json');
-    await openDataDir(folder, members);
-    recordReplica(folder, { lives: 7 });
-    const [bytes, expected] = [await readFile(path), findIdentity(folder)];
-    for (let at = 0; at < bytes.length; at += 1) {
-      await writeFile(path, flipped(bytes, at, 1));
-      try {
-        t.like(findIdentity(folder), { group: expected?.group, voters: nodes, replica: { lives: 7 } });
-      } catch (error) {
-        t.regex(String(error), /(?:is damaged|Cannot parse).*"Damaged files"/su);
-      }
+test('a flipped bit in the identity file is refused or harmless, and a rewritten file is no damage', async (t) => {
+  const folder = freshFolder(t);
+  const path = join(folder, 'electorate.json');
+  await openDataDir(folder, members);
+  recordReplica(folder, { lives: 7 });
+  const [bytes, expected] = [await readFile(path), findIdentity(folder)];
+  for (let at = 0; at < bytes.length; at += byteStep) {
+    await writeFile(path, flipped(bytes, at, 1));
+    try {
+      t.like(findIdentity(folder), { group: expected?.group, voters: nodes, replica: { lives: 7 } });
+    } catch (error) {
+      t.regex(String(error), /(?:is damaged|Cannot parse).*"Damaged files"/su);
     }
-    // An earlier release keeps the outdated checksum, and a user may edit the list of nodes.
-    await writeFile(path, JSON.stringify({ ...JSON.parse(String(bytes)), founded: true }));
-    t.deepEqual<unknown, object>(findIdentity(folder), { ...expected, founded: true });
-    await writeFile(
-      path,
-      String(bytes).replace('"nodes":["n1","n2"],"removed":[]', '"nodes":["n1"],"removed":["n2"]'),
-    );
-    t.like(findIdentity(folder), { nodes: ['n1'], removed: ['n2'] });
-  },
-);
+  }
+  // An earlier release keeps the outdated checksum, and a user may edit the list of nodes.
+  await writeFile(path, JSON.stringify({ ...JSON.parse(String(bytes)), founded: true }));
+  t.deepEqual<unknown, object>(findIdentity(folder), { ...expected, founded: true });
+  await writeFile(
+    path,
+    String(bytes).replace('"nodes":["n1","n2"],"removed":[]', '"nodes":["n1"],"removed":["n2"]'),
+  );
+  t.like(findIdentity(folder), { nodes: ['n1'], removed: ['n2'] });
+});

@@ -6,9 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { string } from 'fast-check';
 import { tmpdirVariable } from '../../../src/base/files.js';
-import { openDataDir } from '../../../src/supervision/data-dir/data-dir.js';
 import { temporaryFolder } from '../../cluster/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { freshFolder } from '../../storage/folders.js';
@@ -128,34 +126,31 @@ testRequiring('/proc', { trait: 'user namespaces', isPresent })(
   },
 );
 
-test(
-  'when processes claim a directory concurrently, one wins and all see the same owner',
-  async (t) => {
-    const folder = freshFolder(t);
-    const program = `
+test('when processes claim a directory concurrently, one wins and all see the same owner', async (t) => {
+  const folder = freshFolder(t);
+  const program = `
     import { once } from 'node:events';
     import { openDataDir } from ${JSON.stringify(source)};
     console.log('there');
     await once(process.stdin.resume(), 'end');
     const { identity } = await openDataDir(${JSON.stringify(folder)}, { voters: ['n1'], learners: [] });
     console.log(identity.group);`;
-    const children = Array.from({ length: 4 }, () =>
-      spawn(process.execPath, ['--input-type=module', '--eval', program], {
-        stdio: ['pipe', 'pipe', 'inherit'],
-      }),
-    );
-    await Promise.all(children.map(({ stdout }) => once(stdout, 'readable')));
-    const said = children.map(({ stdout }) => text(stdout));
-    for (const { stdin } of children) stdin.end();
-    t.is(new Set(await Promise.all(said)).size, 1);
-    t.deepEqual(await readdir(folder), ['electorate.json']);
-  },
-);
+  const children = Array.from({ length: 4 }, () =>
+    spawn(process.execPath, ['--input-type=module', '--eval', program], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    }),
+  );
+  await Promise.all(children.map(({ stdout }) => once(stdout, 'readable')));
+  const said = children.map(({ stdout }) => text(stdout));
+  for (const { stdin } of children) stdin.end();
+  t.is(new Set(await Promise.all(said)).size, 1);
+  t.deepEqual(await readdir(folder), ['electorate.json']);
+});
 
 testRequiring('linux', 'strace')(
   'every record in the directory is fsynced, with its directory entry, before the call resolves',
   async (t) => {
-        // The trace names files by their real paths.
+    // The trace names files by their real paths.
     const folder = await realpath(freshFolder(t));
     const path = join(folder, 'data');
     const program = `

@@ -1,15 +1,17 @@
-/** One node on its own worker thread: behaviour that needs a real thread to test. */
+/** One node on its own worker thread or on the real event loop: behaviour that virtual time cannot show. */
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs, nodeEventLoop } from '../../src/base/clock.js';
 import type { NodeInit } from '../../src/actor/protocol.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import { command } from '../storage/stores.js';
-import { startThread } from './harness.js';
-import { heartbeat, voteRequest } from './messages.js';
 import { testRequiring } from '../support/requirements.js';
+import { startThread, startLocal, slow } from './harness.js';
+import { heartbeat, voteRequest } from './messages.js';
 
 function diskStore(t: ExecutionContext): Pick<NodeInit, 'store'> {
   const folder = mkdtempSync(join(tmpdir(), 'electorate-actor-'));
@@ -118,4 +120,31 @@ test.serial('a bug takes the thread down with its error', async (t) => {
   const { code, error } = await node.exited;
   t.is(code, 1);
   t.is(error?.name, 'InvariantError');
+});
+
+test('the shared clock has one origin in every thread', async (t) => {
+  const clock = JSON.stringify(new URL('../../src/base/clock.js', import.meta.url));
+  const program = `import(${clock}).then(({ sharedNowMs }) => require('node:worker_threads').parentPort.postMessage(sharedNowMs()))`;
+  const beforeMs = sharedNowMs();
+  const worker = new Worker(program, { eval: true });
+  // On a busy machine the thread may be gone by the time its message is read.
+  const exited = once(worker, 'exit');
+  const [thereMs] = (await once(worker, 'message')) as [number];
+  t.true(beforeMs < thereMs);
+  t.true(thereMs < sharedNowMs());
+  await exited;
+});
+
+test.serial('injected load never prevents a node from stopping, and ends when it stops', async (t) => {
+  const node = await startLocal(
+    t,
+    { options: { ...slow, electionTimeoutMs: 60, electionJitterMs: 0, heartbeatMs: 20 } },
+    { loop: nodeEventLoop },
+  );
+  node.tell({ type: 'burden', burden: { type: 'hog', forMs: 20, everyMs: 20.001, random: true } });
+  node.tell({ type: 'burden', burden: { type: 'memory', megabytesPerSecond: 10 } });
+  node.tell({ type: 'burden', burden: { type: 'flood', fill: 0.1 } });
+  await node.until(() => node.events.some((event) => event.type === 'stalled' && event.burdenMs > 0));
+  node.close();
+  await t.notThrowsAsync(node.done);
 });

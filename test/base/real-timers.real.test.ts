@@ -1,8 +1,43 @@
-/** The alarm on the real event loop. */
+/** Timeouts and alarms on the real event loop. */
+import { once } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import { getActiveResourcesInfo } from 'node:process';
+import { setTimeout as elapse } from 'node:timers/promises';
 import test from 'ava';
+import { realSleep, realTimeout } from '../../src/base/real-timers.js';
+import { timeLimit } from '../../src/base/pending-calls.js';
 import { alarmsOn } from '../../src/supervision/delay-queue.js';
+
+test('real timeouts fire in order, and a cancelled one does not', async (t) => {
+  const keepAlive = setTimeout(() => {}, 60_000);
+  t.teardown(() => clearTimeout(keepAlive));
+  const fired: string[] = [];
+  realTimeout(0, () => fired.push('first'));
+  realTimeout(1, () => fired.push('cancelled'))();
+  await Promise.resolve();
+  t.deepEqual([...fired], []);
+  await realSleep(20);
+  await realSleep(1);
+  t.deepEqual(fired, ['first']);
+});
+
+test('a timeout may be any number of milliseconds, as computed timeouts are', async (t) => {
+  const alive = setInterval(() => {}, 1000);
+  t.teardown(() => clearInterval(alive));
+  for (const ms of [0, 0.4, 1.5]) {
+    const limit = timeLimit(ms);
+    if (!limit.aborted) await once(limit, 'abort');
+    t.is((limit.reason as Error).name, 'TimeoutError');
+  }
+  // The first value is a computed timeout with a rounding error. The second exceeds the timer range and must not expire
+  // at once.
+  const limits = [28_389.999999999996, 1e12].map((ms) => timeLimit(ms));
+  await elapse(5);
+  t.deepEqual(
+    limits.map(({ aborted }) => aborted),
+    [false, false],
+  );
+});
 
 test.serial(
   'an alarm never fires early, even by a fraction of a millisecond, and never synchronously',

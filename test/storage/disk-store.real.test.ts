@@ -1,7 +1,8 @@
 /** The disk store as a node uses it, with its lock and its writer thread. `wal/` tests the log's files. */
+import { createHook } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync, copyFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test, { type ExecutionContext } from 'ava';
@@ -9,7 +10,12 @@ import { ClassicLevel } from 'classic-level';
 import * as fc from 'fast-check';
 import { openDiskStore } from '../../src/storage/disk-store.js';
 import { ownerOf } from '../../src/storage/store.js';
+import { segmentBytes } from '../../src/base/limits.js';
+import { segmentName } from '../../src/storage/wal/segment.js';
+import { asNodeId } from '../../src/raft/brands.js';
 import { seeded } from '../support/seeded.js';
+import { eventually, temporaryFolder } from '../cluster/support.js';
+import { collectWarnings } from '../cluster/warnings.js';
 import { freshFolder, reopened } from './folders.js';
 import { after, baseAt, batch, batchesFrom, command, nothing, owner, vote } from './stores.js';
 
@@ -170,4 +176,64 @@ test('a store’s mark never decreases, and opening without a mark leaves it unc
   await (await openDiskStore(path, owner)).close();
   await t.throwsAsync(open(21, 30), { code: 'storeLost', message: /is an older copy/u });
   await t.notThrowsAsync(open(20, 30));
+});
+
+const lost = /000000000001\.wal was (?:deleted|replaced) while.*"Damaged files" in docs.storage\.md/u;
+const oneVote = batch({ hardState: vote(1, 'n2') });
+const segmentOf = (path: string): string => join(path, 'wal', segmentName(1));
+
+test.serial('regression: writes fail soon after the open segment is deleted', async (t) => {
+  collectWarnings(t);
+  const path = freshFolder(t);
+  const store = await openDiskStore(path, owner);
+  t.teardown(() => store.close());
+  rmSync(segmentOf(path));
+  await eventually(() =>
+    store.write(oneVote).then(
+      () => false,
+      () => true,
+    ),
+  );
+  await t.throwsAsync(store.write(oneVote), { code: 'storeFailed', message: lost });
+});
+
+test.serial('a new segment does not hide that the full one was replaced by a copy', async (t) => {
+  collectWarnings(t);
+  const path = freshFolder(t);
+  const store = await openDiskStore(path, owner);
+  t.teardown(() => store.close());
+  await store.write(batch({ ...oneVote, entries: [command(1, 1, 'v'.repeat(segmentBytes))] }));
+  copyFileSync(segmentOf(path), join(path, 'copy'));
+  // Windows cannot rename a file over one that is open.
+  renameSync(segmentOf(path), join(path, 'original'));
+  renameSync(join(path, 'copy'), segmentOf(path));
+  await t.throwsAsync(store.write(oneVote), { code: 'storeFailed', message: lost });
+});
+
+test.serial('regression: a close warns of a deleted segment', async (t) => {
+  const warnings = collectWarnings(t);
+  const path = freshFolder(t);
+  const store = await openDiskStore(path, owner);
+  rmSync(segmentOf(path));
+  await store.close();
+  await eventually(async () => warnings.length > 0);
+  t.regex(warnings[0] ?? '', lost);
+});
+
+/** Returns the jobs that opening the store has given to the thread pool, where they wait behind the application's. */
+async function requestsToOpen(path: string): Promise<string[]> {
+  const types: string[] = [];
+  const hook = createHook({ init: (_, type) => void types.push(type) }).enable();
+  const store = await openDiskStore(path, ownerOf('g', asNodeId('n1'))).finally(() => hook.disable());
+  await store.close();
+  return types.filter((type) => /^(?:FSREQ|classic_level)/u.test(type));
+}
+
+test.serial('opening a store waits for the thread pool only to take the lock', async (t) => {
+  // Loading a module takes jobs too, unless it is part of a thread's bundle.
+  await import('../../src/storage/store-lock.js');
+  await using folder = await temporaryFolder();
+  const path = join(folder.path, 'n1');
+  t.deepEqual(await requestsToOpen(path), ['FSREQPROMISE', 'classic_level.db.open']);
+  t.deepEqual(await requestsToOpen(path), ['classic_level.db.open']);
 });
