@@ -9,6 +9,7 @@ import type { Machine } from '../../src/machine/state-machine.js';
 import { baseAt, emptyBase, lastPositionOf, type Snapshot } from '../../src/raft/log.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import { at, commands, followerOf, leader, members, type Outcome, type TestNode } from '../raft/harness.js';
+import { seedCount } from '../support/seeded.js';
 
 /** An applier for the node, with a state machine and a store that complete everything immediately. */
 function applierOf(
@@ -193,7 +194,7 @@ function lengthOf(parts: readonly Uint8Array[]): number {
 
 test('a slow state machine applies every entry once and in order, whatever snapshots are taken or installed meanwhile', async (t) => {
   const kinds = new Set<string>();
-  for (let seed = 0; seed < 200; seed += 1) {
+  for (let seed = 0; seed < seedCount(200); seed += 1) {
     const random = createRandom(seed);
     const draw = (below: number): number => drawUint32(random) % below;
     const node = followerOf('n2');

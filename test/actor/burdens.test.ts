@@ -1,9 +1,6 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import type { Burden } from '../../src/actor/burden.js';
 import { Burdens } from '../../src/actor/burdens/burdens.js';
-import { maxKeptMb } from '../../src/base/limits.js';
 import { FakeLoop } from './fake-loop.js';
 
 interface Bench {
@@ -98,26 +95,6 @@ test('memory is allocated at the configured rate, without catching up after a st
   loop.advance(100);
   t.true(burdens.takeStrain().allocatedMb < 3);
 });
-
-test.serial(
-  'some allocated memory is retained up to the limit, and released when the load is removed',
-  (t) => {
-    setFlagsFromString('--expose-gc');
-    const collect = runInNewContext('gc') as () => void;
-    const heapMb = (): number => {
-      collect();
-      return process.memoryUsage().heapUsed / 1e6;
-    };
-    const { loop, burdens } = bench();
-    const before = heapMb();
-    burdens.set({ type: 'memory', megabytesPerSecond: 400 });
-    loop.advance(1000);
-    const kept = heapMb() - before;
-    t.true(kept > maxKeptMb / 2 && kept < 1.5 * maxKeptMb, `${kept} MB`);
-    burdens.set(null);
-    t.true(heapMb() - before < maxKeptMb / 4);
-  },
-);
 
 test('each peer is flooded ten times a second, one after the other', (t) => {
   const { loop, burdens, poured } = bench({ peers: 4 });

@@ -19,6 +19,11 @@ import { savedVariants } from '../support/saved-variants.js';
 let measured: Promise<Result> | undefined;
 const someResult = (): Promise<Result> =>
   (measured ??= runExperiment('bench', [{ engine: 'simulation', elections: 2, name: 'größer' }]));
+let issued: ReturnType<typeof makeCredentials> | undefined;
+const somePems = (): ReturnType<typeof makeCredentials> =>
+  (issued ??= makeAuthority('billing', 1).then((authority) =>
+    makeCredentials(authority, { group: 'billing', id: 'a', days: 1 }),
+  ));
 const members = { voters: ['n1', 'n2', 'n3'], learners: [] };
 
 async function folderOf(t: ExecutionContext): Promise<string> {
@@ -80,11 +85,7 @@ for (const [name, save] of Object.entries({
 })) {
   test(`certificates and keys with ${name} work from files, buffers and strings`, async (t) => {
     const folder = await folderOf(t);
-    const pems = await makeCredentials(await makeAuthority('billing', 1), {
-      group: 'billing',
-      id: 'a',
-      days: 1,
-    });
+    const pems = await somePems();
     const [ca, cert, key] = [save(pems.ca), save(pems.cert), save(pems.key)];
     for (const [file, bytes] of Object.entries({ ca, a: cert, 'a-key': key }))
       writeFileSync(join(folder, `${file}.pem`), bytes);

@@ -15,13 +15,20 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { readContention } from '../../src/contention/contentions.js';
 import { startContention } from '../../src/contention/start-contention.js';
 import { PressureWatch } from '../../src/contention/watch-pressure.js';
-import { eventually, timersLeft, quick } from '../cluster/support.js';
+import { eventually, quick } from '../cluster/support.js';
 import { testRequiring } from '../support/requirements.js';
+
+/** Counts what keeps the process alive. A load's timer does that through a port, so that fake timers cannot stop it. */
+function timersLeft(): number {
+  return process.getActiveResourcesInfo().filter((type) => type === 'Timeout' || type === 'MessagePort')
+    .length;
+}
 
 test.serial('a load repeats until it is stopped, and never runs afterwards', async (t) => {
   const timersBefore = timersLeft();
   let times = 0;
   const underWay = repeat({ forMs: 1, everyMs: 2, random: true }, 1, () => void (times += 1));
+  t.is(timersLeft(), timersBefore + 1);
   await eventually(async () => times >= 3);
   await underWay.end();
   t.is(timersLeft(), timersBefore);

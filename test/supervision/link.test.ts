@@ -1,4 +1,5 @@
 /** Tests one direction of a link: rates and delays follow the policy, and are deterministic for a seed. */
+import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
 import { drawCopies, perfectLink, resolveLinkPolicy, type LinkPolicy } from '../../src/supervision/link.js';
 import { createRandom } from '../../src/raft/random.js';
@@ -33,8 +34,9 @@ test('the same seed gives the same decisions, and another seed gives different o
     reordering: { share: 0.3, withinMs: 5 },
     delay: { type: 'uniform', minMs: 1, maxMs: 2 },
   };
-  t.deepEqual(sample(policy, 7), sample(policy, 7));
-  t.notDeepEqual(sample(policy, 7), sample(policy, 8));
+  // AVA's own comparison takes a second for samples of this size.
+  t.true(isDeepStrictEqual(sample(policy, 7), sample(policy, 7)));
+  t.false(isDeepStrictEqual(sample(policy, 7), sample(policy, 8)));
 });
 
 test('loss: that share of messages never arrives', (t) => {

@@ -22,5 +22,6 @@ export function replace(
 /** Ends every sleep at once, for code that counts its retries and reads no clock. */
 export function skipSleeps(t: ExecutionContext): void {
   replace(t, Atomics, 'wait', () => 'timed-out');
+  replace(t, Atomics, 'waitAsync', () => ({ async: false, value: 'timed-out' }));
   replace(t, timers, 'setTimeout', async () => {});
 }

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { assert, property, string } from 'fast-check';
+import { assert, property, string, integer, nat, oneof } from 'fast-check';
 import { plainText } from '../../src/text/plain-text.js';
 import { seeded } from '../support/seeded.js';
 
@@ -11,8 +11,15 @@ test('control codes become pictures, and other text stays as it was', (t) => {
 });
 
 test('sanitized text contains no terminal control codes', (t) => {
+  // The unit 'binary' takes a second to set up, and hardly ever draws a control code.
+  const codePoint = oneof(
+    nat(0xff),
+    integer({ min: 0x2000, max: 0x20ff }),
+    nat(0xd7ff),
+    integer({ min: 0xe000, max: 0x10ffff }),
+  );
   assert(
-    property(string({ unit: 'binary' }), (text) => {
+    property(string({ unit: codePoint.map((code) => String.fromCodePoint(code)) }), (text) => {
       const shown = plainText(text);
       t.notRegex(shown, /[^\P{Cc}\n]|[\u202a-\u202e\u2066-\u2069]/u);
       t.is(plainText(shown), shown);

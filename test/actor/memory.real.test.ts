@@ -1,8 +1,14 @@
+/** Injected allocations and the garbage collector, in a process whose heap no other test has filled. */
 import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { allocate } from '../../src/actor/burdens/garbage.js';
 import { monitorGc } from '../../src/actor/gc-monitor.js';
+import { maxKeptMb } from '../../src/base/limits.js';
+import { Burdens } from '../../src/actor/burdens/burdens.js';
+import { FakeLoop } from './fake-loop.js';
 
 /** Allocates and retains many objects, and returns the interval that this took. */
 function litter(): [fromMs: number, untilMs: number] {
@@ -31,3 +37,24 @@ test.serial('a closed monitor records no further garbage collections', async (t)
   await setImmediate();
   t.is(watch.overlapMs(fromMs, untilMs), 0);
 });
+
+test.serial(
+  'some allocated memory is retained up to the limit, and released when the load is removed',
+  (t) => {
+    setFlagsFromString('--expose-gc');
+    const collect = runInNewContext('gc') as () => void;
+    const heapMb = (): number => {
+      collect();
+      return process.memoryUsage().heapUsed / 1e6;
+    };
+    const loop = new FakeLoop();
+    const burdens = new Burdens(loop, { peers: 0, sendNext() {} }, 1);
+    const before = heapMb();
+    burdens.set({ type: 'memory', megabytesPerSecond: 400 });
+    loop.advance(1000);
+    const kept = heapMb() - before;
+    t.true(kept > maxKeptMb / 2 && kept < 1.5 * maxKeptMb, `${kept} MB`);
+    burdens.set(null);
+    t.true(heapMb() - before < maxKeptMb / 4);
+  },
+);
