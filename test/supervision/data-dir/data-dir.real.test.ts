@@ -13,7 +13,7 @@ import { ElectorateError } from '../../../src/base/errors.js';
 import { alteredBytes, alteredJson } from '../../support/altered.js';
 import { seedCount, seeded } from '../../support/seeded.js';
 import { freshFolder } from '../../storage/folders.js';
-import { members, nodes, ours } from './two-nodes.js';
+import { members, ours } from './two-nodes.js';
 
 test('an identity file with any content is either fully used, or rejected with a reason and left unchanged', async (t) => {
   const folder = freshFolder(t);
