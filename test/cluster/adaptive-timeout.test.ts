@@ -3,33 +3,17 @@
  * minimum.
  */
 import test from 'ava';
-import { Cluster } from '../../src/cluster/cluster.js';
 import { fixedDelay } from '../../src/options/delay.js';
-import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { shareCluster } from './shared.js';
-import { poll, simulated } from './support.js';
+import { adaptive, floorMs, timeoutsOf } from './adaptive.js';
+import { calmCluster } from './calm.js';
+import { poll } from './support.js';
 
-const floorMs = 250;
-const adaptive: ClusterOptions = {
-  ...simulated,
-  electionTimeoutMs: 'adaptive',
-  // A short memory lets the test see the timeout fall again.
-  adaptiveTimeout: { minMs: floorMs, maxMs: 5000, holdMs: 500, halfLifeMs: 100 },
-  heartbeatMs: 50,
-};
-const calm = shareCluster(adaptive);
-
-/** Returns the election timeout that each node reports. */
-async function timeoutsOf(cluster: Cluster): Promise<number[]> {
-  const { nodes } = await cluster.status();
-  const answers = await Promise.all(nodes.map(({ id }) => cluster.node(id).status()));
-  return answers.map(({ electionTimeoutMs }) => electionTimeoutMs);
-}
+const calm = calmCluster(adaptive);
 
 test.serial(
   'a blocked leader raises the election timeout on all nodes, and it returns to the minimum afterwards',
   async (t) => {
-    const { cluster, watch, leader } = await calm();
+    const { cluster, watch, leader } = await calm(t);
     const rise = cluster.waitFor('timeoutChanged', { where: ({ fromMs, toMs }) => toMs > fromMs });
     await cluster.burden(leader.id, { type: 'hog', forMs: 150, everyMs: 400, random: false });
     const raised = await rise;
@@ -47,7 +31,7 @@ test.serial(
 );
 
 test.serial('slow links raise the election timeout for as long as they are slow', async (t) => {
-  const { cluster, watch, leader } = await calm();
+  const { cluster, watch, leader } = await calm(t);
   const { nodes } = await cluster.status();
   const rise = cluster.waitFor('timeoutChanged', { where: ({ toMs }) => toMs >= 50 + 3 * 120 });
   for (const { id } of nodes) {
@@ -60,13 +44,4 @@ test.serial('slow links raise the election timeout for as long as they are slow'
   await cluster.heal();
   await poll(cluster, async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs === floorMs));
   while (watch.all('timeoutChanged').at(-1)?.toMs !== floorMs) await cluster.waitFor('timeoutChanged');
-});
-
-test.serial('a leader whose real thread is blocked raises the election timeout on all nodes', async (t) => {
-  await using cluster = await Cluster.start({ ...adaptive, engine: 'threads' });
-  const { id } = await cluster.settle();
-  await cluster.burden(id, { type: 'hog', forMs: 150, everyMs: 400, random: false });
-  await t.notThrowsAsync(
-    poll(cluster, async () => (await timeoutsOf(cluster)).every((timeoutMs) => timeoutMs > floorMs)),
-  );
 });

@@ -4,9 +4,11 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import type { ElectorateError } from '../../src/base/errors.js';
 import { counter } from './counting.js';
 import type Counter from './entries/counter.js';
+import { fakeRealLimits } from './fake-limits.js';
 import { simulated } from './support.js';
 
 test.serial('the client stops waiting for a hung leader once a new leader is elected', async (t) => {
+  fakeRealLimits(t);
   await using cluster = await Cluster.start<Counter>({ ...simulated, ...counter });
   await cluster.propose({ add: 1 });
   const leader = await cluster.settle();

@@ -2,6 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { counter } from './counting.js';
+import { fakeRealLimits } from './fake-limits.js';
 import { poll, simulated, valuesAt, Watch } from './support.js';
 
 const faults = {
@@ -56,6 +57,7 @@ test.serial(
 );
 
 test.serial('a stalled disk does not store a snapshot either', async (t) => {
+  fakeRealLimits(t);
   await using cluster = await Cluster.start({ ...simulated, ...counter, store: 'disk' });
   await cluster.transferLeadership('n1');
   await cluster.settle();

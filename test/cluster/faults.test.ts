@@ -1,13 +1,13 @@
 /** Variants and combinations of faults, in virtual time. `contract/faults.ts` has the plain case of each. */
 import test from 'ava';
-import { shareCluster } from './shared.js';
+import { calmCluster } from './calm.js';
 import { commitOf, followersOf, simulated, valuesAt, writesOf } from './support.js';
 
-const calm = shareCluster(simulated);
+const calm = calmCluster(simulated);
 
 for (const direction of ['in', 'out'] as const) {
   test.serial(`isolate: direction '${direction}' cuts only messages in that direction`, async (t) => {
-    const { cluster, watch, leader: old } = await calm();
+    const { cluster, watch, leader: old } = await calm(t);
 
     const steppedDown = cluster.waitFor('steppedDown', {
       node: old.id,
@@ -30,7 +30,7 @@ for (const direction of ['in', 'out'] as const) {
 }
 
 test.serial('partition: a later one replaces an earlier one', async (t) => {
-  const { cluster, leader: old } = await calm();
+  const { cluster, leader: old } = await calm(t);
   const others = await followersOf(cluster, old.id);
   await cluster.partition([['n1'], ['n2'], ['n3']]);
   await cluster.partition([others, [old.id]]);
@@ -41,7 +41,7 @@ test.serial('partition: a later one replaces an earlier one', async (t) => {
 test.serial(
   'setLink: each committed value appears once despite loss, duplication and reordering',
   async (t) => {
-    const { cluster } = await calm();
+    const { cluster } = await calm(t);
     for (const from of cluster.nodeIds) {
       for (const to of cluster.nodeIds.filter((id) => id !== from)) {
         await cluster.setLink(from, to, {
@@ -77,7 +77,7 @@ test.serial(
 test.serial(
   'a string for the options of stallDisk, or a leader for a node id, is refused clearly',
   async (t) => {
-    const { cluster, leader } = await calm();
+    const { cluster, leader } = await calm(t);
     await t.throwsAsync(cluster.stallDisk(leader.id, '500' as never), {
       code: 'invalidOption',
       message:
@@ -93,7 +93,7 @@ test.serial(
 test.serial(
   'slowDisk: a group whose writes all take twice its election timeout replaces its leader',
   async (t) => {
-    const { cluster, leader } = await calm();
+    const { cluster, leader } = await calm(t);
     const { nodes } = await cluster.status();
     for (const { id } of nodes)
       await cluster.slowDisk(id, { type: 'uniform', minMs: 300, maxMs: 400 }, { termsToo: true });
@@ -105,7 +105,7 @@ test.serial(
 );
 
 test.serial('stallDisk: the disk stays stalled after a restart, and works again once healed', async (t) => {
-  const { cluster, watch, leader } = await calm();
+  const { cluster, watch, leader } = await calm(t);
   const [brief, endless] = await followersOf(cluster, leader.id);
   const { incarnation } = await cluster.node(brief).status();
 

@@ -20,7 +20,6 @@ export function testFollowing(
 ): void {
   for (const fault of faults)
     test.serial(`regression: calls follow the next leader after ${fault} (${setup})`, async (t) => {
-      t.timeout(120_000);
       await using cluster = await Cluster.start({ ...options, nodes: 4 });
       const voters = cluster.nodeIds;
       for (const [name, call] of Object.entries(calls)) {

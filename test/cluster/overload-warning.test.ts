@@ -1,7 +1,5 @@
 /** A cluster that has too many nodes for the available CPUs warns before it starts. */
-import { once } from 'node:events';
 import test from 'ava';
-import { Cluster } from '../../src/cluster/cluster.js';
 import { overloadWarning } from '../../src/cluster/overload-warning.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 
@@ -26,18 +24,4 @@ test('the timeouts suggested by the overload warning suffice, and eight CPUs all
   const [heartbeatMs = 0, electionTimeoutMs = 0] = named;
   t.is(overloadWarning(resolveClusterOptions({ nodes: 99, heartbeatMs, electionTimeoutMs }), 2), null);
   t.is(overloadWarning(crowded, 8), null);
-});
-
-test.serial('start emits the overload warning before it starts any node', async (t) => {
-  const warned = once(process, 'warning');
-  const controller = new AbortController();
-  const starting = Cluster.start(
-    { nodes: 101, electionTimeoutMs: 5, heartbeatMs: 1, store: 'memory' },
-    { signal: controller.signal },
-  );
-  const [{ name, message }] = await warned;
-  controller.abort(new Error('enough'));
-  t.is(name, 'ElectorateWarning');
-  t.regex(message, /^101 nodes with a heartbeat every 1 ms need/u);
-  await t.throwsAsync(starting, { message: 'enough' });
 });

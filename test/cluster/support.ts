@@ -29,6 +29,12 @@ export const quick: ClusterOptions = {
 /** The same cluster in virtual time. */
 export const simulated: ClusterOptions = { ...quick, engine: 'simulation' };
 
+/**
+ * The same cluster on threads, for a test that counts terms or calls one node directly. A stall of two seconds causes no
+ * election and ends no lease.
+ */
+export const patient: ClusterOptions = { ...quick, electionTimeoutMs: 2_500, voteTimeoutMs: 2_500 };
+
 /** Fields that an event has to have, by name. */
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,15 +1,15 @@
 /** Tests leadership transfer as a script and its clients see it. */
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { shareCluster } from './shared.js';
+import { calmCluster } from './calm.js';
 import { followersOf, simulated } from './support.js';
 
-const calm = shareCluster(simulated);
+const calm = calmCluster(simulated);
 
 test.serial(
   'a transfer without a target picks another node, and a transfer to the leader does nothing',
   async (t) => {
-    const { cluster, watch, leader: old } = await calm();
+    const { cluster, watch, leader: old } = await calm(t);
     t.deepEqual(await cluster.transferLeadership(old.id), old);
     t.deepEqual(watch.all('transferBegun'), []);
     const next = await cluster.transferLeadership();
@@ -21,7 +21,7 @@ test.serial(
 test.serial(
   'a transfer to a node that is down fails, and the leader accepts the queued proposals',
   async (t) => {
-    const { cluster, leader: old } = await calm();
+    const { cluster, leader: old } = await calm(t);
     const [gone] = await followersOf(cluster, old.id);
     await cluster.crash(gone);
     await cluster.propose('missed');

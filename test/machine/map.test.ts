@@ -2,6 +2,7 @@
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import ReplicatedMap from '../../src/machine/map.js';
+import { fakeRealLimits } from '../cluster/fake-limits.js';
 import { simulated } from '../cluster/support.js';
 
 test('set, delete and get', (t) => {
@@ -30,6 +31,7 @@ test.serial(
   'a compare-and-set whose `if` is undefined is refused, and does not become a plain write',
   async (t) => {
     const stateMachine = import.meta.resolve('../../src/machine/map.js');
+    fakeRealLimits(t);
     await using cluster = await Cluster.start<ReplicatedMap>({ ...simulated, nodes: 1, stateMachine });
     await cluster.propose({ set: 'lock', to: 'a' });
     for (const command of [{ set: 'lock', to: 'b' }, { delete: 'lock' }])
@@ -74,6 +76,7 @@ test('a malformed command is refused and changes nothing', (t) => {
 
 test.serial('a cluster runs the map under its public module name', async (t) => {
   const stateMachine = import.meta.resolve('electorate/map');
+  fakeRealLimits(t);
   await using cluster = await Cluster.start<ReplicatedMap<string>>({ ...simulated, stateMachine });
   await cluster.propose({ set: 'color', to: 'red' });
   const { result } = await cluster.propose({ set: 'color', to: 'blue', if: 'green' });

@@ -7,6 +7,7 @@ import type { MachineResult } from '../../src/machine/state-machine.js';
 import type { Message } from '../../src/raft/messages.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import { follower } from '../raft/harness.js';
+import { seedCount } from '../support/seeded.js';
 
 const heartbeat = follower({ id: 'n2', term: 1 }).peer('n1').appendEntries();
 const answer = follower().peer('n2').appendReply(heartbeat);
@@ -88,7 +89,8 @@ test('snapshots, restarts, and lost, late or repeated messages cause no false al
   }));
   if (a === undefined || b === undefined) return t.fail();
   let checksums = 0;
-  for (let step = 0; step < 50_000; step += 1) {
+  const steps = seedCount(50_000, 5_000);
+  for (let step = 0; step < steps; step += 1) {
     const [own, other] = draw(2) === 0 ? [a, b] : [b, a];
     if (draw(300) === 0)
       Object.assign(own, {
@@ -104,7 +106,7 @@ test('snapshots, restarts, and lost, late or repeated messages cause no false al
     if (message.outcomes?.told) checksums += 1;
     if (own.outcomes.compare(message) !== null) return t.fail(`at step ${step}`);
   }
-  t.true(checksums > 10_000);
+  t.true(checksums > steps / 5);
 });
 
 test('a message with a malformed comparison is rejected', (t) => {

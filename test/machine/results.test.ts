@@ -3,11 +3,15 @@ import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { assert, jsonValue, property } from 'fast-check';
 import { isExtended, readResult, readThrown, writeResult, writeThrown } from '../../src/machine/results.js';
+import { seeded } from '../support/seeded.js';
 
 const carried = (value: unknown): unknown => readResult(writeResult(value)).value;
 
 test('a result that is strict JSON has the same text as in earlier releases', (t) => {
-  assert(property(jsonValue({ maxDepth: 5 }), (value) => writeResult(value) === JSON.stringify(value)));
+  assert(
+    property(jsonValue({ maxDepth: 5 }), (value) => writeResult(value) === JSON.stringify(value)),
+    seeded(100, 20),
+  );
   t.is(writeResult({ $type: 'Date', value: 1 }), '{"$type":"Date","value":1}');
 });
 

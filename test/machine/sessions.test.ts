@@ -7,6 +7,7 @@ import type { MachineResult } from '../../src/machine/state-machine.js';
 import { asLogIndex, asTerm } from '../../src/raft/brands.js';
 import type { Entry, Proposal } from '../../src/raft/log.js';
 import Counter from '../cluster/entries/counter.js';
+import { seeded } from '../support/seeded.js';
 import { snapshotOf } from './support.js';
 
 const limit = 3;
@@ -92,6 +93,7 @@ test('§6.3 a command is applied once and gets the same result until its session
       const entries = entriesOf(drawn);
       t.deepEqual(await new StateMachineHost(new Counter()).apply(entries), expectedOf(entries));
     }),
+    seeded(100, 20),
   );
 });
 
@@ -108,6 +110,7 @@ test('§6.3 a snapshot carries the sessions, their results and their order of us
       t.deepEqual(await second.apply(entries.slice(at)), await whole.apply(entries.slice(at)));
       t.deepEqual(await snapshotOf(second), await snapshotOf(whole));
     }),
+    seeded(100, 20),
   );
 });
 

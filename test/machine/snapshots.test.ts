@@ -3,11 +3,13 @@ import { once } from 'node:events';
 import test from 'ava';
 import { Cluster } from '../../src/index.js';
 import type Scripted from '../state-machines/scripted.js';
+import { fakeRealLimits } from '../cluster/fake-limits.js';
 import { followersOf, simulated, Watch } from '../cluster/support.js';
 
 const stateMachine = new URL('../state-machines/scripted.js', import.meta.url);
 
 test.serial('a node reports a failed snapshot, keeps serving, and compacts its log later', async (t) => {
+  fakeRealLimits(t);
   await using cluster = await Cluster.start<Scripted>({
     ...simulated,
     nodes: 1,
@@ -29,6 +31,7 @@ test.serial('a node reports a failed snapshot, keeps serving, and compacts its l
 });
 
 test.serial('a key stays deleted on a running follower that receives a snapshot', async (t) => {
+  fakeRealLimits(t);
   await using cluster = await Cluster.start<Scripted>({ ...simulated, stateMachine, snapshotAfter: 10 });
   const watch = new Watch(cluster);
   await cluster.propose({ add: 'revoked' });

@@ -3,8 +3,8 @@
  * same assertions on both engines. A further variant belongs in a test that runs only in virtual time.
  */
 import type { ClusterOptions } from '../../../src/index.js';
-import { shareCluster } from '../shared.js';
-import { quick } from '../support.js';
+import { calmCluster } from '../calm.js';
+import { patient, simulated } from '../support.js';
 import { testFaults } from './faults.js';
 import { testLeadership } from './leadership.js';
 import { testLifecycle } from './lifecycle.js';
@@ -13,9 +13,8 @@ import { testStateMachine } from './state-machine.js';
 import { testWaits } from './waits.js';
 
 export function testContract(engine: NonNullable<ClusterOptions['engine']>): void {
-  // The tests count terms, so a vote must outlast the delays of a busy machine.
-  const options = { ...quick, engine, voteTimeoutMs: 700 };
-  const calm = shareCluster(options);
+  const options = { ...(engine === 'threads' ? patient : simulated), engine };
+  const calm = calmCluster(options);
   testLifecycle(options, calm);
   testFaults(options, calm);
   testLeadership(options, calm);

@@ -1,15 +1,15 @@
 /** Each fault method, and the method that undoes it. */
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
-import type { Calm } from '../shared.js';
+import type { GetCalm } from '../calm.js';
 import { commitOf, followersOf, poll, valuesAt, Watch, writesOf } from '../support.js';
 import { collectWarnings } from '../warnings.js';
 
-export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): void {
+export function testFaults(options: ClusterOptions, calm: GetCalm): void {
   test.serial(
     'crash: another node is elected, and the crashed node stays down until restarted, then follows',
     async (t) => {
-      const { cluster, watch, leader: old } = await calm();
+      const { cluster, watch, leader: old } = await calm(t);
       const { incarnation } = await cluster.node(old.id).status();
 
       const exit = cluster.waitFor('exited', { node: old.id });
@@ -50,7 +50,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   test.serial(
     'hang: the peers elect a leader without an exit notice, calls wait, and the node resumes as a follower',
     async (t) => {
-      const { cluster, watch, leader: old } = await calm();
+      const { cluster, watch, leader: old } = await calm(t);
 
       await cluster.hang(old.id);
       await cluster.hang(old.id);
@@ -81,7 +81,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   );
 
   test.serial('hang: a hung node can be crashed, restarted and stopped', async (t) => {
-    await using cluster = await Cluster.start({ ...quick, nodes: 1 });
+    await using cluster = await Cluster.start({ ...options, nodes: 1 });
     await cluster.hang('n1');
     await cluster.crash('n1');
     await cluster.restart('n1');
@@ -93,7 +93,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   });
 
   test.serial('isolate: a leader cut off is replaced and steps down, and follows once healed', async (t) => {
-    const { cluster, watch, leader: old } = await calm();
+    const { cluster, watch, leader: old } = await calm(t);
 
     const steppedDown = cluster.waitFor('steppedDown', {
       node: old.id,
@@ -118,7 +118,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   test.serial(
     'shut down: a leader transfers leadership, exits cleanly, its peers are notified, and it is not restarted automatically',
     async (t) => {
-      const { cluster, watch, leader: old } = await calm();
+      const { cluster, watch, leader: old } = await calm(t);
       const { incarnation } = await cluster.node(old.id).status();
 
       const exit = cluster.waitFor('exited', { node: old.id });
@@ -147,7 +147,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   );
 
   test.serial('partition: the majority elects and commits, the minority follows once healed', async (t) => {
-    const { cluster, watch, leader: old } = await calm();
+    const { cluster, watch, leader: old } = await calm(t);
 
     await cluster.partition([[old.id]]);
     const lost = t.throwsAsync(cluster.node(old.id).propose('lost'), { code: 'outcomeUnknown' });
@@ -169,8 +169,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   test.serial(
     'cut: a node that receives nothing can neither win nor disrupt, and a one-way cut leaves the other direction open',
     async (t) => {
-      // A busy machine must not cause an election.
-      await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 1500 });
+      await using cluster = await Cluster.start(options);
       const watch = new Watch(cluster);
       const leader = await cluster.settle();
       const [deaf, other] = await followersOf(cluster, leader.id);
@@ -195,7 +194,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   );
 
   test.serial('setLink: a slow link delays each message by the configured time', async (t) => {
-    const { cluster, watch, leader } = await calm();
+    const { cluster, watch, leader } = await calm(t);
     const [slow] = await followersOf(cluster, leader.id);
     const delay = { type: 'fixed', ms: 37.5 } as const;
     await cluster.setLink(leader.id, slow, { delay });
@@ -209,7 +208,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   });
 
   test.serial('stallDisk: a write blocks until the stall expires or is healed', async (t) => {
-    const { cluster, watch, leader } = await calm();
+    const { cluster, watch, leader } = await calm(t);
     const [brief, endless] = await followersOf(cluster, leader.id);
 
     /** This ensures that the next write on either node is the stalled one. */
@@ -241,7 +240,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   test.serial(
     'slowDisk: writes are delayed by the configured time, also after a restart, until heal',
     async (t) => {
-      const { cluster, watch, leader } = await calm();
+      const { cluster, watch, leader } = await calm(t);
       const [slow] = await followersOf(cluster, leader.id);
       /** How long the write of the next entry took, in ms. */
       const write = async (value: string): Promise<number> => {
@@ -267,7 +266,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   );
 
   test.serial('restart: a running node shuts down gracefully and returns as a new incarnation', async (t) => {
-    const { cluster, watch, leader } = await calm();
+    const { cluster, watch, leader } = await calm(t);
     const { incarnation } = await cluster.node(leader.id).status();
     await cluster.propose('before');
     await cluster.restart(leader.id);
@@ -278,7 +277,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   });
 
   test.serial('restart: concurrent calls restart the node once', async (t) => {
-    const { cluster } = await calm();
+    const { cluster } = await calm(t);
     const { incarnation } = await cluster.node('n1').status();
     await cluster.crash('n1');
     const outcomes = await Promise.allSettled([1, 2, 3].map(() => cluster.restart('n1')));
@@ -289,7 +288,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   test.serial(
     'fault methods reject unknown nodes, nodes that are down and invalid arguments, and change nothing',
     async (t) => {
-      const { cluster, watch } = await calm();
+      const { cluster, watch } = await calm(t);
       const unknown = {
         code: 'unknownNode',
         message: "Unknown node 'n9'. The cluster's nodes are n1, n2, n3",
@@ -347,7 +346,7 @@ export function testFaults(quick: ClusterOptions, calm: () => Promise<Calm>): vo
   );
 
   test.serial('short forms give the events of the long ones, and no warning', async (t) => {
-    const { cluster, watch } = await calm();
+    const { cluster, watch } = await calm(t);
     const warnings = collectWarnings(t);
     const delay = { type: 'fixed', ms: 20 };
     await cluster.setLink('*', '*', { delay: 20, messages: 'voteReply' });

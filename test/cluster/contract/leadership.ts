@@ -1,15 +1,23 @@
 /** Campaigns, transfers and membership changes. */
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
-import type { Calm } from '../shared.js';
-import { followersOf, valuesAt } from '../support.js';
+import type { GetCalm } from '../calm.js';
+import { followersOf, valuesAt, Watch } from '../support.js';
 
 /** No node campaigns by itself. */
 const staged = { electionTimeoutMs: 60_000, voteTimeoutMs: 20_000, rules: { promptStart: false } } as const;
 
-export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>): void {
+/** Neither a heartbeat nor a timeout is due during the test, so only messages make progress. */
+const timerless = {
+  ...staged,
+  heartbeatMs: 600_000,
+  electionTimeoutMs: 3_600_000,
+  voteTimeoutMs: 3_600_000,
+} as const;
+
+export function testLeadership(options: ClusterOptions, calm: GetCalm): void {
   test.serial('the chosen node wins, and voters that hear it then refuse another candidate', async (t) => {
-    await using cluster = await Cluster.start({ ...quick, ...staged, learners: ['n4'] });
+    await using cluster = await Cluster.start({ ...options, ...staged, learners: ['n4'] });
     await cluster.cut('n3', 'n1');
     t.like(await cluster.campaign('n3'), { outcome: 'won', term: 1, phase: 'vote', granted: ['n3', 'n2'] });
     await cluster.heal();
@@ -28,9 +36,11 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
   });
 
   test.serial('leadership is transferred to the named node, and clients wait only briefly', async (t) => {
-    const { cluster, watch, leader: old } = await calm();
+    await using cluster = await Cluster.start({ ...options, ...timerless });
+    await cluster.campaign('n1');
+    const old = await cluster.settle();
+    const watch = new Watch(cluster);
     const [, heir] = await followersOf(cluster, old.id);
-    const earlier = await valuesAt(cluster, heir);
 
     const steppedDown = cluster.waitFor('steppedDown', {
       node: old.id,
@@ -41,8 +51,8 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
     const before = values.slice(0, 100).map((value) => cluster.propose(value));
     const transfer = cluster.transferLeadership(heir);
     const after = values.slice(100).map((value) => cluster.propose(value));
-    // Real threads get the looser limit, because a busy machine delays them.
-    const limitMs = quick.engine === 'simulation' ? Number(quick.heartbeatMs) : 3_000;
+    // Either limit ends long before the first heartbeat is due, so a transfer that waits for a timer fails.
+    const limitMs = options.engine === 'simulation' ? 50 : 60_000;
     const first = await Promise.race([
       Promise.all([...before, ...after]).then(() => 'committed'),
       cluster.sleep(limitMs).then(() => 'still waiting'),
@@ -51,7 +61,7 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
     const next = await transfer;
     t.deepEqual(next, { id: heir, term: old.term + 1 } as typeof next);
     // No proposal has an unknown outcome, and none is applied twice.
-    const found = (await valuesAt(cluster, heir)).slice(earlier.length);
+    const found = await valuesAt(cluster, heir);
     t.deepEqual(
       found.toSorted((a, b) => Number(a) - Number(b)),
       values,
@@ -59,15 +69,13 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
 
     t.like(await steppedDown, { reason: 'handedOver' });
     t.like(await takingOver, { leaderId: old.id, term: old.term });
-    // A loser of the previous election can still have a request in flight, so only the transfer's vote counts.
-    const refusals = watch.all('voteRefused', { phase: 'vote', term: next.term });
-    t.deepEqual([...watch.all('suspected', { term: old.term }), ...refusals], []);
+    t.deepEqual([...watch.all('suspected'), ...watch.all('voteRefused')], []);
   });
 
   test.serial(
     'a removed leader transfers leadership, so no node waits for an election timeout',
     async (t) => {
-      const { cluster, watch, leader } = await calm();
+      const { cluster, watch, leader } = await calm(t);
       const handedOver = cluster.waitFor('handedOver', { node: leader.id });
       await cluster.removeNode(leader.id);
       t.false(cluster.nodeIds.includes(leader.id));
@@ -86,7 +94,8 @@ export function testLeadership(quick: ClusterOptions, calm: () => Promise<Calm>)
   test.serial(
     'a membership change that would leave no live quorum is rejected, and its new node is stopped',
     async (t) => {
-      await using cluster = await Cluster.start(quick);
+      // Each refusal takes some election timeouts, and an extra election does no harm.
+      await using cluster = await Cluster.start({ ...options, electionTimeoutMs: 500 });
       const leader = await cluster.settle();
       const [dead, other] = await followersOf(cluster, leader.id);
       await cluster.crash(dead);

@@ -1,12 +1,12 @@
 /** Starting and stopping a cluster, its status and its listeners. */
 import test from 'ava';
 import { Cluster, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
-import type { Calm } from '../shared.js';
+import type { GetCalm } from '../calm.js';
 import { poll, Watch } from '../support.js';
 
-export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>): void {
+export function testLifecycle(options: ClusterOptions, calm: GetCalm): void {
   test.serial('every node is running when start resolves, and its exit is emitted on stop', async (t) => {
-    const cluster = await Cluster.start({ ...quick, nodes: ['a', 'b'], learners: ['c'], seed: 7 });
+    const cluster = await Cluster.start({ ...options, nodes: ['a', 'b'], learners: ['c'], seed: 7 });
     t.is(cluster.nodeIds.join(), 'a,b,c');
     t.is(cluster.options.seed, 7);
     const { nodes } = await cluster.status();
@@ -15,7 +15,11 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
     const { index } = await cluster.propose('for the learner too');
     await cluster.settle();
     t.true((await cluster.node('c').status()).commitIndex >= index);
-    t.like(await cluster.node('c').status(), { learner: true, role: 'follower', electionTimeoutMs: 500 });
+    t.like(await cluster.node('c').status(), {
+      learner: true,
+      role: 'follower',
+      electionTimeoutMs: options.electionTimeoutMs,
+    });
 
     const watch = new Watch(cluster);
     const beforeMs = Date.now();
@@ -27,7 +31,7 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
       [true, true, true],
     );
     // The calendar of a simulation starts at a fixed date.
-    if (quick.engine === 'threads') {
+    if (options.engine === 'threads') {
       const times = watch.all('exited').map(({ at }) => at.getTime());
       t.true(
         times.every((ms) => ms >= beforeMs - 5 && ms <= Date.now() + 5),
@@ -38,7 +42,7 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
   });
 
   test.serial('after stop, and during it, every call is refused with clusterStopped', async (t) => {
-    const cluster = await Cluster.start({ ...quick, nodes: 1 });
+    const cluster = await Cluster.start({ ...options, nodes: 1 });
     const leader = await cluster.waitForLeader();
     const waiting = [
       cluster.waitForLeader({ afterTerm: leader.term + 100 }),
@@ -57,7 +61,7 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
   test.serial('regression: a start that is aborted at once starts no node', async (t) => {
     const controller = new AbortController();
     const events: ClusterEvent[] = [];
-    const starting = Cluster.start(quick, {
+    const starting = Cluster.start(options, {
       signal: controller.signal,
       onEvent: (event) => events.push(event),
     });
@@ -68,10 +72,10 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
 
   test.serial('an invalid argument is rejected with its name', async (t) => {
     const wrong = 5 as never;
-    await t.throwsAsync(Cluster.start(quick, { onEvent: wrong }), refused('onEvent'));
-    await t.throwsAsync(Cluster.start(quick, { onEvents: wrong } as object), refused('onEvents'));
-    await t.throwsAsync(Cluster.start({ ...quick, nodes: Array(3) }), refused('nodes\\[0\\]'));
-    const { cluster } = await calm();
+    await t.throwsAsync(Cluster.start(options, { onEvent: wrong }), refused('onEvent'));
+    await t.throwsAsync(Cluster.start(options, { onEvents: wrong } as object), refused('onEvents'));
+    await t.throwsAsync(Cluster.start({ ...options, nodes: Array(3) }), refused('nodes\\[0\\]'));
+    const { cluster } = await calm(t);
     t.throws(() => cluster.subscribe(wrong), refused('listener'));
     await t.throwsAsync(cluster.partition(wrong), refused('groups'));
     await t.throwsAsync(cluster.partition(['n1'] as never), refused('groups'));
@@ -81,7 +85,7 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
   test.serial(
     'a listener that throws causes a warning, and the other listeners still get the event',
     async (t) => {
-      const { cluster } = await calm();
+      const { cluster } = await calm(t);
       const warnings: unknown[] = [];
       const { emitWarning } = process;
       process.emitWarning = (warning) => void warnings.push(warning);
@@ -101,7 +105,7 @@ export function testLifecycle(quick: ClusterOptions, calm: () => Promise<Calm>):
   test.serial(
     'status has the leader and each role and term, also of a hung leader and a crashed node',
     async (t) => {
-      const { cluster } = await calm();
+      const { cluster } = await calm(t);
       await poll(cluster, async () => {
         const { leader, nodes } = await cluster.status();
         return nodes.every(

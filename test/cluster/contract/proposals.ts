@@ -2,16 +2,16 @@
 import { getEventListeners } from 'node:events';
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
-import { shareCluster } from '../shared.js';
+import { calmCluster } from '../calm.js';
 import { followersOf, poll, valuesAt } from '../support.js';
 
-export function testProposals(quick: ClusterOptions): void {
-  const calm = shareCluster({ ...quick, maxValueBytes: 10 });
+export function testProposals(options: ClusterOptions): void {
+  const calm = calmCluster({ ...options, maxValueBytes: 10 });
 
   test.serial(
     'proposals wait for the first leader, and are at the reported index on every node',
     async (t) => {
-      await using cluster = await Cluster.start(quick);
+      await using cluster = await Cluster.start(options);
       const values = ['a', 'b', 'c'];
       const places = await Promise.all(values.map((value) => cluster.propose(value)));
       t.is(new Set(places.map(({ index }) => index)).size, values.length);
@@ -29,7 +29,7 @@ export function testProposals(quick: ClusterOptions): void {
   );
 
   test.serial('a follower rejects a proposal and names the leader', async (t) => {
-    const { cluster, watch, leader } = await calm();
+    const { cluster, watch, leader } = await calm(t);
     const [follower] = await followersOf(cluster, leader.id);
     const error = await t.throwsAsync(cluster.node(follower).propose('x'), { code: 'notLeader' });
     t.like(error, { details: { leaderId: leader.id } });
@@ -40,7 +40,7 @@ export function testProposals(quick: ClusterOptions): void {
   test.serial(
     'when the cluster stops, a sent proposal has an unknown outcome and an unsent one does not',
     async (t) => {
-      const cluster = await Cluster.start(quick);
+      const cluster = await Cluster.start(options);
       const leader = await cluster.settle();
       const [follower] = await followersOf(cluster, leader.id);
       await cluster.partition([['n1'], ['n2'], ['n3']]);
@@ -56,7 +56,7 @@ export function testProposals(quick: ClusterOptions): void {
   test.serial(
     'the log is read in pages that report the commit index and do not block the leader',
     async (t) => {
-      await using cluster = await Cluster.start({ ...quick, electionTimeoutMs: 20_000 });
+      await using cluster = await Cluster.start({ ...options, electionTimeoutMs: 20_000 });
       const leader = await cluster.settle();
       const node = cluster.node(leader.id);
       await Promise.all(Array.from({ length: 1_001 }, (_, value) => cluster.propose(value)));
@@ -78,7 +78,7 @@ export function testProposals(quick: ClusterOptions): void {
   );
 
   test.serial('a signal aborts every wait with its own reason, and leaks no listener', async (t) => {
-    const { cluster, leader } = await calm();
+    const { cluster, leader } = await calm(t);
     const reason = new Error('enough');
     await cluster.partition([['n1'], ['n2'], ['n3']]);
     await cluster.hang(leader.id);
@@ -107,7 +107,7 @@ export function testProposals(quick: ClusterOptions): void {
   });
 
   test.serial('a value that is not JSON is rejected before it is sent', async (t) => {
-    const { cluster } = await calm();
+    const { cluster } = await calm(t);
     for (const value of [undefined, Number.NaN, () => 1, { a: 1n }] as never[]) {
       await t.throwsAsync(cluster.propose(value), { code: 'invalidOption' });
       await t.throwsAsync(cluster.node('n1').propose(value), { code: 'invalidOption' });
@@ -115,7 +115,7 @@ export function testProposals(quick: ClusterOptions): void {
   });
 
   test.serial('a value that is too long is rejected before it is sent', async (t) => {
-    const { cluster } = await calm();
+    const { cluster } = await calm(t);
     await cluster.propose('12345678');
     await t.throwsAsync(cluster.propose('123456789'), { code: 'valueTooLarge' });
     await t.throwsAsync(cluster.node('n1').propose('123456789'), { code: 'valueTooLarge' });
@@ -124,7 +124,7 @@ export function testProposals(quick: ClusterOptions): void {
   test.serial(
     'a flooded leader rejects excess proposals, and the cluster still elects and commits',
     async (t) => {
-      await using cluster = await Cluster.start({ ...quick, mailbox: { control: 16, data: 16 } });
+      await using cluster = await Cluster.start({ ...options, mailbox: { control: 16, data: 16 } });
       const leader = await cluster.settle();
       const full = cluster.waitFor('mailboxFull', {
         node: leader.id,

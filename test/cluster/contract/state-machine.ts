@@ -3,14 +3,15 @@ import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
 import { bringFarBehind, count, counter } from '../counting.js';
 import type Counter from '../entries/counter.js';
-import { shareCluster } from '../shared.js';
+import { calmCluster } from '../calm.js';
+import { fakeRealLimits } from '../fake-limits.js';
 import { followersOf, poll } from '../support.js';
 
-export function testStateMachine(quick: ClusterOptions): void {
-  const calm = shareCluster<Counter>({ ...quick, ...counter });
+export function testStateMachine(options: ClusterOptions): void {
+  const calm = calmCluster<Counter>({ ...options, ...counter });
 
   test.serial('a proposal resolves with its result, and a read sees every earlier proposal', async (t) => {
-    const { cluster, leader } = await calm();
+    const { cluster, leader } = await calm(t);
     const before = await cluster.read(null);
     t.like(await cluster.propose({ add: 2 }), { result: before + 2 });
     t.is(await cluster.read(null), before + 2);
@@ -25,7 +26,7 @@ export function testStateMachine(quick: ClusterOptions): void {
   test.serial(
     'an error thrown by a command is its result on every node, and the cluster continues',
     async (t) => {
-      const { cluster } = await calm();
+      const { cluster } = await calm(t);
       const before = await cluster.read(null);
       await t.throwsAsync(cluster.propose({ fail: 'no' }), { code: 'commandFailed', message: /no/u });
       t.is(await count(cluster, 1), before + 1);
@@ -33,23 +34,33 @@ export function testStateMachine(quick: ClusterOptions): void {
   );
 
   test.serial('a follower that is far behind gets a snapshot and continues from it', async (t) => {
-    await bringFarBehind(t, (await calm()).cluster);
+    await bringFarBehind(t, (await calm(t)).cluster);
   });
 
   test.serial('a module that is missing, or has no class, is refused when the cluster starts', async (t) => {
+    if (options.engine === 'simulation') fakeRealLimits(t);
     for (const module of ['../entries/nowhere.js', '../support.js']) {
       const stateMachine = new URL(module, import.meta.url);
-      await t.throwsAsync(Cluster.start({ ...quick, nodes: 1, stateMachine }), {
+      await t.throwsAsync(Cluster.start({ ...options, nodes: 1, stateMachine }), {
         code: 'stateMachineFailed',
       });
     }
-    await t.throwsAsync(Cluster.start({ ...quick, stateMachine: './counter.js' }), { code: 'invalidOption' });
+    await t.throwsAsync(Cluster.start({ ...options, stateMachine: './counter.js' }), {
+      code: 'invalidOption',
+    });
   });
 
   test.serial(
     'hundreds of increments add up while leaders crash, and each gets a distinct result',
     async (t) => {
-      await using cluster = await Cluster.start<Counter>({ ...quick, ...counter, snapshotAfter: 50 });
+      if (options.engine === 'simulation') fakeRealLimits(t);
+      // A restarted node grants no vote for one election timeout, and an extra election does no harm.
+      await using cluster = await Cluster.start<Counter>({
+        ...options,
+        ...counter,
+        snapshotAfter: 50,
+        electionTimeoutMs: 500,
+      });
       const results: number[] = [];
       const client = async (): Promise<void> => {
         for (let written = 0; written < 40; written += 1) {

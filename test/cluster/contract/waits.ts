@@ -2,11 +2,11 @@
 import test from 'ava';
 import { Cluster, type CallOptions, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
 
-export function testWaits(quick: ClusterOptions): void {
+export function testWaits(options: ClusterOptions): void {
   test.serial(
     'waitFor resolves with the next event that matches, and rejects bad input at once',
     async (t) => {
-      await using cluster = await Cluster.start(quick);
+      await using cluster = await Cluster.start(options);
       await cluster.isolate('n1');
       const waits = Promise.all([
         cluster.waitFor('isolated'),
@@ -47,7 +47,7 @@ export function testWaits(quick: ClusterOptions): void {
     'settle ends under continuous writes, and its timeout names the node that is behind',
     async (t) => {
       await using cluster = await Cluster.start({
-        ...quick,
+        ...options,
         electionTimeoutMs: 60_000,
         electionJitterMs: 60_000,
       });
@@ -74,7 +74,7 @@ export function testWaits(quick: ClusterOptions): void {
 
   test.serial('timeoutMs ends every call of a cluster that waits, with a diagnosis', async (t) => {
     await using cluster = await Cluster.start({
-      ...quick,
+      ...options,
       electionTimeoutMs: 60_000,
       rules: { promptStart: false },
     });
@@ -116,6 +116,6 @@ export function testWaits(quick: ClusterOptions): void {
         `an aborted ${method} ran`,
       );
     }
-    await t.throwsAsync(Cluster.start(quick, { timeoutMs: 0 }), { code: 'timedOut' });
+    await t.throwsAsync(Cluster.start(options, { timeoutMs: 0 }), { code: 'timedOut' });
   });
 }

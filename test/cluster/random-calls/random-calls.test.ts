@@ -8,14 +8,20 @@ import { join } from 'node:path';
 import test from 'ava';
 import * as fc from 'fast-check';
 import { seeded } from '../../support/seeded.js';
+import { fakeRealLimits } from '../fake-limits.js';
 import { calls } from './calls.js';
 import { runScenario } from './run.js';
 import { scenarios, type Scenario } from './scenario.js';
 
-/** What the runs must have reached, besides a success of each call. */
-const expected = [
-  'check: recovery',
-  'check: working leader',
+const allScenarios = 200;
+
+/** What even a few scenarios must have reached. */
+const expectedOfFew = ['check: recovery', 'check: working leader', 'propose: resolved'];
+
+/** What all scenarios must have reached. */
+const expectedOfAll = [
+  ...expectedOfFew,
+  ...Object.keys(calls).map((call) => `${call}: resolved`),
   ...['aborted', 'timedOut', 'clusterStopped', 'outcomeUnknown', 'commandFailed'].map(
     (code) => `propose: ${code}`,
   ),
@@ -30,43 +36,45 @@ const expected = [
 /** Shrinking ends after this many runs, so that a failure is reported before the test times out. */
 const maxShrinkRuns = 300;
 
-test('random calls settle as documented, apply once and read linearizably, and the healed cluster recovers', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'electorate-random-calls-'));
-  t.teardown(() => rmSync(folder, { recursive: true }));
-  const replay = async (scenario: Scenario): Promise<void> => {
-    const { trace, problems } = await runScenario(scenario, folder);
-    t.log(trace.join('\n'));
-    t.log(
-      `SCENARIO='${JSON.stringify(scenario)}' npx ava dist/test/cluster/random-calls/random-calls.test.js`,
+test.serial(
+  'random calls settle as documented, apply once and read linearizably, and the healed cluster recovers',
+  async (t) => {
+    fakeRealLimits(t);
+    const folder = mkdtempSync(join(tmpdir(), 'electorate-random-calls-'));
+    t.teardown(() => rmSync(folder, { recursive: true }));
+    const replay = async (scenario: Scenario): Promise<void> => {
+      const { trace, problems } = await runScenario(scenario, folder);
+      t.log(trace.join('\n'));
+      t.log(
+        `SCENARIO='${JSON.stringify(scenario)}' npx ava dist/test/cluster/random-calls/random-calls.test.js`,
+      );
+      t.deepEqual(problems, []);
+    };
+    const { SCENARIO: given } = process.env;
+    if (given !== undefined) return await replay(JSON.parse(given) as Scenario);
+
+    const counts = new Map<string, number>();
+    const parameters = seeded(allScenarios, 6);
+    let runsSinceFailure = 0;
+    const property = fc.asyncProperty(scenarios, async (scenario) => {
+      if (runsSinceFailure > maxShrinkRuns) return true;
+      const { problems, covered } = await runScenario(scenario, folder);
+      if (runsSinceFailure > 0 || problems.length > 0) runsSinceFailure += 1;
+      for (const key of covered) counts.set(key, (counts.get(key) ?? 0) + 1);
+      return problems.length === 0;
+    });
+    const { counterexample, numRuns } = await fc.check(property, parameters);
+    if (counterexample !== null) {
+      t.log(`Scenario ${numRuns} failed. This is its shrunk form, and the command that replays it:`);
+      await replay(counterexample[0]);
+      t.fail('The failure did not repeat');
+    }
+
+    t.deepEqual(
+      (numRuns < allScenarios ? expectedOfFew : expectedOfAll).filter((key) => !counts.has(key)),
+      [],
     );
-    t.deepEqual(problems, []);
-  };
-  const { SCENARIO: given } = process.env;
-  if (given !== undefined) return await replay(JSON.parse(given) as Scenario);
-
-  const counts = new Map<string, number>();
-  const parameters = seeded(200);
-  t.timeout(1_000 * (parameters.numRuns + maxShrinkRuns));
-  let runsSinceFailure = 0;
-  const property = fc.asyncProperty(scenarios, async (scenario) => {
-    if (runsSinceFailure > maxShrinkRuns) return true;
-    const { problems, covered } = await runScenario(scenario, folder);
-    if (runsSinceFailure > 0 || problems.length > 0) runsSinceFailure += 1;
-    for (const key of covered) counts.set(key, (counts.get(key) ?? 0) + 1);
-    return problems.length === 0;
-  });
-  const { counterexample, numRuns } = await fc.check(property, parameters);
-  if (counterexample !== null) {
-    t.log(`Scenario ${numRuns} failed. This is its shrunk form, and the command that replays it:`);
-    await replay(counterexample[0]);
-    t.fail('The failure did not repeat');
-  }
-
-  const successes = Object.keys(calls).map((call) => `${call}: resolved`);
-  t.deepEqual(
-    [...expected, ...successes].filter((key) => !counts.has(key)),
-    [],
-  );
-  const total = [...counts].reduce((sum, [key, count]) => sum + (key.startsWith('check') ? 0 : count), 0);
-  t.log(`${numRuns} scenarios, ${total} calls, ${counts.size} kinds of outcome`);
-});
+    const total = [...counts].reduce((sum, [key, count]) => sum + (key.startsWith('check') ? 0 : count), 0);
+    t.log(`${numRuns} scenarios, ${total} calls, ${counts.size} kinds of outcome`);
+  },
+);

@@ -6,6 +6,7 @@ import { Cluster, type ClusterOptions, type ElectorateError, type EventOf } from
 import { CurrentCall } from '../../../src/machine/call-watch.js';
 import { serveMachine } from '../../../src/machine/serve-machine.js';
 import { StateMachineHost } from '../../../src/machine/state-machine-host.js';
+import { fakeRealLimits } from '../fake-limits.js';
 import { collectWarnings } from '../warnings.js';
 import { runUntil } from './caller.js';
 import List, { repair, shared } from './machine.js';
@@ -15,6 +16,7 @@ const stateMachine = new URL('machine.js', import.meta.url);
 /** The tests are serial, because their clusters share the defects of the state machine. */
 async function start(t: ExecutionContext, options: ClusterOptions = {}): Promise<Cluster> {
   collectWarnings(t);
+  fakeRealLimits(t);
   t.teardown(repair);
   const cluster = await Cluster.start({ engine: 'simulation', seed: 1, nodes: 3, ...options });
   t.teardown(() => cluster.stop());

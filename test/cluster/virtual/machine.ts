@@ -1,7 +1,7 @@
 /** A state machine whose commands say how it behaves. Its module counts what all instances do. */
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 
-export const seen = { instances: 0, applied: [] as string[] };
+export const seen = { instances: 0, applied: [] as string[], finishLate: (): void => {} };
 
 export default class Machine {
   #values: string[] = [];
@@ -15,7 +15,7 @@ export default class Machine {
     const length = this.#values.push(command);
     if (command === 'throw') throw new Error('as commanded');
     if (command === 'never') return new Promise(() => {});
-    if (command === 'late') return setTimeout(300, length);
+    if (command === 'late') return new Promise((resolve) => (seen.finishLate = () => resolve(length)));
     // The real time differs from run to run.
     return command === 'timer' ? setTimeout(5 * Math.random(), length) : Promise.resolve(length);
   }
@@ -29,7 +29,7 @@ export default class Machine {
   }
 
   async restore(values: string[]): Promise<void> {
-    await setTimeout(5 * Math.random());
+    await (values.includes('timer') ? setTimeout(5 * Math.random()) : setImmediate());
     this.#values = values;
   }
 }

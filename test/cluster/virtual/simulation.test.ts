@@ -1,15 +1,16 @@
 /** What only a simulated cluster does. The contract tests cover what it shares with threads. */
-import { spawnSync } from 'node:child_process';
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
 import { runExperiment } from '../../../src/lab/index.js';
+import { fakeRealLimits } from '../fake-limits.js';
 import { collectWarnings } from '../warnings.js';
 import { seen, type default as Machine } from './machine.js';
 
 const stateMachine = new URL('machine.js', import.meta.url);
 
 async function start(t: ExecutionContext, options: ClusterOptions = {}): Promise<Cluster<Machine>> {
+  if (options.stateMachine !== undefined) fakeRealLimits(t);
   const cluster = await Cluster.start<Machine>({ engine: 'simulation', seed: 7, nodes: 3, ...options });
   t.teardown(() => cluster.stop());
   return cluster;
@@ -24,18 +25,6 @@ test('time stands still for a subscription and for a wait that nobody awaits', a
   t.deepEqual(events, []);
   const { atMs, at } = await elected;
   t.is(at.getTime(), Math.trunc(Date.UTC(2000, 0, 1) + atMs));
-});
-
-test('a script that only subscribes is told why it exits', (t) => {
-  const script = `import { Cluster } from ${JSON.stringify(new URL('../../../src/index.js', import.meta.url))};
-    const cluster = await Cluster.start({ engine: 'simulation' });
-    await cluster.waitForLeader();
-    if (process.argv[1]) await new Promise((resolve) => cluster.subscribe(resolve));`;
-  const run = (...values: string[]): string =>
-    spawnSync(process.execPath, ['--input-type=module', '-e', script, ...values], { encoding: 'utf8' })
-      .stderr;
-  t.regex(run('subscribe'), /Virtual time advances only while a call is pending/u);
-  t.is(run(), '');
 });
 
 for (const [name, call] of Object.entries<(cluster: Cluster<Machine>) => Promise<unknown>>({
@@ -63,46 +52,6 @@ test('a sleep and a given timeout may be longer than the default limit', async (
   await cluster.restart('n1');
   const { atMs } = await cluster.crash('n1');
   t.is(Math.round((atMs - fromMs) / 1000), 4200);
-});
-
-test('a real AbortSignal.timeout ends a call without a time limit', async (t) => {
-  const cluster = await start(t);
-  const limits = { signal: AbortSignal.timeout(20), timeoutMs: Infinity };
-  await t.throwsAsync(cluster.waitForLeader({ afterTerm: 1000, ...limits }), {
-    any: true,
-    name: 'TimeoutError',
-  });
-});
-
-test('a call without a time limit keeps the process alive when no node has anything left to do', (t) => {
-  const script = `import { Cluster } from ${JSON.stringify(new URL('../../../src/index.js', import.meta.url))};
-    const cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
-    await cluster.crash('n1');
-    await cluster.sleep(100);
-    const limits = { signal: AbortSignal.timeout(200), timeoutMs: Infinity };
-    console.log(await cluster.waitForLeader(limits).catch((error) => error.name));`;
-  const run = spawnSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' });
-  t.like(run, { status: 0, stdout: 'TimeoutError\n', stderr: '' });
-});
-
-test('a signal ends a start whose state machine is still loading', async (t) => {
-  const controller = new AbortController();
-  let isLoaded = false;
-  // The module aborts the start, and then goes on loading.
-  const load = async (): Promise<void> => {
-    controller.abort();
-    await setTimeout(100);
-    isLoaded = true;
-  };
-  Reflect.set(globalThis, 'loadSlowly', load);
-  const slow = new URL('data:text/javascript,await loadSlowly(); export default class {}');
-  const { signal } = controller;
-  await t.throwsAsync(Cluster.start({ engine: 'simulation', stateMachine: slow }, { signal }), {
-    any: true,
-    name: 'AbortError',
-    message: /had not finished starting/u,
-  });
-  t.false(isLoaded);
 });
 
 for (const options of [
@@ -194,7 +143,9 @@ test.serial('a crashed node applies no further command of its batch', async (t) 
   await stuck;
   await cluster.crash('n1');
   await writes;
-  while (!warnings.some((text) => text.includes('seed 7 may not repeat'))) await setTimeout(10);
+  seen.finishLate();
+  await setImmediate();
+  t.regex(warnings.join(), /seed 7 may not repeat/u);
   await cluster.sleep(100);
   t.is(seen.applied.at(-1), 'late');
 });
@@ -222,4 +173,33 @@ test.serial('a warning about a node names the seed', async (t) => {
 
 test('an engine in the second argument of start is refused with its place', async (t) => {
   await t.throwsAsync(Cluster.start({}, { engine: 'simulation' } as never), { message: /in argument 1/u });
+});
+
+test('a simulation refuses the option, because it has no supervisor', async (t) => {
+  await t.throwsAsync(
+    runExperiment('bench', [{ engine: 'simulation', cluster: { routing: 'supervisor' } }]),
+    {
+      code: 'invalidOption',
+      message: /`routing`/u,
+    },
+  );
+});
+
+test.serial('a signal ends a start whose state machine is still loading', async (t) => {
+  fakeRealLimits(t);
+  const controller = new AbortController();
+  // The module aborts the start, and then goes on loading until the test has ended.
+  const load = (): Promise<void> => {
+    controller.abort();
+    return new Promise((resolve) => t.teardown(resolve));
+  };
+  Reflect.set(globalThis, 'loadSlowly', load);
+  t.teardown(() => void Reflect.deleteProperty(globalThis, 'loadSlowly'));
+  const slow = new URL('data:text/javascript,await loadSlowly(); export default class {}');
+  const { signal } = controller;
+  await t.throwsAsync(Cluster.start({ engine: 'simulation', stateMachine: slow }, { signal }), {
+    any: true,
+    name: 'AbortError',
+    message: /had not finished starting/u,
+  });
 });

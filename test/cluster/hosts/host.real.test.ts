@@ -1,4 +1,4 @@
-/** Tests how `electorate host` rejects clients. */
+/** Tests how `electorate host` rejects clients, and survives those that send arbitrary messages. */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -6,19 +6,23 @@ import { get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { text as readText } from 'node:stream/consumers';
 import test from 'ava';
+import { array, assert, asyncProperty } from 'fast-check';
 import { childrenOf } from '../../lab/processes.js';
 import { WebSocket, WebSocketServer } from 'ws';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { secretHeader } from '../../../src/cluster/hosts/host-secret.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
-import { hostProtocol } from '../../../src/cluster/hosts/host-frames.js';
+import { hostProtocol, readToHost } from '../../../src/cluster/hosts/host-frames.js';
 import { findProcessFolders } from '../../../src/supervision/data-dir/process-folder.js';
 import { maxClustersPerHost } from '../../../src/base/limits.js';
 import { readRefusal } from '../../../src/network/peer-connection.js';
 import type { Refusal } from '../../../src/network/refusal.js';
 import { coreOptions } from '../../../src/options/core-options.js';
+import { heartbeat, voteRequest } from '../../actor/messages.js';
+import { spoilt } from '../../network/spoilt.js';
+import { seeded } from '../../support/seeded.js';
 import { anywhere, Guest, secretOf, startWith } from './guest.js';
 import { testRequiring } from '../../support/requirements.js';
 
@@ -47,7 +51,7 @@ test('a host identifies itself to a browser, but not to a script in a page', asy
   await using host = await openHost(anywhere, null, () => {});
   const ask = async (headers: Readonly<Record<string, string>>): Promise<string> => {
     const [response] = await once(get(`http://${host.address}/`, { headers }), 'response');
-    return `${response.statusCode} ${await text(response)}`;
+    return `${response.statusCode} ${await readText(response)}`;
   };
   t.regex(await ask({}), /^200 This is `electorate host`/u);
   t.regex(await ask({ origin: 'http://page.example' }), /^403 /u);
@@ -163,3 +167,104 @@ testRequiring('posix').serial(
     t.deepEqual(childrenOf(process.pid, 'node-process'), []);
   },
 );
+
+const verbCall = (verb: string, ...values: readonly unknown[]): object => ({
+  type: 'call',
+  process: 1,
+  verb,
+  values,
+});
+const portMessage = (name: string, data: object): object => ({ type: 'port', process: 1, port: name, data });
+const control = (name: string, ...values: readonly unknown[]): object =>
+  portMessage('control', {
+    id: 'x',
+    type: 'APPLY',
+    path: [name],
+    argumentList: values.map((value) => ({ type: 'RAW', value })),
+  });
+
+/** The messages that a cluster sends to a running node. */
+const orders: readonly object[] = [
+  verbCall('begin'),
+  verbCall('deliver', [
+    { message: heartbeat(), sentMs: 1 },
+    { message: voteRequest(), sentMs: 1 },
+  ]),
+  verbCall('tellRoster', ['n1', 'n2']),
+  verbCall('peerExited', 'n2', 1, 1),
+  verbCall('stallDisk', null),
+  verbCall('slowDisk', { delay: { type: 'fixed', ms: 1 }, termsToo: true }),
+  verbCall('burden', { type: 'hog', forMs: 1, everyMs: 100, random: false }),
+  control('status'),
+  control('log', 1, 10),
+  control('transfer', null),
+  portMessage('requests', { type: 'propose', rows: [1, '1', 0, 0, 0] }),
+  portMessage('requests', { type: 'query', rows: [1, '1', null] }),
+  { type: 'line', process: 1, peer: 'n2', to: null },
+  { type: 'kill', process: 1, signal: 'SIGCONT' },
+];
+
+test('after arbitrary messages from one cluster, the host still serves the next', async (t) => {
+  await using host = await openHost(anywhere, null, () => {});
+  const line = { type: 'line', process: 1, peer: 'n2', to: { incarnation: 1, address: '127.0.0.1:1' } };
+  await assert(
+    asyncProperty(spoilt(startWith(), { type: 'ping', atMs: 1 }, line, ...orders), async (text) => {
+      using guest = await Guest.visit(host);
+      guest.say(text);
+      await guest.isHeard();
+    }),
+    seeded(100),
+  );
+  await using cluster = await Cluster.start({ nodes: 1, hosts: [host.address] });
+  t.truthy(await cluster.propose(1));
+});
+
+test('after arbitrary messages, a node still exits on request, if it has not already', async (t) => {
+  await using host = await openHost(anywhere, null, () => {});
+  const taken = spoilt(...orders).filter((text) => {
+    try {
+      return readToHost(text).type !== 'ping';
+    } catch {
+      return false;
+    }
+  });
+  await assert(
+    asyncProperty(array(taken, { minLength: 20, maxLength: 20 }), async (texts) => {
+      using guest = await Guest.visit(host);
+      const ended = guest.hears('{"type":"ended"');
+      guest.say(startWith());
+      await guest.hears('{"type":"opened"');
+      guest.say(verbCall('begin'), ...texts, verbCall('stop', 'it was told to'));
+      t.true(await guest.isHeard());
+      t.true(await ended);
+    }),
+    seeded(4),
+  );
+});
+
+test('an upgrade request for a protocol other than WebSocket is closed and reported', async (t) => {
+  const told: string[] = [];
+  await using host = await openHost(anywhere, null, (line) => told.push(line));
+  const request = get(`http://${host.address}`, { headers: { connection: 'upgrade', upgrade: 'h2c' } });
+  await t.throwsAsync(once(request, 'response'), { code: 'ECONNRESET' });
+  t.regex(told.join(), /^Refused: .*Invalid WebSocket handshake/u);
+});
+
+test('a host times out an idle cluster after seconds, but not after a stall of its own', async (t) => {
+  await using host = await openHost(anywhere, null, () => {});
+  const headers = await secretOf(host);
+  const startMs = performance.now();
+  await once(new WebSocket(`ws://${host.address}`, hostProtocol, { headers }), 'close');
+  t.true(performance.now() - startMs > 4000);
+});
+
+test('a cluster pings an unresponsive host dozens of times before it times out', async (t) => {
+  const host = new WebSocketServer({ ...anywhere });
+  let questions = 0;
+  host.on('connection', (socket) => socket.on('message', () => (questions += 1)));
+  await once(host, 'listening');
+  const hosts = [`127.0.0.1:${(host.address() as AddressInfo).port}`];
+  await t.throwsAsync(Cluster.start({ nodes: 1, hosts }), { code: 'startFailed', message: /was lost/u });
+  await new Promise((resolve) => host.close(resolve));
+  t.true(questions > 24);
+});

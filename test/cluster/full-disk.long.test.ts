@@ -1,34 +1,9 @@
-/** Tests a disk that is temporarily full: a small in-memory file system mounted only by the process under test. */
-import { execFile } from 'node:child_process';
+/** A disk that is temporarily full. `processes.system.test.ts` has the plain case of a cluster. */
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { mounting, onSmallDisk, testFullDisk } from './small-disk.js';
 import { temporaryFolder } from './support.js';
-import { testRequiring } from '../support/requirements.js';
 
-const program = fileURLToPath(new URL('../child-programs/full-disk.js', import.meta.url));
-
-/** Runs a command with the folder of the disk as its last argument, and returns what it prints. */
-async function onSmallDisk(...command: string[]): Promise<string> {
-  await using folder = await temporaryFolder();
-  const script = 'mount -t tmpfs -o size=8m tmpfs "$0" && exec "$@" "$0"';
-  const unshare = ['--user', '--map-root-user', '--mount', 'sh', '-c', script, folder.path, ...command];
-  return (await promisify(execFile)('unshare', unshare, { timeout: 90_000, killSignal: 'SIGKILL' })).stdout;
-}
-
-const isPresent = await onSmallDisk('true').then(
-  () => true,
-  () => false,
-);
-const mounting = testRequiring('linux', { trait: 'mounts in a user namespace', isPresent });
-
-for (const kind of ['cluster', 'replicas']) {
-  mounting(`${kind}: nodes recover by themselves from a full disk, with all committed entries`, async (t) => {
-    t.deepEqual(JSON.parse(await onSmallDisk(process.execPath, program, kind)), {
-      refusal: 'outcomeUnknown',
-      kept: { 'kept/before': 1, 'kept/after': 2 },
-    });
-  });
-}
+testFullDisk('replicas');
 
 for (const step of ['preallocation', 'a rotation', 'a snapshot']) {
   mounting(`a node recovers by itself from a disk that fills up during ${step}`, async (t) => {

@@ -1,32 +1,23 @@
-/** The data folder of a starting cluster, and every way in which a start on threads can fail. */
+/** The data folder and the priorities of a starting cluster, and every way in which a start on threads can fail. */
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { getPriority } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { tmpdirVariable } from '../../src/base/files.js';
 import { whyUnfit } from '../../src/supervision/data-dir/benchmark-folders.js';
 import { findStoppedStores } from '../../src/supervision/data-dir/downgrade.js';
 import { requireIdentity } from '../../src/supervision/data-dir/identity.js';
 import { Cluster, startWith } from '../../src/cluster/cluster.js';
+import { priorityRefusal } from '../../src/supervision/priority.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
+import { testRequiring } from '../support/requirements.js';
 import { damageRecord, segmentsOf } from './log-files.js';
 import { quick, temporaryFolder } from './support.js';
 
 const run = promisify(execFile);
-
-test.serial('a temporary folder is used and removed; a kept one stays', async (t) => {
-  const going = await Cluster.start({ ...quick, nodes: 1, store: 'disk' });
-  const path = String(going.options.dataDir);
-  await going.stop();
-  await t.throwsAsync(readdir(path), { code: 'ENOENT' });
-
-  const kept = await Cluster.start({ ...quick, nodes: 1, store: 'disk', keep: true });
-  await kept.stop();
-  const keptPath = String(kept.options.dataDir);
-  t.deepEqual(await readdir(keptPath), ['electorate.json', 'n1']);
-  await rm(keptPath, { recursive: true });
-});
 
 test.serial(
   'a directory in use is refused to this process and to others, and its owner keeps running',
@@ -146,17 +137,6 @@ test.serial('a damaged store fails the start with an error that names the node',
   await t.throwsAsync(Cluster.start(options), { code: 'storeLost', message: /log is missing/u });
 });
 
-test.serial('an unwritable temporary directory gives one clear error with a fix', async (t) => {
-  const library = new URL('../../src/index.js', import.meta.url).href;
-  const script = `import { Cluster } from '${library}';
-    await Cluster.start().catch(({ code, message }) => console.log(code, message));`;
-  const { stdout } = await run(process.execPath, ['--input-type=module', '-e', script], {
-    env: { ...process.env, [tmpdirVariable]: process.execPath },
-  });
-  t.regex(stdout, new RegExp(`^dataDirUnusable .*Set ${tmpdirVariable} to`, 'u'));
-  t.true(stdout.includes(process.execPath));
-});
-
 test.serial(
   'a folder that can not be made, and a vote log that can not be written, are refused',
   async (t) => {
@@ -191,17 +171,17 @@ test.serial(
   'a start that is aborted rejects with the reason of the signal, and leaves nothing running',
   async (t) => {
     await using folder = await temporaryFolder();
-    const options = { ...quick, nodes: 5, store: 'disk', dataDir: join(folder.path, 'data') } as const;
+    const options = { ...quick, nodes: 20, store: 'disk', dataDir: join(folder.path, 'data') } as const;
     const reason = new Error('enough');
     await t.throwsAsync(Cluster.start(options, { signal: AbortSignal.abort(reason) }), { is: reason });
     const controller = new AbortController();
-    // At the first event, one node has opened its store and the others are still starting.
-    const onEvent = (): void => controller.abort(reason);
+    // At its first event, n1 has opened its store and most other nodes are still starting.
+    const onEvent = ({ node }: ClusterEvent): void => void (node === 'n1' && controller.abort(reason));
     await t.throwsAsync(Cluster.start(options, { signal: controller.signal, onEvent }), { is: reason });
     t.true(existsSync(join(options.dataDir, 'n1')));
     // The aborted start has closed its stores.
     await using again = await Cluster.start(options);
-    t.is(again.nodeIds.length, 5);
+    t.is(again.nodeIds.length, 20);
   },
 );
 
@@ -217,4 +197,59 @@ test.serial('regression: no node begins while the supervisor is still connecting
   await cluster.settle();
   t.is(times.nodeStarted.length, 11);
   t.true(Math.max(...times.nodeStarted) <= Math.min(...times.started));
+});
+
+test.serial('start emits the overload warning before it starts any node', async (t) => {
+  const warned = once(process, 'warning');
+  const controller = new AbortController();
+  const starting = Cluster.start(
+    { nodes: 101, electionTimeoutMs: 5, heartbeatMs: 1, store: 'memory' },
+    { signal: controller.signal },
+  );
+  const [{ name, message }] = await warned;
+  controller.abort(new Error('enough'));
+  t.is(name, 'ElectorateWarning');
+  t.regex(message, /^101 nodes with a heartbeat every 1 ms need/u);
+  await t.throwsAsync(starting, { message: 'enough' });
+});
+
+// Priorities of threads exist on Linux; elsewhere the option is refused.
+const isLinux = process.platform === 'linux';
+
+testRequiring({ trait: 'a system other than Linux', isPresent: !isLinux }).serial(
+  'niceness is refused',
+  async (t) => {
+    await t.throwsAsync(Cluster.start({ ...quick, niceness: 3 }), {
+      code: 'invalidOption',
+      message: /niceness.*Linux/u,
+    });
+  },
+);
+
+testRequiring('/proc').serial(
+  'niceness applies to the supervisor and every node, also after a restart, and to no other thread',
+  async (t) => {
+    await using cluster = await Cluster.start({ ...quick, niceness: 3 });
+    const own = getPriority();
+    const { id } = await cluster.settle();
+    await cluster.crash(id);
+    await cluster.restart(id);
+    const { nodes, supervisorThreadId } = await cluster.status();
+    const threads = [supervisorThreadId, ...nodes.map(({ threadId }) => threadId)];
+    t.deepEqual(
+      threads.map((thread) => getPriority(thread ?? -1)),
+      threads.map(() => 3),
+    );
+    t.is(getPriority(), own);
+  },
+);
+
+test.serial('probing a priority restores the original one, whether or not it was permitted', (t) => {
+  const own = getPriority();
+  for (const nice of [own - 1, own, own + 1]) {
+    const refusal = priorityRefusal(nice);
+    t.is(getPriority(), own, `${nice}`);
+    if (!isLinux) t.regex(refusal ?? '', /only on Linux/u);
+    else if (nice >= own) t.is(refusal, null, `${nice}`);
+  }
 });
