@@ -4,7 +4,7 @@ import type { Election } from '../../../src/lab/result/election.js';
 import type { Calls, CellResult, Result } from '../../../src/lab/result/result.js';
 import { summarize } from '../../../src/lab/result/statistics.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
-import { createRandom, drawBetween, type RandomState } from '../../../src/raft/random.js';
+import { drawBetween, type RandomState } from '../../../src/raft/random.js';
 import { cellOf, needlessOf, resultOf, runOf, unwon } from '../../report/fixture.js';
 
 /** Simulated elections with the paper's rules, whose rare split votes give them a long tail. */
@@ -30,7 +30,7 @@ export const times = <T>(length: number, make: (at: number) => T): T[] =>
 const events = (random: RandomState, mean: number): number =>
   times(200, () => chance(random) < mean / 200).filter(Boolean).length;
 
-export const templates = {
+export const templates: Readonly<Record<'bench' | 'threads' | 'writes' | 'stress', CellResult>> = {
   bench: cellOf({ engine: 'simulation', clients: 1 }, []),
   threads: cellOf({ clients: 1 }, []),
   writes: cellOf({ writes: true, rate: 1000 }, []),
