@@ -47,6 +47,8 @@ export interface NetworkInit {
   readonly versions?: readonly Version[];
   /** The exit sockets that the hello offers. */
   readonly exitSocket?: ExitSocketSupport | undefined;
+  /** The clock that limits how often refusals are reported. It defaults to the shared clock. */
+  readonly nowMs?: () => number;
 }
 
 /** One incarnation of a node in another process, as a destination for the router. */
@@ -447,7 +449,7 @@ export class Network {
   #reportRefusal(refusal: Refusal, by: NodeId | null): void {
     const reports = this.#refusals.get(by) ?? new Throttle();
     this.#refusals.set(by, reports);
-    const times = reports.count(sharedNowMs());
+    const times = reports.count((this.#init.nowMs ?? sharedNowMs)());
     if (times === 0) return;
     // Sanitize the text, because group names and certificate names come from the peer.
     this.#listener.onRefused({ ...refusal, detail: plainText(refusal.detail) }, by, times);

@@ -35,23 +35,25 @@ const tlsRequired: Refusal = {
 };
 
 /**
- * Creates a server that is not listening yet. It closes connections that send no request within {@link
- * introductionMs}. If more than {@link maxPendingHandshakes} are waiting, it closes the oldest, so that a
+ * Creates a server that is not listening yet. It closes connections that send no request within
+ * `timeoutMs`. If more than {@link maxPendingHandshakes} are waiting, it closes the oldest, so that a
  * flood of idle connections cannot lock out peers.
  *
  * @param credentials Null disables TLS.
  * @param onRefused Called for each connection that is closed without a valid request.
  * @param onUpgrade Takes over upgrade requests, and must close their sockets. Without it, they are handled as
  * ordinary requests.
+ * @param timeoutMs How long a connection may take to send its request.
  */
 export function makeServer(
   credentials: Credentials | null,
   onRefused: (refusal: Refusal) => void,
   onUpgrade: ((request: IncomingMessage, socket: Duplex, head: Buffer) => void) | null = null,
+  timeoutMs: number = introductionMs,
 ): Server {
   const timeouts = {
-    requestTimeout: introductionMs,
-    connectionsCheckingInterval: introductionMs / 5,
+    requestTimeout: timeoutMs,
+    connectionsCheckingInterval: timeoutMs / 5,
   };
   const server =
     credentials === null ? createServer(timeouts) : makeTlsServer(credentials, timeouts, onRefused);
@@ -122,19 +124,19 @@ function refuseHandshake(error: Error & { readonly code?: string }): Refusal | n
 /** Creates a TLS server that uses the current certificate for each new connection. */
 function makeTlsServer(
   credentials: Credentials,
-  options: ServerOptions,
+  options: ServerOptions & { readonly requestTimeout: number },
   onRefused: (refusal: Refusal) => void,
 ): Server {
   let current = currentOf(credentials);
   const server = createTlsServer({
     ...options,
     ...serverOptions(current),
-    handshakeTimeout: introductionMs,
+    handshakeTimeout: options.requestTimeout,
   });
   // The server's own listener starts the TLS handshake. Pass it only the connections that begin with one.
   const startTls = server.listeners('connection');
   return server.removeAllListeners('connection').on('connection', (socket: Socket) =>
-    awaitTls(socket, onRefused, () => {
+    awaitTls(socket, options.requestTimeout, onRefused, () => {
       if (current !== currentOf(credentials)) {
         current = currentOf(credentials);
         server.setSecureContext(serverOptions(current));
@@ -148,11 +150,16 @@ function makeTlsServer(
  * Peeks at the first byte of a connection, and sends a readable refusal to a client without TLS. OpenSSL
  * would just close the connection, which the client could not distinguish from a network reset.
  */
-function awaitTls(socket: Socket, onRefused: (refusal: Refusal) => void, onTls: () => void): void {
+function awaitTls(
+  socket: Socket,
+  timeoutMs: number,
+  onRefused: (refusal: Refusal) => void,
+  onTls: () => void,
+): void {
   const timer = setTimeout(() => {
     socket.destroy();
     onRefused({ reason: 'malformed', detail: 'A connection sent nothing and timed out: check the network' });
-  }, introductionMs);
+  }, timeoutMs);
   // An unhandled socket error would crash the process.
   socket.on('error', () => {});
   socket.once('close', () => clearTimeout(timer));

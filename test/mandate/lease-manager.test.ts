@@ -4,13 +4,13 @@
  */
 import test from 'ava';
 import { nodeEventLoop } from '../../src/base/clock.js';
-import { LeaseManager } from '../../src/mandate/lease-manager.js';
-import { machineClocks } from '../../src/mandate/suspension.js';
-import type { Service } from '../../src/raft/inputs.js';
-import { SharedLease, type EndReason } from '../../src/mandate/shared-lease.js';
 import type { FlatMessage } from '../../src/base/flat-entries.js';
+import { LeaseManager } from '../../src/mandate/lease-manager.js';
+import { SharedLease, type EndReason } from '../../src/mandate/shared-lease.js';
+import { machineClocks } from '../../src/mandate/suspension.js';
 import { asLogIndex, asNodeId, asTerm, type Term } from '../../src/raft/brands.js';
-import { eventually } from '../cluster/support.js';
+import type { Service } from '../../src/raft/inputs.js';
+import { FakeLoop } from '../actor/fake-loop.js';
 import { configurationOf } from '../raft/stores.js';
 
 const [a, b, c] = ['a', 'b', 'c'].map(asNodeId) as [
@@ -27,6 +27,7 @@ class Scene {
   readonly sent: string[] = [];
   readonly lease = new SharedLease(SharedLease.allocate());
   readonly manager: LeaseManager;
+  readonly #timers = new FakeLoop();
 
   constructor(voters = [a, b, c]) {
     this.lease.recordHostAlive(this.nowMs);
@@ -37,7 +38,7 @@ class Scene {
       clocks: machineClocks,
       notify: (service) => (this.told = service),
       hostPatienceMs: 10_000,
-      loop: { ...nodeEventLoop, nowMs: () => this.nowMs },
+      loop: { ...nodeEventLoop, nowMs: () => this.nowMs, after: (ms, run) => this.#timers.after(ms, run) },
       lease: this.lease,
       begin: (term) => this.begun.push(term),
       end: (term, reason) => this.ended.push([term, reason]),
@@ -45,6 +46,11 @@ class Scene {
     });
     this.manager.setConfiguration({ voters, oldVoters: null, learners: [] });
     this.manager.setWill('willing');
+  }
+
+  /** Fires the timers that are due within one election timeout. The clock stays at `nowMs`. */
+  fireTimers(): void {
+    this.#timers.advance(100);
   }
 
   /** Reports that the first entry of the term is committed. */
@@ -131,12 +137,15 @@ test('a resigned service holds back no message, and its node leads until it has 
   t.deepEqual(scene.ended, []);
 });
 
-test('a service that does not confirm stopping blocks other replicas only until their leases expire', async (t) => {
+test('a service that does not confirm stopping blocks other replicas only until their leases expire', (t) => {
   using scene = new Scene();
   scene.leads();
   t.false(scene.lets('voteReply', 4, { granted: true }));
   scene.nowMs = 1_080;
-  await new Promise<void>((resolve) => scene.manager.ended(resolve));
+  let hasEnded = false;
+  scene.manager.ended(() => (hasEnded = true));
+  scene.fireTimers();
+  t.true(hasEnded);
   t.deepEqual(scene.sent, ['voteReply']);
 });
 
@@ -193,7 +202,7 @@ test('a lapsed lease causes an election as soon as the service wants to lead', (
   t.deepEqual(scene.told, { will: 'willing', endedTerm: 3 });
 });
 
-test('a service that hangs loses its leadership, and is unwilling until it runs again', async (t) => {
+test('a service that hangs loses its leadership, and is unwilling until it runs again', (t) => {
   using scene = new Scene();
   scene.leads();
   scene.nowMs = 11_001;
@@ -203,15 +212,16 @@ test('a service that hangs loses its leadership, and is unwilling until it runs 
   // Its log may be the only one that is new enough.
   t.true(scene.lets('preVoteRequest', 4));
   scene.lease.recordHostAlive(scene.nowMs);
-  await eventually(async () => scene.told?.will === 'willing');
+  scene.fireTimers();
+  t.is(scene.told?.will, 'willing');
 });
 
-test('a service that hangs until its lease expires is given the hang as the reason', async (t) => {
+test('a service that hangs until its lease expires is given the hang as the reason', (t) => {
   using scene = new Scene();
   scene.leads();
   scene.nowMs = 11_001;
   // The node sends nothing meanwhile, because its thread is waiting for a CPU.
-  await eventually(async () => scene.ended.length > 0);
+  scene.fireTimers();
   t.deepEqual(scene.ended, [[asTerm(3), 'hostSilent']]);
 });
 

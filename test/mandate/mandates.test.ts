@@ -1,10 +1,10 @@
 /** The leader lease (`Mandate`) as the service sees it. The tests control the clocks. */
 import test, { type ExecutionContext } from 'ava';
-import { callerEventLoop } from '../../src/base/clock.js';
 import { Mandates } from '../../src/mandate/mandates.js';
-import { readOffsets } from '../../src/mandate/suspension.js';
 import { SharedLease } from '../../src/mandate/shared-lease.js';
+import { readOffsets } from '../../src/mandate/suspension.js';
 import { asTerm } from '../../src/raft/brands.js';
+import { FakeLoop } from '../actor/fake-loop.js';
 
 const nowMs = (): number => 1_000;
 
@@ -15,7 +15,7 @@ function service(t: ExecutionContext, { hasUptime = true } = {}) {
     uptimeMs: () => (hasUptime ? machine.sleptMs : null),
   };
   const lease = new SharedLease(SharedLease.allocate());
-  const loop = { ...callerEventLoop, nowMs };
+  const loop = new FakeLoop(nowMs());
   const mandates = new Mandates({ loop, clocks, lease, hostPatienceMs: 60_000, confirm: () => {} });
   t.teardown(() => mandates.close());
   const offsets = readOffsets(clocks, nowMs);

@@ -1,5 +1,4 @@
 /** Certificates identify their owner, and any other input is rejected with a clear error. */
-import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import test from 'ava';
 import {
@@ -19,9 +18,6 @@ import { checkCredentials, type Credentials } from '../../src/network/credential
 import { alteredBytes } from '../support/altered.js';
 import { seeded } from '../support/seeded.js';
 
-const authority = await makeAuthority('billing', 1);
-const real = await makeCredentials(authority, { group: 'billing', id: 'a', days: 1 });
-
 test('for any group name, the certificates carry that name and verify against the group’s CA', async (t) => {
   const signs = constantFrom(...'ab ,+="#;<>/日\\\n\t');
   const named = oneof(
@@ -40,19 +36,11 @@ test('for any group name, the certificates carry that name and verify against th
       t.true(ca !== undefined && cert?.checkIssued(ca) && cert.verify(ca.publicKey));
       for (const made of [cert, ca]) t.true(Date.parse(made?.validFrom ?? '') <= Date.now() - 3_600_000);
     }),
-    seeded(200),
+    seeded(200, 4),
   );
 });
 
-test('a process that has checked a certificate before it loads `node:tls` can still use TLS', (t) => {
-  const input = `
-    import { checkCredentials } from '${import.meta.resolve('../../src/network/credentials.js')}';
-    checkCredentials(${JSON.stringify(real)}, String);
-    (await import('node:tls')).createSecureContext();`;
-  t.notThrows(() => execFileSync(process.execPath, ['--input-type=module'], { input }));
-});
-
-function fileOf(part: keyof Credentials): Arbitrary<string> {
+function fileOf(real: Credentials, part: keyof Credentials): Arbitrary<string> {
   return oneof(
     { weight: 3, arbitrary: constant(real[part]) },
     alteredBytes(Buffer.from(real[part])).map(String),
@@ -61,20 +49,28 @@ function fileOf(part: keyof Credentials): Arbitrary<string> {
   );
 }
 
-test('any certificate input is either usable or rejected with the name of its option', (t) => {
+test('any certificate input is either usable or rejected with the name of its option', async (t) => {
+  const real = await makeCredentials(await makeAuthority('billing', 1), {
+    group: 'billing',
+    id: 'a',
+    days: 1,
+  });
   const seen = { used: 0, refused: 0 };
   assert(
-    property(record({ ca: fileOf('ca'), cert: fileOf('cert'), key: fileOf('key') }), (given) => {
-      try {
-        const { id } = checkCredentials(given, (part) => `tls.${part}`);
-        t.true(typeof id === 'string');
-        seen.used += 1;
-      } catch (error) {
-        if (!(error instanceof ElectorateError) || !/^Expected `tls\.\w+` to be /u.test(error.message))
-          throw error;
-        seen.refused += 1;
-      }
-    }),
+    property(
+      record({ ca: fileOf(real, 'ca'), cert: fileOf(real, 'cert'), key: fileOf(real, 'key') }),
+      (given) => {
+        try {
+          const { id } = checkCredentials(given, (part) => `tls.${part}`);
+          t.true(typeof id === 'string');
+          seen.used += 1;
+        } catch (error) {
+          if (!(error instanceof ElectorateError) || !/^Expected `tls\.\w+` to be /u.test(error.message))
+            throw error;
+          seen.refused += 1;
+        }
+      },
+    ),
     seeded(1000),
   );
   t.true(seen.used > 5 && seen.refused > 5, JSON.stringify(seen));

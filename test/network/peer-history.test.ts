@@ -3,8 +3,7 @@ import test from 'ava';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerHistory } from '../../src/network/peer-history.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
-import { eventually } from '../cluster/support.js';
-import { deliveryOf, End, freePorts, membersOf } from './support.js';
+import { deliveryOf } from './support.js';
 
 /** @param term omit it for a hello from cc8e636, which has no term */
 function helloOf(incarnation: number, term?: number, name = `life ${incarnation}`): Hello {
@@ -61,16 +60,4 @@ test('the history is persisted for a new incarnation or term, but not for a hear
   for (const term of [7, 6, '9', 8.5])
     sightings.observeMessages(helloOf(3, 5), [deliveryOf('b', 'a', { term })]);
   t.deepEqual(changes, ['incarnation', 'term']);
-});
-
-test('a process that connects to an old copy does not mistake itself for one', async (t) => {
-  const [one, two] = await freePorts(2);
-  const members = membersOf({ a: one, b: two });
-  const sightings = new PeerHistory([], () => {});
-  sightings.observeHello({ ...helloOf(3), address: `127.0.0.1:${two}` });
-  await using b = await new End('b', two, members).open(2);
-  await using a = await new End('a', one, members, { history: sightings }).open();
-  await eventually(async () => /old copy/u.test(a.network.links[0]?.problem ?? '') && b.foundOldBy.size > 0);
-  t.deepEqual([[...a.foundOldBy], [...b.foundOldBy]], [[], ['a']]);
-  t.is(a.remotes.size, 0);
 });

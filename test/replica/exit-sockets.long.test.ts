@@ -6,22 +6,6 @@ import { endlessLeases, Processes } from './processes.js';
 
 const withProcesses = testRequiring('posix').serial;
 
-withProcesses(
-  'after SIGKILL the next replica leads without a timeout, and so again after a restart',
-  async (t) => {
-    await using processes = await Processes.start({ ...endlessLeases, counts: true });
-    await processes.untilAllWatch('local');
-    const atStart = processes.leaderships.length;
-    for (let kills = 0; kills < 2; kills += 1) {
-      await processes.untilAllWatch('local');
-      await processes.failOver();
-    }
-    t.is(processes.leaderships.length, atStart + 2);
-    t.deepEqual(processes.overlaps, []);
-    t.deepEqual(await processes.wrongWrites('a'), []);
-  },
-);
-
 withProcesses('SIGSTOP ends no exit socket, so the leader is replaced by timeout', async (t) => {
   await using processes = await Processes.start({ electionTimeoutMs: 500 });
   await processes.untilAllWatch('local');

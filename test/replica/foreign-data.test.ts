@@ -3,15 +3,15 @@ import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { assert, asyncProperty } from 'fast-check';
 import { readFromHost } from '../../src/cluster/hosts/host-frames.js';
-import { KeepAlive } from '../../src/supervision/client/keep-alive.js';
-import { Nodes } from '../../src/supervision/client/nodes.js';
 import { readFrame, type PortName } from '../../src/network/frames.js';
 import { versions } from '../../src/network/versions.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { checkReply } from '../../src/replica/foreign-data.js';
+import { KeepAlive } from '../../src/supervision/client/keep-alive.js';
+import { Nodes } from '../../src/supervision/client/nodes.js';
 import { spoilt } from '../network/spoilt.js';
-import { seeded } from '../support/seeded.js';
+import { seeded, seedCount } from '../support/seeded.js';
 
 const id = asNodeId('b');
 const configuration = { voters: ['a', 'b'], oldVoters: null, learners: [] };
@@ -92,7 +92,7 @@ for (const [who, read] of [
       }),
       seeded(1_000),
     );
-    t.true(passed > 100);
+    t.true(passed > seedCount(100));
   });
 
 test('a leader event must carry a term, and a transfer event its target', (t) => {

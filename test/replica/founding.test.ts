@@ -1,20 +1,8 @@
 /** Tests bootstrapping: which replica forms the group, which adopt it, and which must be added. */
-import { createServer } from 'node:http';
 import test from 'ava';
-import { asyncProperty, assert } from 'fast-check';
-import { fetchPeerInfo } from '../../src/network/peer-info.js';
-import { listen } from '../../src/network/server.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/founding.js';
-import { spoilt, textOf } from '../network/spoilt.js';
-import { seeded } from '../support/seeded.js';
-
-const addresses = { a: 'h:1', b: 'h:2', c: 'h:3' };
-const members = ['a', 'b', 'c'].map(asNodeId);
-
-function introduce(id: string, more: Partial<Introduction> = {}): Introduction {
-  return { id: asNodeId(id), group: 'g', store: `store of ${id}`, members, founding: null, ...more };
-}
+import { addresses, introduce, members } from './introductions.js';
 
 function replies(...given: (Introduction | readonly [string, string])[]): Map<NodeId, Introduction | string> {
   return new Map<NodeId, Introduction | string>(
@@ -58,27 +46,4 @@ test('an introduction from an unexpected replica is rejected', (t) => {
   t.deepEqual(readIntroduction(text({}), asNodeId('b'), 'g'), introduce('b'));
   for (const wrong of [{ id: 'c' }, { group: 'h' }, { members: 3 }, { founding: {} }, { store: null }])
     t.throws(() => readIntroduction(text(wrong), asNodeId('b'), 'g'));
-});
-
-/** Builds an introduction with a field that only a later version adds. */
-const laterOne = (added: unknown): object =>
-  introduce('b', { founding: { ...founding, added } as Introduction['founding'] });
-
-test('any reply from a member leads to a storable decision or to waiting for that member', async (t) => {
-  let reply = '';
-  const server = createServer((_, response) => response.end(reply));
-  const address = `127.0.0.1:${await listen(server, { host: '127.0.0.1', port: 0 }, 'listen')}`;
-  const id = asNodeId('b');
-  await assert(
-    asyncProperty(spoilt(laterOne(1)), async (text) => {
-      reply = text;
-      const introduced = await fetchPeerInfo({ id, group: 'g', address }, null)
-        .then((value) => readIntroduction(value, id, 'g'))
-        .catch((error: Error) => error.message);
-      const result = decideFounding(introduce('a'), addresses, new Map([[id, introduced]]));
-      t.deepEqual(JSON.parse(JSON.stringify(result)), result);
-    }),
-    { ...seeded(300), examples: [[textOf(laterOne(1))], [textOf(laterOne('nested'))]] },
-  );
-  await new Promise((resolve) => server.close(resolve));
 });

@@ -3,10 +3,21 @@ import { join } from 'node:path';
 import type { Mandate } from '../../src/mandate/mandates.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
-import { temporaryFolder } from '../cluster/support.js';
+import { temporaryFolder, eventually } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 
 const map = new URL('../../src/machine/map.js', import.meta.url);
+
+/**
+ * With these options no lease expires during a stall of the machine, so only the test replaces a leader. A restarted
+ * replica waits that long before it votes, so they do not suit a test that restarts a majority.
+ */
+export const steady = {
+  electionTimeoutMs: 10_000,
+  heartbeatMs: 100,
+  electionJitterMs: 300,
+  voteTimeoutMs: 500,
+} as const;
 
 /** A group of replicas that are not yet started. */
 export class Group implements AsyncDisposable {
@@ -14,17 +25,24 @@ export class Group implements AsyncDisposable {
   readonly path: string;
   readonly running: Map<string, Replica> = new Map<string, Replica>();
   readonly #folder: AsyncDisposable;
+  readonly #options: Partial<ReplicaOptions>;
 
-  private constructor(ports: readonly number[], folder: Awaited<ReturnType<typeof temporaryFolder>>) {
+  private constructor(
+    ports: readonly number[],
+    folder: Awaited<ReturnType<typeof temporaryFolder>>,
+    options: Partial<ReplicaOptions>,
+  ) {
     this.members = Object.fromEntries(
       ports.map((port, at) => [String.fromCharCode(97 + at), `127.0.0.1:${port}`]),
     );
     this.path = folder.path;
     this.#folder = folder;
+    this.#options = options;
   }
 
-  static async create(): Promise<Group> {
-    return new Group(await freePorts(3), await temporaryFolder());
+  /** @param options The options of every replica, unless its start overrides them. */
+  static async create(options: Partial<ReplicaOptions> = {}): Promise<Group> {
+    return new Group(await freePorts(3), await temporaryFolder(), options);
   }
 
   async start(id: string, more: Partial<ReplicaOptions> = {}): Promise<Replica> {
@@ -37,7 +55,7 @@ export class Group implements AsyncDisposable {
       stopOnSigterm: false,
       stateMachine: map,
     };
-    const replica = await Replica.start({ ...options, ...more });
+    const replica = await Replica.start({ ...options, ...this.#options, ...more });
     this.running.set(id, replica);
     return replica;
   }
@@ -50,6 +68,27 @@ export class Group implements AsyncDisposable {
     await Promise.all([...this.running.values()].map((replica) => replica.stop()));
     await this.#folder[Symbol.asyncDispose]();
   }
+}
+
+/**
+ * Resolves with the leader and its mandate once all replicas are connected and follow it. Until then, a competing
+ * candidate's term may depose the first leader.
+ */
+export async function settledMandate(replicas: readonly Replica[]): ReturnType<typeof nextMandate> {
+  await nextMandate(replicas);
+  await eventually(async () => {
+    const statuses = await Promise.all(replicas.map((replica) => replica.status()));
+    const leader = statuses.find(({ isLeading }) => isLeading)?.node;
+    return statuses.every(
+      ({ node, links }) =>
+        node !== null &&
+        node.leaderId === leader?.id &&
+        node.term === leader.term &&
+        node.commitIndex === leader.commitIndex &&
+        links.every(({ connected }) => connected),
+    );
+  });
+  return await nextMandate(replicas);
 }
 
 /** Resolves with the next replica that gets the leader lease, and its mandate. */

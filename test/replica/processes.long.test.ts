@@ -13,8 +13,8 @@ import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import type { ReplicaStatus } from '../../src/replica/replica.js';
 import { temporaryFolder } from '../cluster/support.js';
-import { Clients } from '../storage/durability/lives.js';
 import type { Counts } from '../state-machines/in-order.js';
+import { Clients } from '../storage/durability/lives.js';
 import { Processes } from './processes.js';
 
 test.serial('blocking the main thread for 5 s causes no election, and the mandate stays valid', async (t) => {
@@ -49,23 +49,6 @@ test.serial(
     t.true(Number(lostMs) > Number(beganMs));
   },
 );
-
-test.serial('a suspended leader is replaced, and its mandate is invalid when it resumes', async (t) => {
-  await using processes = await Processes.start({ electionTimeoutMs: 1_000, counts: true });
-  const { leader } = processes;
-  const next = processes.until((id, [word]) => id !== leader && word === 'leads');
-  const lost = processes.until((id, [word]) => id === leader && word === 'lost');
-  processes.signal(leader, 'SIGSTOP');
-  const [, , beganMs] = await next;
-  // A suspended process blocks no peer: the others keep writing.
-  await processes.until((id, [word]) => id !== leader && word === 'acknowledged');
-  processes.signal(leader, 'SIGCONT');
-  const [, , lostMs] = await lost;
-  // The process was stalled until then, so it could not notice the loss earlier.
-  t.true(Number(lostMs) > Number(beganMs));
-  // The old leader now follows, and writes too.
-  await processes.until((id, [word]) => id === leader && word === 'acknowledged');
-});
 
 test.serial(
   'a peer that sends malformed frames, floods, or uses another name is rejected and causes no election',

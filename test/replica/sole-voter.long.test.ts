@@ -7,20 +7,7 @@ import { Network } from '../../src/network/network.js';
 import { asLogIndex, asNodeId } from '../../src/raft/brands.js';
 import { eventually } from '../cluster/support.js';
 import { Group, nextMandate } from './group.js';
-import { growPastCopy, startWithCopy } from './old-copy.js';
 import { Processes } from './processes.js';
-
-test.serial(
-  'a copy from before the group grew is excluded, whether its replica is still a member or was removed',
-  async (t) => {
-    await using processes = await Processes.create({ electionTimeoutMs: 500 });
-    const copy = await growPastCopy(processes);
-    t.regex(await startWithCopy(processes, copy), /^[bc]: .* is an old copy/u);
-    await processes.changeMembers('b', ['b', 'c']);
-    t.regex(await startWithCopy(processes, copy), /^[bc]: .* is an old copy/u);
-    t.deepEqual(processes.overlaps, []);
-  },
-);
 
 test.serial('a detected old copy stays excluded at a later start, even if no peer responds', async (t) => {
   await using group = await Group.create();

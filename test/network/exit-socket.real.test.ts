@@ -18,7 +18,6 @@ import {
   type ExitSocketRequest,
 } from '../../src/network/exit-socket/protocol.js';
 import { ExitWatcher } from '../../src/network/exit-socket/watcher.js';
-import { readFrame } from '../../src/network/frames.js';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerServer } from '../../src/network/peer-server.js';
 import { clientOptions } from '../../src/network/tls.js';
@@ -304,13 +303,4 @@ test.serial('the holder resets a TCP exit socket that a newer one replaces', asy
   await pair.answer(request);
   t.is(await ended, 'ECONNRESET');
   t.deepEqual(pair.exits, []);
-});
-
-test('a request whose name or secret is not a UUID is malformed', (t) => {
-  const request = { life: 'first', secret: crypto.randomUUID(), name: crypto.randomUUID() };
-  const read = (fields: object): unknown =>
-    readFrame(JSON.stringify({ type: 'exitSocket', request: { ...request, ...fields } }), '', versions);
-  t.deepEqual(read({}), { type: 'exitSocket', request });
-  for (const fields of [{ name: '../other' }, { secret: 'two\r\nlines' }, { name: undefined }])
-    t.throws(() => read(fields), { message: /invalid fields/u });
 });

@@ -1,13 +1,19 @@
-/** Tests a replica against a process that sends arbitrary frames. */
+/** Tests a replica against a process that sends arbitrary frames or introductions. */
+import { createServer } from 'node:http';
 import test from 'ava';
 import { asyncProperty, assert, constantFrom, tuple } from 'fast-check';
+import { fetchPeerInfo } from '../../src/network/peer-info.js';
+import { listen } from '../../src/network/server.js';
+import { asNodeId } from '../../src/raft/brands.js';
+import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/founding.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
-import { eventually, temporaryFolder } from '../cluster/support.js';
 import { heartbeat, voteRequest } from '../actor/messages.js';
-import { Caller, freePorts, helloOf } from '../network/support.js';
+import { eventually, temporaryFolder } from '../cluster/support.js';
 import { spoilt, textOf } from '../network/spoilt.js';
+import { Caller, freePorts, helloOf } from '../network/support.js';
 import { seeded } from '../support/seeded.js';
+import { addresses, introduce } from './introductions.js';
 
 const configuration = { voters: ['a'], oldVoters: null, learners: [] };
 const places = { a: { address: '127.0.0.1:1', store: 's' } };
@@ -92,4 +98,34 @@ test.serial('no frame from another process crashes or blocks a replica', async (
   t.true((await replica.status()).refused > known.length);
   t.is((await replica.status()).node?.incarnation, 1);
   await eventually(async () => (await replica.status()).isLeading);
+});
+
+const formed = decideFounding(
+  introduce('a'),
+  addresses,
+  new Map(['b', 'c'].map((id) => [asNodeId(id), introduce(id)])),
+);
+const founding = 'configuration' in formed ? formed.configuration : null;
+
+/** Builds an introduction with a field that only a later version adds. */
+const laterOne = (added: unknown): object =>
+  introduce('b', { founding: { ...founding, added } as Introduction['founding'] });
+
+test('any reply from a member leads to a storable decision or to waiting for that member', async (t) => {
+  let reply = '';
+  const server = createServer((_, response) => response.end(reply));
+  const address = `127.0.0.1:${await listen(server, { host: '127.0.0.1', port: 0 }, 'listen')}`;
+  const id = asNodeId('b');
+  await assert(
+    asyncProperty(spoilt(laterOne(1)), async (text) => {
+      reply = text;
+      const introduced = await fetchPeerInfo({ id, group: 'g', address }, null)
+        .then((value) => readIntroduction(value, id, 'g'))
+        .catch((error: Error) => error.message);
+      const result = decideFounding(introduce('a'), addresses, new Map([[id, introduced]]));
+      t.deepEqual(JSON.parse(JSON.stringify(result)), result);
+    }),
+    { ...seeded(300), examples: [[textOf(laterOne(1))], [textOf(laterOne('nested'))]] },
+  );
+  await new Promise((resolve) => server.close(resolve));
 });

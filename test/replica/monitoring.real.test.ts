@@ -1,17 +1,17 @@
 /** Two services are scraped while one of them loses its replicas one by one. The panels and alerts must show that. */
+import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { get } from 'node:https';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import { manifest } from '../../src/base/version.js';
+import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
-import { Group, nextMandate } from './group.js';
-import { inputSeries, promtool, seriesIn, startPrometheus, type Scrape } from './prometheus.js';
 import { testRequiring } from '../support/requirements.js';
+import { Group, nextMandate, settledMandate, steady } from './group.js';
+import { inputSeries, promtool, seriesIn, startPrometheus, type Scrape } from './prometheus.js';
 
 const inDocs = (name: string): string => fileURLToPath(new URL(`../../../docs/${name}`, import.meta.url));
 const withPrometheus = testRequiring('prometheus').serial;
@@ -21,7 +21,8 @@ const tenMinutesOf = (...scrapes: Scrape[]): Scrape[] =>
 
 /** `g` has three replicas. `mail` has one, whose certificate expires in ten days. */
 async function record() {
-  await using g = await Group.create();
+  // The recording waits one election timeout for the last leader to step down.
+  await using g = await Group.create({ ...steady, electionTimeoutMs: 5_000 });
   const ports: number[] = await freePorts(5);
   const monitors = new Map(['a', 'b', 'c', 'm'].map((id, at) => [id, `127.0.0.1:${ports[at]}`]));
   const textOf = async (id: string): Promise<string> =>
@@ -30,15 +31,14 @@ async function record() {
     eventually(async () => (await textOf(id)).includes(`\nelectorate_${line}\n`));
   const scrape = async (...ids: string[]): Promise<Scrape> =>
     new Map((await Promise.all([...ids, 'm'].map(async (id) => seriesIn(await textOf(id), id)))).flat());
-  const start = (id: string, more = {}) =>
-    g.start(id, { monitorAt: monitors.get(id) ?? null, electionTimeoutMs: 1_000, ...more });
+  const start = (id: string, more = {}) => g.start(id, { monitorAt: monitors.get(id) ?? null, ...more });
 
   const tls = await makeCredentials(await makeAuthority('mail', 100), { group: 'mail', id: 'm', days: 10 });
   await nextMandate([await start('m', { group: 'mail', members: { m: `127.0.0.1:${ports[4]}` }, tls })]);
   const a = await start('a');
   const forming = await scrape('a');
   const all = [a, await start('b'), await start('c')];
-  const { replica: first } = await nextMandate(all);
+  const { replica: first } = await settledMandate(all);
   for (const { id } of all)
     for (const line of ['voters_connected 3', 'leader_known 1']) await until(id, line);
   const well = await scrape('a', 'b', 'c');

@@ -1,14 +1,16 @@
 /** Tests replicas of one group over real sockets. They share a process, but each has its own threads and store. */
+import { execFile } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { inspect, promisify } from 'node:util';
 import test from 'ava';
 import { ElectorateError } from '../../src/base/errors.js';
+import { firstTermAt } from '../../src/replica/first-term.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { eventually } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
-import { Group, nextMandate } from './group.js';
+import { Group, nextMandate, settledMandate, steady } from './group.js';
 
-/** Any leader counts, because a busy machine may cause an election at any time. */
 async function follows(replica: Replica): Promise<boolean> {
   return (await replica.status()).node?.leaderId === (await replica.waitForLeader()).id;
 }
@@ -16,11 +18,9 @@ async function follows(replica: Replica): Promise<boolean> {
 test.serial(
   'one replica leads, all can write and read, and a stop transfers leadership with a higher token',
   async (t) => {
-    await using group = await Group.create();
-    // The leader must keep leading until it is stopped, however busy the machine is.
-    const patient = { electionTimeoutMs: 1_000 };
-    const replicas = await group.startAll(patient);
-    const { replica: first, mandate } = await nextMandate(replicas);
+    await using group = await Group.create(steady);
+    const replicas = await group.startAll();
+    const { replica: first, mandate } = await settledMandate(replicas);
     t.true(mandate.isCurrent());
     const others = replicas.filter((replica) => replica !== first);
     await Promise.all(replicas.map((replica) => replica.propose({ set: replica.id, to: 1 })));
@@ -35,7 +35,7 @@ test.serial(
     t.deepEqual(await replica.read({ get: first.id } as never), { [first.id]: 1 } as never);
 
     // The old leader restarts as a new incarnation and follows.
-    const again = await group.start(first.id, patient);
+    const again = await group.start(first.id);
     await eventually(async () => await follows(again));
     t.is((await again.status()).node?.incarnation, 2);
     t.deepEqual(await again.read({ get: first.id } as never), { [first.id]: 1 } as never);
@@ -43,9 +43,9 @@ test.serial(
 );
 
 test.serial('a replica with an emptied disk is rejected until it is removed and added again', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   const replicas = await group.startAll();
-  const { replica: leader } = await nextMandate(replicas);
+  const { replica: leader } = await settledMandate(replicas);
   const [lost, kept] = replicas.filter((replica) => replica !== leader);
   if (lost === undefined || kept === undefined) throw new Error('There are three');
   await lost.stop();
@@ -64,7 +64,7 @@ test.serial('a replica with an emptied disk is rejected until it is removed and 
 });
 
 test.serial('the monitor reports health and readiness, and serves Prometheus metrics', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   const [port] = await freePorts(2);
   const ask = async (path: string): Promise<Response> => await fetch(`http://127.0.0.1:${port}${path}`);
   const first = await group.start('a', { monitorAt: `127.0.0.1:${port}` });
@@ -88,7 +88,7 @@ test.serial('the monitor reports health and readiness, and serves Prometheus met
 });
 
 test.serial('a waiting replica reports which peers it waits for, and stops at once', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   const alone = await group.start('b');
   await eventually(async () => (await alone.status()).waitsFor !== null);
   t.regex((await alone.status()).waitsFor ?? '', /^[ac]: /u);
@@ -98,7 +98,7 @@ test.serial('a waiting replica reports which peers it waits for, and stops at on
 });
 
 test.serial('an address or a store that is in use is rejected, and nothing leaks', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   await group.startAll();
   const taken = group.members['a'] ?? '';
   const atOnce = { predecessorTimeoutMs: 0 };
@@ -107,4 +107,55 @@ test.serial('an address or a store that is in use is rejected, and nothing leaks
   const [port] = await freePorts(2);
   const elsewhere = { ...atOnce, members: { ...group.members, a: `127.0.0.1:${port}` } };
   await t.throwsAsync(group.start('a', elsewhere), { code: 'storeLocked' });
+});
+
+test.serial('a timed-out call of a replica says that its peers are gone', async (t) => {
+  // The test waits until the last replica gives up its leader, which may take an election timeout.
+  await using group = await Group.create();
+  const [replica, ...peers] = await group.startAll();
+  if (replica === undefined) throw new Error('The group has no replica');
+  await replica.waitForLeader();
+  await Promise.all(peers.map((peer) => peer.stop()));
+  await eventually(async () => {
+    const { leader, links } = await replica.status();
+    return leader === null && links.every(({ connected }) => !connected);
+  });
+  const printed = async (call: (signal: AbortSignal) => Promise<unknown>): Promise<string> => {
+    const signal = AbortSignal.timeout(5);
+    const error = await call(signal).catch((thrown: unknown) => thrown);
+    t.is(error, signal.reason);
+    return inspect(error);
+  };
+  t.regex(await printed((signal) => replica.waitForLeader({ signal })), /a knows no leader.*\n {2}a: /su);
+  t.regex(await printed((signal) => replica.leadership({ signal }).next()), /a had not become the leader/u);
+  t.regex(await printed((signal) => replica.read(null as never, { signal })), /The read had no result yet/u);
+});
+
+test('a new group leads in a term above its first term, which survives a membership change', async (t) => {
+  await using group = await Group.create(steady);
+  const { a = '', b = '' } = group.members;
+  const before = firstTermAt(Date.now());
+  const founder = await group.start('a', { members: { a } });
+  const { term } = await founder.waitForLeader();
+  t.true(term > before && term <= firstTermAt(Date.now()) + 1);
+  const added = await group.start('b', { members: { a, b } });
+  t.is<unknown, number>((await added.status()).node?.term ?? 0, 0);
+  await founder.changeMembers({ a, b });
+  t.like((await founder.status()).node?.configuration, { voters: ['a', 'b'], firstTerm: term - 1 });
+});
+
+const module = new URL('../../src/replica/exit.js', import.meta.url).href;
+
+test('two copies of the package do not compete forever for the last exit listener', async (t) => {
+  const program = `
+    for (const copy of ['first', 'second'])
+      (await import(${JSON.stringify(module)} + '?' + copy)).atExit(() => console.log('hook'));
+    await new Promise(setImmediate);
+    process.on('exit', () => console.log('service'));
+    await new Promise(setImmediate);`;
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], {
+    timeout: 60_000,
+    killSignal: 'SIGKILL',
+  });
+  t.is(stdout, 'service\nhook\nhook\n');
 });

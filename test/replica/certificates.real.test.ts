@@ -4,14 +4,14 @@ import { readdir } from 'node:fs/promises';
 import { mock } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import test from 'ava';
-import type { ClusterEvent } from '../../src/supervision/events.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import type { Replica } from '../../src/replica/replica.js';
+import type { ClusterEvent } from '../../src/supervision/events.js';
 import { eventually } from '../cluster/support.js';
 import { issue } from '../network/issuer.js';
 import { End, freePorts, membersOf } from '../network/support.js';
-import { Group } from './group.js';
+import { Group, steady } from './group.js';
 
 const authority = await makeAuthority('g', 100);
 const host = '127.0.0.1';
@@ -27,7 +27,7 @@ async function isConnected(replica: Replica): Promise<boolean> {
 }
 
 test.serial('a bad certificate is reported with a fix before any file is touched', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   const stranger = await makeAuthority('g', 1);
   for (const [tls, message] of [
     [
@@ -52,7 +52,7 @@ test.serial('a bad certificate is reported with a fix before any file is touched
 test.serial(
   'the expiry is that of the CA if the CA expires first, and is announced weeks ahead',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const between = await issue(authority, { name: 'between', isAuthority: true, forMs: 20 * 86_400_000 });
     const { cert, key } = await makeCredentials(between, { group: 'g', id: 'a', days: 90 });
     const a = await group.start('a', { tls: { ca: authority.cert, cert: `${cert}\n${between.cert}`, key } });
@@ -67,7 +67,7 @@ test.serial(
 test.serial(
   'a certificate is renewed while its replica runs, and connections succeed after the old one expires',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const patient = { electionTimeoutMs: 1_000 };
     const b = await group.start('b', { ...patient, tls: await own('b') });
     await group.start('c', { ...patient, tls: await own('c') });
@@ -101,7 +101,7 @@ test.serial(
 test.serial(
   'a host in a certificate is trusted if `members`, `changeMembers` or the log lists it, but not if only the peer claims it',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const [port, other] = await freePorts(2);
     const first = { a: group.members['a'] ?? '' };
     const members = { ...first, d: `localhost:${port}` };
@@ -126,7 +126,7 @@ test.serial(
 test.serial(
   'a certificate is checked and renewed in real time under fake timers, and may come from another realm',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const [first, next] = [await own('a', 30), await own('a', 90)];
     const key = runInNewContext('Uint8Array.from(bytes)', { bytes: Buffer.from(first.key) }) as Uint8Array;
     const results = [{ ...first, key }];

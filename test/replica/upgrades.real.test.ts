@@ -1,12 +1,12 @@
 /** Replicas whose state machines are of different releases. */
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
+import type { EventOf } from '../../src/cluster/wait-for.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { Replica } from '../../src/replica/replica.js';
-import type { EventOf } from '../../src/cluster/wait-for.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
 import { eventually, followersOf, quick, Watch } from '../cluster/support.js';
-import { Group } from './group.js';
+import { Group, steady } from './group.js';
 
 type Release = 'old' | 'new' | 'careless';
 
@@ -32,7 +32,6 @@ async function deploy(
   return await group.start(id, {
     stateMachine: stock(release),
     snapshotAfter: 10,
-    electionTimeoutMs: 300,
     ...more,
   });
 }
@@ -52,7 +51,7 @@ async function makeLeader(group: Group, replica: Replica): Promise<void> {
 test.serial(
   'an old state machine halts at a new command, transfers leadership, keeps voting and storing, and resumes after an upgrade',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const [a, b, c] = await Promise.all([
       deploy(group, 'a', 'new'),
       deploy(group, 'b', 'new'),
@@ -82,7 +81,7 @@ test.serial(
 test.serial(
   'when no state machine knows a command, every client gets an error, and upgrading one replica is enough to continue',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const replicas = await Promise.all([
       deploy(group, 'a', 'old'),
       deploy(group, 'b', 'old'),
@@ -105,7 +104,7 @@ test.serial(
 test.serial(
   'an old state machine halts at an unknown snapshot, from the leader or from its own disk',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const [a, , first] = await Promise.all([
       deploy(group, 'a', 'new'),
       deploy(group, 'b', 'new'),
@@ -130,7 +129,7 @@ test.serial(
 test.serial(
   'a state machine that skips a command with an ordinary error is detected by its replica and by the leader',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const [a, c] = await Promise.all([
       deploy(group, 'a', 'new'),
       deploy(group, 'c', 'careless'),

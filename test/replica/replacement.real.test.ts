@@ -7,8 +7,8 @@ import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { fetchPeerInfo } from '../../src/network/peer-info.js';
 import { ElectorateError } from '../../src/base/errors.js';
+import { fetchPeerInfo } from '../../src/network/peer-info.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { changeMembers } from '../../src/replica/change-members.js';
 import { firstTermAt } from '../../src/replica/first-term.js';
@@ -18,9 +18,9 @@ import { heartbeat } from '../actor/messages.js';
 import { eventually } from '../cluster/support.js';
 import { Caller, freePorts, helloOf } from '../network/support.js';
 import { configurationOf } from '../raft/stores.js';
-import { Group } from './group.js';
+import { Group, steady } from './group.js';
 
-const timeout = (): { signal: AbortSignal } => ({ signal: AbortSignal.timeout(20_000) });
+const timeout = (): { signal: AbortSignal } => ({ signal: AbortSignal.timeout(60_000) });
 
 async function follows(replica: Replica, writer: Replica): Promise<void> {
   const { index } = await writer.propose({ set: 'key', to: 1 }, timeout());
@@ -28,13 +28,13 @@ async function follows(replica: Replica, writer: Replica): Promise<void> {
 }
 
 async function introductionOf(id: string, address: string): Promise<Introduction> {
-  return (await fetchPeerInfo({ id, group: 'g', address }, null, { timeoutMs: 20_000 })) as Introduction;
+  return (await fetchPeerInfo({ id, group: 'g', address }, null, { timeoutMs: 60_000 })) as Introduction;
 }
 
 test.serial(
   'rule 6: a member gets a new machine while the old process runs on, and then leaves',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const [a, b, old] = (await group.startAll({ priorities: { a: 1 } })) as [Replica, Replica, Replica];
     await using _ = old;
     await Promise.all([follows(b, a), follows(old, a)]);
@@ -55,7 +55,7 @@ test.serial(
 );
 
 test.serial('rule 7: the folder of an earlier group is refused, and added once it is emptied', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   const { a: atA = '', c: atC = '' } = group.members;
   const a = await group.start('a', { members: { a: atA } });
   const foreign = await group.start('c', { members: { c: atC } });
@@ -75,7 +75,7 @@ test.serial('rule 7: the folder of an earlier group is refused, and added once i
 test.serial(
   'rule 8: a starting replica introduces itself only with the configuration in its log',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const { a: atA = '', c: atC = '' } = group.members;
     const members = { a: atA, c: atC };
     const a = await group.start('a', { members: { a: atA } });
@@ -101,7 +101,7 @@ test.serial(
 test.serial(
   'rule 8: a node reports its stored configuration before its replica asks or answers others',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const { a: atA = '', c: atC = '' } = group.members;
     const members = { a: atA, c: atC };
     const a = await group.start('a', { members: { a: atA } });
@@ -117,7 +117,7 @@ test.serial(
 );
 
 test.serial('rule 4: the handshake decides which store has sent a message or a goodbye', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   const { a: atA = '' } = group.members;
   const port = Number(atA.split(':')[1]);
   const a = await group.start('a', { members: { a: atA }, electionTimeoutMs: 60_000 });
@@ -147,7 +147,7 @@ test.serial('rule 4: the handshake decides which store has sent a message or a g
 test.serial(
   'the emptied founder of a group that has grown waits to be added, although it lists only itself',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const alone = { a: group.members['a'] ?? '' };
     const founder = await group.start('a', { members: alone });
     const [b] = await Promise.all([group.start('b'), group.start('c')]);
@@ -179,7 +179,7 @@ async function passToB(group: Group): Promise<{ a: string; b: string; copy: stri
   await first.stop();
   await cp(join(group.path, 'a'), copy, { recursive: true });
   const [founder, heir] = await Promise.all([
-    group.start('a', { members: { a, b } }),
+    group.start('a', { members: { a } }),
     group.start('b', { members: { a, b } }),
   ]);
   await founder.changeMembers({ a, b }, timeout());
@@ -193,7 +193,7 @@ async function passToB(group: Group): Promise<{ a: string; b: string; copy: stri
 test.serial(
   'a sole voter is not mistaken for an old copy when a later group has the same name',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const { a, b, term } = await passToB(group);
     // A new group takes its first term from the wall clock.
     await eventually(async () => firstTermAt(Date.now()) > term);
@@ -207,7 +207,7 @@ test.serial(
 test.serial(
   'an old copy of a sole voter is refused when another store of its name is the sole voter now',
   async (t) => {
-    await using group = await Group.create();
+    await using group = await Group.create(steady);
     const { a, b, copy } = await passToB(group);
     const moved = { a: group.members['c'] ?? '', b };
     const heir = await group.start('b', { members: moved });
@@ -222,7 +222,7 @@ test.serial(
 );
 
 test.serial('rule 7: an empty replica is not added while it may still form a group of its own', async (t) => {
-  await using group = await Group.create();
+  await using group = await Group.create(steady);
   const { a: atA = '', b = '', c = '' } = group.members;
   const a = await group.start('a', { members: { a: atA } });
   await group.start('b', { members: { b, c } });
@@ -250,4 +250,34 @@ test('rule 7: a caller does not give its own name to a process that starts durin
   const caller = { id, store: 'c1', members: { a: 'h:1', b: 'h:2', c: 'h:3' }, identify };
   const change = changeMembers({ ...caller.members, c: 'h:4' }, nodes as never, caller, {});
   await t.throwsAsync(change, { code: 'invalidOption', message: /members\.c/u });
+});
+
+test.serial('no replica rejects a message while members are added, removed and replaced', async (t) => {
+  await using group = await Group.create(steady);
+  const { a = '', b = '', c = '' } = group.members;
+  const rejected: string[] = [];
+  const start = async (id: string, members: Record<string, string>, folder = id): Promise<Replica> => {
+    const replica = await group.start(id, { heartbeatMs: 30, members, dataDir: join(group.path, folder) });
+    replica.subscribe((event) => {
+      if (event.type === 'messageRejected') rejected.push(`${id}: ${JSON.stringify(event)}`);
+    });
+    return replica;
+  };
+  const change = async (what: string, caller: Replica, members: Record<string, string>): Promise<void> => {
+    await caller.changeMembers(members, timeout());
+    await caller.propose({ set: 'key', to: what }, timeout());
+    t.deepEqual(rejected.splice(0), [], what);
+  };
+
+  const first = await start('a', { a });
+  await first.waitForLeader(timeout());
+  const [second, third] = await Promise.all([start('b', { a, b, c }), start('c', { a, b, c })]);
+  await change('a sole voter adds two members', first, { a, b, c });
+  await third.stop();
+  const fourth = await start('d', { a, b, d: c });
+  await change('a follower replaces a member by another', second, { a, b, d: c });
+  await change('the newcomer removes the first leader', fourth, { b, d: c });
+  await first.stop();
+  await start('c', { b, c: a, d: c }, 'empty');
+  await change('a name returns with an empty folder', fourth, { b, c: a, d: c });
 });

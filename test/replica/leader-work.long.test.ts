@@ -1,0 +1,45 @@
+/** What keeps the process of a replica alive. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { ReplicaProcess } from '../../bench/support/replica-process.js';
+import { temporaryFolder } from '../cluster/support.js';
+import { freePorts } from '../network/support.js';
+
+const program = fileURLToPath(new URL('../child-programs/lone-replica.js', import.meta.url));
+
+async function optionsIn(path: string): Promise<string> {
+  const [port] = await freePorts(1);
+  return JSON.stringify({
+    id: 'a',
+    group: 'g',
+    members: { a: `127.0.0.1:${port}` },
+    dataDir: join(path, 'a'),
+  });
+}
+
+for (const work of ['lead', 'leadership']) {
+  test.serial(`a process stays alive while its lead callback only waits: ${work}`, async (t) => {
+    await using folder = await temporaryFolder();
+    await using child = new ReplicaProcess([process.execPath, program, work, await optionsIn(folder.path)]);
+    await child.prints('works');
+    child.signal('SIGTERM');
+    t.is(await child.ends(), 'SIGTERM');
+    t.deepEqual(child.lines, ['leads', 'works']);
+  });
+}
+
+test.serial(
+  'a process exits by itself after a proposal or a wait for leadership, and with the error if its lead callback fails',
+  async (t) => {
+    const run = promisify(execFile);
+    await using folder = await temporaryFolder();
+    const options = await optionsIn(folder.path);
+    for (const work of ['propose', 'next'])
+      await t.notThrowsAsync(run(process.execPath, [program, work, options]));
+    const failed = await t.throwsAsync(run(process.execPath, [program, 'fail', options]));
+    t.regex(failed?.message ?? '', /the work has failed/u);
+  },
+);
