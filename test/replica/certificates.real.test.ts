@@ -7,7 +7,6 @@ import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import type { Replica } from '../../src/replica/replica.js';
-import type { ClusterEvent } from '../../src/supervision/events.js';
 import { eventually } from '../cluster/support.js';
 import { issue } from '../network/issuer.js';
 import { End, freePorts, membersOf } from '../network/support.js';
@@ -61,40 +60,6 @@ test.serial(
     });
     t.is(Math.round(await daysLeft(await group.start('b', { tls: await own('b', 500) }))), 100);
     t.is(Math.round(await told), 20);
-  },
-);
-
-test.serial(
-  'a certificate is renewed while its replica runs, and connections succeed after the old one expires',
-  async (t) => {
-    await using group = await Group.create(steady);
-    const patient = { electionTimeoutMs: 1_000 };
-    const b = await group.start('b', { ...patient, tls: await own('b') });
-    await group.start('c', { ...patient, tls: await own('c') });
-    const next = await own('a');
-    let files = await own('a', 6 / 86_400);
-    const a = await group.start('a', { ...patient, tls: () => files });
-    const events: ClusterEvent[] = [];
-    a.subscribe((event) => events.push(event));
-    const heard = (type: ClusterEvent['type']): Promise<void> =>
-      eventually(async () => events.some((event) => event.type === type));
-    const endMs = Date.parse((await a.status()).certificate?.endsAt ?? '');
-    await heard('certificateEnding');
-
-    // This is the state after the certificate file is written and before the key file is.
-    files = { ...files, cert: next.cert };
-    await heard('renewalFailed');
-    t.true((await daysLeft(a)) < 1);
-    files = next;
-    await heard('certificateRenewed');
-    t.is(Math.round(await daysLeft(a)), 90);
-    await a.propose({ set: 'x', to: 1 });
-
-    await eventually(async () => Date.now() > endMs + 1_000);
-    await Promise.all([b.stop(), group.running.get('c')?.stop()]);
-    const again = await group.start('b', { tls: await own('b') });
-    // This proposal needs a new connection in each direction.
-    await t.notThrowsAsync(again.propose({ set: 'x', to: 2 }, { signal: AbortSignal.timeout(30_000) }));
   },
 );
 

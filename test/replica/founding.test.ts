@@ -41,9 +41,10 @@ test('an emptied store is not a member, whatever its `members` option says', (t)
   }
 });
 
+const received = (more: object): unknown => JSON.parse(JSON.stringify({ ...introduce('b'), ...more }));
+
 test('an introduction from an unexpected replica is rejected', (t) => {
-  const text = (more: object): unknown => JSON.parse(JSON.stringify({ ...introduce('b'), ...more }));
-  t.deepEqual(readIntroduction(text({}), asNodeId('b'), 'g'), introduce('b'));
+  t.deepEqual(readIntroduction(received({}), asNodeId('b'), 'g'), introduce('b'));
   for (const wrong of [{ id: 'c' }, { group: 'h' }, { members: 3 }, { founding: {} }, { store: null }])
-    t.throws(() => readIntroduction(text(wrong), asNodeId('b'), 'g'));
+    t.throws(() => readIntroduction(received(wrong), asNodeId('b'), 'g'));
 });

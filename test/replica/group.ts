@@ -9,11 +9,12 @@ import { freePorts } from '../network/support.js';
 const map = new URL('../../src/machine/map.js', import.meta.url);
 
 /**
- * With these options no lease expires during a stall of the machine, so only the test replaces a leader. A restarted
- * replica waits that long before it votes, so they do not suit a test that restarts a majority.
+ * With these options no lease expires during a stall of the machine, so only the test replaces a leader. The timeout is
+ * no longer than that needs, because a restarted replica waits for it before it votes, and so does the stop of a leader
+ * whose peers are gone.
  */
 export const steady = {
-  electionTimeoutMs: 10_000,
+  electionTimeoutMs: 4_000,
   heartbeatMs: 100,
   electionJitterMs: 300,
   voteTimeoutMs: 500,
@@ -64,8 +65,12 @@ export class Group implements AsyncDisposable {
     return await Promise.all(Object.keys(this.members).map((id) => this.start(id, more)));
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  async stopAll(): Promise<void> {
     await Promise.all([...this.running.values()].map((replica) => replica.stop()));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stopAll();
     await this.#folder[Symbol.asyncDispose]();
   }
 }
@@ -106,4 +111,22 @@ export async function nextMandate(
     end.abort();
     await Promise.allSettled(waits);
   }
+}
+
+/** Resolves with the term of a write that all have applied. */
+export async function writeToAll(replicas: readonly Replica[]): Promise<number> {
+  const { replica } = await nextMandate(replicas);
+  const { index, term } = await replica.propose({ set: 'x', to: 1 });
+  for (const each of replicas)
+    await eventually(async () => ((await each.status()).node?.appliedIndex ?? 0) >= index);
+  return term;
+}
+
+/** A generous limit for one call. */
+export const timeout = (): { signal: AbortSignal } => ({ signal: AbortSignal.timeout(60_000) });
+
+/** Resolves once `replica` has committed a new write of `writer`. */
+export async function follows(replica: Replica, writer: Replica): Promise<void> {
+  const { index } = await writer.propose({ set: 'key', to: 1 }, timeout());
+  await eventually(async () => ((await replica.status()).node?.commitIndex ?? 0) >= index);
 }

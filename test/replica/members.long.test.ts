@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { recordReplica } from '../../src/supervision/data-dir/data-dir.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Replica } from '../../src/replica/replica.js';
+import { recordReplica } from '../../src/supervision/data-dir/data-dir.js';
 import { eventually } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { Group } from './group.js';
@@ -45,10 +45,6 @@ async function formed(): Promise<Group> {
   return group;
 }
 
-async function stopAll(group: Group): Promise<void> {
-  await Promise.all([...group.running.values()].map((replica) => replica.stop()));
-}
-
 /** Resolves with the reason once the replica is excluded from the group. */
 async function out(replica: Replica): Promise<string> {
   await eventually(async () => {
@@ -64,7 +60,7 @@ test.serial(
     await using group = await formed();
     const fresh = await freeAddresses();
     for (const members of [fresh, { a: fresh.b, b: fresh.c, c: fresh.a }]) {
-      await stopAll(group);
+      await group.stopAll();
       await group.startAll({ members });
       t.deepEqual(await whole(group), members);
     }
@@ -151,12 +147,12 @@ test('changeMembers polls a new replica until the signal aborts, or for 10 s wit
 test('restarted members reject an old copy however often it starts, and accept the newest directory', async (t) => {
   await using group = await formed();
   const [copy, ofLowerTerm] = [join(group.path, 'copy'), join(group.path, 'lower')];
-  await stopAll(group);
+  await group.stopAll();
   for (const to of [copy, ofLowerTerm]) await cp(join(group.path, 'a'), to, { recursive: true });
   // Both are needed for each write, so b sees a in a later term.
   const [, b] = await Promise.all([group.start('a'), group.start('b')]);
   await b.propose({ set: 'x', to: 1 });
-  await stopAll(group);
+  await group.stopAll();
   await group.start('b');
   for (let start = 0; start < 2; start += 1) {
     await using a = await group.start('a', { dataDir: copy });
@@ -174,13 +170,13 @@ test('restarted members reject an old copy however often it starts, and accept t
 test('a member that has accepted an old copy still accepts the newest directory', async (t) => {
   await using group = await formed();
   const copy = join(group.path, 'copy');
-  await stopAll(group);
+  await group.stopAll();
   await cp(join(group.path, 'a'), copy, { recursive: true });
   // Simulate a copy made during incarnation 2, before the election.
   recordReplica(copy, { lives: 2 });
   const [, b] = await Promise.all([group.start('a'), group.start('b')]);
   await b.propose({ set: 'x', to: 1 });
-  await stopAll(group);
+  await group.stopAll();
   // No replica campaigns before the newest directory is back.
   const patient = { electionJitterMs: 100_000_000 };
   const [old, c] = await Promise.all([

@@ -21,8 +21,7 @@ const tenMinutesOf = (...scrapes: Scrape[]): Scrape[] =>
 
 /** `g` has three replicas. `mail` has one, whose certificate expires in ten days. */
 async function record() {
-  // The recording waits one election timeout for the last leader to step down.
-  await using g = await Group.create({ ...steady, electionTimeoutMs: 5_000 });
+  await using g = await Group.create(steady);
   const ports: number[] = await freePorts(5);
   const monitors = new Map(['a', 'b', 'c', 'm'].map((id, at) => [id, `127.0.0.1:${ports[at]}`]));
   const textOf = async (id: string): Promise<string> =>

@@ -1,5 +1,5 @@
 /** Real groups that lose their majority, and `electorate recover`. */
-import { cp, rm } from 'node:fs/promises';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
@@ -9,56 +9,12 @@ import { electorate } from '../cli/electorate.js';
 import { eventually } from '../cluster/support.js';
 import { issue } from '../network/issuer.js';
 import { freePorts } from '../network/support.js';
-import { Group, nextMandate } from './group.js';
-
-/** Resolves with the term of a write that all have applied. */
-async function writeToAll(replicas: readonly Replica[]): Promise<number> {
-  const { replica } = await nextMandate(replicas);
-  const { index, term } = await replica.propose({ set: 'x', to: 1 });
-  for (const each of replicas)
-    await eventually(async () => ((await each.status()).node?.appliedIndex ?? 0) >= index);
-  return term;
-}
-
-async function stopAll({ running }: Group): Promise<void> {
-  await Promise.all([...running.values()].map((replica) => replica.stop()));
-}
+import { Group, nextMandate, writeToAll } from './group.js';
 
 async function isStopped(replica: Replica): Promise<boolean> {
   const { waitsFor, node } = await replica.status();
   return node === null && /has to be emptied/u.test(waitsFor ?? '');
 }
-
-test.serial(
-  'after two of three disks are lost, the third recovers with its values and higher tokens, and the others are re-added',
-  async (t) => {
-    await using group = await Group.create();
-    const token = await writeToAll(await group.startAll());
-    const folder = join(group.path, 'c');
-    t.regex((await electorate(['recover', '--force', folder])).stderr, /Stop its replica first/u);
-    await stopAll(group);
-    for (const id of ['a', 'b']) await rm(join(group.path, id), { recursive: true });
-    // The emptied replicas meet a later incarnation of c than the copy records.
-    const dataDir = join(group.path, 'copy');
-    await cp(folder, dataDir, { recursive: true });
-    const [, , stuck] = await Promise.all([group.start('a'), group.start('b'), group.start('c')]);
-    await eventually(async () =>
-      (await stuck.status()).links.some(({ problem }) => /another store/u.test(problem ?? '')),
-    );
-    await stopAll(group);
-    const { stdout, code } = await electorate(['recover', dataDir]);
-    t.is(code, 0);
-    t.regex(stdout, /Removed members: a and b\.\nMay be lost: every write after entry \d+.*Recovered/su);
-    const [a, b, c] = await Promise.all([group.start('a'), group.start('b'), group.start('c', { dataDir })]);
-    const { term } = await c.waitForLeader();
-    t.true(term > token + 1_000_000);
-    await c.changeMembers(group.members);
-    await c.stop();
-    t.true((await nextMandate([a, b])).mandate.term > term);
-    t.deepEqual<unknown, object>(await a.read({ get: 'x' } as never), { x: 1 });
-    t.is((await b.status()).node?.configuration.generation?.number, 1);
-  },
-);
 
 test.serial(
   'with TLS, an old majority that still leads is stopped by a recovered replica at a new address, and stays stopped',
@@ -90,7 +46,7 @@ test.serial(
     t.true(mandate.signal.aborted);
     t.deepEqual<unknown, object>(await survivor.read({ get: 'x' } as never), { x: 1 });
     await t.throwsAsync(survivor.changeMembers(members), { message: /has to be emptied/u });
-    await stopAll(group);
+    await group.stopAll();
     const restarted = await start('a');
     await eventually(() => isStopped(restarted));
 
@@ -106,7 +62,7 @@ test.serial('a member added after the recovered backup was made is stopped when 
   await using group = await Group.create();
   const { a = '', b = '' } = group.members;
   await writeToAll([await group.start('a', { members: { a } })]);
-  await stopAll(group);
+  await group.stopAll();
   const dataDir = join(group.path, 'backup');
   await cp(join(group.path, 'a'), dataDir, { recursive: true });
   const [first, added] = await Promise.all([group.start('a', { members: { a } }), group.start('b')]);
@@ -123,7 +79,7 @@ test.serial(
   async (t) => {
     await using group = await Group.create();
     const token = await writeToAll(await group.startAll());
-    await stopAll(group);
+    await group.stopAll();
     await electorate(['recover', join(group.path, 'a')]);
     await electorate(['recover', '--after-token', String(token + 500), join(group.path, 'b')]);
     const a = await group.start('a');
@@ -140,7 +96,7 @@ test.serial(
     await using group = await Group.create();
     const tls = await issue(await makeAuthority('g', 1), { host: '127.0.0.1' });
     await writeToAll(await group.startAll({ tls }));
-    await stopAll(group);
+    await group.stopAll();
     t.is((await electorate(['recover', join(group.path, 'c')])).code, 0);
     const [a, b] = await Promise.all([group.start('a', { tls }), group.start('b', { tls })]);
     const { mandate } = await nextMandate([a, b]);

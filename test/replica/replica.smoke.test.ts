@@ -4,9 +4,14 @@ import test from 'ava';
 import type { Replica } from '../../src/replica/replica.js';
 import { Group, settledMandate, steady } from './group.js';
 
-const group = await Group.create(steady);
-// A stop that waits for `windUpMs` instead of the lead callback hangs the test.
-const replicas = await group.startAll({ windUpMs: 10 ** 9 });
+let group: Group;
+let replicas: Replica[];
+
+test.before(async () => {
+  group = await Group.create(steady);
+  // A stop that waits for `windUpMs` instead of the lead callback hangs the test.
+  replicas = await group.startAll({ windUpMs: 10 ** 9 });
+});
 test.after.always(() => group[Symbol.asyncDispose]());
 
 test.serial('three replicas elect one leader, and a follower serves a write and a read', async (t) => {

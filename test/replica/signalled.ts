@@ -40,4 +40,7 @@ export async function interrupt(service: ReplicaProcess, signal: NodeJS.Signals)
 
 const isPresent = spawnSync('unshare', [...asProcessOne.slice(1), 'true']).status === 0;
 /** Declares a test that needs a PID namespace. */
-export const inContainer: ReturnType<typeof testRequiring> = testRequiring('root', '/proc', { trait: 'PID namespaces', isPresent });
+export const inContainer: ReturnType<typeof testRequiring> = testRequiring('root', '/proc', {
+  trait: 'PID namespaces',
+  isPresent,
+});

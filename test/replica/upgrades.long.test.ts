@@ -1,87 +1,14 @@
 /** Replicas whose state machines are of different releases. */
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type { EventOf } from '../../src/cluster/wait-for.js';
-import type { ReplicaOptions } from '../../src/replica/options.js';
-import type { Replica } from '../../src/replica/replica.js';
-import type { ClusterEvent } from '../../src/supervision/events.js';
 import { eventually, followersOf, quick, Watch } from '../cluster/support.js';
-import { Group, steady } from './group.js';
-
-type Release = 'old' | 'new' | 'careless';
-
-const stock = (release: Release): URL => new URL(`../child-programs/stock.js?${release}`, import.meta.url);
-const read = (replica: Replica): Promise<unknown> => replica.read(null as never);
-const resultOf = async (replica: Replica, command: string): Promise<unknown> =>
-  (await replica.propose(command)).result;
-
-/** Resolves with a replica's first event of a type, past or future. */
-async function firstOf<Type extends ClusterEvent['type']>(watch: Watch, type: Type): Promise<EventOf<Type>> {
-  await eventually(async () => watch.all(type).length > 0);
-  return watch.all(type)[0] as EventOf<Type>;
-}
-
-/** Starts a replica with this release, replacing the running one. */
-async function deploy(
-  group: Group,
-  id: string,
-  release: Release,
-  more: Partial<ReplicaOptions> = {},
-): Promise<Replica> {
-  await group.running.get(id)?.stop();
-  return await group.start(id, {
-    stateMachine: stock(release),
-    snapshotAfter: 10,
-    ...more,
-  });
-}
-
-async function makeLeader(group: Group, replica: Replica): Promise<void> {
-  await eventually(async () => {
-    const { id } = await replica.waitForLeader();
-    if (id !== replica.id)
-      await group.running
-        .get(id)
-        ?.transferLeadership(replica.id)
-        .catch(() => {});
-    return id === replica.id;
-  });
-}
-
-test.serial(
-  'an old state machine halts at a new command, transfers leadership, keeps voting and storing, and resumes after an upgrade',
-  async (t) => {
-    await using group = await Group.create(steady);
-    const [a, b, c] = await Promise.all([
-      deploy(group, 'a', 'new'),
-      deploy(group, 'b', 'new'),
-      deploy(group, 'c', 'old'),
-    ]);
-    const watch = new Watch(c);
-    await c.propose('add');
-    await makeLeader(group, c);
-    // No service is willing to lead. The next leader responds, and applies each command once.
-    t.deepEqual(await Promise.all([resultOf(b, 'remove'), resultOf(b, 'add')]), [0, 1]);
-    const { index, waitsFor } = await firstOf(watch, 'machineHalted');
-    t.regex(waitsFor, /knows the command at index \d+ \(no remove here\)/u);
-
-    await a.stop();
-    for (let count = 2; count <= 16; count += 1) t.is(await resultOf(c, 'add'), count);
-    t.like(await c.status(), { waitsFor, node: { waitsFor, appliedIndex: index - 1 } });
-    t.deepEqual(watch.all('outcomesDiffer'), []);
-
-    const upgraded = await deploy(group, 'c', 'new');
-    await makeLeader(group, upgraded);
-    t.is(await read(upgraded), 16);
-    for (const each of [b, upgraded])
-      t.like(await each.status(), { waitsFor: null, node: { differences: undefined } });
-  },
-);
+import { Group } from './group.js';
+import { deploy, firstOf, makeLeader, read, stock } from './stock-releases.js';
 
 test.serial(
   'when no state machine knows a command, every client gets an error, and upgrading one replica is enough to continue',
   async (t) => {
-    await using group = await Group.create(steady);
+    await using group = await Group.create();
     const replicas = await Promise.all([
       deploy(group, 'a', 'old'),
       deploy(group, 'b', 'old'),
@@ -104,7 +31,7 @@ test.serial(
 test.serial(
   'an old state machine halts at an unknown snapshot, from the leader or from its own disk',
   async (t) => {
-    await using group = await Group.create(steady);
+    await using group = await Group.create();
     const [a, , first] = await Promise.all([
       deploy(group, 'a', 'new'),
       deploy(group, 'b', 'new'),
@@ -129,7 +56,7 @@ test.serial(
 test.serial(
   'a state machine that skips a command with an ordinary error is detected by its replica and by the leader',
   async (t) => {
-    await using group = await Group.create(steady);
+    await using group = await Group.create();
     const [a, c] = await Promise.all([
       deploy(group, 'a', 'new'),
       deploy(group, 'c', 'careless'),
