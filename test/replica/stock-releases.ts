@@ -1,4 +1,4 @@
-/** Deploys releases of the state machine in `child-programs/stock.ts`. */
+/** Deploys releases of the state machine in `state-machines/stock.ts`. */
 import type { EventOf } from '../../src/cluster/wait-for.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { Replica } from '../../src/replica/replica.js';
@@ -9,7 +9,7 @@ import { Group } from './group.js';
 export type Release = 'old' | 'new' | 'careless';
 
 export const stock = (release: Release): URL =>
-  new URL(`../child-programs/stock.js?${release}`, import.meta.url);
+  new URL(`../state-machines/stock.js?${release}`, import.meta.url);
 export const read = (replica: Replica): Promise<unknown> => replica.read(null as never);
 export const resultOf = async (replica: Replica, command: string): Promise<unknown> =>
   (await replica.propose(command)).result;
