@@ -1,4 +1,7 @@
-/** Tests how `electorate host` rejects clients, and survives those that send arbitrary messages. */
+/**
+ * Tests how `electorate host` rejects clients, and survives those that send arbitrary messages. Only the two tests that
+ * wait for a timeout run concurrently: a cluster allows its handshake two seconds, and all hosts here share one thread.
+ */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -39,7 +42,7 @@ async function call(address: string, headers: Readonly<Record<string, string>>):
   });
 }
 
-test('a browser page cannot run nodes on a host', async (t) => {
+test.serial('a browser page cannot run nodes on a host', async (t) => {
   const told: string[] = [];
   await using host = await openHost(anywhere, null, (line) => told.push(line));
   const page = { ...(await secretOf(host)), origin: 'http://page.example' };
@@ -47,7 +50,7 @@ test('a browser page cannot run nodes on a host', async (t) => {
   t.regex(told.join('\n'), /page\.example/u);
 });
 
-test('a host identifies itself to a browser, but not to a script in a page', async (t) => {
+test.serial('a host identifies itself to a browser, but not to a script in a page', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
   const ask = async (headers: Readonly<Record<string, string>>): Promise<string> => {
     const [response] = await once(get(`http://${host.address}/`, { headers }), 'response');
@@ -57,57 +60,66 @@ test('a host identifies itself to a browser, but not to a script in a page', asy
   t.regex(await ask({ origin: 'http://page.example' }), /^403 /u);
 });
 
-test('a host without a certificate accepts clients with its secret, and suggests a fix to the others', async (t) => {
-  await using host = await openHost(anywhere, null, () => {});
-  await using other = await openHost(anywhere, null, () => {});
-  t.is(await call(host.address, await secretOf(host)), null);
-  for (const headers of [{}, { [secretHeader]: '' }, await secretOf(other)]) {
-    const refusal = await call(host.address, headers);
-    t.is(refusal?.reason, 'untrusted');
-    t.regex(refusal?.detail ?? '', /TMPDIR.*`certificate`/u);
-  }
-});
+test.serial(
+  'a host without a certificate accepts clients with its secret, and suggests a fix to the others',
+  async (t) => {
+    await using host = await openHost(anywhere, null, () => {});
+    await using other = await openHost(anywhere, null, () => {});
+    t.is(await call(host.address, await secretOf(host)), null);
+    for (const headers of [{}, { [secretHeader]: '' }, await secretOf(other)]) {
+      const refusal = await call(host.address, headers);
+      t.is(refusal?.reason, 'untrusted');
+      t.regex(refusal?.detail ?? '', /TMPDIR.*`certificate`/u);
+    }
+  },
+);
 
-test('the secret of a host is readable only by its user, and is removed when the host closes', async (t) => {
-  await using host = await openHost(anywhere, null, () => {});
-  const port = host.address.split(':').at(-1) ?? '';
-  const folders = await findProcessFolders('host');
-  const files = folders.map((folder) => join(folder, port)).filter((file) => existsSync(file));
-  t.is(files.length, 1);
-  const [file = ''] = files;
-  t.is((await stat(file)).mode & 0o777, 0o600);
-  t.is((await stat(dirname(file))).mode & 0o777, 0o700);
-  await host[Symbol.asyncDispose]();
-  t.false(existsSync(dirname(file)));
-});
+test.serial(
+  'the secret of a host is readable only by its user, and is removed when the host closes',
+  async (t) => {
+    await using host = await openHost(anywhere, null, () => {});
+    const port = host.address.split(':').at(-1) ?? '';
+    const folders = await findProcessFolders('host');
+    const files = folders.map((folder) => join(folder, port)).filter((file) => existsSync(file));
+    t.is(files.length, 1);
+    const [file = ''] = files;
+    t.is((await stat(file)).mode & 0o777, 0o600);
+    t.is((await stat(dirname(file))).mode & 0o777, 0o700);
+    await host[Symbol.asyncDispose]();
+    t.false(existsSync(dirname(file)));
+  },
+);
 
-test('a host at its cluster limit rejects another cluster with that reason', async (t) => {
+test.serial('a host at its cluster limit rejects another cluster with that reason', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
   const guests = await Promise.all(Array.from({ length: maxClustersPerHost }, () => Guest.visit(host)));
   t.regex((await call(host.address, await secretOf(host)))?.detail ?? '', /already/u);
   for (const guest of guests) guest[Symbol.dispose]();
 });
 
-test('a cluster finds the secret of a local host automatically', async (t) => {
+test.serial('a cluster finds the secret of a local host automatically', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
   await using cluster = await Cluster.start({ nodes: 1, hosts: [host.address] });
   t.true((await cluster.propose('here')).term > 0);
 });
 
-test('a malformed message closes its connection, is reported, and does not affect the host', async (t) => {
-  const told: string[] = [];
-  await using host = await openHost(anywhere, null, (line) => told.push(line));
-  for (const said of ['hello', '', 'null', '[]', '{"type":"__proto__"}', '{"type":"ping"}', '\u001b[2J']) {
-    using guest = await Guest.visit(host);
-    guest.say(said);
-    t.false(await guest.isHeard(), said);
-  }
-  using next = await Guest.visit(host);
-  t.true(await next.isHeard());
-  const refused = told.filter((line) => line.startsWith('Refused: '));
-  t.regex(refused.join(), /The cluster at 127\.0\.0\.1 .*hello/u);
-  t.true(refused.length < 7, 'not a line for each');
-});
+test.serial(
+  'a malformed message closes its connection, is reported, and does not affect the host',
+  async (t) => {
+    const told: string[] = [];
+    await using host = await openHost(anywhere, null, (line) => told.push(line));
+    for (const said of ['hello', '', 'null', '[]', '{"type":"__proto__"}', '{"type":"ping"}', '\u001b[2J']) {
+      using guest = await Guest.visit(host);
+      guest.say(said);
+      t.false(await guest.isHeard(), said);
+    }
+    using next = await Guest.visit(host);
+    t.true(await next.isHeard());
+    const refused = told.filter((line) => line.startsWith('Refused: '));
+    t.regex(refused.join(), /The cluster at 127\.0\.0\.1 .*hello/u);
+    t.true(refused.length < 7, 'not a line for each');
+  },
+);
 
 for (const [what, more, named] of [
   ['a module', { stateMachine: 'data:text/javascript,' }, 'stateMachine'],
@@ -116,7 +128,7 @@ for (const [what, more, named] of [
   ['a store of neither kind', { store: { path: '/' } }, 'settings'],
   ['options that no cluster has', { options: { ...coreOptions(), heartbeatMs: 0 } }, 'heartbeatMs'],
 ] as const)
-  test(`a remote cluster cannot start a node with ${what}`, async (t) => {
+  test.serial(`a remote cluster cannot start a node with ${what}`, async (t) => {
     const told: string[] = [];
     await using host = await openHost(anywhere, null, (line) => told.push(line));
     using guest = await Guest.visit(host);
@@ -146,14 +158,14 @@ for (const [what, answer, why] of [
   ],
   ['hangs up', (socket: WebSocket) => socket.close(), /was lost/u],
 ] as const)
-  test(`a host that ${what} causes one clear error`, async (t) => {
+  test.serial(`a host that ${what} causes one clear error`, async (t) => {
     const host = new WebSocketServer({ ...anywhere });
+    t.teardown(() => host.close());
     host.on('connection', (socket) => socket.on('message', () => answer(socket)));
     await once(host, 'listening');
     const { port } = host.address() as AddressInfo;
     const started = Cluster.start({ nodes: 1, hosts: [`127.0.0.1:${port}`] });
     await t.throwsAsync(started, { code: 'startFailed', message: why });
-    host.close();
   });
 
 testRequiring('posix').serial(
@@ -204,7 +216,7 @@ const orders: readonly object[] = [
   { type: 'kill', process: 1, signal: 'SIGCONT' },
 ];
 
-test('after arbitrary messages from one cluster, the host still serves the next', async (t) => {
+test.serial('after arbitrary messages from one cluster, the host still serves the next', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
   const line = { type: 'line', process: 1, peer: 'n2', to: { incarnation: 1, address: '127.0.0.1:1' } };
   await assert(
@@ -219,7 +231,7 @@ test('after arbitrary messages from one cluster, the host still serves the next'
   t.truthy(await cluster.propose(1));
 });
 
-test('after arbitrary messages, a node still exits on request, if it has not already', async (t) => {
+test.serial('after arbitrary messages, a node still exits on request, if it has not already', async (t) => {
   await using host = await openHost(anywhere, null, () => {});
   const taken = spoilt(...orders).filter((text) => {
     try {
@@ -242,7 +254,7 @@ test('after arbitrary messages, a node still exits on request, if it has not alr
   );
 });
 
-test('an upgrade request for a protocol other than WebSocket is closed and reported', async (t) => {
+test.serial('an upgrade request for a protocol other than WebSocket is closed and reported', async (t) => {
   const told: string[] = [];
   await using host = await openHost(anywhere, null, (line) => told.push(line));
   const request = get(`http://${host.address}`, { headers: { connection: 'upgrade', upgrade: 'h2c' } });
@@ -260,6 +272,7 @@ test('a host times out an idle cluster after seconds, but not after a stall of i
 
 test('a cluster pings an unresponsive host dozens of times before it times out', async (t) => {
   const host = new WebSocketServer({ ...anywhere });
+  t.teardown(() => host.close());
   let questions = 0;
   host.on('connection', (socket) => socket.on('message', () => (questions += 1)));
   await once(host, 'listening');
