@@ -178,9 +178,9 @@ test('a damaged or outdated end file is no reason to refuse a log', (t) => {
     writer.close();
     const files = filesOf(log.folder);
     const end = files.get('end') ?? Buffer.alloc(0);
-    const damaged = [...end.keys()]
-      .filter((at) => at % byteStep === 0)
-      .flatMap((at) => [flipped(end, at), end.subarray(0, at)]);
+    const damaged = [...end.keys()].flatMap((at) =>
+      at % byteStep === 0 ? [flipped(end, at), end.subarray(0, at)] : [],
+    );
     for (const bytes of [...(length === 2 ? damaged : []), Buffer.alloc(end.length), outdated])
       t.deepEqual(stateOf(log, new Map([...files, ['end', bytes]])), resultOf(history(length)));
   }
