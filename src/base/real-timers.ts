@@ -9,9 +9,20 @@ import { scheduler } from 'node:timers/promises';
 export function realTimeout(delayMs: number, run: () => void): () => void {
   const cell = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   let isCancelled = false;
-  // V8 implements this timeout itself. With a delay of 0 it would end without yielding to the event loop.
-  const { value } = Atomics.waitAsync(cell, 0, 0, Math.max(1, delayMs));
-  void Promise.resolve(value).then(() => isCancelled || run());
+  const began = realHrtime();
+  const wait = (ms: number): void => {
+    // V8 implements this timeout itself. With a delay of 0 it would end without yielding to the event loop.
+    const { value } = Atomics.waitAsync(cell, 0, 0, Math.max(1, ms));
+    void Promise.resolve(value).then(() => isCancelled || runIfDue());
+  };
+  // Node.js may count the delay from the beginning of the event loop's turn, which a stall puts far in the past.
+  const runIfDue = (): void => {
+    const [seconds, nanoseconds] = realHrtime(began);
+    const leftMs = delayMs - seconds * 1e3 - nanoseconds / 1e6;
+    if (leftMs > 1) wait(leftMs);
+    else run();
+  };
+  wait(delayMs);
   return () => {
     isCancelled = true;
     Atomics.notify(cell, 0);

@@ -1,4 +1,5 @@
 /** Tests the code that paces a measurement with real timers: pauses, time limits and open-loop clients. */
+import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { sharedNowMs } from '../../../src/base/clock.js';
 import { spin } from '../../../src/contention/burn.js';
@@ -15,6 +16,24 @@ test('work that times out resolves to null, and an abort rejects with the signal
   t.is(await within(5, signal, (until) => pause(60_000, until)), null);
   const reason = new Error('enough');
   t.is(await t.throwsAsync(within(1000, AbortSignal.abort(reason), (until) => pause(60_000, until))), reason);
+});
+
+test.serial('regression: a time limit that is set right after a stall does not expire early', async (t) => {
+  const { port1, port2 } = new MessageChannel();
+  t.teardown(() => port1.close());
+  const tookMs = await new Promise<number>((resolve) => {
+    const stallAndWait = async (): Promise<number> => {
+      spin(80);
+      const fromMs = sharedNowMs();
+      await within(100, signal, (until) => pause(60_000, until));
+      return sharedNowMs() - fromMs;
+    };
+    port1.once('message', () => resolve(stallAndWait()));
+    port2.postMessage(null);
+    // Node.js now starts V8's timers in the turn of the message, and counts from the beginning of that turn.
+    void pause(1, signal);
+  });
+  t.true(tookMs >= 99, `${tookMs}`);
 });
 
 test('a pause is never shorter than asked, though timers fire early', async (t) => {
