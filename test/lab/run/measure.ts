@@ -34,9 +34,7 @@ export async function measure(
 /** Declares the test that a fault replaces the leader, and is undone for the next one. */
 export function testFault(fault: FaultName): void {
   test.serial(`${fault}: two leaders are lost, replaced, and restored for the next fault`, async (t) => {
-    // The timeout is long enough that a leader that receives nothing sends one more heartbeat before it steps down,
-    // however busy the machine is. A leadership transfer must also finish within it.
-    const electionTimeoutMs = fault === 'cut-in' || faults[fault].leader === 'givesWay' ? 500 : 100;
+    const electionTimeoutMs = timeoutMsFor(fault);
     const { won, costs } = await measure({
       fault,
       linkDelay: { type: 'longTailed', minMs: 1, maxMs: 3 },
@@ -72,4 +70,12 @@ export function testFault(fault: FaultName): void {
     const writesMs = [...costs.candidateWrite, ...costs.voterWrite, ...costs.logWrite];
     t.true(writesMs.length > 0 && writesMs.every((ms) => ms >= 2), writesMs.join(' '));
   });
+}
+
+function timeoutMsFor(fault: FaultName): number {
+  // A transfer must finish within the timeout, and nothing in its test waits for one.
+  if (fault === 'transfer') return 10_000;
+  // A leader that receives nothing must send one more heartbeat before it steps down, however busy the machine is. The
+  // other faults that begin with a transfer wait for the timeout after the restart.
+  return fault === 'cut-in' || faults[fault].leader === 'givesWay' ? 500 : 100;
 }

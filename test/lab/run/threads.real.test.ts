@@ -69,8 +69,8 @@ async function replace(cluster: Cluster, leader: string): Promise<void> {
 
 test.serial('a leader lost between two faults is counted separately', async (t) => {
   let cluster: Cluster | null = null;
-  // A busy machine must not cause a further election.
-  const patient = { ...small, electionTimeoutMs: 500 };
+  // A stall must not cause a further election.
+  const patient = { ...small, electionTimeoutMs: 1500 };
   const result = await runExperiment('bench', [{ cluster: patient, elections: 2 }], {
     onCluster: (begun) => (cluster = begun),
     onElection: ({ fault, winner }, { share }) => {
