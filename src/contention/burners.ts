@@ -139,11 +139,15 @@ function heldIfLastStep(load: RunningLoad, threads: number): RunningLoad {
   // Test runners listen to this event, and a test must end.
   if (process.listenerCount('beforeExit') > 0) return load;
   // Unlike a clock, the event loop's idle time does not advance while the burners keep this thread from running.
-  const idleMs = (): number => performance.nodeTiming.idleTime;
-  const usedAtMs = idleMs() + usedAfterMs;
+  const usedAtMs = performance.nodeTiming.idleTime + usedAfterMs;
   let release: Cancel | undefined;
   const hold = (): void => {
-    if (hasStartedCluster() || idleMs() >= usedAtMs || Number(process.exitCode ?? 0) !== 0) return;
+    if (
+      hasStartedCluster() ||
+      performance.nodeTiming.idleTime >= usedAtMs ||
+      Number(process.exitCode ?? 0) !== 0
+    )
+      return;
     release = heldInterval(maxDurationMs, () => {});
     process.emitWarning(
       `\`burn(${threads})\` is the last step of this script, so it runs until it is interrupted. ` +

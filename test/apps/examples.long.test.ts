@@ -8,6 +8,7 @@ import test, { type ExecutionContext } from 'ava';
 import { ReplicaProcess } from '../../bench/support/replica-process.js';
 import { Cluster, ElectorateError, type StateMachine } from '../../src/index.js';
 import { runExample, runProgram, writeProgram } from './program.js';
+import { codeBlock, runScript } from './readme.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -28,6 +29,10 @@ const locks = (await import(lockFile.href)) as {
 const queues = (await import(queueFile.href)) as {
   work(cluster: Cluster<Queue>, run: (name: string) => unknown, patienceMs: number): Promise<void>;
 };
+
+test.serial('the experiment of the README prints a median for each case', async (t) => {
+  t.regex(await runScript(codeBlock('experiment')), /^default [\d.]+ ms\nshort [\d.]+ ms\n$/u);
+});
 
 test.serial('the lock admits one holder at a time, and none whose lease has expired', async (t) => {
   const pattern =

@@ -26,7 +26,7 @@ export const others: readonly string[] = [
   ...['simulation', 'threads'].flatMap((name) => {
     const engine = `engine: '${name}', elections: 1`;
     return [
-      `lab.ablate({ ${engine}, ${cluster} })`,
+      `lab.ablate({ ${engine}, cluster: { nodes: 3 } })`,
       `lab.adviseTimeouts({ ${engine}, nodes: 3, watchMs: 500 })`,
       `lab.measureFigure16({ ${engine}, ranges: ['150-300'], profiles: ['vanilla'] })`,
       `lab.measureDynatune({ ${engine} })`,

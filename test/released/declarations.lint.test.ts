@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { Project, ts } from 'ts-morph';
+import { Project, ts, type SourceFile } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
 import { allReleases, extractReleases, folderOf, history } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
@@ -32,14 +32,22 @@ function entryPointsOf(folder: string): Map<string, string> {
 
 const project = new Project({ compilerOptions });
 
-function breaksSince(commit: string): string[] {
+function pairsOf(commit: string): { name: string; old: SourceFile; now: SourceFile }[] {
   const today = entryPointsOf(root);
-  const pairs = [...entryPointsOf(folderOf(commit))].map(([name, types]) => ({
+  return [...entryPointsOf(folderOf(commit))].map(([name, types]) => ({
     name,
     // The sources of a release declare the same types as its build, and take less time to get.
     old: project.addSourceFileAtPath(join(folderOf(commit), types.replace(/dist\/(.*)\.d\.ts/u, '$1.ts'))),
     now: project.addSourceFileAtPath(join(root, today.get(name) ?? `the entry point ${name}`)),
   }));
+}
+
+let pairsByRelease: Map<string, ReturnType<typeof pairsOf>> | undefined;
+
+function breaksSince(commit: string): string[] {
+  // Adding a file discards the compiler's work, so all releases are added at once.
+  pairsByRelease ??= new Map(allReleases.map((release) => [release, pairsOf(release)]));
+  const pairs = pairsByRelease.get(commit) ?? pairsOf(commit);
   const program = project.getProgram().compilerObject;
   return pairs.flatMap(({ name, old, now }) =>
     declarationBreaks(program, old.getFilePath(), now.getFilePath()).map((text) => `${name}: ${text}`),

@@ -53,7 +53,7 @@ test('regression: a stack trace through the main bundle names the line of the Ty
 
 for (const name of Object.keys(electorate) as (keyof typeof electorate)[]) {
   test(`regression: the package and the modules that the lab imports have the same ${name}`, (t) => {
-    t.is(main[name], electorate[name]);
+    t.is(main[name], Reflect.get(electorate, name));
   });
 
   test(`\`instanceof\` recognizes the ${name} that Jest's \`require\` loads`, (t) => {

@@ -1,0 +1,30 @@
+/** Finds and runs the scripts of the README and docs/scripts.md. */
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+const readme = ['README.md', 'docs/scripts.md']
+  .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))
+  .join('');
+
+/** The code between two markers. */
+export function codeBlock(name: string): string {
+  const block = new RegExp(`<!-- ${name} -->\\s*\`\`\`\\w*\\n(.*?)\`\`\``, 'su').exec(readme)?.[1];
+  if (block === undefined) throw new Error(`no page has the block ${name}`);
+  return block;
+}
+
+/** The output of a script. */
+export async function runScript(script: string): Promise<string> {
+  // Inside the package its own name resolves to what `npm pack` exports.
+  const folder = fileURLToPath(new URL(`./readme-${process.pid}/`, import.meta.url));
+  await mkdir(folder, { recursive: true });
+  try {
+    await writeFile(`${folder}script.mjs`, script);
+    return (await promisify(execFile)(process.execPath, [`${folder}script.mjs`])).stdout;
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
