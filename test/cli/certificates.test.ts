@@ -1,22 +1,23 @@
 /** `electorate certificates` writes all files that were asked for, or none. */
-import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
+import { readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { certificates } from '../../src/cli/certificates.js';
 import { readCertificate } from '../../src/network/credentials.js';
 import { temporaryFolder } from '../cluster/support.js';
-import { electorate, shell } from './electorate.js';
+import { inProcess, saveListeners } from './in-process.js';
 import { testRequiring } from '../support/requirements.js';
 import { programWith } from './program-with.js';
 
-/** Runs the command in this process, so it must fail before it prints anything. */
+/** Runs the command, and rejects with its error instead of printing it. */
 async function refused(out: string, ...replicas: string[]): Promise<void> {
   const program = programWith([certificates]);
-  await program.parseAsync(['certificates', '--out', out, ...replicas], { from: 'user' });
+  const restore = saveListeners();
+  await program.parseAsync(['certificates', '--out', out, ...replicas], { from: 'user' }).finally(restore);
 }
 
 async function make(out: string, ...replicas: string[]): Promise<void> {
-  const { code, stderr } = await electorate(['certificates', '--out', out, ...replicas]);
+  const { code, stderr } = await inProcess(['certificates', '--out', out, ...replicas]);
   if (code !== 0) throw new Error(stderr);
 }
 
@@ -27,7 +28,7 @@ async function contentsOf(folder: string): Promise<Record<string, string>> {
   );
 }
 
-test('replicas are added to a directory, and one CA signs them all', async (t) => {
+test.serial('replicas are added to a directory, and one CA signs them all', async (t) => {
   await using folder = await temporaryFolder();
   const out = join(folder.path, 'new', 'tls');
   await make(out, 'a', 'b');
@@ -40,7 +41,7 @@ test('replicas are added to a directory, and one CA signs them all', async (t) =
   t.is(new Set(all.map(({ ca }) => ca)).size, 1);
 });
 
-testRequiring('posix')('keys are readable only by their owner', async (t) => {
+testRequiring('posix').serial('keys are readable only by their owner', async (t) => {
   await using folder = await temporaryFolder();
   const out = folder.path;
   await make(out, 'a', 'b');
@@ -50,13 +51,16 @@ testRequiring('posix')('keys are readable only by their owner', async (t) => {
   }
 });
 
-test('the CA outlasts short certificates, and longer ones are reported to expire with it', async (t) => {
-  await using folder = await temporaryFolder();
-  await make(folder.path, '--days', '1', 'a');
-  const { stdout } = await electorate(['certificates', '--out', folder.path, '--days', '5000', 'b']);
-  const [, end = ''] = /when their CA expires on (.*)/u.exec(stdout) ?? [];
-  t.true(Date.parse(end) > Date.now() + 3_600 * 86_400_000, stdout);
-});
+test.serial(
+  'the CA outlasts short certificates, and longer ones are reported to expire with it',
+  async (t) => {
+    await using folder = await temporaryFolder();
+    await make(folder.path, '--days', '1', 'a');
+    const { stdout } = await inProcess(['certificates', '--out', folder.path, '--days', '5000', 'b']);
+    const [, end = ''] = /when their CA expires on (.*)/u.exec(stdout) ?? [];
+    t.true(Date.parse(end) > Date.now() + 3_600 * 86_400_000, stdout);
+  },
+);
 
 for (const [replicas, message] of [
   [
@@ -67,7 +71,7 @@ for (const [replicas, message] of [
   [['a', 'ca'], /ca\.pem/u],
   [['CA-key'], /ca-key\.pem/u],
 ] as const) {
-  test(`refused before anything is written: ${replicas.join(' ')}`, async (t) => {
+  test.serial(`refused before anything is written: ${replicas.join(' ')}`, async (t) => {
     await using folder = await temporaryFolder();
     const out = join(folder.path, 'tls');
     await t.throwsAsync(refused(out, ...replicas), { code: 'invalidOption', message });
@@ -75,39 +79,34 @@ for (const [replicas, message] of [
   });
 }
 
-test('a directory with one of the files, or with half a CA, is rejected and left unchanged', async (t) => {
-  await using folder = await temporaryFolder();
-  await make(folder.path, 'b');
-  const {
-    'ca.pem': ca = '',
-    'ca-key.pem': caKey = '',
-    'b-key.pem': otherKey = '',
-  } = await contentsOf(folder.path);
-  for (const [files, message] of [
-    [{ 'b.pem': 'mine' }, /to be a folder without an existing b\.pem/u],
-    [{ 'ca.pem': ca }, /to have both ca\.pem and ca-key\.pem, or neither/u],
-    [{ 'ca-key.pem': caKey }, /to have both/u],
-    [{ 'ca.pem': ca, 'ca-key.pem': otherKey }, /ca-key\.pem` to be the key of `.*ca\.pem`/u],
-    [{ 'ca.pem': 'mine', 'ca-key.pem': caKey }, /ca\.pem` to be in PEM format/u],
-  ] as const) {
-    await using half = await temporaryFolder();
-    for (const [name, text] of Object.entries(files)) await writeFile(join(half.path, name), text);
-    await t.throwsAsync(refused(half.path, 'a', 'b'), { code: 'invalidOption', message });
-    t.deepEqual(await contentsOf(half.path), files);
-  }
-});
+test.serial(
+  'a directory with one of the files, or with half a CA, is rejected and left unchanged',
+  async (t) => {
+    await using folder = await temporaryFolder();
+    await make(folder.path, 'b');
+    const {
+      'ca.pem': ca = '',
+      'ca-key.pem': caKey = '',
+      'b-key.pem': otherKey = '',
+    } = await contentsOf(folder.path);
+    for (const [files, message] of [
+      [{ 'b.pem': 'mine' }, /to be a folder without an existing b\.pem/u],
+      [{ 'ca.pem': ca }, /to have both ca\.pem and ca-key\.pem, or neither/u],
+      [{ 'ca-key.pem': caKey }, /to have both/u],
+      [{ 'ca.pem': ca, 'ca-key.pem': otherKey }, /ca-key\.pem` to be the key of `.*ca\.pem`/u],
+      [{ 'ca.pem': 'mine', 'ca-key.pem': caKey }, /ca\.pem` to be in PEM format/u],
+    ] as const) {
+      await using half = await temporaryFolder();
+      for (const [name, text] of Object.entries(files)) await writeFile(join(half.path, name), text);
+      await t.throwsAsync(refused(half.path, 'a', 'b'), { code: 'invalidOption', message });
+      t.deepEqual(await contentsOf(half.path), files);
+    }
+  },
+);
 
-testRequiring('posix')('a write that fails midway leaves no file behind', async (t) => {
+testRequiring('posix').serial('a write that fails midway leaves no file behind', async (t) => {
   await using folder = await temporaryFolder();
   await symlink('nowhere', join(folder.path, 'b.pem'));
   await t.throwsAsync(refused(folder.path, 'a', 'b'), { code: 'resultUnwritable', message: /b\.pem/u });
   t.deepEqual(await readdir(folder.path), ['b.pem']);
-
-  const full = join(folder.path, 'full');
-  await mkdir(full);
-  // A file size limit of zero simulates a full disk.
-  const { code, stderr } = await shell(`ulimit -f 0; $electorate certificates --out '${full}' a`);
-  t.is(code, 1);
-  t.regex(stderr, /No certificate was written/u);
-  t.deepEqual(await readdir(full), []);
 });

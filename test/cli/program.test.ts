@@ -12,11 +12,8 @@ import { results } from '../../src/cli/results.js';
 import { status } from '../../src/cli/status.js';
 import { up } from '../../src/cli/up.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
+import { saveListeners } from './in-process.js';
 import { programWith } from './program-with.js';
-
-// Each CLI run adds signal listeners to the process that the tests share.
-process.setMaxListeners(0);
-process.stdout.setMaxListeners(0);
 
 function programOf(): Command {
   return programWith([up, ...measuring, ...results, host, certificates, status, ...checks]);
@@ -181,6 +178,7 @@ for (const [line, message] of [
   ['simulate --threads 0.5', 'Expected `--threads <count>` to be a whole number from 1 to 256, got 0.5'],
 ] as [line: string, message: string][]) {
   test.serial(`refused before anything starts, by the name of the flag: ${line}`, async (t) => {
+    t.teardown(saveListeners());
     const error = await t.throwsAsync(programOf().parseAsync(line.split(' '), { from: 'user' }));
     t.true(error?.message.startsWith(message), error?.message);
   });
@@ -189,6 +187,7 @@ for (const [line, message] of [
 test.serial('a data directory that belongs to something else is rejected and left unchanged', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'electorate-foreign-'));
   t.teardown(() => rm(folder, { recursive: true, force: true }));
+  t.teardown(saveListeners());
   await writeFile(join(folder, 'diary.txt'), 'mine');
   await t.throwsAsync(programOf().parseAsync(['up', '--data-dir', folder], { from: 'user' }), {
     code: 'storeForeign',

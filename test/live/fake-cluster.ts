@@ -1,11 +1,17 @@
 /** A stand-in for a cluster, for tests that make up its events. */
 import { sharedNowMs } from '../../src/base/clock.js';
+import type { EventLoop } from '../../src/base/event-loop.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
 
 /** Completes these members to a cluster. By default it has no leader, and its clock is the real one. */
-export function fakeCluster(members: object, nowMs: () => number = sharedNowMs): Cluster {
+export function fakeCluster(
+  members: object,
+  clock: Partial<Pick<EventLoop, 'nowMs' | 'after'>> = {},
+): Cluster {
   return Object.setPrototypeOf(members, {
-    [Symbol.for('electorate.clusterClient')]: { engine: { platform: { nowMs, after } } },
+    [Symbol.for('electorate.clusterClient')]: {
+      engine: { platform: { nowMs: sharedNowMs, after, ...clock } },
+    },
     options: { electionTimeoutMs: 150, heartbeatMs: 30, learners: [] },
     nodeIds: [],
     waitForLeader: () => new Promise(() => {}),

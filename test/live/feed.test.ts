@@ -6,6 +6,7 @@ import type { ClusterEvent } from '../../src/supervision/events.js';
 import { startFeed } from '../../src/live/feed.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { isReplicationEvent, type TimelineEvent } from '../../src/live/browser/timeline.js';
+import { replace } from '../cli/in-process.js';
 import { fakeCluster } from './fake-cluster.js';
 
 /**
@@ -18,10 +19,11 @@ async function storyOf(
   ...later: readonly (readonly [event: object, status: object])[]
 ): Promise<TimelineEvent[]> {
   const listeners: ((event: ClusterEvent) => void)[] = [];
-  // A list of responses would not work: on a busy machine, the feed's timer polls in between.
   let current = status;
   const moments: TimelineEvent[] = [];
   let nowMs = 100;
+  // The feed's timers never fire, so only the events below cause a poll.
+  const restoreTimers = replace(globalThis, { setInterval: () => null, setTimeout: () => null });
   using told = startFeed(
     fakeCluster(
       {
@@ -35,9 +37,10 @@ async function storyOf(
             ({ strain: { heartbeatGaps: [] }, lastContactMs: null, ...current }) as unknown as NodeStatus,
         }),
       },
-      () => (nowMs += 1),
+      { nowMs: () => (nowMs += 1) },
     ),
   );
+  restoreTimers();
   told.listeners.add((news) => void moments.push(...news));
   const happen = (event: object): void => {
     const seen = { node: 'n1', incarnation: 1, id: 1, atMs: 100, at: new Date(), ...event };

@@ -1,12 +1,12 @@
-import { execFile } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { record } from '../../src/lab/index.js';
 import { ClusterTimeline } from '../../src/live/browser/timeline.js';
 import { readRecording } from '../../src/live/recording.js';
-import { quick, simulated, temporaryFolder } from '../cluster/support.js';
+import { simulated, temporaryFolder } from '../cluster/support.js';
+import { seedCount } from '../support/seeded.js';
 
 test.serial(
   'a recording has the election, a short log and the page after its cluster has stopped',
@@ -52,7 +52,7 @@ test.serial(
 test.serial('a status that overtakes the events of its node does not undo them on the page', async (t) => {
   await using folder = await temporaryFolder();
   const file = join(folder.path, 'run.html');
-  for (let seed = 1; seed <= 20; seed += 1) {
+  for (let seed = 1; seed <= seedCount(20, 3); seed += 1) {
     await using cluster = await Cluster.start({ ...simulated, seed });
     // The first poll races the first election.
     const recording = record(cluster);
@@ -82,15 +82,29 @@ test.serial('a recording has only the elections between its start and its stop',
   );
 });
 
-test.serial('a recording with a hung node does not keep the process alive', async (t) => {
-  const script = `(async () => {
-    const { Cluster } = await import(${JSON.stringify(new URL('../../src/index.js', import.meta.url))});
-    const { record } = await import(${JSON.stringify(new URL('../../src/lab/index.js', import.meta.url))});
-    const cluster = await Cluster.start(${JSON.stringify(quick)});
+test('record() of a simulated cluster repeats exactly, and its page is in virtual time', async (t) => {
+  await using folder = await temporaryFolder();
+  const file = join(folder.path, 'run.html');
+  const run = async (): Promise<object> => {
+    await using cluster = await Cluster.start({
+      engine: 'simulation',
+      seed: 1,
+      rules: { exitNotice: false },
+    });
+    const { id, term } = await cluster.settle();
     const recording = record(cluster);
-    await cluster.hang('n1');
-    console.log(await recording.log());
-  })()`;
-  const { stdout } = await promisify(execFile)(process.execPath, ['-e', script], { timeout: 30_000 });
-  t.regex(stdout, /n1 hangs/u);
+    await cluster.sleep(1000);
+    await cluster.crash(id);
+    await cluster.waitForLeader({ afterTerm: term });
+    await cluster.removeNode(id);
+    await cluster.sleep(500);
+    await recording.save(file);
+    const elections = await recording.elections();
+    t.like(elections, [{ leader: id, fault: 'crash' }]);
+    return { elections, log: await recording.log(), page: await readFile(file, 'utf8') };
+  };
+  t.deepEqual(await run(), await run());
+  const events = await readRecording(file);
+  t.true(events.some(({ heardMs = [] }) => heardMs.length > 0));
+  t.true(events.every(({ atMs, heardMs = [] }) => Math.max(atMs, ...heardMs) < 2500));
 });

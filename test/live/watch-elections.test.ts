@@ -19,6 +19,12 @@ function takesOver(atMs: number, node: string, term: number): object[] {
   ];
 }
 
+/** All events arrive in one batch, so a timer has nothing more to wait for. */
+function afterBatch(_delayMs: number, run: () => void): () => void {
+  const timer = setImmediate(run);
+  return () => clearImmediate(timer);
+}
+
 /** Returns the latency and the explanation of each reported election. */
 async function toldOf(
   events: readonly object[],
@@ -27,14 +33,15 @@ async function toldOf(
 ): Promise<[number, string][]> {
   const told: [number, string][] = [];
   await new Promise<void>((resolve) => {
-    const cluster = fakeCluster({
+    const members = {
       nodeIds: ['n1', 'n2', 'n3'],
       ...(first === undefined ? {} : { waitForLeader: () => Promise.resolve(first) }),
       subscribe: (listener: (event: object) => void) => {
         setImmediate(() => events.forEach((each) => listener(each)));
         return () => {};
       },
-    });
+    };
+    const cluster = fakeCluster(members, { after: afterBatch });
     const stop = watchElections(cluster, ({ election: { electedMs, explanation } }) => {
       told.push([electedMs, explanation]);
       if (told.length < elections) return;

@@ -1,16 +1,6 @@
 import test from 'ava';
-import { failureBlocks, historiesReport, partitionsReport } from '../../src/report/histories.js';
+import { failureBlocks, historiesReport } from '../../src/report/histories.js';
 import { renderText } from '../../src/report/text.js';
-import { judgeInParts } from '../../src/simulation/verdicts.js';
-
-test('the headline of the partial partitions counts the deadlocks and livelocks in its table', (t) => {
-  const cells = [...judgeInParts({ seed: 1, seeds: 1 })].flatMap((cell) => cell ?? []);
-  const [headline] = partitionsReport(cells).blocks;
-  t.regex(
-    headline?.type === 'sentence' ? headline.text : '',
-    /^In 48 cases, the simulation found 9 deadlocks and 4 livelocks\. The standard profile recovers from 11 of 12 /u,
-  );
-});
 
 test('the headline of a simulation with missing seeds says so and is not green', (t) => {
   const counts = {

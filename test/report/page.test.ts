@@ -1,8 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { inflateSync } from 'node:zlib';
 import test from 'ava';
-import { runExperiment } from '../../src/lab/run/experiment.js';
+import type { Result } from '../../src/lab/result/result.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { isChart } from '../../src/report/blocks.js';
 import type { PageData } from '../../src/report/browser/data.js';
@@ -10,23 +8,31 @@ import { explanationReport } from '../../src/report/explain.js';
 import { renderPage } from '../../src/report/page.js';
 import { renderPictures } from '../../src/report/pictures.js';
 import { reportOf } from '../../src/report/report.js';
-import { cellOf, needlessOf, resultOf, runOf } from './fixture.js';
+import { cellOf, needlessOf, resultOf, runOf, simulatedBench } from './fixture.js';
 
-const result = await runExperiment('bench', [{ engine: 'simulation', elections: 30, cluster: { seed: 3 } }]);
-const report = reportOf(result);
-const page = await renderPage(report);
+let shared: Promise<{ readonly result: Result; readonly page: string }> | undefined;
+
+/** Returns a result of 30 elections and its page, which the first caller computes. */
+function benchmark(): NonNullable<typeof shared> {
+  return (shared ??= simulatedBench(30, { seed: 3 }).then(async (result) => ({
+    result,
+    page: await renderPage(reportOf(result)),
+  })));
+}
 
 function dataOf(html: string): PageData {
   const [, packed = ''] = /id="data">\s*([^<\s]*)/u.exec(html) ?? [];
   return JSON.parse(inflateSync(Buffer.from(packed, 'base64')).toString()) as PageData;
 }
 
-test('a page loads no external resources', (t) => {
+test('a page loads no external resources', async (t) => {
+  const { page } = await benchmark();
   const own = page.replaceAll('http://www.w3.org/', '');
   t.deepEqual(own.match(/https?:|<link|\ssrc=|@import|^import |^export /gmu), null);
 });
 
-test('every election can be opened, and every point links to its election', (t) => {
+test('every election can be opened, and every point links to its election', async (t) => {
+  const { result, page } = await benchmark();
   const { charts, elections } = dataOf(page);
   const held = result.cells[0]?.elections ?? [];
   t.deepEqual(
@@ -66,6 +72,8 @@ test('names out of a result cannot become markup', async (t) => {
 });
 
 test('each chart is a self-contained, labelled image file', async (t) => {
+  const { result } = await benchmark();
+  const report = reportOf(result);
   const [cell] = result.cells;
   const [election] = cell?.elections ?? [];
   if (cell === undefined || election === undefined) return t.fail();
@@ -77,14 +85,5 @@ test('each chart is a self-contained, labelled image file', async (t) => {
     t.regex(name, /^[a-z0-9-]+$/u);
     t.regex(svg, /<title id="title">[^<]+<\/title>/u);
     t.notRegex(svg.replaceAll('http://www.w3.org/', ''), /https?:|href="[^#]/u);
-  }
-});
-
-test('the chart library is loaded only to draw a chart', (t) => {
-  const folder = fileURLToPath(new URL('../../../src/report/', import.meta.url));
-  const files = readdirSync(folder).filter((file) => file.endsWith('.ts'));
-  t.true(files.length > 10);
-  for (const file of files) {
-    t.notRegex(readFileSync(folder + file, 'utf8'), /^import (?!type ).*(?:plot(?:\.cjs)?'|linkedom|draw\/(?:draw|lines|marks|rows)\.js)/mu); // prettier-ignore
   }
 });

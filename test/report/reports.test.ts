@@ -2,7 +2,6 @@
 import test from 'ava';
 import { advise } from '../../src/lab/result/advice.js';
 import { compareCases } from '../../src/lab/analysis/compare.js';
-import { runExperiment } from '../../src/lab/run/experiment.js';
 import { raftFigure16 } from '../../src/lab/result/published.js';
 import { parseResult } from '../../src/lab/result/read.js';
 import { summarize } from '../../src/lab/result/statistics.js';
@@ -13,7 +12,7 @@ import { renderPage } from '../../src/report/page.js';
 import { renderPictures } from '../../src/report/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { renderText } from '../../src/report/text.js';
-import { cellOf, electionOf, resultOf, runOf, throughputOf, unwon } from './fixture.js';
+import { cellOf, electionOf, resultOf, runOf, simulatedBench, throughputOf, unwon } from './fixture.js';
 
 function blocksOf<K extends Block['type']>(
   { blocks }: Report,
@@ -277,11 +276,8 @@ test('advice for other Raft implementations follows the rules of each, and predi
 });
 
 test('a result with higher election latency than the previous one is reported as slower', async (t) => {
-  const engine = 'simulation' as const;
   const [slow, quick] = await Promise.all(
-    [150, 50].map((electionTimeoutMs) =>
-      runExperiment('bench', [{ engine, elections: 60, cluster: { electionTimeoutMs, seed: 1 } }]),
-    ),
+    [150, 50].map((electionTimeoutMs) => simulatedBench(60, { electionTimeoutMs, seed: 1 })),
   );
   if (slow === undefined || quick === undefined) return t.fail();
   const tones = ([[quick, slow], [slow, quick], [quick, quick]] as const).map(([a, b]) => blocksOf(comparisonReport(compareCases([a], [b], 0), 0), 'sentence')[0]?.tone); // prettier-ignore

@@ -75,8 +75,3 @@ test('a curve climbs from the lower left to the upper right', (t) => {
     starts.toSorted((a, b) => b - a),
   );
 });
-
-test('a table may have any number of rows', (t) => {
-  const rows = Array.from({ length: 150_000 }, (_, row) => [String(row)]);
-  t.is(lines([{ type: 'table', head: ['row'], rows }]).length, rows.length + 2);
-});

@@ -1,6 +1,6 @@
 /**
  * No report draws conclusions from unmeasured data. Tests every experiment with none, one, half and nearly all of its
- * data.
+ * data. The other reports that are expensive to compute are here too.
  */
 import test from 'ava';
 import { advise } from '../../src/lab/result/advice.js';
@@ -185,9 +185,23 @@ test('an aborted ablation lists what is missing, and does not warn of a busy mac
   for (const experiment of ['ablate', 'advise']) t.notRegex(textOf('half', experiment), /busy/u);
 });
 
+const judged = [...judgeInParts({ seed: 1, seeds: 1 })].filter((each) => each !== null);
+
 test('partial partitions that were not checked do not count as passed', (t) => {
-  const judged = [...judgeInParts({ seed: 1, seeds: 1 })].filter((each) => each !== null);
   const answerOf = (some: typeof judged): string => renderText(partitionsReport(some)).split('\n')[0] ?? '';
   t.regex(answerOf(judged), /^In \d+ cases, the simulation found/u);
   t.regex(answerOf(judged.slice(0, 1)), /^Ended early: in 1 of \d+ cases/u);
+});
+
+test('the headline of the partial partitions counts the deadlocks and livelocks in its table', (t) => {
+  const [headline] = partitionsReport(judged).blocks;
+  t.regex(
+    headline?.type === 'sentence' ? headline.text : '',
+    /^In 48 cases, the simulation found 9 deadlocks and 4 livelocks\. The standard profile recovers from 11 of 12 /u,
+  );
+});
+
+test('a table may have any number of rows', (t) => {
+  const rows = Array.from({ length: 150_000 }, (_, row) => [String(row)]);
+  t.is(renderText({ blocks: [{ type: 'table', head: ['row'], rows }] }).split('\n').length, rows.length + 2);
 });

@@ -12,7 +12,7 @@ import { manifest } from '../../src/base/version.js';
 import { eventually } from '../cluster/support.js';
 import { issue } from '../network/issuer.js';
 import { Group } from '../replica/group.js';
-import { electorate } from './electorate.js';
+import { inProcess } from './in-process.js';
 
 /** Starts a stub that responds with `told`, or not at all while that is undefined. */
 async function standIn(): Promise<Disposable & { readonly address: string; told: unknown }> {
@@ -52,7 +52,12 @@ test.serial(
   'with three replicas, status exits with 0 if all are healthy, 3 if one is down, and 1 if two are',
   async (t) => {
     await using group = await Group.create();
-    const [a, b, c] = await group.startAll({ electionTimeoutMs: 1_000 });
+    // The leader lease must outlast a stall of the machine.
+    const [a, b, c] = await group.startAll({
+      electionTimeoutMs: 4_000,
+      electionJitterMs: 200,
+      heartbeatMs: 100,
+    });
     const address = group.members['a'] ?? '';
     const until = (holds: (found: Survey) => boolean): Promise<void> =>
       eventually(async () => holds(await survey(address, null)));
@@ -60,7 +65,7 @@ test.serial(
     await until(({ members }) =>
       members.every(({ problems, appliedIndex }) => problems.length === 0 && Number(appliedIndex) >= 2),
     );
-    const well = await electorate(['status', address, '--json']);
+    const well = await inProcess(['status', address, '--json']);
     const { leader, members } = JSON.parse(well.stdout) as Survey;
     t.is(well.code, 0);
     t.like(await a?.waitForLeader(), { ...leader });
@@ -72,13 +77,13 @@ test.serial(
 
     await c?.stop();
     await a?.propose({ set: 'x', to: 2 });
-    const { code, stdout } = await electorate(['status', address]);
+    const { code, stdout } = await inProcess(['status', address]);
     t.is(code, 3);
     t.regex(stdout, /^[ab] leads g in term \d+\.$.*^a +\w+ +1 of 2 .*^c +no response.*connection refused/msu);
 
     await b?.stop();
     await until((found) => found.leader === null);
-    t.like(await electorate(['status', address]), { code: 1, stderr: '' });
+    t.like(await inProcess(['status', address]), { code: 1, stderr: '' });
     await t.throwsAsync(survey(group.members['b'] ?? '', null), {
       code: 'nodeDown',
       message: /connection refused/u,
@@ -97,7 +102,7 @@ test.serial(
     await a.waitForLeader();
     const file = (part: string): string => join(group.path, part);
     for (const [part, text] of Object.entries(tls)) await writeFile(file(part), text);
-    const { code, stdout } = await electorate([
+    const { code, stdout } = await inProcess([
       'status',
       address,
       '--certificate',
@@ -132,7 +137,7 @@ test.serial('a cc8e636 member names the founders, and the founders report the re
     founding: { voters: ['a', 'b'], oldVoters: null, learners: [], places },
   };
   b.told = followerOf('a', 'b', { a: a.address, b: b.address, c: silent.address, d: b.address });
-  const { stdout } = await electorate(['status', a.address]);
+  const { stdout } = await inProcess(['status', a.address]);
   t.regex(
     stdout,
     /^a leads g in term 7.*^a +leader[ –]+earlier.*first release.*^c at .*after 3 s, the connection timed out.*^d at .*belongs to b of group g/msu,
@@ -188,7 +193,7 @@ test.serial('a state machine that is behind is marked, but is no problem', async
   using a = await standIn();
   const health = followerOf('a', 'a', { a: a.address });
   a.told = { ...health, node: { ...health.node, role: 'leader', isBehind: true } };
-  t.regex((await electorate(['status', a.address])).stdout, /5 \(behind\)/u);
+  t.regex((await inProcess(['status', a.address])).stdout, /5 \(behind\)/u);
   t.like((await survey(a.address, null)).members[0], { isBehind: true, problems: [] });
 });
 
@@ -197,7 +202,7 @@ test.serial('responses are validated, shown as plain text, and fit 80 columns', 
   const id = 'n'.repeat(64);
   const good = followerOf(id, id, { [id]: other.address });
   other.told = { ...good, group: '\u001B[2J', problem: `\u009B\u202E\n${'long '.repeat(1_000)}` };
-  const { stdout } = await electorate(['status', other.address]);
+  const { stdout } = await inProcess(['status', other.address]);
   t.regex(stdout, /^No leader of ␛\[2J is known/u);
   t.notRegex(stdout, /[^\P{Cc}\n]|\u202E|.{81}/u);
   for (const wrong of [
@@ -225,18 +230,18 @@ test.serial(
       void a.lead(() => new Promise<void>((resolve) => begun(resolve)));
     });
     const stopped = a.stop();
-    const { stdout } = await electorate(['status', address]);
+    const { stdout } = await inProcess(['status', address]);
     finish();
     await stopped;
     t.regex(stdout, /^a leads g in term \d+, but does not hold the leader lease/u);
   },
 );
 
-test('status explains the mark of a state machine that is behind, which is no problem', async (t) => {
+test.serial('status explains the mark of a state machine that is behind, which is no problem', async (t) => {
   using stub = await standIn();
   const health = followerOf('a', 'a', { a: stub.address });
   stub.told = { ...health, isLeading: true, node: { ...health.node, role: 'leader', isBehind: true } };
-  const { code, stdout } = await electorate(['status', stub.address]);
+  const { code, stdout } = await inProcess(['status', stub.address]);
   t.is(code, 0);
   t.regex(stdout, /5 \(behind\).*^\(behind\): the state machine is far behind its log/msu);
 });

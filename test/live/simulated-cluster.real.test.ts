@@ -1,16 +1,11 @@
-/** Tests watching and recording a simulated cluster in the same way as one on threads. */
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+/** Tests watching a simulated cluster in the same way as one on threads. */
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
-import { Cluster, startWith } from '../../src/cluster/cluster.js';
+import { startWith } from '../../src/cluster/cluster.js';
 import type { TimelineEvent } from '../../src/live/browser/timeline.js';
 import { methodsOf } from '../../src/live/calls.js';
 import { startFeed, type EventFeed } from '../../src/live/feed.js';
-import { record } from '../../src/live/record.js';
-import { readRecording } from '../../src/live/recording.js';
 import { clockOf } from '../../src/live/watch-elections.js';
-import { temporaryFolder } from '../cluster/support.js';
 
 const options = { engine: 'simulation', seed: 1, rules: { exitNotice: false } } as const;
 
@@ -78,8 +73,9 @@ test('links can be cut and healed, and a hung node can be resumed', async (t) =>
   const healed = next(feed, ({ broken }) => broken?.length === 0);
   await cluster.heal();
   await healed;
+  const hung = next(feed, ({ node, change }) => node === 'n2' && change?.state === 'hung');
   await cluster.hang('n2');
-  await next(feed, ({ node, change }) => node === 'n2' && change?.state === 'hung');
+  await hung;
   const back = next(feed, ({ node, change }) => node === 'n2' && change?.last !== undefined);
   await cluster.resume('n2');
   await back;
@@ -87,27 +83,4 @@ test('links can be cut and healed, and a hung node can be resumed', async (t) =>
 
 test('the page of a simulation offers every call but the CPU burners', (t) => {
   t.deepEqual([...methodsOf(options), 'burn'], methodsOf({}));
-});
-
-test('record() of a simulated cluster repeats exactly, and its page is in virtual time', async (t) => {
-  await using folder = await temporaryFolder();
-  const file = join(folder.path, 'run.html');
-  const run = async (): Promise<object> => {
-    await using cluster = await Cluster.start(options);
-    const { id, term } = await cluster.settle();
-    const recording = record(cluster);
-    await cluster.sleep(1000);
-    await cluster.crash(id);
-    await cluster.waitForLeader({ afterTerm: term });
-    await cluster.removeNode(id);
-    await cluster.sleep(500);
-    await recording.save(file);
-    const elections = await recording.elections();
-    t.like(elections, [{ leader: id, fault: 'crash' }]);
-    return { elections, log: await recording.log(), page: await readFile(file, 'utf8') };
-  };
-  t.deepEqual(await run(), await run());
-  const events = await readRecording(file);
-  t.true(events.some(({ heardMs = [] }) => heardMs.length > 0));
-  t.true(events.every(({ atMs, heardMs = [] }) => Math.max(atMs, ...heardMs) < 2500));
 });

@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import test from 'ava';
 import { Interrupted } from '../../src/cli/exit.js';
+import { showProgress } from '../../src/cli/terminal.js';
 import { showLive, type Terminal } from '../../src/cli/terminal-view.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
@@ -282,4 +284,23 @@ test('Ctrl-C interrupts in raw mode too, as does the signal', async (t) => {
   controller.abort(new Interrupted('SIGTERM'));
   t.is((await t.throwsAsync(other, { instanceOf: Interrupted }))?.exitCode, 143);
   t.deepEqual(second.rawModes, [true, false]);
+});
+
+test('the progress bar fits its line and changes no terminal mode, so Ctrl-Z leaves the shell intact', async (t) => {
+  const stream = Object.assign(new PassThrough({ encoding: 'utf8' }), { isTTY: true, columns: 50 });
+  let output = '';
+  stream.on('data', (text: string) => (output += text));
+  const progress = showProgress(stream as unknown as NodeJS.WriteStream);
+  // The bar's own timer does not keep the process alive.
+  const keepAlive = setInterval(() => {}, 1000);
+  t.teardown(() => clearInterval(keepAlive));
+  progress.update(0.5, () => 'a long status '.repeat(10));
+  while (!output.includes('50 %')) await once(stream, 'data');
+  progress.stop();
+  stream.end();
+  await once(stream, 'end');
+  const lines = output.replaceAll('\u001B[K', '').split('\r');
+  t.false(lines.join('').includes('\u001B'));
+  t.true(lines.every((line) => line.length < 50));
+  t.is(lines.at(-1), '');
 });

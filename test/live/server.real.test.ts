@@ -1,4 +1,6 @@
 /** Tests the live page's server without a browser: access control and calls. */
+import type { ChildProcess } from 'node:child_process';
+import { subscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -7,13 +9,18 @@ import { array, assert, asyncProperty, constantFrom, jsonValue, oneof, string, t
 import { methodsOf } from '../../src/live/calls.js';
 import { servePage } from '../../src/live/server.js';
 import { startFeed, type EventFeed } from '../../src/live/feed.js';
-import { Cluster } from '../../src/cluster/cluster.js';
+import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import type { TimelineEvent } from '../../src/live/browser/timeline.js';
 import { livePage } from '../../src/live/page.js';
-import { eventually, quick } from '../cluster/support.js';
+import { openBrowser } from '../../src/live/open-browser.js';
+import { replace } from '../cli/in-process.js';
+import { eventually, quick, temporaryFolder } from '../cluster/support.js';
 import { seeded } from '../support/seeded.js';
 
 const html = await livePage(methodsOf({}));
+
+/** In virtual time, a call that cannot finish soon rejects. */
+const simulated = { engine: 'simulation', seed: 1, nodes: 3 } as const;
 
 interface Answer {
   readonly code: number | undefined;
@@ -58,7 +65,7 @@ function stillHere(moments: readonly TimelineEvent[]): TimelineEvent | undefined
 }
 
 test.serial('only same-origin requests with the token can read or do anything', async (t) => {
-  await using cluster = await Cluster.start(quick);
+  await using cluster = await Cluster.start(simulated);
   using told = startFeed(cluster);
   await using served = await servePage(cluster, told, html);
   const { address } = served;
@@ -85,7 +92,7 @@ test.serial('only same-origin requests with the token can read or do anything', 
 test.serial(
   'a call maps to one line of a script, and an invalid call is rejected with the reason',
   async (t) => {
-    await using cluster = await Cluster.start(quick);
+    await using cluster = await Cluster.start(simulated);
     using told = startFeed(cluster);
     told.emit({ script: 'const cluster = …' });
     await using served = await servePage(cluster, told, html);
@@ -128,9 +135,6 @@ const noCalls: readonly (readonly [sent: string, why: RegExp])[] = [
   [nested, /`method`/u],
 ];
 
-/** In virtual time, a call that cannot finish soon rejects. */
-const simulated = { engine: 'simulation', seed: 1, nodes: 3 } as const;
-
 test.serial('an invalid call is rejected, and the response names the problem', async (t) => {
   await using cluster = await Cluster.start(simulated);
   using told = startFeed(cluster);
@@ -143,7 +147,7 @@ test.serial('an invalid call is rejected, and the response names the problem', a
 });
 
 test.serial('a call may have all arguments that its method takes', async (t) => {
-  await using cluster = await Cluster.start(quick);
+  await using cluster = await Cluster.start(simulated);
   using told = startFeed(cluster);
   await using served = await servePage(cluster, told, html);
   const calls = [
@@ -184,7 +188,7 @@ test.serial('any request body gets a result or a clear error, and the server kee
       await using served = await servePage(cluster, told, html);
       for (const sent of requests) {
         const { code, body } = await ask(`${served.address}call`, {}, sent);
-        const isClear = /JSON|^Expected|^Unknown|seed 1|\bn\d\b/u.test(body);
+        const isClear = /JSON|^Expected|^Unknown|^Another membership change|seed 1|\bn\d\b/u.test(body);
         t.true(code === 204 || (code === 400 && isClear), `${code} ${body}`);
       }
       told.emit({ text: 'still here' });
@@ -192,7 +196,7 @@ test.serial('any request body gets a result or a clear error, and the server kee
       await storyUntil(served.address, stillHere);
       t.is((await ask(served.address)).code, 200);
     }),
-    seeded(40),
+    seeded(200),
   );
 });
 
@@ -219,8 +223,8 @@ test.serial(
   },
 );
 
-test.serial('a page receives the leader, the heartbeats, and each election with its causes', async (t) => {
-  await using cluster = await Cluster.start({ ...quick, rules: { exitNotice: false } });
+/** Crashes the leader, and returns its id and all that a page has received when the next leader is elected. */
+async function crashOnPage(cluster: Cluster): Promise<{ crashed: string; moments: TimelineEvent[] }> {
   using told = startFeed(cluster);
   await using served = await servePage(cluster, told, html);
   const leader = await cluster.waitForLeader();
@@ -229,13 +233,31 @@ test.serial('a page receives the leader, the heartbeats, and each election with 
   const moments = await storyUntil(served.address, (seen) =>
     seen.some(({ election }) => election !== undefined) ? [...seen] : undefined,
   );
+  return { crashed: leader.id, moments };
+}
+
+test.serial('a page receives the leader, the heartbeats, and each election with its causes', async (t) => {
+  // The timeout outlasts a stall of the machine, so that only the crash causes an election.
+  await using cluster = await Cluster.start({
+    ...quick,
+    electionTimeoutMs: 2_000,
+    rules: { exitNotice: false },
+  });
+  const { crashed, moments } = await crashOnPage(cluster);
   const last = moments.find(({ election }) => election !== undefined);
   t.regex(last?.text ?? '', /^Election latency /u);
   t.true(last?.election?.body.includes('class="course"'));
-  t.true(moments.some(({ node, change }) => node === leader.id && change?.state === 'down'));
+  t.true(moments.some(({ node, change }) => node === crashed && change?.state === 'down'));
   t.true(moments.some(({ message }) => message?.kind === 'granted'));
   t.true(moments.some(({ wroteMs = 0 }) => wroteMs > 0) || quick.store === 'memory');
-  // No heartbeat arrives after the leader's crash, except a last one that a busy machine delivers late.
+});
+
+test.serial('a page shows no heartbeat between the crash of a leader and the next election', async (t) => {
+  await using cluster = await startWith(
+    { ...quick, engine: 'simulation', rules: { exitNotice: false } },
+    { speed: 1 },
+  );
+  const { moments } = await crashOnPage(cluster);
   const crashedMs = moments.find(({ change }) => change?.state === 'down')?.atMs ?? 0;
   const isNext = ({ atMs, change }: TimelineEvent): boolean => atMs > crashedMs && change?.role === 'leader';
   const electedMs = moments.find(isNext)?.atMs ?? 0;
@@ -258,3 +280,20 @@ test.serial('on close, the server reports how many requests it rejected and the 
     'Requests rejected by the live page: 2. Last reason: Wrong host, origin or token. Open the exact URL that electorate printed.\n',
   ]);
 });
+
+test.serial(
+  'only a page is passed to the system opener, and no part of its name runs as a command',
+  async (t) => {
+    await using empty = await temporaryFolder();
+    // The empty PATH has no opener, so no window opens.
+    t.teardown(replace(process.env, { PATH: empty.path, DISPLAY: ':0' }));
+    t.teardown(replace(process.stdout, { isTTY: true }));
+    const started: ChildProcess[] = [];
+    subscribe('child_process', (message) => started.push((message as { process: ChildProcess }).process));
+    for (const name of ['a.bat', 'a.html.command', 'a', 'a.html', 'a&b.HTM']) openBrowser(`file:///${name}`);
+    t.deepEqual(
+      started.map(({ spawnargs }) => spawnargs.at(-1)),
+      ['file:///a.html', 'file:///a%26b.HTM'],
+    );
+  },
+);
