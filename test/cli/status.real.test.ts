@@ -82,7 +82,10 @@ test.serial(
     t.regex(stdout, /^[ab] leads g in term \d+\.$.*^a +\w+ +1 of 2 .*^c +no response.*connection refused/msu);
 
     await b?.stop();
-    await until((found) => found.leader === null);
+    // A candidate may still win with the last vote of b, and then leads until it misses its quorum.
+    await until(
+      (found) => found.leader === null && !['candidate', 'leader'].includes(`${found.members[0]?.role}`),
+    );
     t.like(await inProcess(['status', address]), { code: 1, stderr: '' });
     await t.throwsAsync(survey(group.members['b'] ?? '', null), {
       code: 'nodeDown',
