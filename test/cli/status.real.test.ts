@@ -81,13 +81,17 @@ test.serial(
     t.is(code, 3);
     t.regex(stdout, /^[ab] leads g in term \d+\.$.*^a +\w+ +1 of 2 .*^c +no response.*connection refused/msu);
 
-    await b?.stop();
-    // A candidate may still win with the last vote of b, and then leads until it misses its quorum.
-    await until(
-      (found) => found.leader === null && !['candidate', 'leader'].includes(`${found.members[0]?.role}`),
-    );
-    t.like(await inProcess(['status', address]), { code: 1, stderr: '' });
-    await t.throwsAsync(survey(group.members['b'] ?? '', null), {
+    // Stop the follower. A leader would hand over, and its successor could be elected after a moment without a leader.
+    const [last, follower] = stdout.startsWith('a') ? (['a', 'b'] as const) : (['b', 'a'] as const);
+    const lastAddress = group.members[last] ?? '';
+    await { a, b }[follower]?.stop();
+    await eventually(async () => {
+      const found = await survey(lastAddress, null);
+      // During a stall, a replica may report no role, although it still leads.
+      return found.leader === null && found.members.some(({ role }) => role !== null);
+    });
+    t.like(await inProcess(['status', lastAddress]), { code: 1, stderr: '' });
+    await t.throwsAsync(survey(group.members[follower] ?? '', null), {
       code: 'nodeDown',
       message: /connection refused/u,
     });
