@@ -53,15 +53,6 @@ test.serial(
   },
 );
 
-test.serial('a cgroup that cannot be removed is reported', async (t) => {
-  skipSleeps(t);
-  const kernel = new FakeKernel(1);
-  new TemporaryCgroup(own(1), mine, kernel).admit(9);
-  kernel.stuck.add(9);
-  await t.throwsAsync(removeGroup(mine, own(1), kernel), { code: 'EBUSY' });
-  t.deepEqual(membersOf(mine, kernel), [9]);
-});
-
 test('if creating cgroups is not permitted, the OS error is reported', (t) => {
   for (const version of [1, 2] as const) {
     for (const code of ['EACCES', 'EPERM', 'EROFS']) {

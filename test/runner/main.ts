@@ -14,6 +14,11 @@ interface Job {
   readonly args: readonly string[];
 }
 
+/** Matches a passed test in AVA's output, with the lines that it has logged. */
+const passedTest = /^ {2}[✔√] .*\n(?: {4,}.*\n)*/gmu;
+/** In a serial run, a stack has one of these frames for each earlier test. */
+const avaFrame = /^ +at .*node_modules\/ava\/.*\n/gmu;
+
 /** Holds the generated files of this run. */
 const joined = `dist/test/joined/${process.pid}`;
 const counts = { passed: 0, failed: 0, skipped: 0 };
@@ -88,8 +93,7 @@ async function run({ name, args }: Job): Promise<void> {
   const own = { passed: linesOf('[✔√] ').length, failed, skipped: skipped.length };
   for (const key of ['passed', 'failed', 'skipped'] as const) counts[key] += own[key];
 
-  // The pattern also matches the lines that a passed test has logged.
-  if (failed > 0) console.log(output.replaceAll(/^ {2}[✔√] .*\n(?: {4,}.*\n)*/gmu, ''));
+  if (failed > 0) console.log(output.replaceAll(passedTest, '').replaceAll(avaFrame, ''));
   else for (const line of skipped) console.log(line);
   console.log(`${name} in ${Math.round((performance.now() - startMs) / 1000)} s: ${summaryOf(own)}`);
 }

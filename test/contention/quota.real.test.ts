@@ -1,9 +1,11 @@
 /** A quota on a system whose cgroup calls fail. */
+import { join } from 'node:path';
 import test from 'ava';
 import type { HeldProcess, ExternalLoad } from '../../src/contention/load-generator.js';
 import type { CgroupFolders } from '../../src/contention/cgroup-folders.js';
 import { holdInQuota } from '../../src/contention/quota.js';
-import { skipSleeps } from '../support/replace.js';
+import { membersOf, removeGroup, TemporaryCgroup } from '../../src/contention/temporary-cgroup.js';
+import { FakeKernel, root } from './fake-kernel.js';
 
 /** Fakes cgroup v1 as a kernel provides it, except that the given calls fail. */
 function placeThat(refuses: ReadonlySet<keyof CgroupFolders>): Parameters<typeof holdInQuota>[2] {
@@ -40,8 +42,16 @@ function holdIn(refuses: ReadonlySet<keyof CgroupFolders>): {
   return { held, outside: holdInQuota(limit, { pid: lastPid, watchdog }, placeThat(refuses)) };
 }
 
-test.serial('a cgroup that cannot be removed is reported, and the watchdog keeps tracking it', async (t) => {
-  skipSleeps(t);
+test('a cgroup that cannot be removed is reported', async (t) => {
+  const [own, mine] = [{ version: 1, folder: root, mount: root } as const, join(root, 'mine')];
+  const kernel = new FakeKernel(1);
+  new TemporaryCgroup(own, mine, kernel).admit(9);
+  kernel.stuck.add(9);
+  await t.throwsAsync(removeGroup(mine, own, kernel), { code: 'EBUSY' });
+  t.deepEqual(membersOf(mine, kernel), [9]);
+});
+
+test('a cgroup that cannot be removed is reported, and the watchdog keeps tracking it', async (t) => {
   const { held, outside } = holdIn(new Set(['remove']));
   await t.throwsAsync((await outside)[Symbol.asyncDispose](), { code: 'leftBehind', message: /EBUSY/u });
   t.is(held.size, 1);
