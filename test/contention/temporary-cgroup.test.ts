@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import test from 'ava';
 import type { Cgroup } from '../../src/contention/cgroup.js';
-import { membersOf, TemporaryCgroup, removeGroup } from '../../src/contention/temporary-cgroup.js';
+import { TemporaryCgroup, removeGroup } from '../../src/contention/temporary-cgroup.js';
 import { skipSleeps } from '../support/replace.js';
 import { FakeKernel, root } from './fake-kernel.js';
 
