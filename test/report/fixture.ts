@@ -5,17 +5,14 @@ import type { Run } from '../../src/lab/result/run.js';
 import type { CellResult, Result, Throughput } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import { summarizeCell } from '../../src/lab/result/summary.js';
-import { runWithPool } from '../../src/lab/run/experiment.js';
-import { SimulationPool } from '../../src/lab/run/simulation-pool.js';
+import { runExperiment } from '../../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 
 const [n1, n2] = [asNodeId('n1'), asNodeId('n2')] as const;
 
-/** Simulates a benchmark on this thread. `runExperiment` would start further threads on a slow machine. */
 export function simulatedBench(elections: number, cluster: ClusterOptions): Promise<Result> {
-  const cell = resolveCell({ engine: 'simulation', elections, cluster });
-  return runWithPool('bench', [cell], new SimulationPool(1), {});
+  return runExperiment('bench', [{ engine: 'simulation', elections, cluster }]);
 }
 
 /** Builds an election that is won after `ms`, nearly all of it detection time. */

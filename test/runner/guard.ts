@@ -3,6 +3,7 @@ import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
 import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
+import os from 'node:os';
 import timers from 'node:timers';
 import timerPromises from 'node:timers/promises';
 import workerThreads from 'node:worker_threads';
@@ -37,5 +38,7 @@ export function forbidRealResources(): void {
     for (const name of functions)
       Reflect.set(holder, name, new Proxy(Reflect.get(holder, name), { apply: refuse, construct: refuse }));
   }
+  // With a second core, a simulated experiment would start a thread as soon as a stall makes it last a second.
+  os.availableParallelism = () => 1;
   syncBuiltinESMExports();
 }

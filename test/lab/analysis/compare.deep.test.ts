@@ -17,7 +17,8 @@ import {
   throughputOf,
   unwon,
 } from '../../report/fixture.js';
-import { lazily, simulateBench } from '../simulate.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
+import { lazily } from '../../support/lazily.js';
 
 /** Adds 2 ms of jitter to every delay, so that no two delays are equal. */
 function simulate(
@@ -26,7 +27,7 @@ function simulate(
 ): Promise<Result> {
   const linkDelay = { type: 'uniform', minMs: 0.1, maxMs: 2.1 } as const;
   const cell = { engine: 'simulation', elections, linkDelay, cluster: { nodes: 3, ...cluster } } as const;
-  return simulateBench([cell]);
+  return runExperiment('bench', [cell]);
 }
 
 const measured = lazily(() =>

@@ -6,7 +6,7 @@ import { explanationBlocks } from '../../../src/report/explain.js';
 import { asNodeId, asTerm, type NodeId } from '../../../src/raft/brands.js';
 import type { RefusalReason } from '../../../src/raft/messages.js';
 import { seedCount } from '../../support/seeded.js';
-import { simulateBench } from '../simulate.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].map(asNodeId);
 const [n1, n2, n3, n4, n5] = nodes as [NodeId, NodeId, NodeId, NodeId, NodeId];
@@ -353,7 +353,7 @@ test('without a timeline, the explanation uses the figures of the election', (t)
 });
 
 test('every simulated election is explained: each delay has a cause, and timelines stay small', async (t) => {
-  const { cells } = await simulateBench([
+  const { cells } = await runExperiment('bench', [
     {
       engine: 'simulation',
       elections: seedCount(150, 30),

@@ -3,7 +3,7 @@ import test from 'ava';
 import { fixedDelay } from '../../../src/options/delay.js';
 import { isWon } from '../../../src/lab/result/election.js';
 import { seedCount } from '../../support/seeded.js';
-import { simulateBench } from '../simulate.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 const timeouts = [
   ['500 ms', { electionTimeoutMs: 500 }],
@@ -13,7 +13,7 @@ const timeouts = [
 for (const [name, cluster] of timeouts) {
   for (const delayMs of [0.1, 2, 20, 50]) {
     test(`${delayMs} ms one way, election timeout ${name}: each simulated election takes as long as the closed form says`, async (t) => {
-      const { cells } = await simulateBench([
+      const { cells } = await runExperiment('bench', [
         {
           engine: 'simulation',
           elections: seedCount(20),

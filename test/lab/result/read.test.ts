@@ -5,10 +5,11 @@ import { ElectorateError } from '../../../src/base/errors.js';
 import { parseResult, readResult } from '../../../src/lab/result/read.js';
 import { setupDifferences } from '../../../src/report/setup-differences.js';
 import { temporaryFolder } from '../../cluster/support.js';
-import { lazily, simulateBench } from '../simulate.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
+import { lazily } from '../../support/lazily.js';
 
 const sample = lazily(async () => {
-  const result = await simulateBench([{ engine: 'simulation', elections: 2, cluster: { seed: 1 } }]);
+  const result = await runExperiment('bench', [{ engine: 'simulation', elections: 2, cluster: { seed: 1 } }]);
   const [cell] = result.cells;
   /** Returns the result with its case, or its first election, changed. */
   const changed = (change: object, ofElection: object = {}): string => {

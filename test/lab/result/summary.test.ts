@@ -3,10 +3,10 @@ import test from 'ava';
 import { fixedDelay } from '../../../src/options/delay.js';
 import { idealElection } from '../../../src/lab/result/ideal.js';
 import { idealInput } from '../../../src/lab/result/summary.js';
-import { simulateBench } from '../simulate.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 test('a crash on threads is expected to be detected one delay sooner, because it drops the heartbeats in flight', async (t) => {
-  const { cells } = await simulateBench([
+  const { cells } = await runExperiment('bench', [
     { engine: 'simulation', elections: 2, linkDelay: fixedDelay(50), cluster: { electionTimeoutMs: 500 } },
   ]);
   const savedMs = cells.map(({ cell, costs }) => {

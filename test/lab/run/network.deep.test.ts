@@ -11,7 +11,7 @@ import { fixedDelay } from '../../../src/options/delay.js';
 import type { OptionSpec } from '../../../src/options/option-table.js';
 import { describeNetwork } from '../../../src/report/network.js';
 import { seedCount } from '../../support/seeded.js';
-import { simulateBench } from '../simulate.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
 
 const threeRegions = {
   regions: { eu: 2, us: 2, asia: 1 },
@@ -20,7 +20,7 @@ const threeRegions = {
 
 async function simulate(options: CellOptions): Promise<CellResult> {
   const cell = { engine: 'simulation', elections: seedCount(10, 3), ...options } as const;
-  const { cells } = await simulateBench([{ ...cell, cluster: { seed: 1, ...cell.cluster } }]);
+  const { cells } = await runExperiment('bench', [{ ...cell, cluster: { seed: 1, ...cell.cluster } }]);
   return cells[0] as CellResult;
 }
 
@@ -198,7 +198,7 @@ test('a hopeless simulation is given up early, with the reason', async (t) => {
     message: /round trip/u,
   });
   for (const fault of ['crash', 'start'] as const) {
-    const { cells } = await simulateBench([{ ...slow, engine: 'simulation', fault, cluster }]);
+    const { cells } = await runExperiment('bench', [{ ...slow, engine: 'simulation', fault, cluster }]);
     t.like(cells[0], { summary: { unelected: 20 }, failure: { code: 'trialTimedOut' } });
     t.regex(cells[0]?.failure?.message ?? '', /round trip/u);
   }
