@@ -36,9 +36,13 @@ if (process.argv.includes('--watch')) watch();
 else build();
 
 function install() {
-  const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
-  const names = Object.keys({ ...dependencies, ...devDependencies });
-  if (names.every((name) => existsSync(`node_modules/${name}/package.json`))) return;
+  const { packages } = readJson('package-lock.json');
+  const { dependencies, devDependencies } = packages[''];
+  const folders = Object.keys({ ...dependencies, ...devDependencies }).map((name) => `node_modules/${name}`);
+  const isInstalled = (folder) =>
+    existsSync(`${folder}/package.json`) &&
+    readJson(`${folder}/package.json`).version === packages[folder].version;
+  if (folders.every(isInstalled)) return;
   console.error('Installing the locked dependencies with "npm ci", and building.');
   // On Windows, only a shell finds npm.
   const { status, stdout, stderr } = spawnSync('npm ci --include=dev --no-audit --loglevel=error', {
@@ -48,6 +52,10 @@ function install() {
   if (status === 0) return;
   console.error(`${stdout}${stderr}"npm ci" failed.`);
   process.exit(1);
+}
+
+function readJson(path) {
+  return JSON.parse(readFileSync(path, 'utf8'));
 }
 
 function build() {

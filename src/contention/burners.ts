@@ -136,8 +136,8 @@ const usedAfterMs = 100;
  * purpose. Any other script must end, even if it has failed before it could call `burn(0)`.
  */
 function heldIfLastStep(load: RunningLoad, threads: number): RunningLoad {
-  // Test runners listen to this event, and a test must end.
-  if (process.listenerCount('beforeExit') > 0) return load;
+  // A test must end. AVA and `node:test` listen to this event, and Mocha and Jasmine define this global.
+  if (process.listenerCount('beforeExit') > 0 || 'describe' in globalThis) return load;
   // Unlike a clock, the event loop's idle time does not advance while the burners keep this thread from running.
   const usedAtMs = performance.nodeTiming.idleTime + usedAfterMs;
   let release: Cancel | undefined;

@@ -37,6 +37,7 @@ for (const [what, script, isHeld] of [
   ['waits under load', 'await burn(1); await sleep(1_000);', false],
   ['has started a cluster', "await Cluster.start({ engine: 'simulation' }); await burn(1);", false],
   ['has set an exit code', 'await burn(1); process.exitCode = 1;', false],
+  ['runs under Mocha’s globals', 'globalThis.describe = () => {}; await burn(1);', false],
   ['is a failing test', "test('fails', async () => { await burn(1); throw new Error('fails'); });", false],
 ] as const)
   test.serial(`a script that ${what} ${isHeld ? 'keeps loading the machine' : 'exits'}`, async (t) => {

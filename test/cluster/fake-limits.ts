@@ -8,7 +8,7 @@ const turnsPerMethod = 20;
 
 /**
  * Replaces the timer behind the simulation's two limits in real time, until the test ends. Loading the state machine
- * then has no limit, and that of an asynchronous method counts turns of the event loop. The test must be serial.
+ * then has no limit, and that of an asynchronous method cannot expire within a few turns of the event loop, even after a stall. The test must be serial.
  */
 export function fakeRealLimits(t: ExecutionContext): void {
   const { waitAsync } = Atomics;

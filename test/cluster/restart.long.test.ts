@@ -100,7 +100,7 @@ test.serial(
     const [id] = await followersOf(cluster, leader.id);
     const store = join(folder.path, id);
     const copy = `${store}.copy`;
-    // A copy from before the node's latest start would be refused when it opens (old-copy.test.ts).
+    // A copy from before the node's latest start would be refused when it opens (old-copy.real.test.ts).
     await cp(store, copy, { recursive: true });
     await cluster.propose('acknowledged');
     await cluster.settle();

@@ -100,7 +100,6 @@ test('the runtime that the simulation runs gets its clock, timers, channels and 
       'src/cluster/supervisor/start-records.ts',
       'src/machine/output.ts',
       'src/supervision/client/check-runtime.ts',
-      'src/supervision/fast-forward-loop.ts',
       'src/supervision/run-node.ts',
       'src/supervision/warm-up.ts',
     ],

@@ -19,8 +19,14 @@ const rules: readonly { title: string; within: RegExp; pattern: RegExp; samples:
     title: 'a test is left out only through `testRequiring`',
     within: /^test\//u,
     pattern:
-      /\bt\.pass\(\s*['"`]|\breturn t\.(?:log|pass)\(|\bt\.log\(.*\);\s*return;|\btest(?:\.serial)?\.skip\b/u,
-    samples: ["t.pass('no browser');", "return t.log('skipped');", "t.log('no ids');\n return;", 'test.skip'],
+      /\bt\.pass\(\s*['"`]|\breturn t\.(?:log|pass)\(|\bt\.log\(.*\);\s*return;|\btest(?:\.serial)?\.(?:skip|only)\b/u,
+    samples: [
+      "t.pass('no browser');",
+      "return t.log('skipped');",
+      "t.log('no ids');\n return;",
+      'test.skip',
+      'test.only',
+    ],
   },
   {
     title: 'no test returns early, or is declared, depending on the platform or the user',

@@ -79,6 +79,9 @@ async function run({ name, args }: Job): Promise<void> {
   const startMs = performance.now();
   const ava = spawn(process.execPath, ['node_modules/ava/entrypoints/cli.mjs', '--no-color', ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
+    // AVA drops its own timeout for good if that expires within a test's `t.timeout`. On SIGINT it names what hangs.
+    timeout: (name.includes('long') ? 90 : 20) * 60_000,
+    killSignal: 'SIGINT',
   });
   let output = '';
   for (const stream of [ava.stdout, ava.stderr])

@@ -44,7 +44,7 @@ type Declare = (title: string, run: (t: ExecutionContext) => unknown) => void;
 
 /**
  * Returns a replacement for AVA's `test` and `test.serial`. The first unmet need decides, so list traits before
- * programs. Write `'root'` first: `.ci/run` searches for that to find the files that it runs again as root.
+ * programs.
  *
  * @example testRequiring('linux', 'strace').serial('a vote is flushed', async (t) => { … });
  */

@@ -6,6 +6,12 @@ import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
 import { testRequiring } from '../support/requirements.js';
 
+function lockWith(version: string): string {
+  return JSON.stringify({
+    packages: { '': { devDependencies: { esbuild: '*' } }, 'node_modules/esbuild': { version } },
+  });
+}
+
 async function checkout() {
   const folder = await temporaryFolder();
   const at = (file: string) => join(folder.path, file);
@@ -15,10 +21,10 @@ async function checkout() {
   };
   write('tools/build.mjs', readFileSync(new URL('../../../tools/build.mjs', import.meta.url), 'utf8'));
   write('tsconfig.json', '{}');
-  write('package.json', JSON.stringify({ devDependencies: { esbuild: '*', typescript: '*' } }));
+  write('package-lock.json', lockWith('1.0.0'));
   write('src/a.ts', '1');
   write('bin/npm', '#!/bin/sh\necho "npm $1" >> calls\ncp -R registry node_modules\n');
-  write('registry/esbuild/package.json', '{}');
+  write('registry/esbuild/package.json', '{ "version": "1.0.0" }');
   write('registry/esbuild/index.js', 'exports.transformSync = () => {};');
   write('registry/typescript/package.json', '{}');
   write(
@@ -69,6 +75,8 @@ withShell('a fresh clone installs once, says so in one line, and builds only aft
   }
   clone.write('src/a.ts', 'wrong');
   t.deepEqual([pretest().status, pretest().status], [1, 1], 'a failed build is not up to date');
+  clone.write('package-lock.json', lockWith('2.0.0'));
+  t.is(pretest().calls[0], 'npm ci');
 });
 
 withShell('a failed installation shows the output of npm, and builds nothing', async (t) => {

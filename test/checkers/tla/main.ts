@@ -86,7 +86,7 @@ async function checkHistories(work: string, firstSeed: number, options: Options)
   console.log(
     `TLC has accepted ${counts.accepted} histories with ${counts.steps} steps, and rejected ${counts.rejected}.`,
   );
-  return counts.rejected + counts.broken === 0;
+  return counts.rejected + counts.broken === 0 && counts.accepted > 0;
 }
 
 function wholeNumber(given: string): number {
