@@ -12,4 +12,6 @@ export default {
   timeout: '10m',
   concurrency: 3,
   workerThreads: false,
+  // Simulations make much short-lived garbage, and this saves a tenth of their CPU time.
+  nodeArguments: ['--max-semi-space-size=64'],
 };

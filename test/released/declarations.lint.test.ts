@@ -1,70 +1,23 @@
-/** A TypeScript program that compiles against the declarations of a release compiles against today's. */
+/** Compares the declarations with those of the latest release, and tests that comparison. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { Project, ts, type SourceFile } from 'ts-morph';
+import { Project } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
-import { allReleases, extractReleases, folderOf, history } from './builds.js';
+import { history, latestRelease } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
+import { compilerOptions, project, testDeclarations } from './declarations.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const compilerOptions = {
-  module: ts.ModuleKind.NodeNext,
-  target: ts.ScriptTarget.ES2022,
-  lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
-  strict: true,
-  exactOptionalPropertyTypes: true,
-  types: ['node'],
-  typeRoots: [join(root, 'node_modules/@types')],
-};
-
-extractReleases(allReleases);
-
-/** Returns the path of each entry point's declarations, by the name under which a program imports it. */
-function entryPointsOf(folder: string): Map<string, string> {
-  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  const entries = Object.entries<{ types?: string }>(manifest.exports);
-  return new Map(
-    entries.flatMap(([path, { types }]) => (types ? [[`electorate${path.slice(1)}`, types] as const] : [])),
-  );
-}
-
-const project = new Project({ compilerOptions });
-
-function pairsOf(commit: string): { name: string; old: SourceFile; now: SourceFile }[] {
-  const today = entryPointsOf(root);
-  return [...entryPointsOf(folderOf(commit))].map(([name, types]) => ({
-    name,
-    // The sources of a release declare the same types as its build, and take less time to get.
-    old: project.addSourceFileAtPath(join(folderOf(commit), types.replace(/dist\/(.*)\.d\.ts/u, '$1.ts'))),
-    now: project.addSourceFileAtPath(join(root, today.get(name) ?? `the entry point ${name}`)),
-  }));
-}
-
-let pairsByRelease: Map<string, ReturnType<typeof pairsOf>> | undefined;
-
-function breaksSince(commit: string): string[] {
-  // Adding a file discards the compiler's work, so all releases are added at once.
-  pairsByRelease ??= new Map(allReleases.map((release) => [release, pairsOf(release)]));
-  const pairs = pairsByRelease.get(commit) ?? pairsOf(commit);
-  const program = project.getProgram().compilerObject;
-  return pairs.flatMap(({ name, old, now }) =>
-    declarationBreaks(program, old.getFilePath(), now.getFilePath()).map((text) => `${name}: ${text}`),
-  );
-}
-
-for (const commit of allReleases)
-  testRequiring(history).serial(`every entry point still declares what release ${commit} declared`, (t) => {
-    t.deepEqual(breaksSince(commit), []);
-  });
+const breaksSince = testDeclarations([latestRelease]);
 
 testRequiring(history).serial('the check fails when a field of an event is renamed', (t) => {
   const events = project.addSourceFileAtPath(join(root, 'dist/src/raft/events.d.ts'));
   const text = events.getFullText();
   t.teardown(() => void events.replaceWithText(text));
   events.replaceWithText(text.replace('readonly sharedSilentMs', 'readonly renamedMs'));
-  t.regex(breaksSince('6158ad09').join('\n'), /\(\w+\)\.sharedSilentMs is gone/u);
+  t.regex(breaksSince(latestRelease).join('\n'), /\(\w+\)\.sharedSilentMs is gone/u);
 });
 
 test('comlink is pinned to one version', (t) => {

@@ -44,7 +44,10 @@ async function main(options: Options): Promise<boolean> {
   return checkHistories(work, seed, options);
 }
 
-/** A few histories take TLC more than ten minutes. They count as neither accepted nor rejected. */
+/**
+ * A few histories take TLC more than ten minutes. They count as neither accepted nor rejected. With
+ * `--seeds`, the limit is ten times as long, so that the load of the machine does not decide what is checked.
+ */
 const historyLimitMs = 120_000;
 
 /** Checks at least one history, and continues after a rejection. */
@@ -65,7 +68,10 @@ async function checkHistories(work: string, firstSeed: number, options: Options)
       console.log(`seed ${seed} ends early, at a check of the simulation: ${result.violation.rule}`);
       console.log(`  again: electorate simulate --replay ${seed} --profile ${profile}`);
     }
-    const rejection = await checker.checkWithin(lines, historyLimitMs);
+    const rejection = await checker.checkWithin(
+      lines,
+      seeds === undefined ? historyLimitMs : 10 * historyLimitMs,
+    );
     if (rejection === 'undecided') {
       console.log(`undecided: TLC has not finished the ${lines.length} lines of seed ${seed} in time`);
       continue;

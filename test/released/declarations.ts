@@ -1,0 +1,59 @@
+/** A TypeScript program that compiles against the declarations of a release compiles against today's. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Project, ts, type CompilerOptions, type SourceFile } from 'ts-morph';
+import { testRequiring } from '../support/requirements.js';
+import { extractReleases, folderOf, history } from './builds.js';
+import { declarationBreaks } from './declaration-breaks.js';
+
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+export const compilerOptions: CompilerOptions = {
+  module: ts.ModuleKind.NodeNext,
+  target: ts.ScriptTarget.ES2022,
+  lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
+  strict: true,
+  exactOptionalPropertyTypes: true,
+  types: ['node'],
+  typeRoots: [join(root, 'node_modules/@types')],
+};
+
+/** Returns the path of each entry point's declarations, by the name under which a program imports it. */
+function entryPointsOf(folder: string): Map<string, string> {
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  const entries = Object.entries<{ types?: string }>(manifest.exports);
+  return new Map(
+    entries.flatMap(([path, { types }]) => (types ? [[`electorate${path.slice(1)}`, types] as const] : [])),
+  );
+}
+
+export const project: Project = new Project({ compilerOptions });
+
+function pairsOf(commit: string): { name: string; old: SourceFile; now: SourceFile }[] {
+  const today = entryPointsOf(root);
+  return [...entryPointsOf(folderOf(commit))].map(([name, types]) => ({
+    name,
+    // The sources of a release declare the same types as its build, and take less time to get.
+    old: project.addSourceFileAtPath(join(folderOf(commit), types.replace(/dist\/(.*)\.d\.ts/u, '$1.ts'))),
+    now: project.addSourceFileAtPath(join(root, today.get(name) ?? `the entry point ${name}`)),
+  }));
+}
+
+/** Declares a test for each of these releases, and returns the function that lists the breaks since one of them. */
+export function testDeclarations(commits: readonly string[]): (commit: string) => string[] {
+  extractReleases(commits);
+  let pairsByRelease: Map<string, ReturnType<typeof pairsOf>> | undefined;
+  const breaksSince = (commit: string): string[] => {
+    // Adding a file discards the compiler's work, so all releases are added at once.
+    pairsByRelease ??= new Map(commits.map((release) => [release, pairsOf(release)]));
+    const program = project.getProgram().compilerObject;
+    return (pairsByRelease.get(commit) ?? pairsOf(commit)).flatMap(({ name, old, now }) =>
+      declarationBreaks(program, old.getFilePath(), now.getFilePath()).map((text) => `${name}: ${text}`),
+    );
+  };
+  for (const commit of commits)
+    testRequiring(history).serial(`every entry point still declares what release ${commit} declared`, (t) => {
+      t.deepEqual(breaksSince(commit), []);
+    });
+  return breaksSince;
+}
