@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { format, resolveConfig } from 'prettier';
+import { format } from 'oxfmt';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { measureFigure16 } from '../src/lab/experiments/figure-16.js';
 import { explanationReport } from '../src/report/explain.js';
@@ -78,7 +78,8 @@ for (const page of pages) {
       before,
     );
     const text = runSessions(filled, (command) => run(command, folder));
-    writeFileSync(file, await format(text, { ...(await resolveConfig(file)), parser: 'markdown' }));
+    const style = JSON.parse(readFileSync(new URL('../.oxfmtrc.json', docs), 'utf8'));
+    writeFileSync(file, (await format(file, text, style)).code);
   } finally {
     rmSync(folder, { recursive: true });
   }

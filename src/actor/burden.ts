@@ -46,7 +46,8 @@ export type Burden =
 
 /** A {@link Burden} as {@link Cluster.burden} accepts it: a hog without `random` blocks periodically. */
 export type BurdenInput =
-  Burden | (Omit<Extract<Burden, { type: 'hog' }>, 'random'> & { readonly random?: boolean | undefined });
+  | Burden
+  | (Omit<Extract<Burden, { type: 'hog' }>, 'random'> & { readonly random?: boolean | undefined });
 
 /** The extra latency of each write on a slow disk, as set by {@link Cluster.slowDisk}. */
 export interface WriteDelay {

@@ -12,7 +12,14 @@ import type { Time } from '../raft/time.js';
 import type { NodeStatus } from './protocol.js';
 
 type OfActor =
-  'appliedIndex' | 'applyLagMs' | 'isBehind' | 'waitsFor' | 'differences' | 'mailbox' | 'lostMs' | 'strain';
+  | 'appliedIndex'
+  | 'applyLagMs'
+  | 'isBehind'
+  | 'waitsFor'
+  | 'differences'
+  | 'mailbox'
+  | 'lostMs'
+  | 'strain';
 
 /**
  * The part of the status that is captured after each turn, so that the status never shows state that is still

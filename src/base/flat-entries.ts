@@ -10,7 +10,8 @@ export type Flat = readonly unknown[];
 
 /** A message as it is sent between nodes, with the entries of an AppendEntries flattened. */
 export type FlatMessage =
-  Exclude<Message, AppendEntries> | (Omit<AppendEntries, 'entries'> & { readonly entries: Flat });
+  | Exclude<Message, AppendEntries>
+  | (Omit<AppendEntries, 'entries'> & { readonly entries: Flat });
 
 export function flattenMessage(message: Message): FlatMessage {
   if (message.type !== 'appendEntries' || message.entries.length === 0) return message;

@@ -8,7 +8,8 @@ import { restartDelayMs } from './restart-policy.js';
 
 /** The next state of a node, and the failure that its status shows there. */
 export type Plan = { readonly failure: Failure } & (
-  { readonly next: 'restarting'; readonly delayMs: number } | { readonly next: 'down' | 'failed' }
+  | { readonly next: 'restarting'; readonly delayMs: number }
+  | { readonly next: 'down' | 'failed' }
 );
 
 /** Who deals with a failure. */

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 
 /** Only `failed` kills a mutant. Its text is the title of the test, and that of `invalid` is the error. */
 export type Outcome =
-  { readonly type: 'passed' } | { readonly type: 'failed' | 'invalid'; readonly text: string };
+  | { readonly type: 'passed' }
+  | { readonly type: 'failed' | 'invalid'; readonly text: string };
 
 /**
  * How long the suite may go without finishing a test, in ms. A mutant can cause an endless loop, or make a test wait

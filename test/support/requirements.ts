@@ -38,7 +38,10 @@ const tools: Record<Tool, () => boolean> = {
  * in `{ trait: 'user namespaces', isPresent }`.
  */
 export type Need =
-  Trait | Tool | { readonly program: string } | { readonly trait: string; readonly isPresent: boolean };
+  | Trait
+  | Tool
+  | { readonly program: string }
+  | { readonly trait: string; readonly isPresent: boolean };
 
 type Declare = (title: string, run: (t: ExecutionContext) => unknown) => void;
 

@@ -23,7 +23,8 @@ export const hostProtocol = 'electorate-host-json-0.2.0';
  * A frame from a cluster to a host. `process` is the cluster's own number for a node process on that host.
  */
 export type ToHost =
-  { readonly type: 'ping'; readonly atMs: number } | ({ readonly process: number } & ProcessCommand);
+  | { readonly type: 'ping'; readonly atMs: number }
+  | ({ readonly process: number } & ProcessCommand);
 
 /** A command for one node process. The host spawns the process on `start`. */
 export type ProcessCommand = ToHosted | { readonly type: 'kill'; readonly signal: Signal };

@@ -8,7 +8,14 @@ import { eventsOf, type Slice, type WatchedRun } from './watched-run.js';
 
 /** A reason why a thread did not do its work on time. */
 export type DelayCause =
-  'runQueue' | 'throttled' | 'steal' | 'suspended' | 'garbageCollection' | 'eventLoop' | 'flush' | 'mailbox';
+  | 'runQueue'
+  | 'throttled'
+  | 'steal'
+  | 'suspended'
+  | 'garbageCollection'
+  | 'eventLoop'
+  | 'flush'
+  | 'mailbox';
 
 /** The delay of one thread by cause, in ms. The sum does not exceed the examined period. */
 export interface ThreadDelays {

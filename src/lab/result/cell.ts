@@ -75,7 +75,8 @@ export interface Cell {
    * `electionTimeoutMs`, `heartbeatMs` and `seed`.
    */
   readonly system?:
-    { readonly name: string; readonly about: string; readonly askEveryMs: number } | undefined;
+    | { readonly name: string; readonly about: string; readonly askEveryMs: number }
+    | undefined;
   /** The resolved options of the cluster, including the seed. */
   readonly cluster: ResolvedClusterOptions;
 }

@@ -52,7 +52,8 @@ export interface ExperimentRun {
    * case the experiment fails later.
    */
   readonly onResult?:
-    ((soFar: () => Result, progress: ExperimentProgress) => void | Promise<void>) | undefined;
+    | ((soFar: () => Result, progress: ExperimentProgress) => void | Promise<void>)
+    | undefined;
   /**
    * Cancels the experiment. The promise then resolves with the partial result (`complete: false`), and
    * nothing is left running.

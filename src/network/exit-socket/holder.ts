@@ -9,7 +9,8 @@ import type { TcpTarget } from './tcp-holder.js';
 
 /** A request that the supervisor has accepted, with what the service's thread needs in order to connect. */
 export type ExitSocketOrder = Pick<ExitSocketRequest, 'secret'> & { readonly watcher: NodeId } & (
-    { readonly kind: 'local'; readonly name: string } | ({ readonly kind: 'tcp' } & TcpTarget)
+    | { readonly kind: 'local'; readonly name: string }
+    | ({ readonly kind: 'tcp' } & TcpTarget)
   );
 
 export class ExitSocketHolder {

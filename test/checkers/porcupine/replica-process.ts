@@ -16,7 +16,8 @@ export interface Calls {
 }
 
 export type Report =
-  { readonly type: 'look'; readonly look: Look } | { readonly type: 'problem'; readonly problem: string };
+  | { readonly type: 'look'; readonly look: Look }
+  | { readonly type: 'problem'; readonly problem: string };
 
 const lookEveryMs = 10;
 const report = sendReport<Report>;

@@ -10,7 +10,16 @@ export const tracing: readonly string[] = [
 export interface Call {
   readonly thread: string;
   readonly type:
-    'create' | 'open' | 'mkdir' | 'write' | 'rename' | 'link' | 'unlink' | 'flush' | 'flushed' | 'say';
+    | 'create'
+    | 'open'
+    | 'mkdir'
+    | 'write'
+    | 'rename'
+    | 'link'
+    | 'unlink'
+    | 'flush'
+    | 'flushed'
+    | 'say';
   /** The path in the folder. It is empty for the folder itself. */
   readonly path: string;
   /** What was written or printed, or the new name of a file. */

@@ -17,7 +17,8 @@ import type { step } from '../../../raft/step.js';
 
 /** A running node with its state, or a crashed node with its durable state. */
 export type LocalState =
-  { readonly up: true; readonly state: RaftState } | { readonly up: false; readonly durable: RaftState };
+  | { readonly up: true; readonly state: RaftState }
+  | { readonly up: false; readonly durable: RaftState };
 
 /** A message or exit notice in flight. */
 export type InFlight =
