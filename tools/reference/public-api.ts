@@ -204,7 +204,7 @@ export class PublicApi {
   #writtenText(type: ts.TypeNode): string {
     this.#noteReferences(type);
     return withoutComments(type.getText())
-      .replaceAll(/readonly (?=[\w[]+\??:)| \| undefined/gu, '')
+      .replaceAll(/readonly (?=[\w[]+\??:)|\s+\| undefined/gu, '')
       .replaceAll(/\s+/gu, ' ')
       .replace(/^\| /u, '');
   }
