@@ -68,7 +68,7 @@ function jobsOf(all: readonly string[]): Job[] {
     .map((half, index) => {
       const path = `${joined}/quick-${index + 1}.test.js`;
       writeFileSync(path, half.map((file) => `import '../../../../${file}';\n`).join(''));
-      return { name: `quick ${index + 1}`, args: ['--serial', '--timeout=2m', path] };
+      return { name: `quick (half ${index + 1})`, args: ['--serial', '--timeout=2m', path] };
     });
   return others.length === 0
     ? jobs
