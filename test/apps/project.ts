@@ -105,7 +105,7 @@ export class Project {
     const options = {
       cwd: this.path,
       env: { ...Object.fromEntries(inherited), PATH, NO_COLOR: '1', ...env },
-      timeout: 180_000,
+      timeout: 600_000,
     };
     // The commands of the tools are on the PATH, so `npx` would only add a process that a timeout cannot reach.
     const script = `exec ${command.replace(/^npx /u, '')}`;

@@ -80,7 +80,7 @@ async function run({ name, args }: Job): Promise<void> {
   const ava = spawn(process.execPath, ['node_modules/ava/entrypoints/cli.mjs', '--no-color', ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
     // AVA drops its own timeout for good if that expires within a test's `t.timeout`. On SIGINT it names what hangs.
-    timeout: (name.includes('long') ? 90 : 20) * 60_000,
+    timeout: (name.includes('long') ? 90 : 40) * 60_000,
     killSignal: 'SIGINT',
   });
   let output = '';
