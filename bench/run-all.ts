@@ -17,6 +17,7 @@ const slow = new Set([
   'large-state.js',
   'threads-against-simulation.js',
   'peers.js',
+  'slow-elections.js',
   'soak.js',
   'starved-replicas.js',
 ]);

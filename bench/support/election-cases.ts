@@ -1,0 +1,96 @@
+/** Draws the cases of `slow-elections.ts`: a network, the options of a cluster, and a fault. */
+import { streamOf } from '../../src/base/random-streams.js';
+import { drawBetween, type RandomState } from '../../src/raft/random.js';
+import { drawInt, pick } from '../../src/simulation/checks/faults.js';
+import { faults, type Fault } from './election-faults.js';
+
+export interface Case {
+  readonly seed: number;
+  readonly faultName: string;
+  readonly fault: Fault;
+  readonly voters: number;
+  readonly learners: number;
+  readonly network: string;
+  /** The one-way delay between each pair of members, in ms. */
+  readonly delays: readonly (readonly number[])[];
+  /** The fraction by which a message can be faster or slower than its link's mean. */
+  readonly jitter: number;
+  readonly loss: number;
+  /** A fixed election timeout that suits the network. It is also the unit of the case's waits. */
+  readonly timeoutMs: number;
+  readonly isAdaptive: boolean;
+  readonly exitNotice: boolean;
+  /** The index of the voter with a higher priority, if any. */
+  readonly preferred: number | null;
+  /** Whether the messages that a failing node has already sent are lost. */
+  readonly losesInFlight: boolean;
+}
+
+type Place = readonly [x: number, y: number];
+
+/** Each network places its members on a plane, where a distance is a one-way delay in ms. */
+const networks = {
+  local: (members) => Array.from({ length: members }, () => [0, 0]),
+  spread: (members, random) => Array.from({ length: members }, () => drawPlace(random)),
+  regions: (members, random) => {
+    const sites = [drawPlace(random), drawPlace(random), drawPlace(random)];
+    return Array.from({ length: members }, (_, at) => sites[at % sites.length] ?? [0, 0]);
+  },
+  'two sites': (members, random) => {
+    const near = 1 + drawInt(random, members - 1);
+    const farMs = drawBetween(random, 20, 130);
+    return Array.from({ length: members }, (_, at) => [at < near ? 0 : farMs, 0]);
+  },
+} satisfies Record<string, (members: number, random: RandomState) => Place[]>;
+
+function drawPlace(random: RandomState): Place {
+  return [drawBetween(random, 0, 150), drawBetween(random, 0, 80)];
+}
+
+export function drawCase(seed: number): Case {
+  const random = streamOf(seed, 'case');
+  const [faultName, fault] = pick(random, Object.entries(faults) as [[string, Fault]]);
+  const voters = pick(random, fault.voters ?? [3, 3, 4, 5, 5, 7]);
+  const learners = pick(random, [0, 0, 0, 1, 2]);
+  const network = pick(random, Object.keys(networks) as [keyof typeof networks]);
+  const places = networks[network](voters + learners, random);
+  const delays = places.map(([x, y]) =>
+    places.map(([toX, toY]) => Math.max(0.1, Math.round(Math.sqrt((x - toX) ** 2 + (y - toY) ** 2)))),
+  );
+  const roundTripMs = 2 * Math.max(...delays.flat());
+  const preferred = drawInt(random, voters);
+  const isAdaptive = drawInt(random, 4) === 0;
+  return {
+    seed,
+    faultName,
+    fault,
+    voters,
+    learners,
+    network,
+    delays,
+    jitter: pick(random, [0, 0, 0.05, 0.2]),
+    loss: pick(random, [0, 0, 0, 0.02]),
+    timeoutMs: Math.max(150, Math.ceil(roundTripMs * (isAdaptive ? 2 : pick(random, [2, 3, 5, 10])))),
+    isAdaptive,
+    exitNotice: drawInt(random, 2) === 0,
+    preferred: faultName.includes('preferred') ? voters - 1 : pick(random, [null, null, null, preferred]),
+    losesInFlight: drawInt(random, 2) === 0,
+  };
+}
+
+export function describeCase(one: Case): string {
+  return [
+    one.faultName,
+    `${one.voters} voters`,
+    one.learners > 0 && `${one.learners} learners`,
+    `${one.network} up to ${Math.max(...one.delays.flat())} ms`,
+    one.jitter > 0 && `jitter ${one.jitter}`,
+    one.loss > 0 && `loss ${one.loss}`,
+    one.isAdaptive ? 'adaptive' : `timeout ${one.timeoutMs} ms`,
+    one.exitNotice && 'exit notices',
+    one.preferred !== null && `n${one.preferred + 1} preferred`,
+    one.losesInFlight && 'messages in flight lost',
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
