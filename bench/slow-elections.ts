@@ -3,13 +3,15 @@
  * than plain Raft, or keep electing afterwards. Everything runs in virtual time, so a seed repeats its case exactly.
  *
  * `slow-elections.js [--seed FIRST] [--cases 2000] [--trace] [FOLDER]`. `--trace` prints the events of the default
- * rules' slowest trial in each case, and FOLDER is another built checkout to measure instead.
+ * rules' slowest trial in each case, and FOLDER is another built checkout to measure instead. The exit code
+ * is 1 if a case misses a target.
  */
 import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { seedOf } from '../src/base/random-streams.js';
+import type { NodeId } from '../src/raft/brands.js';
 import { standardRules, vanillaRules, type Rules } from '../src/raft/options.js';
 import type { WorldObserver } from '../src/simulation/observer.js';
 import type { World } from '../src/simulation/world.js';
@@ -38,34 +40,43 @@ const sides: readonly Rules[] = [standardRules, { ...standardRules, rankedSucces
 /** A case counts as slow above this ratio, unless the difference is at most one slot. */
 const targetRatio = 1.1;
 const slotMs = 8;
+const listed = 60;
 const maxLaterElections = 3;
 /** Random timeouts vary widely, so a case that seems slow gets more trials. */
-const trialCounts = [4, 16, 48];
+const trialCounts = [4, 16, 48, 144];
+
+interface Sample {
+  /** The leader that the fault hit, or undefined if the cluster had elected none. */
+  readonly leader: NodeId | undefined;
+  /** The time from the fault to the first write. */
+  readonly tookMs: number;
+}
 
 interface Finding {
   readonly case: Case;
-  /** For each side, the time to the first write in each trial. */
-  readonly timesMs: number[][];
-  /** For each side, the elections in the 100 timeouts after its first trial. */
-  readonly later: number[];
+  /** The trials of each side. */
+  readonly samples: Sample[][];
+  /** The elections in the 100 timeouts after the default rules' first trial. */
+  readonly later: number;
 }
 
 printHeader(`Search for slow elections in ${count} cases from seed ${firstSeed}`);
 report(Array.from({ length: count }, (_, at) => drawCase(firstSeed + at)).map(examine));
 
 function examine(one: Case): Finding {
-  const finding: Finding = { case: one, timesMs: sides.map(() => []), later: [] };
+  const finding: Finding = { case: one, samples: sides.map(() => []), later: countElections(one, 0) };
   for (const trials of trialCounts) {
-    for (const [side, timesMs] of finding.timesMs.entries()) {
-      while (timesMs.length < trials && !timesMs.includes(Infinity)) {
-        const { trial, tookMs } = runTrial(one, side, timesMs.length);
-        if (timesMs.push(tookMs) === 1) finding.later[side] = tookMs === Infinity ? 0 : countElections(trial);
+    for (const [side, samples] of finding.samples.entries()) {
+      while (samples.length < trials && samples.at(-1)?.tookMs !== Infinity) {
+        const { leader, tookMs } = runTrial(one, side, samples.length);
+        samples.push({ leader, tookMs });
       }
     }
-    if (ratioOf(finding) <= targetRatio) break;
+    const ratio = ratioOf(finding);
+    if (ratio <= targetRatio || ratio === Infinity) break;
   }
   if (values.trace) {
-    const [ours = []] = finding.timesMs;
+    const ours = finding.samples[0]?.map(({ tookMs }) => tookMs) ?? [];
     runTrial(one, 0, ours.indexOf(Math.max(...ours)), ({ id }, { event }, nowMs) =>
       console.log(nowMs.toFixed(1), id, JSON.stringify(event)),
     );
@@ -78,34 +89,42 @@ function runTrial(
   side: number,
   index: number,
   log?: WorldObserver['observed'],
-): { trial: Trial; tookMs: number } {
+): Sample & { trial: Trial } {
   const trial = new Trial(Engine, one, sides[side] ?? standardRules, seedOf(one.seed, String(index)), log);
   const { prepare, isStart, inject } = one.fault;
   prepare?.(trial);
   const leader = isStart ? trial.voters[0] : trial.settle();
-  if (leader === undefined) return { trial, tookMs: Infinity };
-  if (!isStart) trial.wait(0.5, 1);
+  if (leader === undefined) return { trial, leader, tookMs: Infinity };
   inject(trial, leader);
   if (log !== undefined) console.log(trial.world.nowMs.toFixed(1), 'fault:', one.faultName);
-  return { trial, tookMs: trial.write() };
+  return { trial, leader, tookMs: trial.write() };
 }
 
-function countElections(trial: Trial): number {
+function countElections(one: Case, side: number): number {
+  const { trial } = runTrial(one, side, 0);
   const { elections, world } = trial;
   trial.runUntil(() => false, 100 * (world.leader()?.state.timeoutMs ?? trial.case.timeoutMs));
   return trial.elections - elections;
 }
 
-function meansOf({ timesMs }: Finding): number[] {
-  return timesMs.map((times) => times.reduce((sum, ms) => sum + ms, 0) / times.length);
+function meanOf(samples: readonly Sample[]): number {
+  return samples.reduce((sum, { tookMs }) => sum + tookMs, 0) / samples.length;
 }
 
-/** Returns the default rules' mean time over that of the better other side, and at most 1 within a slot of it. */
-function ratioOf(finding: Finding): number {
-  const [ours = 0, ...others] = meansOf(finding);
-  const bestMs = Math.min(...others);
-  if (bestMs === Infinity) return ours === Infinity ? 1 : 0;
-  return ours <= bestMs + slotMs ? Math.min(1, ours / bestMs) : ours / bestMs;
+/**
+ * Returns the default rules' mean time over that of the better other side, and at most 1 within a slot of it. Every
+ * case leaves a connected quorum, so a trial without a write gives infinity, whatever the other sides do.
+ */
+function ratioOf({ case: { knownMs = Infinity }, samples: [ours = [], ...others] }: Finding): number {
+  if (meanOf(ours) === Infinity) return Infinity;
+  const ratios = others.map((theirs) => {
+    // A side can fail to make a distant node the leader, and the loss of another leader is another case.
+    if (meanOf(theirs) === Infinity) return 0;
+    const isPaired = (_: Sample, at: number): boolean => ours[at]?.leader === theirs[at]?.leader;
+    const [oursMs, theirsMs] = [meanOf(ours.filter(isPaired)), meanOf(theirs.filter(isPaired))];
+    return oursMs <= theirsMs + slotMs ? Math.min(1, oursMs / theirsMs) : oursMs / theirsMs || 0;
+  });
+  return Math.max(meanOf(ours) / knownMs, ...ratios);
 }
 
 function report(findings: readonly Finding[]): void {
@@ -113,18 +132,19 @@ function report(findings: readonly Finding[]): void {
   const slow = findings
     .filter((finding) => ratioOf(finding) > targetRatio && !stuck.includes(finding))
     .toSorted((a, b) => ratioOf(b) - ratioOf(a));
-  const restless = findings.filter(({ later: [ours = 0] }) => ours > maxLaterElections);
+  const restless = findings.filter(({ later }) => later > maxLaterElections);
   const groups = [
-    ['without a leader, where another side elects', stuck],
+    ['without a leader', stuck],
     [`more than ${targetRatio} times slower than the better other side`, slow],
     [`with more than ${maxLaterElections} later elections`, restless],
   ] as const;
   for (const [what, group] of groups) {
     checkTarget(`cases ${what}`, group.length, '≤', 0, `of ${findings.length}`);
-    for (const finding of group.slice(0, 5)) {
+    if (group.length > 0) process.exitCode = 1;
+    for (const finding of group.slice(0, listed)) {
       console.log(`  ${describeCase(finding.case)}`);
       console.log(
-        `    default, no ranks, vanilla: ${meansOf(finding).map(figure).join(' | ')} ms, then ${finding.later.join(' | ')} elections`,
+        `    default, no ranks, vanilla: ${finding.samples.map(meanOf).map(figure).join(' | ')} ms, then ${sides.map((_, side) => countElections(finding.case, side)).join(' | ')} elections`,
       );
       console.log(`    node dist/bench/slow-elections.js --seed ${finding.case.seed} --cases 1 --trace`);
     }

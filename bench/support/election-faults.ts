@@ -89,6 +89,14 @@ export const faults: Readonly<Record<string, Fault>> = {
       trial.setDelays(delays.map((row) => row.map((ms) => Math.max(ms, limitMs))));
     },
   },
+  'a total partition heals': {
+    inject: (trial) => {
+      for (const id of trial.members) trial.cut(id, trial.members, 'out');
+      trial.wait(5, 15);
+      trial.world.heal();
+      trial.setDelays(trial.case.delays);
+    },
+  },
   'crash beside a slow disk': {
     inject: (trial, leader) => {
       trial.slowDisk(trial.nearestTo(leader)[1] ?? leader);

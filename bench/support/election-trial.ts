@@ -93,7 +93,12 @@ export class Trial {
       this.wait(2, 2);
     }
     this.wait(4, 5);
-    return this.write() === Infinity ? undefined : this.world.leader()?.id;
+    if (this.write() === Infinity) return undefined;
+    this.wait(0.5, 1);
+    // A transfer by priority may be under way.
+    const isLed = (): boolean => this.world.leader()?.state.leadership?.ready === true;
+    if (!isLed()) this.runUntil(isLed);
+    return this.world.leader()?.id;
   }
 
   /** Proposes to each new leader, as a client that knows of elections would. Returns the time to the commit. */
