@@ -97,8 +97,7 @@ const refusalReasons: Readonly<Record<RefusalReason, true>> = {
   votedForAnother: true,
 };
 
-const checkReply: Check = ({ term, requestTerm, round, granted, reason, leaseLeftMs }) => {
-  if (leaseLeftMs !== undefined && !isSpan(leaseLeftMs)) return 'leaseLeftMs';
+const checkReply: Check = ({ term, requestTerm, round, granted, reason }) => {
   if (!isCount(term)) return 'term';
   if (!isAtLeastOne(requestTerm)) return 'requestTerm';
   if (!isRound(round)) return 'round';

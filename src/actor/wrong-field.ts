@@ -36,7 +36,6 @@ const expectations = {
   isWilling: 'true or false',
   isProvisional: 'true or false',
   isHalted: 'true or false',
-  leaseLeftMs: 'a duration in ms',
   probedMs: 'a time in ms',
   longLinks: 'the durations `quorumMs` and `leewayMs`',
   survey: 'a list of node ids',

@@ -187,7 +187,8 @@ export const coreTable = {
   },
   /**
    * Leadership priority by voter id, such as `{ n1: 2, n2: 1 }`. The leader transfers leadership to a voter
-   * with a higher priority once that voter has been up to date for ten election timeouts.
+   * with a higher priority once that voter has been up to date for ten election timeouts, unless its links or its disk
+   * are too slow to keep the lead. The wait doubles each time that the voter loses the lead at once.
    *
    * @default 0 for every voter
    */

@@ -28,8 +28,7 @@ import {
 import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
 import { resumeFromSnapshot } from './snapshots.js';
-import { waitForWinnerMs } from './extensions/first-election.js';
-import { firstTimeout, rejoinSlot } from './extensions/slots.js';
+import { firstTimeout } from './extensions/slots.js';
 import { laterOf, type Time } from './time.js';
 import {
   armElectionTimer,
@@ -125,7 +124,8 @@ export function handleCampaign(turn: Turn, requestId: number): void {
   state.leaderId = null;
   dropFollowerLease(turn.state);
   reply(turn, requestId, { type: 'campaigning', round: { incarnation, counter: state.roundCounter + 1 } });
-  return campaign(turn);
+  campaign(turn);
+  if (state.round !== null) state.round.isStaged = true;
 }
 
 /** Handles the pre-vote timer: the round ends without a quorum, and the node backs off before it retries. */
@@ -172,8 +172,7 @@ export function handlePreVoteReply(turn: Turn, message: PreVoteReply): void {
   const isImpossible = isLost(round.ballot);
   if (!isImpossible && !dependsOnLostLeader(turn.state, round, message)) return;
   closeRound(turn);
-  const retryInMs = rejoinSlot(turn, round, message) ?? armRetryWait(turn);
-  reportLoss(turn, round, isImpossible ? 'quorumImpossible' : 'onlySilentLeft', retryInMs);
+  reportLoss(turn, round, isImpossible ? 'quorumImpossible' : 'onlySilentLeft', armRetryWait(turn));
 }
 
 /**
@@ -208,7 +207,7 @@ export function handleVoteReply(turn: Turn, message: VoteReply): void {
     // After a split vote, only peers that are probably dead could complete a quorum, and the candidate must not
     // wait for them. Start the backoff now, but keep the round open in case one of them replies.
     const { state, time } = turn;
-    const waitMs = waitForWinnerMs(state, round) + drawRetryWait(turn, false);
+    const waitMs = drawRetryWait(turn, false);
     if (time.runningMs + waitMs >= state.timers.vote.deadlineMs) return;
     state.failedRounds += 1;
     round.waitBegun = true;
@@ -233,14 +232,17 @@ function dependsOnUnresponsivePeers(state: RaftState, round: OpenRound): boolean
  */
 export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'peerExited' }>): void {
   const { state } = turn;
-  // A replica that has just stopped has not timed out yet, so keep it from being the first choice for a
-  // leadership transfer.
   const peer = findPeer(state.leadership?.peers, notice.node, notice.fromStore);
-  if (peer !== undefined && state.isReplica) {
-    peer.isWilling = false;
-    peer.unapplied = Number.MAX_SAFE_INTEGER;
-  }
+  if (peer !== undefined) peer.hasExited = true;
+  // An exit does not show that the node is unfit to lead.
+  if (state.preferredTransfers?.to === notice.node) state.preferredTransfers = null;
   if (!state.options.rules.exitNotice || state.role !== 'follower') return;
+  if (notice.node !== state.termLeader && state.successorWaitMs !== 0) {
+    // The rank would make this node wait for a successor that may be the dead one.
+    state.successorWaitMs = null;
+    if (state.noticedLeader !== null && state.timers.election.armed)
+      armTimer(turn, 'election', waitAfterExitNoticeMs(state));
+  }
   if (state.leaderId !== notice.node) return;
   if (!isSameStore(state.leaderStore, notice.fromStore)) return;
   if (state.leaderIncarnation !== notice.incarnation || state.currentTerm !== notice.term) return;
@@ -310,7 +312,7 @@ function countVoteReply(
   const wasRefused = round.ballot.refused.length > 0;
   if (!recordVote(round.ballot, message.from, message.granted)) return null;
   // The first refusal shows how far away a rival is. Later ones would only lengthen the backoff.
-  if (!wasRefused) state.lastReplyMs = turn.time.runningMs - round.asked.runningMs;
+  if (!wasRefused || message.granted) state.roundTripMs = turn.time.runningMs - round.asked.runningMs;
   observe(turn, {
     type: 'answered',
     phase,
@@ -338,7 +340,7 @@ function loseVote(
   const begunMs = round.waitBegun ? state.timers.vote.deadlineMs - turn.time.runningMs : null;
   if (rules.stepDownOnVoteTimeout) {
     becomeFollower(turn, reason === 'timedOut' ? 'voteTimedOut' : 'roundLost', 'callerArms');
-    const retryInMs = begunMs ?? waitForWinnerMs(state, round) + drawRetryWait(turn, true);
+    const retryInMs = begunMs ?? drawRetryWait(turn, true);
     if (isVotingMember(state)) armTimer(turn, 'election', retryInMs);
     reportLoss(turn, round, reason, retryInMs);
     return;

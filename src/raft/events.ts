@@ -22,7 +22,7 @@ export type RoundLossReason =
   | 'higherTerm'
   /** The node received an AppendEntries from a leader. */
   | 'leaderHeard'
-  /** The node voted for another candidate, or left the first election to it. */
+  /** The node voted for another candidate, or abandoned its pre-vote for a rival's. */
   | 'votedForAnother'
   /** A configuration took effect in which the node is not a voter. */
   | 'notVoter'

@@ -22,6 +22,7 @@ import {
 import type { AppendEntries, AppendEntriesReply, ConflictHint } from './messages.js';
 import { adoptTerm, becomeFollower, closeRound, leaveGroup, reportLoss } from './roles.js';
 import { resetElectionTimer } from './extensions/failure-detection.js';
+import { endBackoffIfSteady } from './extensions/preference.js';
 import { takeSurvey } from './extensions/survey.js';
 import { laterOf, type Time } from './time.js';
 import {
@@ -127,14 +128,14 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   adoptTimeout(state, message, isNewLeader);
   extendFollowerLease(state, state.contact);
   state.failedRounds = 0;
-  state.hasPostponed = false;
-  state.lastReplyMs = null;
+  if (state.yieldedTo.length > 0) state.yieldedTo = [];
+  if (state.preferredTransfers?.to === message.from) endBackoffIfSteady(turn);
   // Close any open round, which could depose this leader while this node's lease is live. The election timer must
   // then be armed again, or the node would never campaign if this leader failed.
   if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);
   if (!isVotingMember(state)) return;
   state.successorWaitMs = message.successorWaitMs;
-  if (message.entries.length === 0) state.longLinks = message.longLinks ?? null;
+  if (message.entries.length === 0) state.roundTripMs = message.longLinks?.quorumMs ?? 0;
   resetElectionTimer(turn, state.contact);
 }
 

@@ -60,7 +60,10 @@ function brokenRoleInvariants(state: RaftState): string[] {
     'only a follower has an open pre-vote',
   );
   expect((state.round?.phase === 'preVote') === state.timers.preVote.armed, 'an open pre-vote has its timer');
-  expect(!state.timers.resend.armed || state.round !== null, 'only an open round resends its requests');
+  expect(
+    !state.timers.resend.armed || (state.round ?? state.timeoutNow) !== null,
+    'only a request is resent',
+  );
   expect(state.commitIndex <= lastIndexOf(state.log), 'commitIndex is within the log');
   const snapshotIndex = state.snapshot?.position.index ?? state.log.base.index;
   expect(

@@ -25,7 +25,6 @@ import {
 import { adoptTerm, becomeFollower } from './roles.js';
 import { isInstalling } from './snapshots.js';
 import type { RaftState } from './state.js';
-import { recordRoundTrip } from './extensions/slots.js';
 import { rankSuccessors } from './extensions/succession.js';
 import { heartbeatSamples, sampleRoundTrip } from './extensions/round-trips.js';
 import { advanceSurvey, recordSurvey } from './extensions/survey.js';
@@ -176,7 +175,6 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   if (adaptTimeout(turn)) for (const other of leadership.peers) sendHeartbeat(turn, other);
   if (message.entryCount === 0) {
     peer.heartbeatsAnswered += 1;
-    recordRoundTrip(leadership, time.nowMs - message.sent.nowMs);
     sampleRoundTrip(state, peer.id, message.sent.nowMs, time.nowMs, heartbeatSamples);
     recordSurvey(state, peer, message);
     peer.linkPatienceMs = 2 * (message.backlogMs ?? 0);
@@ -243,6 +241,7 @@ function recordPeerContact({ options }: RaftState, peer: Progress, message: Appe
   // A newer reply has already arrived.
   if (peer.contact !== null && sent.nowMs < peer.contact.nowMs) return;
   peer.contact = peer.contact === null ? sent : laterOf(peer.contact, sent);
+  peer.hasExited = false;
   peer.isWilling = isWilling;
   peer.isHalted = message.isHalted ?? false;
   peer.unapplied = message.unapplied ?? 0;

@@ -24,8 +24,8 @@ export interface Envelope {
    */
   readonly toStore?: string;
   /**
-   * The duration of the sender's last write, or of its pending write so far. Omitted if under half the
-   * election timeout.
+   * The duration of the sender's last write, or of its pending write so far. Omitted unless its disk is
+   * slow (`extensions/disks.ts`).
    */
   readonly writeMs?: number;
   /**
@@ -56,7 +56,7 @@ export type RefusalReason =
   | 'leaderActive'
   /**
    * The voter heard from the leader within the election timeout, so its lease forbids it to vote for
-   * another node.
+   * another node. A voter also refuses a pre-vote for this reason during its grace period after a stall.
    */
   | 'leaseLive'
   /** The candidate's log is older than the voter's (§5.4.1). */
@@ -80,8 +80,6 @@ interface VoteReplyFields {
   readonly granted: boolean;
   /** The reason for the refusal, or null if the vote was granted. */
   readonly reason: RefusalReason | null;
-  /** With `leaseLive` on long links: the time until the voter's lease ends. */
-  readonly leaseLeftMs?: number;
 }
 
 export interface PreVoteRequest extends Envelope, VoteRequestFields {
@@ -154,7 +152,7 @@ export interface AppendEntries extends Envelope {
 export interface LongLinks {
   /** The round trip to the successor's nearest quorum without the leader, including jitter. */
   readonly quorumMs: number;
-  /** An extra wait before a campaign, so that the first successor's requests arrive after the voters' leases end. */
+  /** An extra wait before a campaign. Only release 0.3.0 uses it, and rejects a message without it. */
   readonly leewayMs: number;
 }
 

@@ -150,6 +150,11 @@ export function longestTimeout({ adaptiveTimeout, electionTimeoutMs }: CoreOptio
   return adaptiveTimeout?.maxMs ?? electionTimeoutMs;
 }
 
+/** Whether measured round trips change any timeout. In plain Raft, they do not. */
+export function usesRoundTrips({ rules }: CoreOptions): boolean {
+  return rules.rankedSuccessors || rules.resendVoteRequests === true;
+}
+
 /** Every rule of `docs/protocol.md`; the default. */
 export const standardRules: Rules = Object.freeze({
   preVote: true,

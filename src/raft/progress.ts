@@ -58,6 +58,8 @@ export interface Progress {
   promisedMs: number;
   /** The lease length reported in the peer's newest reply, or 0 if it reported none. */
   reportedMs: number;
+  /** Whether an exit notice for the peer has arrived since its last reply. */
+  hasExited: boolean;
   /** Whether the peer's service wants to lead. */
   isWilling: boolean;
   /** Whether the peer's state machine has halted. */
@@ -65,8 +67,7 @@ export interface Progress {
   /** The number of entries that wait for the peer's state machine if it is far behind, and otherwise 0. */
   unapplied: number;
   /**
-   * The time on the `now` clock since which the peer has been willing, up to date and able to take over. Null
-   * if it is not.
+   * The time on the `now` clock since which the peer has been fit to lead (`preference.ts`). Null if it is not.
    */
   fitSinceMs: number | null;
   /** The worst heartbeat gap that the peer has reported. Used only with an adaptive election timeout. */
@@ -78,13 +79,15 @@ export interface Progress {
    * `rankedSuccessors` is off.
    */
   successorWaitMs: number | null;
-  /** The peer's position in the network. Null while all links are short, and for a silent peer or a learner. */
+  /** The peer's position in the network. Null unless `distances.ts` needs it, and for a silent peer or a learner. */
   distance: Distance | null;
   /** The peer's last report of its round trips, and the leader's own round trip to it at that survey. */
   survey: {
     readonly incarnation: number;
     readonly roundTrips: NonNullable<AppendEntriesReply['roundTrips']>;
     readonly leaderMs: number;
+    /** Whether all probes have had the time to return, so that a missing link is cut. */
+    readonly isComplete: boolean;
   } | null;
   /**
    * The index of the entry with which this leader added the peer, and the time. Null if the peer was a member
@@ -112,6 +115,7 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     contact: null,
     promisedMs: 0,
     reportedMs: 0,
+    hasExited: false,
     isWilling: true,
     isHalted: false,
     unapplied: 0,

@@ -21,6 +21,8 @@ import {
 import type { AppendEntries } from './messages.js';
 import type { Progress } from './progress.js';
 import type { Leadership, RaftState } from './state.js';
+import { quorumMsOf } from './extensions/distances.js';
+import { samplesOf } from './extensions/round-trips.js';
 import { isUpToDate } from './extensions/succession.js';
 import { addressTo, observe, persistLog, reply, send, type Turn } from './turn.js';
 
@@ -160,7 +162,7 @@ export function sendHeartbeat(
 
 /**
  * Resends entries if they or their reply appear lost: the peer has replied to a later heartbeat, and the
- * oldest batch has taken more than twice as long as both the previous batch and a typical heartbeat. A
+ * oldest batch has taken more than twice as long as both the previous batch and recent heartbeats. A
  * heartbeat reply alone proves nothing, because heartbeats bypass entries and never wait for a disk. A slow
  * link gets extra time, because a duplicate would slow it further. A dropped connection has no backlog, so
  * its entries are resent promptly.
@@ -171,10 +173,8 @@ export function resendIfLost(turn: Turn, peer: Progress): void {
   if (oldest === undefined || contact === null || contact.nowMs <= oldest.sentMs) return;
   // Cap the estimate at the election timeout, because a peer whose write takes longer stops replying to
   // heartbeats anyway.
-  const typicalMs = Math.min(
-    turn.state.timeoutMs,
-    Math.max(repliedInMs, turn.state.leadership?.roundTripMs ?? 0),
-  );
+  const { timeoutMs } = turn.state;
+  const typicalMs = Math.min(timeoutMs, Math.max(repliedInMs, ...samplesOf(turn.state, peer.id)));
   // When all disks are slow, a reply takes two writes: the peer's before it replies, and the leader's before
   // it reads the reply.
   const lateMs =
@@ -257,8 +257,8 @@ function sendAppendEntries(
     electionTimeoutMs: state.gaps === null ? null : state.timeoutMs,
     sent: time,
   };
-  if (peer.distance === null || entries.length > 0) return send(turn, peer.store, message);
-  const { quorumMs, jitterMs } = peer.distance;
-  const longLinks = { quorumMs: quorumMs + jitterMs, leewayMs: state.leadership?.leewayMs ?? 0 };
+  const quorumMs = entries.length > 0 ? null : quorumMsOf(state, peer);
+  if (quorumMs === null) return send(turn, peer.store, message);
+  const longLinks = { quorumMs, leewayMs: 0 };
   send(turn, peer.store, survey === null ? { longLinks, ...message } : { longLinks, survey, ...message });
 }

@@ -4,7 +4,7 @@ import { asLogIndex, asTerm, type NodeId, type Term } from './brands.js';
 import { createBallot, hasVoted, isWon, recordVote } from './ballot.js';
 import { isSoleVoter, otherMembers, storeOf } from './configuration.js';
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
-import { recordGapOnDeposal, recordQuorumLoss } from './extensions/gaps.js';
+import { recordGapOnDeposal, recordQuorumLoss, recordVoteGap } from './extensions/gaps.js';
 import { invariant } from './invariant.js';
 import { followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from './log.js';
@@ -35,7 +35,6 @@ export function openPreVote(turn: Turn): void {
   const { state } = turn;
   clearTimer(turn, 'election');
   state.responsive = [];
-  state.hasPostponed = false;
   const round = openRound(turn, 'preVote', nextTerm(state));
   recordVote(round.ballot, state.id, true);
   if (isWon(round.ballot)) {
@@ -75,6 +74,7 @@ export function becomeCandidate(turn: Turn, token: TransferToken | null = null):
   if (!isVotingMember(state)) return;
 
   state.role = 'candidate';
+  state.yieldedTo = [];
   state.currentTerm = nextTerm(state);
   state.votedFor = state.id;
   state.termLeader = null;
@@ -119,7 +119,7 @@ export function becomeLeader(turn: Turn): void {
   state.termLeader = state.id;
   state.leaderStore = state.storeName;
   state.failedRounds = 0;
-  if (state.gaps !== null) state.gaps.openGap = null;
+  recordVoteGap(state, time.runningMs - asked.runningMs, time);
   state.leadership = {
     since: time,
     graceMs: state.timeoutMs,
@@ -129,10 +129,6 @@ export function becomeLeader(turn: Turn): void {
       // successor.
       contact: hasVoted(ballot, id) ? asked : null,
     })),
-    // Start from the round-trip time of the vote. With a lower estimate on slow links, the successors would
-    // collide if this leader failed early.
-    roundTripMs: Math.max(state.options.successorSlotMs / 3, time.runningMs - asked.runningMs),
-    leewayMs: 0,
     surveyAge: 0,
     durableIndex: lastIndex,
     firstIndex,
@@ -143,7 +139,6 @@ export function becomeLeader(turn: Turn): void {
     change: null,
     reads: [],
     readRoundMs: Number.NEGATIVE_INFINITY,
-    preferred: null,
   };
 
   // The first entry repeats the current configuration, even a joint one. Committing it also commits all
@@ -158,7 +153,7 @@ export function becomeLeader(turn: Turn): void {
   const proposed = appendProposals(state, state.leadership, state.waiting);
   state.waiting = [];
   rankSuccessors(state, time);
-  adaptTimeout(turn);
+  if (adaptTimeout(turn)) state.leadership.graceMs = state.timeoutMs;
   armTimer(turn, 'heartbeat', state.options.heartbeatMs);
   if (state.options.rules.quorumCheck) armTimer(turn, 'quorumCheck', state.leadership.graceMs);
   recordAcknowledgement(turn, state.id);
@@ -306,6 +301,7 @@ function openRound(turn: Turn, phase: Phase, term: Term, token: TransferToken | 
     asked: turn.time,
     attempts: 0,
     waitBegun: false,
+    isStaged: false,
   };
   state.round = round;
   observe(turn, { type: 'roundOpened', phase, term, round: round.round });

@@ -43,8 +43,8 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
   copy.yieldsLeadership = true;
   // Measurements only shift timers, so the model has short links.
   copy.roundTrips = [];
-  copy.lastReplyMs = null;
-  copy.lastWriteMs = 0;
+  copy.roundTripMs = null;
+  copy.yieldedTo = state.yieldedTo.toSorted(compare);
   copy.responsive.sort(compare);
   copy.nextEventId = 1;
   Object.assign(copy.random, { a: 0, b: 0, c: 0, counter: 0 });
@@ -62,17 +62,14 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
     copy.transfer = { ...copy.transfer, deadlineMs: copy.transfer.deadlineMs - time.runningMs };
   }
   if (copy.leadership !== null) {
-    const { peers, preferred, change, ...rest } = copy.leadership;
+    const { peers, change, ...rest } = copy.leadership;
     copy.leadership = {
       ...rest,
       since: age(rest.since),
-      // With this and `repliedInMs` at zero, entries are resent at the earliest possible time.
-      roundTripMs: 0,
       surveyAge: 0,
       // Keeping this would make every instant of 10 election timeouts a distinct state. Its only effect is a
       // step-down, which a lost quorum already covers.
       stuck: null,
-      preferred: preferred === null ? null : { ...preferred, sinceMs: preferred.sinceMs - time.nowMs },
       replied: rest.replied === null ? null : rest.replied.toSorted(),
       change: change === null ? null : changeSince(change, time),
       peers: peers
@@ -84,7 +81,9 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
             ...batch,
             sentMs: Math.max(-limitMs, batch.sentMs - time.nowMs),
           })),
+          // Entries are resent at the earliest possible time.
           repliedInMs: 0,
+          fitSinceMs: peer.fitSinceMs === null ? null : peer.fitSinceMs - time.nowMs,
           isResending: false,
           heartbeatsAnswered: 0,
           // This time only makes the leader drop replies, which message loss already covers.

@@ -17,7 +17,7 @@ import {
   type RaftLog,
   type Snapshot,
 } from './log.js';
-import type { LongLinks, Round, TransferToken } from './messages.js';
+import type { Round, TimeoutNow, TransferToken } from './messages.js';
 import type { RoundTrips } from './extensions/round-trips.js';
 import type { CoreOptions } from './options.js';
 import { noPeak, type Peak } from './extensions/peak.js';
@@ -75,10 +75,12 @@ export interface OpenRound {
   readonly token: TransferToken | null;
   /** The time at which the vote requests were first sent. */
   readonly asked: Time;
-  /** How often the requests have been sent under the rule `resendVoteRequests`. */
+  /** How often the requests have been sent. */
   attempts: number;
   /** Whether the retry backoff has started while this vote round is still open. */
   waitBegun: boolean;
+  /** Whether a script asked for this round. It yields to no rival, so that the script can stage a split vote. */
+  isStaged: boolean;
 }
 
 /** A proposal appended here and not yet committed. */
@@ -123,15 +125,9 @@ export interface Leadership {
    * The election timeout when the node was elected. For this long, the election counts as contact with every
    * voter.
    */
-  readonly graceMs: number;
+  graceMs: number;
   /** The other members of the current configuration, plus recently removed ones. */
   peers: Progress[];
-  /**
-   * An estimate of the 90th percentile of heartbeat round-trip times, initialized from the vote's round trip.
-   */
-  roundTripMs: number;
-  /** How much longer all successors wait on long links, which is usually the `leewayMs` of the first. */
-  leewayMs: number;
   /** The number of heartbeats since the last survey of the followers' links began. */
   surveyAge: number;
   /** The leader counts its own log towards a commit only up to this index. */
@@ -160,11 +156,6 @@ export interface Leadership {
     readonly index: LogIndex;
   }[];
   readRoundMs: number;
-  /**
-   * The successor with a higher priority than the leader, and the time since which it has been up to date.
-   * Null if there is none.
-   */
-  preferred: { readonly id: NodeId; readonly sinceMs: number } | null;
 }
 
 /** A leadership transfer in progress. */
@@ -270,20 +261,16 @@ export interface RaftState {
    * successor, and null without a rank.
    */
   successorWaitMs: number | null;
-  /** Whether this node has postponed its next campaign for a rival's. */
-  hasPostponed: boolean;
-  /** Whether this incarnation has abandoned a pre-vote for a rival's. */
-  hasYielded: boolean;
-  /** The last leader's estimates for this node, or null if it has reported no long links. */
-  longLinks: LongLinks | null;
-  roundTrips: RoundTrips[];
+  /** The rivals that this node has let go first since it last was a candidate or heard a leader (`tie-break.ts`). */
+  yieldedTo: readonly NodeId[];
   /**
-   * The time from the start of this node's last round to its first refusal, or else to its latest reply. Null if no
-   * reply has come since the node last heard from a leader.
+   * The round trip from which all waits of a campaign derive (`pacing.ts`). Each heartbeat sets it to the leader's
+   * estimate for this node's quorum, or to 0 on short links. The replies of its own rounds correct it. Null until
+   * either has arrived.
    */
-  lastReplyMs: number | null;
-  /** The duration of this node's last write. */
-  lastWriteMs: number;
+  roundTripMs: number | null;
+  /** The measurements of single links, from which a leader derives its successors' distances. */
+  roundTrips: RoundTrips[];
   /**
    * The arrival time of the newest AppendEntries with an accepted term, or null if none has arrived since the
    * node started.
@@ -320,10 +307,10 @@ export interface RaftState {
    */
   yieldsLeadership: boolean;
   /**
-   * How often this node has transferred leadership because its service was unwilling, and when it last did,
-   * on the `now` clock.
+   * The backoff of this node's transfers to a preferred voter (`preference.ts`): their number, and the time of the last
+   * on the `now` clock. `to` is its target if it was chosen for its priority.
    */
-  unwillingTransfers: { readonly times: number; readonly lastMs: number };
+  preferredTransfers: { readonly times: number; readonly lastMs: number; readonly to: NodeId | null } | null;
   /**
    * The leader of `currentTerm` if an exit notice reported it dead. Its last messages do not reset the
    * election timer.
@@ -341,6 +328,8 @@ export interface RaftState {
   failedRounds: number;
   /** The leadership transfer in progress. Between turns, only a leader has one. */
   transfer: Transfer | null;
+  /** The message that completed this node's transfer, which it repeats until the next campaign begins. */
+  timeoutNow: TimeoutNow | null;
   /** Proposals that are held while this node is a candidate or is transferring leadership. */
   waiting: readonly ProposalRequest[];
 
@@ -382,12 +371,9 @@ export function createState(init: StateInit): RaftState {
     termLeader: null,
     leaderStore: undefined,
     successorWaitMs: null,
-    hasPostponed: false,
-    hasYielded: false,
-    longLinks: null,
+    yieldedTo: [],
+    roundTripMs: null,
     roundTrips: [],
-    lastReplyMs: null,
-    lastWriteMs: 0,
     contact: null,
     timeoutMs: init.options.electionTimeoutMs,
     gaps:
@@ -402,13 +388,14 @@ export function createState(init: StateInit): RaftState {
     unapplied: 0,
     missedIndex: 0,
     yieldsLeadership: true,
-    unwillingTransfers: { times: 0, lastMs: 0 },
+    preferredTransfers: null,
     noticedLeader: null,
     round: null,
     roundCounter: 0,
     responsive: [],
     failedRounds: 0,
     transfer: null,
+    timeoutNow: null,
     waiting: [],
     timers: {
       election: idleTimer(),

@@ -27,7 +27,7 @@
  *
  * `extensions/` holds the additions that can be read on their own, such as follower leases, ranked successors and
  * adaptive timeouts. Other additions are part of the handlers that they change: for example, exit notices and
- * rounds that end early (`election.ts`), the retry backoff (`roles.ts`), priorities (`transfer.ts`) and store
+ * rounds that end early (`election.ts`), the retry backoff (`roles.ts`) and store
  * identities (`configuration.ts`).
  */
 import { transferIfBehind } from './extensions/apply-lag.js';
@@ -61,7 +61,8 @@ import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-leas
 import { handleResendTimeout, stopResending } from './extensions/resend.js';
 import { handleProbe } from './extensions/survey.js';
 import { leaveGroup } from './roles.js';
-import { stepDownIfMandateEnded, transferIfUnwilling } from './extensions/service.js';
+import { stepDownIfMandateEnded } from './extensions/service.js';
+import { transferIfPreferred } from './extensions/preference.js';
 import {
   handleSnapshotDiscarded,
   handleSnapshotInstalled,
@@ -76,7 +77,6 @@ import {
   continueTransfer,
   handleTimeoutNow,
   handleTransfer,
-  transferByPriority,
   holdProposals,
   mustHold,
   releaseProposals,
@@ -273,8 +273,7 @@ function dispatchTimer(turn: Turn, input: Extract<Input, { type: 'timer' }>): vo
       handleHeartbeatTimeout(turn);
       transferIfHalted(turn);
       transferIfBehind(turn);
-      transferIfUnwilling(turn);
-      return transferByPriority(turn);
+      return transferIfPreferred(turn);
     case 'resend':
       return handleResendTimeout(turn);
     case 'quorumCheck':

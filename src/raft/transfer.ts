@@ -16,17 +16,13 @@ import type { Progress } from './progress.js';
 import { sendHeartbeat } from './replicator.js';
 import { becomeCandidate, becomeFollower } from './roles.js';
 import type { RaftState, Transfer } from './state.js';
-import { isUpToDate, mayTakeOver, priorityOf, successorsOf } from './extensions/succession.js';
-import { isVotingMember, observe, reply, send, type Turn } from './turn.js';
+import { expectedReplyMs } from './extensions/pacing.js';
+import { armResend } from './extensions/resend.js';
+import { mayTakeOver, successorsOf } from './extensions/succession.js';
+import { addressTo, isVotingMember, observe, reply, send, type Turn } from './turn.js';
 
 /** Limits on the number and total size of held proposals, which are later written in a single batch. */
 const maxWaiting = { count: 1024, bytes: 4 * maxBatchBytes };
-
-/**
- * A preferred voter must have been up to date for this many election timeouts before leadership is
- * transferred to it.
- */
-export const steadyTimeouts = 10;
 
 /** Handles a client's request to transfer leadership to a given voter, or to the best successor. */
 export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { type: 'transfer' }>): void {
@@ -51,33 +47,6 @@ export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { t
 }
 
 /**
- * Transfers leadership to a voter with a higher priority once it has been up to date for long enough, which
- * rules out flapping nodes. Called with every heartbeat.
- */
-export function transferByPriority(turn: Turn): void {
-  const { state, time } = turn;
-  const { leadership, transfer } = state;
-  const [peer] = successorsOf(state, time);
-  if (leadership === null || transfer !== null || peer === undefined) return;
-  // If only one of the two services is willing to lead, willingness overrides priority.
-  const isAlike = state.service.will === (peer.isWilling ? 'willing' : 'unwilling');
-  if (
-    !isAlike ||
-    !mayTakeOver(state, time, peer) ||
-    priorityOf(state, peer.id) <= priorityOf(state, state.id) ||
-    !isUpToDate(state, peer) ||
-    peer.unapplied > 0
-  ) {
-    leadership.preferred = null;
-  } else if (leadership.preferred?.id !== peer.id) {
-    leadership.preferred = { id: peer.id, sinceMs: time.nowMs };
-  } else if (time.nowMs - leadership.preferred.sinceMs >= steadyTimeouts * state.timeoutMs) {
-    leadership.preferred = null;
-    beginTransfer(turn, peer, null, 'priority');
-  }
-}
-
-/**
  * Makes a leader that is no longer a voter transfer leadership, or step down if it has no successor (§4.2.2).
  */
 export function stopLeading(turn: Turn): void {
@@ -91,12 +60,13 @@ export function stopLeading(turn: Turn): void {
 /** Starts a leadership transfer, which `continueTransfer` completes. */
 export function beginTransfer(
   turn: Turn,
-  { distance, id, linkPatienceMs, unapplied }: Progress,
+  target: Progress,
   requestId: number | null,
   reason: TransferReason,
   isForAnyVoter: boolean = reason === 'removed' || reason === 'halted',
 ): void {
   const { state, time } = turn;
+  const { distance, id, linkPatienceMs, unapplied } = target;
   // With slow disks or a slow link, the last entries take longer than one election timeout to replicate.
   const slowMs = 2 * quorumWriteTimeoutMs(state) + linkPatienceMs + (distance?.leaderMs ?? 0);
   const isProvisional = isForAnyVoter && unapplied === 0;
@@ -108,6 +78,8 @@ export function beginTransfer(
     deadlineMs: slowMs + time.runningMs + state.timeoutMs,
   };
   observe(turn, { type: 'transferBegun', term: state.currentTerm, to: id, reason });
+  // A target that has just restarted obeys only a leader that it has heard.
+  sendHeartbeat(turn, target);
 }
 
 /**
@@ -174,13 +146,15 @@ export function continueTransfer(turn: Turn): void {
  */
 function sendTimeoutNow(turn: Turn, transfer: Transfer, target: Progress): void {
   const { state } = turn;
-  const { to } = transfer;
+  const { reason, to } = transfer;
   const term = state.currentTerm;
-  if (transfer.reason === 'unwilling')
-    state.unwillingTransfers = { times: state.unwillingTransfers.times + 1, lastMs: turn.time.nowMs };
+  if (reason === 'unwilling' || reason === 'priority') {
+    const times = (state.preferredTransfers?.times ?? 0) + 1;
+    state.preferredTransfers = { times, lastMs: turn.time.nowMs, to: reason === 'priority' ? to : null };
+  }
   holdBackSuccessors(turn, target);
   state.roundCounter += 1;
-  send(turn, target.store, {
+  state.timeoutNow = addressTo<TimeoutNow>(target.store, {
     type: 'timeoutNow',
     group: state.group,
     from: state.id,
@@ -190,25 +164,30 @@ function sendTimeoutNow(turn: Turn, transfer: Transfer, target: Progress): void 
     counter: state.roundCounter,
     ...(transfer.isProvisional && { isProvisional: true }),
   });
+  send(turn, undefined, state.timeoutNow);
+  armResend(turn, expectedReplyMs(state, 'vote'));
   observe(turn, { type: 'handedOver', term, to });
-  // This node grants no lease until it hears from the next leader. If TimeoutNow is lost, the successors
+  // This node grants no lease until it hears from the next leader. If the target is down, the successors
   // campaign in rank order, and this node after them.
   becomeFollower(turn, 'handedOver', 'electionTimer');
   end(turn, transfer, { type: 'handedOver', to, term });
 }
 
 /**
- * Makes all other voters wait for a target that is so far away that they would time out before they hear from it.
+ * Makes this node expect the target's round trip, and all other voters too if they would otherwise time out first.
  * That is common with an adaptive timeout, which follows the nearest quorum.
  */
 function holdBackSuccessors(turn: Turn, target: Progress): void {
   const { state } = turn;
   const { leadership, timeoutMs } = state;
-  const roundTripMs = target.distance?.leaderMs ?? 0;
-  if (leadership === null || 2 * roundTripMs <= timeoutMs) return;
-  leadership.leewayMs = 2 * roundTripMs;
-  state.longLinks = { quorumMs: roundTripMs, leewayMs: leadership.leewayMs };
-  for (const peer of leadership.peers) if (peer !== target) sendHeartbeat(turn, peer);
+  state.roundTripMs = target.distance?.leaderMs ?? 0;
+  if (leadership === null || 2 * state.roundTripMs <= timeoutMs) return;
+  for (const peer of leadership.peers) {
+    // Without a rank, a voter waits for longer than its round trip.
+    peer.successorWaitMs = null;
+    peer.distance &&= { ...peer.distance, quorumMs: state.roundTripMs };
+    if (peer !== target) sendHeartbeat(turn, peer);
+  }
 }
 
 function end(turn: Turn, transfer: Transfer, outcome: TransferOutcome): void {
@@ -226,6 +205,8 @@ export function handleTimeoutNow(
   { from, incarnation, term, counter, isProvisional }: TimeoutNow,
 ): void {
   const { state } = turn;
+  // The sender repeats its message until it hears of the campaign.
+  if (state.currentTerm === term + 1 && state.votedFor === state.id) return;
   const isFollowed = state.leaderId === from && state.leaderIncarnation === incarnation;
   if (!isFollowed || term !== state.currentTerm || !isVotingMember(state)) {
     observe(turn, { type: 'messageRefused', from, reason: 'lateTransfer' });

@@ -12,6 +12,7 @@ import type { CoreEvent } from './events.js';
 import type { TimerName } from './inputs.js';
 import { configurationInForce, type Entry, type LogBase } from './log.js';
 import type { Envelope, Message } from './messages.js';
+import { longestTimeout, usesRoundTrips } from './options.js';
 import { drawBetween } from './random.js';
 import type { RaftState } from './state.js';
 import type { Time } from './time.js';
@@ -132,19 +133,26 @@ export function clearTimer(turn: Turn, timer: TimerName): void {
  * together, and do not keep doing so.
  */
 export function drawElectionTimeout(state: RaftState): number {
-  const { quorumMs = 0, leewayMs = 0 } = state.longLinks ?? {};
-  const minMs = Math.max(state.timeoutMs, quorumWriteTimeoutMs(state), 1.25 * quorumMs + leewayMs);
+  const replyMs = usesRoundTrips(state.options) ? 1.25 * (state.roundTripMs ?? 0) : 0;
+  const minMs = Math.max(state.timeoutMs, quorumWriteTimeoutMs(state), replyMs);
   return drawBetween(state.random, minMs, state.options.electionJitterMs);
 }
+
+/** A round that is too short is wasted, and one that is too long costs little, so two failures reach the usual maximum. */
+const roundGrowth = 8;
 
 /** Returns the timeout for one pre-vote or vote round. */
 export function drawVoteTimeout({ state }: Turn): number {
   // The many replies of a large group take longer. Waiting costs nothing if lost requests are repeated.
   const factor = state.options.rules.resendVoteRequests ? Math.sqrt(sizeFactor(state)) : 1;
-  return Math.max(
-    state.options.voteTimeoutMs ?? factor * drawElectionTimeout(state),
-    quorumWriteTimeoutMs(state),
+  // Without a leader, no heartbeat raises an adaptive timeout, so each failed round gives the next one longer.
+  const grownMs = Math.min(
+    longestTimeout(state.options),
+    state.timeoutMs * roundGrowth ** state.failedRounds,
   );
+  const roundMs =
+    state.options.voteTimeoutMs ?? factor * drawElectionTimeout(state) + (grownMs - state.timeoutMs);
+  return Math.max(roundMs, quorumWriteTimeoutMs(state));
 }
 
 /**

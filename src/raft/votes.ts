@@ -12,8 +12,8 @@ import {
 import { configurationInForce, isOlder, lastPositionOf } from './log.js';
 import { isVoter, matchesStore } from './configuration.js';
 import { waitAfterExitNoticeMs } from './election.js';
-import { rivalWaitMs, yieldsPreVote } from './extensions/first-election.js';
-import { postponeCampaign } from './extensions/slots.js';
+import { stallGraceLeftMs } from './extensions/failure-detection.js';
+import { yieldTo } from './extensions/tie-break.js';
 import { findPeer } from './progress.js';
 import { resume, sendHeartbeat } from './replicator.js';
 import { adoptTerm, becomeFollower, closeRound, reportLoss } from './roles.js';
@@ -23,16 +23,9 @@ import { armElectionTimer, armTimer, isVotingMember, observe, send, type Turn } 
 /** Handles a pre-vote request. On a follower or candidate, this changes no term, vote or leader. */
 export function handlePreVoteRequest(turn: Turn, request: PreVoteRequest): void {
   const { state } = turn;
-  const wasFollower = state.role === 'follower';
   const reason = refusePreVote(turn, request);
   sendVoteReply(turn, request, reason);
-  if (reason === null && wasFollower) postponeCampaign(turn);
-  if (reason === null && yieldsPreVote(state, request.from)) {
-    const waitMs = rivalWaitMs(state);
-    state.hasYielded = true;
-    reportLoss(turn, closeRound(turn), 'votedForAnother', waitMs);
-    armTimer(turn, 'election', waitMs);
-  }
+  if (reason === null) yieldTo(turn, request.from);
   // The candidate is campaigning because it has not heard from this leader, so contact it now.
   if (state.role === 'leader' && (reason === 'staleTerm' || reason === 'leaderActive'))
     resendToCandidate(turn, request);
@@ -53,6 +46,9 @@ function refusePreVote(turn: Turn, request: PreVoteRequest): RefusalReason | nul
   // This node's lease forbids it to support another candidate within one election timeout of a heartbeat
   // (dissertation §4.2.3).
   if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';
+  // A voter that was stalled cannot tell yet whether its leader has failed, or was stalled too.
+  const followsAnother = state.leaderId !== null && state.leaderId !== request.from;
+  if (rules.lease && followsAnother && stallGraceLeftMs(turn, state.timeoutMs) > 0) return 'leaseLive';
   // A leader must hold every committed entry (§5.4.1).
   if (isOlder(request.lastLog, lastPositionOf(state.log))) return 'staleLog';
   return null;
@@ -135,7 +131,6 @@ function sendVoteReply(
     round: request.round,
     granted: reason === null,
     reason,
-    ...(leaseMs !== null && state.longLinks !== null && { leaseLeftMs: leaseMs }),
   });
   const seen = {
     phase,

@@ -10,7 +10,6 @@ import { createRandom, drawBetween } from '../raft/random.js';
 import type { AppendEntries } from '../raft/messages.js';
 import { isLongLink, linkOf } from '../raft/extensions/distances.js';
 import { heartbeatSamples } from '../raft/extensions/round-trips.js';
-import { longSlotMs, recordRoundTrip, slotMs } from '../raft/extensions/slots.js';
 import { internId } from './intern.js';
 import type { WorldObserver } from './observer.js';
 import { World } from './world.js';
@@ -147,17 +146,13 @@ interface Learnt {
 }
 
 function learnLinks({ core, linkDelay }: LostLeaderOptions): Learnt {
-  const leadership = { roundTripMs: core.successorSlotMs / 3 };
-  const leader = { leadership, options: core, timeoutMs: core.electionTimeoutMs };
   const random = createRandom(0);
   const drawRoundTrip = (): number => (drawDelayNs(linkDelay, random) + drawDelayNs(linkDelay, random)) / 1e6;
-  for (let replies = 0; replies < 1000; replies += 1) recordRoundTrip(leadership, drawRoundTrip());
   const samplesMs = Array.from({ length: heartbeatSamples }, drawRoundTrip);
-  if (!isLongLink(core, samplesMs)) return { slotMs: slotMs(leader), fields: {} };
+  if (!isLongLink(core, samplesMs)) return { slotMs: core.successorSlotMs, fields: {} };
   const { leaderMs, jitterMs } = linkOf(samplesMs);
-  const successor = { leaderMs, jitterMs, quorumMs: leaderMs };
   return {
-    slotMs: longSlotMs(leader, successor, successor, leaderMs),
+    slotMs: core.successorSlotMs + Math.min(core.electionTimeoutMs, leaderMs / 2 + 2 * jitterMs),
     fields: { longLinks: { quorumMs: leaderMs + jitterMs, leewayMs: 0 } },
   };
 }

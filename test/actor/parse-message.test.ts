@@ -23,7 +23,6 @@ const probes = (['probe', 'probeReply'] as const).map((type): Message => {
   return { type, group, from, to, incarnation, term, probedMs: 12.5 };
 });
 const surveying = heartbeat({ longLinks: { quorumMs: 80.5, leewayMs: 0 }, survey: [asNodeId('n3')] });
-const leased = voteReply({ granted: false, reason: 'leaseLive', leaseLeftMs: 0.5 });
 
 const wellFormed: readonly Message[] = [
   voteRequest(),
@@ -42,7 +41,6 @@ const wellFormed: readonly Message[] = [
   heartbeat({ electionTimeoutMs: 17.5 }),
   ...probes,
   surveying,
-  leased,
   heartbeat({ survey: [] }),
   appendReply({ roundTrips: [] }),
   appendReply({ roundTrips: [[asNodeId('n3'), 0]] }),
@@ -310,7 +308,6 @@ test('measurements of links are finite, and those that delay a campaign are with
   const noWait = [...noTime, undefined, -1, maxDurationMs + 1];
   for (const [message, path, values] of [
     ...probes.map((probe) => [probe, 'probedMs', [...noTime, undefined]] as const),
-    [leased, 'leaseLeftMs', noTime],
     [surveying, 'longLinks', [null, []]],
     [surveying, 'longLinks.quorumMs', noWait],
     [surveying, 'longLinks.leewayMs', noWait],

@@ -1,7 +1,7 @@
-/** The pacing of a campaign: repeated requests, the backoff, and waiting for a rival. */
+/** The pacing of a campaign: repeated requests and the backoff. */
 import test from 'ava';
 import { recordWriteLatency } from '../../src/raft/extensions/disks.js';
-import { at, follower, h, isNear, r, slot, T, type Setup, type TestNode } from './harness.js';
+import { follower, h, isNear, r, slot, T, type Setup, type TestNode } from './harness.js';
 
 const voters = (count: number): string[] => Array.from({ length: count }, (_, place) => `n${place + 1}`);
 
@@ -52,6 +52,7 @@ test('a request is overdue after the round trip to a quorum, and in a vote after
   recordWriteLatency(node.state, node.state.id, 7);
   node.fire('election');
   t.true(isNear(node.remainingMs('resend'), 45 + slot / 2));
+  node.advance(40);
   for (const id of ['n3', 'n4']) node.peer(id).repliesToPreVote();
   t.true(isNear(node.remainingMs('resend'), 45 + 14 + slot / 2));
 });
@@ -65,14 +66,17 @@ test('a node that never had a leader waits a heartbeat interval for its first re
   t.true(isNear(node.remainingMs('resend'), 9 + slot / 2));
 });
 
-test('a node that is cut off soon repeats no request', (t) => {
-  const node = successor();
+test('regression: failed rounds lengthen the next up to an adaptive maximum, and requests are repeated within T', (t) => {
+  const adaptiveTimeout = { minMs: T, maxMs: 20 * T, holdMs: 0, halfLifeMs: T };
+  const node = successor({ options: { adaptiveTimeout, electionJitterMs: 0 } });
   node.fire('election');
-  for (let failed = 0; failed < 12; failed += 1) {
+  for (const timeouts of [1, 8, 20, 20]) {
+    t.true(isNear(node.remainingMs('preVote'), timeouts * T));
     node.fire('preVote');
     node.fire('election');
   }
-  t.true(node.remainingMs('resend') > node.remainingMs('preVote'));
+  for (let repeats = 0; repeats < 10; repeats += 1) node.fire('resend');
+  t.true(isNear(node.remainingMs('resend'), T));
 });
 
 test('a round outlasts the round trip to a quorum, even if that exceeds T', (t) => {
@@ -103,32 +107,3 @@ for (const [count, replyMs, rangeMs] of [
     t.true(Math.max(...waitsMs) <= rangeMs && Math.max(...waitsMs) > 0.7 * rangeMs, waitsMs.join(' '));
   });
 }
-
-test('a granted pre-vote postpones the voter’s campaign once, and a refused one never', (t) => {
-  const node = successor({ rank: 2, term: 1, log: [1] });
-  const postponedMs = (lastLog = at(1, 1)): number => {
-    const beforeMs = node.remainingMs('election');
-    node.peer('n3').asksPreVote({ lastLog });
-    return Math.round(node.remainingMs('election') - beforeMs);
-  };
-  node.advance(T);
-  t.deepEqual([postponedMs(at(0, 0)), postponedMs(), postponedMs()], [0, slot, 0]);
-  node.fire('election');
-  node.fire('preVote');
-  t.is(postponedMs(), slot, 'again after its own campaign');
-  node.peer('n2').appends({ rank: 2 });
-  node.advance(T);
-  t.is(postponedMs(), slot, 'again after a heartbeat');
-});
-
-test('a successor that missed the last heartbeat on long links returns to its slot after the voters’ leases', (t) => {
-  const node = successor({ rank: 1, quorumMs: 10, voters: voters(3) });
-  const voter = successor({ id: 'n3', quorumMs: 10, voters: voters(3) });
-  voter.advance(T - 30);
-  const refusal = voter
-    .receive(node.fire('election').message('preVoteRequest', 'n3'))
-    .message('preVoteReply');
-  node.advance(10);
-  node.receive(refusal);
-  t.true(isNear(node.remainingMs('election'), 30 - 10 + slot + slot / 8));
-});

@@ -10,7 +10,7 @@ function stayAfterTransfers(agoMs: number): number {
   const stores = Stores.found('a1', 'b1', 'c1');
   const state = stores.state('a1');
   const sinceMs = stores.time.nowMs;
-  state.unwillingTransfers = { times: 3, lastMs: sinceMs - agoMs };
+  state.preferredTransfers = { times: 3, lastMs: sinceMs - agoMs, to: null };
   stores.step('a1', { type: 'service', service: { will: 'unwilling', endedTerm: 0 } });
   while (state.role === 'leader' && stores.time.nowMs < sinceMs + 200 * T) {
     stores.advance(h);

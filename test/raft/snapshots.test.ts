@@ -118,7 +118,7 @@ test('resent entries start after a snapshot that has delivered some of them', (t
   node.peer('n3').repliesToPart(at(2, 22), null);
   node.advance(h);
   const beat = node.fire('heartbeat').sent.find(({ to }) => to === 'n3');
-  node.advance(h);
+  node.advance(1);
   const resent = node.peer('n3').repliesToAppend(beat as AppendEntries);
   t.deepEqual(partsIn(resent), []);
   t.like(resent.sent, [{ prevLog: at(2, 22), entries: { length: 1 } }]);

@@ -5,6 +5,7 @@ import {
   candidate,
   command,
   configurationEntry,
+  extremesOf,
   follower,
   followerOf,
   h,
@@ -198,17 +199,15 @@ test('exit notice: a node without a rank waits U(0, r)', (t) => {
   t.true(new Set(waitsMs).size > 10);
 });
 
-test('new nodes campaign in configuration order, spread over R, the first one immediately', (t) => {
-  for (const [id, waitMs] of [
-    ['n1', 0],
-    ['n2', R / 5],
-    ['n5', (4 * R) / 5],
-  ] as const) {
-    t.true(isNear(follower({ ...five, id }).remainingMs('election'), waitMs), id);
+test('the first voter of a new group campaigns immediately, and the others between one slot and R later', (t) => {
+  t.is(follower(five).remainingMs('election'), 0);
+  for (const setup of [
+    { ...five, id: 'n2' },
+    { voters: ['n2', 'n3'], oldVoters: ['n1', 'n3'] },
+  ]) {
+    const [leastMs, mostMs] = extremesOf((seed) => follower({ ...setup, seed }).remainingMs('election'));
+    t.true(isNear(leastMs, slot) && mostMs > 0.9 * R && mostMs <= R);
   }
-  const { voters, oldVoters } = members(['n2', 'n3'], ['n3', 'n1']);
-  const joint = follower({ voters, oldVoters: oldVoters ?? [] });
-  t.true(isNear(joint.remainingMs('election'), (3 * R) / 4));
 });
 
 test('rule rankedSuccessors off: a brand-new node draws its first timeout from [0, R]', (t) => {
@@ -229,20 +228,36 @@ test('a promoted learner has no rank until the leader sends one', (t) => {
   t.deepEqual(node.armed(), ['election']);
 });
 
-test('a new leader estimates round-trip times from its election round, excluding its own stall', (t) => {
-  for (const [runningMs, slotMs] of [
-    [5, 3 * 5],
-    [0, slot],
+test('a new leader sends the round trip of its vote, without its own stall, until it has measured the link', (t) => {
+  for (const [runningMs, sentMs] of [
+    [5, 5],
+    [0, undefined],
   ] as const) {
-    const node = candidate(five);
+    const node = candidate();
     node.advance(5, runningMs);
     node.peer('n2').repliesToVote();
-    const waits = node.peer('n3').repliesToVote().all('appendEntries');
-    t.true(isNear(Math.max(...waits.map(({ successorWaitMs }) => successorWaitMs ?? 0)), 3 * slotMs));
+    const estimates = Array.from({ length: 4 }, () => {
+      const beat = node.fire('heartbeat').message('appendEntries', 'n2');
+      node.peer('n2').repliesToAppend(beat);
+      return beat.longLinks?.quorumMs;
+    });
+    t.deepEqual(estimates, [sentMs, sentMs, sentMs, undefined]);
   }
 });
 
-test('on short links the slot is three times the p90 round-trip time that the leader measures, up to T / 4', (t) => {
+test('regression: a successor does not wait its slots for peers that have exited with the leader', (t) => {
+  for (const exits of [
+    ['n2', 'n3'],
+    ['n3', 'n2'],
+  ]) {
+    const node = follower(five);
+    node.peer('n2').appends({ term: 1, rank: 10 });
+    for (const id of exits) node.exitOf(id, { term: 1 });
+    t.true(node.remainingMs('election') <= r);
+  }
+});
+
+test('the slot grows only while all recent round trips are long', (t) => {
   const node = leader(five);
   const lastWaitMs = (): number => {
     const waits = node
@@ -260,14 +275,8 @@ test('on short links the slot is three times the p90 round-trip time that the le
   };
   beatsOf(1);
   t.is(lastWaitMs(), 3 * slot, 'never less than what was asked for');
-  beatsOf(1, 5, 5, 5, 5);
-  const slowMs = lastWaitMs() / 3;
-  t.true(slowMs > 3 * 4.5 && slowMs < 3 * 6, `${slowMs}`);
-  beatsOf(1);
-  beatsOf(2, 2, 6);
-  t.true(lastWaitMs() / 3 > 3 * 4, 'one in three is long');
   beatsOf(1, 15, 15, 15);
-  t.is(lastWaitMs(), (3 * T) / 4);
+  t.is(lastWaitMs(), 3 * slot);
   beatsOf(16);
   t.is(lastWaitMs(), 3 * (slot + 8), 'long and steady links add only the delay of one request');
   beatsOf(1);

@@ -55,7 +55,7 @@ test('§3.10 a leader of 3 with a fully replicated log transfers leadership in t
   const [n1] = cluster();
   const outcome = n1.transfer('n3');
   t.like(outcome.message('timeoutNow'), { to: 'n3', term: 1 });
-  t.is(outcome.sent.length, 1);
+  t.like(outcome.sent, [{ type: 'appendEntries', to: 'n3' }, { type: 'timeoutNow' }]);
   t.like(outcome.event('steppedDown'), { from: 'leader', reason: 'handedOver' });
   t.deepEqual(outcome.replies, [{ type: 'handedOver', to: asNodeId('n3'), term: asTerm(1) }]);
   t.is(n1.state.role, 'follower');
@@ -230,7 +230,7 @@ test('pitfall 20: §3.10 a late or duplicate transfer request, or one from a non
   refuses(node, () => node.peer('n1').handsOver(2));
   refuses(node, () => node.peer('n1').handsOver(4));
   node.peer('n1').handsOver();
-  refuses(node, () => node.peer('n1').handsOver(3));
+  t.deepEqual(node.peer('n1').handsOver(3).effects, [], 'a repeated request is no fault');
   refuses(node, () => node.peer('n1').handsOver(4));
 
   const alone = quietFollower({ id: 'n2', term: 3 });
@@ -383,4 +383,20 @@ test('a leader does not transfer leadership to a higher-priority voter that is i
     }
     t.is(node.state.transfer, null);
   }
+});
+
+test('regression: TimeoutNow is repeated with doubling waits, for about T or until the next term', (t) => {
+  const [n1] = cluster();
+  const request = n1.transfer('n3').message('timeoutNow');
+  const waitsMs = [];
+  while (n1.state.timers.resend.armed && waitsMs.length < 20) {
+    waitsMs.push(n1.remainingMs('resend'));
+    t.deepEqual(n1.fire('resend').sent, [request]);
+  }
+  t.deepEqual(waitsMs, [2, 4, 8, 16, 32, 64, 128]);
+
+  const [answered] = cluster();
+  answered.transfer('n3');
+  answered.peer('n3').asksVote();
+  t.false(answered.state.timers.resend.armed);
 });

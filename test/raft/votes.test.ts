@@ -15,6 +15,7 @@ import {
   members,
   quietFollower,
   R,
+  slot,
   T,
   type Outcome,
   type TestNode,
@@ -172,8 +173,8 @@ for (const phase of ['preVote', 'vote'] as const) {
     t.is(reasonFor(followerOf('n2').peer('n2', 2).asks(phase)), 'leaseLive');
   });
 
-  test(`§4.2.3 a lease expires in elapsed time: a voter that stalled for T grants a ${name}`, (t) => {
-    const node = followerOf('n2');
+  test(`§4.2.3 a lease expires in elapsed time: without a stall grace, a voter that stalled for T grants a ${name}`, (t) => {
+    const node = followerOf('n2', { options: { stallGraceMs: 0 } });
     node.advance(T, 1);
     t.is(reasonFor(node.peer('n3').asks(phase)), null);
   });
@@ -377,7 +378,11 @@ test('§6.2 a leader whose quorum check is due at a pre-vote steps down, keeps i
       ['follower', asTerm(1), node.state.id],
     );
     t.deepEqual(outcome.writes, []);
-    t.true(node.remainingMs('election') >= T && node.remainingMs('election') <= T + R);
+    // A granted pre-vote adds the wait of the tie-break.
+    t.true(
+      node.remainingMs('election') >= T &&
+        node.remainingMs('election') <= T + R + (reason === null ? slot : 0),
+    );
   }
 });
 
@@ -551,7 +556,7 @@ test('a vote event reports the time since leader contact on both clocks, and a s
   const node = followerOf('n2');
   node.advance(2 * T, 10);
   const { events } = node.peer('n3').asks('preVote');
-  t.like(events[0], { type: 'voteGranted', silentMs: 10, sharedSilentMs: 2 * T });
+  t.like(events[0], { type: 'voteRefused', silentMs: 10, sharedSilentMs: 2 * T });
 });
 
 test('a vote event reports the request and the reason for its rejection', (t) => {
@@ -581,3 +586,18 @@ test('a vote event reports the request and the reason for its rejection', (t) =>
     },
   ]);
 });
+
+for (const [what, reason, ask] of [
+  ['a pre-vote', 'leaseLive', (node) => node.peer('n3').asksPreVote()],
+  ['a vote', null, (node) => node.peer('n3').asksVote()],
+  ['its leader’s pre-vote', null, (node) => node.peer('n2').asksPreVote()],
+] satisfies [string, string | null, (node: TestNode) => Outcome][]) {
+  test(`regression: within its stall grace, a voter ${reason === null ? 'grants' : 'refuses'} ${what}`, (t) => {
+    const reasonAfter = (runningMs: number, lease = true): unknown => {
+      const node = followerOf('n2', { options: { stallGraceMs: 30 }, rules: { lease } });
+      node.advance(2 * T, runningMs);
+      return reasonFor(ask(node));
+    };
+    t.deepEqual([reasonAfter(29), reasonAfter(30), reasonAfter(29, false)], [reason, null, null]);
+  });
+}

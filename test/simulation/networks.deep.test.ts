@@ -104,7 +104,7 @@ test('regions: entries on their way cost no rank, but overdue ones do, even if t
   t.deepEqual([...new Set(firstUnderWrites())], ['n3']);
 });
 
-test('regions: the first successor waits for a lease that began late, because a detour is faster than the link', (t) => {
+test('regions: the first successor retries and wins after a lease that began late, because a detour is faster than the link', (t) => {
   const { world, rounds, failover } = settled({
     ...cities,
     regions: { a: 1, b: 1, c: 1 },
@@ -112,7 +112,10 @@ test('regions: the first successor waits for a lease that began late, because a 
   });
   world.crash(n1);
   failover();
-  t.deepEqual(rounds, ['n2 preVote', 'n2 vote']);
+  t.deepEqual(
+    rounds.filter((round) => round.endsWith(' vote')),
+    ['n2 vote'],
+  );
 });
 
 test('regions: ranks follow a change of the links between followers, and a follower that fails', (t) => {

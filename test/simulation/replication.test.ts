@@ -36,11 +36,8 @@ test('lost acknowledgements delay a commit by half a heartbeat interval, and by 
   t.true((times.at(-1) ?? NaN) < 40, `${times.at(-1)} ms at most`);
 });
 
-test('under load an entry is sent once over links of 50 ms, and twice at most where each write takes 40 ms', (t) => {
-  for (const [slow, most] of [
-    [{ linkDelay: fixedDelay(50) }, 1],
-    [{ storeDelay: fixedDelay(40) }, 2],
-  ] as const) {
+test('under load an entry is sent once, over links of 50 ms and where each write takes 40 ms', (t) => {
+  for (const slow of [{ linkDelay: fixedDelay(50) }, { storeDelay: fixedDelay(40) }]) {
     const sends = new Map<string, number>();
     const world = createWorld(
       { nodes: 3, ...slow },
@@ -58,7 +55,7 @@ test('under load an entry is sent once over links of 50 ms, and twice at most wh
     load(world, 1000);
     world.run(5000);
     t.is(leader.state.commitIndex, asLogIndex(101));
-    t.is(Math.max(...sends.values()), most);
+    t.is(Math.max(...sends.values()), 1);
   }
 });
 

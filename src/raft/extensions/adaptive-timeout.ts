@@ -9,7 +9,7 @@
  *   h).
  * - *Rising and falling.* T rises immediately, by at least a quarter, and an extra heartbeat announces it. T
  *   falls as the gaps decay, by at least a quarter or to the minimum. A new leader starts with the T that it
- *   last received.
+ *   last received, and raises it at once if its own vote took longer.
  * - *Safety.* A follower grants a lease of the T that it received, counted from that heartbeat, and reports
  *   that T in its reply. The leader counts each peer's reported lease, so it never relies on more than was
  *   granted while T rises. When T falls, no follower shortens a lease that it has already granted.

@@ -1,8 +1,7 @@
 /**
- * Handling of slow disks, where a write takes more than half the election timeout. Each node reports its own
- * write latency. A single slow disk only costs its node the leadership. If no quorum writes faster, a new
- * leader would do no better, so the whole group extends its timeouts instead. Nothing here affects fast
- * disks.
+ * Handling of slow disks, where a write takes more than one successor slot or half the election timeout. Each node
+ * reports its own write latency. A single slow disk only costs its node its rank, or the leadership. If no quorum writes
+ * faster, a new leader would do no better, so the whole group extends its timeouts instead.
  */
 import { quorumValue } from '../ballot.js';
 import type { NodeId } from '../brands.js';
@@ -21,8 +20,8 @@ const maxTimeouts = 100;
  * local node.
  */
 export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number): void {
-  if (id === state.id) state.lastWriteMs = Math.min(tookMs, state.timeoutMs);
-  const writeMs = tookMs > state.options.electionTimeoutMs / 2 ? tookMs : 0;
+  const { electionTimeoutMs, successorSlotMs } = state.options;
+  const writeMs = tookMs > Math.min(electionTimeoutMs / 2, successorSlotMs) ? tookMs : 0;
   if (writeMs !== writeMsOf(state, id)) state.slowWrites = { ...state.slowWrites, [id]: writeMs };
 }
 

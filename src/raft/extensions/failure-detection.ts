@@ -22,11 +22,15 @@ export function resetElectionTimer(turn: Turn, contact: Time): void {
  * needs no grace period.
  */
 export function deferAfterOwnStall(turn: Turn): boolean {
-  const { contact, options, timers } = turn.state;
-  if (contact === null) return false;
-  const { delayMs } = timers.election;
-  const deadlineMs = contact.runningMs + Math.min(delayMs, options.stallGraceMs);
-  if (deadlineMs - turn.time.runningMs <= clockGrainMs) return false;
-  armTimerAt(turn, 'election', deadlineMs, delayMs, 'running');
-  return true;
+  const { delayMs } = turn.state.timers.election;
+  const leftMs = stallGraceLeftMs(turn, delayMs);
+  if (leftMs > 0) armTimerAt(turn, 'election', turn.time.runningMs + leftMs, delayMs, 'running');
+  return leftMs > 0;
+}
+
+/** Returns how much longer this node must run before it counts `timeoutMs` without a heartbeat against the leader. */
+export function stallGraceLeftMs({ state: { contact, options }, time }: Turn, timeoutMs: number): number {
+  const leftMs =
+    (contact?.runningMs ?? -Infinity) + Math.min(timeoutMs, options.stallGraceMs) - time.runningMs;
+  return leftMs > clockGrainMs ? leftMs : 0;
 }

@@ -45,6 +45,15 @@ export function recordQuorumGap(state: RaftState, sinceMs: number, time: Time): 
 }
 
 /**
+ * Records the winner's vote as its first wait for a quorum, if replies that slow would cost it the leadership. Only half
+ * counts, because a vote includes writes and repeats. With the margin, that lasts until heartbeats give a better value.
+ */
+export function recordVoteGap(state: RaftState, voteMs: number, time: Time): void {
+  if (state.gaps !== null) state.gaps.openGap = null;
+  if (voteMs > state.timeoutMs) recordOwnQuorumGap(state, voteMs / 2 + state.options.heartbeatMs, time);
+}
+
+/**
  * Records a gap when a leader is deposed although its lease is still live on its running clock. The leader
  * stalled and its followers timed out. They kept running meanwhile, so this is the only gap that is measured
  * on the `now` clock.

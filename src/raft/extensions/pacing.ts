@@ -2,10 +2,13 @@
 import type { Phase } from '../events.js';
 import { configurationInForce } from '../log.js';
 import type { RaftState } from '../state.js';
-import { quorumWriteTimeoutMs } from './disks.js';
+import { drawBetween } from '../random.js';
+import { writeMsOf } from './disks.js';
 
 /** The largest group for which the configured waits are meant. */
 const smallGroup = 9;
+/** The largest group whose simultaneous campaigns the tie-break alone sorts out on two cores. */
+const largeGroup = 27;
 
 /** Returns how many times as many messages as in a small group one round takes, and at least 1. */
 export function sizeFactor({ log }: RaftState): number {
@@ -13,30 +16,23 @@ export function sizeFactor({ log }: RaftState): number {
 }
 
 /**
- * Returns how much longer than a randomized timeout this node waits in a large group. The whole group starts its
- * timers together after a start or a vote, and simultaneous campaigns would delay each other's replies. The first
- * voters are farthest apart, because one of them nearly always wins.
+ * Draws how much longer than a randomized timeout this node waits in a very large group. The whole group starts its
+ * timers together after a start or a vote, and the messages of simultaneous campaigns grow with the square of its size.
  */
 export function staggerMs(state: RaftState): number {
-  const excess = sizeFactor(state) - 1;
-  if (excess === 0 || !state.options.rules.rankedSuccessors) return 0;
-  return 2 * excess * state.timeoutMs * Math.sqrt(placeAmongVoters(state));
+  const excess = (configurationInForce(state.log).configuration.voters.length / largeGroup) ** 2 - 1;
+  if (excess <= 0 || !state.options.rules.rankedSuccessors) return 0;
+  return drawBetween(state.random, 0, excess * state.timeoutMs);
 }
 
-/** Returns this voter's position in the configuration, from 0 to below 1. */
-export function placeAmongVoters({ id, log }: RaftState): number {
-  const { configuration } = configurationInForce(log);
-  const voters = [...configuration.voters, ...(configuration.oldVoters ?? [])];
-  return Math.max(0, voters.indexOf(id)) / voters.length;
-}
-
-/** Returns the time after which the replies of a quorum are overdue. A vote reply waits for a write. */
+/**
+ * Returns the time after which the replies of a quorum are overdue. An eighth of the round trip allows for jitter, and half a slot
+ * for the work of the nodes. A vote reply also waits for a write.
+ */
 export function expectedReplyMs(state: RaftState, phase: Phase): number {
-  const { contact, lastReplyMs, lastWriteMs, longLinks, options } = state;
-  // A leader reports long links, so its silence means short ones. A node without a leader has only its own rounds.
-  const roundTripMs = longLinks?.quorumMs ?? (contact === null ? (lastReplyMs ?? options.heartbeatMs) : 0);
-  const writeMs = phase === 'vote' ? Math.max(2 * lastWriteMs, quorumWriteTimeoutMs(state)) : 0;
-  return 1.125 * roundTripMs + writeMs + (sizeFactor(state) * options.successorSlotMs) / 2;
+  const writeMs = phase === 'vote' ? 2 * writeMsOf(state, state.id) : 0;
+  const roundTripMs = state.roundTripMs ?? state.options.heartbeatMs;
+  return 1.125 * roundTripMs + writeMs + (sizeFactor(state) * state.options.successorSlotMs) / 2;
 }
 
 /**
@@ -44,9 +40,10 @@ export function expectedReplyMs(state: RaftState, phase: Phase): number {
  * the range, and in a large group also its limit.
  */
 export function backoffRangeMs(state: RaftState): number {
-  const { failedRounds, lastReplyMs, options, timeoutMs } = state;
+  const { failedRounds, options, timeoutMs } = state;
+  const roundTripMs = state.roundTripMs ?? 0;
   const growth = 2 ** Math.min(failedRounds, maxDoublings);
-  const measuredMs = sizeFactor(state) * Math.min(timeoutMs, (lastReplyMs ?? 0) * growth);
+  const measuredMs = sizeFactor(state) * Math.min(Math.max(timeoutMs, roundTripMs), roundTripMs * growth);
   return Math.max(Math.min(timeoutMs, options.retryJitterMs * growth), measuredMs);
 }
 

@@ -1,6 +1,6 @@
 /**
- * Repeats unanswered vote requests within their round (§5.1), so that a lost message costs about one round trip
- * instead of an election timeout. A repeated request equals the first, like a duplicate that the network made.
+ * Repeats unanswered vote requests within their round (§5.1), and TimeoutNow, so that a lost message costs about one
+ * round trip instead of an election timeout. A repeated request equals the first, like a duplicate that the network made.
  */
 import { hasVoted } from '../ballot.js';
 import { otherVoters, storeOf } from '../configuration.js';
@@ -23,24 +23,30 @@ export function requestVotes(turn: Turn, round: OpenRound): void {
         : { type: 'voteRequest', ...request, token },
     );
   }
-  const { state } = turn;
-  if (!state.options.rules.resendVoteRequests) return;
-  // A node that is cut off fails round after round, and soon repeats nothing.
-  const doublings = Math.min(round.attempts + Math.max(0, state.failedRounds - promptRounds), maxDoublings);
+  // The limit lets a long round notice soon that a partition has healed.
+  const replyMs = expectedReplyMs(turn.state, phase);
+  armResend(turn, Math.max(replyMs, Math.min(replyMs * 2 ** round.attempts, turn.state.timeoutMs)));
   round.attempts += 1;
-  armTimer(turn, 'resend', Math.min(expectedReplyMs(state, phase) * 2 ** doublings, maxWaitMs));
 }
 
-/** The number of failed rounds after which the first wait of a round starts to double too. */
-const promptRounds = 4;
-const maxDoublings = 20;
-const maxWaitMs = 2 ** 30;
+/** Schedules the next attempt. */
+export function armResend(turn: Turn, waitMs: number): void {
+  if (turn.state.options.rules.resendVoteRequests) armTimer(turn, 'resend', waitMs);
+}
 
 export function handleResendTimeout(turn: Turn): void {
-  if (turn.state.round !== null) requestVotes(turn, turn.state.round);
+  const { round, timeoutNow, timers } = turn.state;
+  if (round !== null) requestVotes(turn, round);
+  if (timeoutNow === null) return;
+  send(turn, undefined, timeoutNow);
+  // A leader that was removed never campaigns, and may never hear of the next term.
+  if (timers.resend.delayMs < turn.state.timeoutMs) armResend(turn, 2 * timers.resend.delayMs);
+  else turn.state.timeoutNow = null;
 }
 
-/** Clears the timer once no round is open. Called after every turn. */
+/** Clears the timer once nothing is left to repeat. Called after every turn. */
 export function stopResending(turn: Turn): void {
-  if (turn.state.round === null) clearTimer(turn, 'resend');
+  const { state } = turn;
+  if (state.round !== null || state.timeoutNow?.term !== state.currentTerm) state.timeoutNow = null;
+  if (state.round === null && state.timeoutNow === null) clearTimer(turn, 'resend');
 }

@@ -7,13 +7,16 @@
  * A rank only delays a candidacy and never forbids one, because the lowest-ranked node may be the only one that
  * can win. It does not affect voting, so a wrong rank costs time but never safety.
  */
+import { isQuorum } from '../ballot.js';
 import type { NodeId } from '../brands.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
+import { longestTimeout } from '../options.js';
 import type { Progress } from '../progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
-import { estimateDistances, isFaster } from './distances.js';
+import { writeMsOf, quorumWriteTimeoutMs } from './disks.js';
+import { estimateDistances, roundTripBetween, type Distance } from './distances.js';
 import { assignSlots } from './slots.js';
 
 /** Recomputes the successors' ranks. Learners get no rank, and no peer does if `rankedSuccessors` is off. */
@@ -26,10 +29,7 @@ export function rankSuccessors(state: RaftState, time: Time): void {
 }
 
 /**
- * Returns the other voters, best successor first. The criteria, in order, are: replied within the election
- * timeout, state machine not halted; among up-to-date peers, state machine not far behind, willing to lead and
- * higher priority, and on long links the faster election; then longer log,
- * fewer unapplied entries, and order in the configuration.
+ * Returns the other voters, best successor first. `docs/protocol.md` lists the criteria of `goesBefore`.
  */
 export function successorsOf(state: RaftState, time: Time): Progress[] {
   const { configuration } = configurationInForce(state.log);
@@ -47,28 +47,58 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress): boo
   const silent = isUnresponsive(state, time, a);
   if (silent !== isUnresponsive(state, time, b)) return !silent;
   if (a.isHalted !== b.isHalted) return b.isHalted;
-  if (isUpToDate(state, a) && isUpToDate(state, b)) {
-    if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
-    if (a.isWilling !== b.isWilling) return a.isWilling;
-  }
-  const preference = preferenceOf(state, a) - preferenceOf(state, b);
-  if (preference !== 0) return preference > 0;
-  if (a.distance !== null && b.distance !== null && isUpToDate(state, a) && a.unapplied === b.unapplied) {
+  if (!isUpToDate(state, a) || !isUpToDate(state, b)) return hasMore(a, b);
+  if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
+  if (a.isWilling !== b.isWilling) return a.isWilling;
+  const preference = priorityOf(state, a.id) - priorityOf(state, b.id);
+  if (preference !== 0 && canKeepLead(state, preference > 0 ? a : b)) return preference > 0;
+  if (a.unapplied !== b.unapplied) return hasMore(a, b);
+  // A new leader writes its vote and its first entry.
+  let leadMs = 2 * (writeMsOf(state, b.id) - writeMsOf(state, a.id));
+  if (a.distance !== null && b.distance !== null) {
     if (keepsUp(state, time, a) !== keepsUp(state, time, b)) return keepsUp(state, time, a);
-    const isAhead = (a.successorWaitMs ?? Infinity) < (b.successorWaitMs ?? Infinity);
-    if (keepsUp(state, time, a)) return isFaster(state.options, a.distance, b.distance, isAhead);
-  }
+    if (!keepsUp(state, time, a)) return hasMore(a, b);
+    leadMs += electionMs(state, b.distance) - electionMs(state, a.distance);
+    leadMs -= Math.max(a.distance.jitterMs, b.distance.jitterMs);
+  } else if (a.matchIndex !== b.matchIndex) return hasMore(a, b);
+  // A smaller lead is noise.
+  return leadMs > state.options.successorSlotMs / 2;
+}
+
+function hasMore(a: Progress, b: Progress): boolean {
   return a.matchIndex === b.matchIndex ? a.unapplied < b.unapplied : a.matchIndex > b.matchIndex;
+}
+
+/** The delay of the last heartbeat, plus a pre-vote and a vote. Without a quorum, both rounds time out. */
+function electionMs({ options }: RaftState, { leaderMs, quorumMs }: Distance): number {
+  return leaderMs / 2 + 2 * Math.min(quorumMs, 2 * longestTimeout(options));
+}
+
+/** Whether a peer, as leader, would pass its quorum checks, and its disk would not keep it from sending heartbeats. */
+export function canKeepLead(state: RaftState, peer: Progress): boolean {
+  const { leadership, log, options, timeoutMs } = state;
+  if (writeMsOf(state, peer.id) >= Math.max(timeoutMs, quorumWriteTimeoutMs(state))) return false;
+  if (peer.distance === null || leadership === null) return true;
+  const limitMs =
+    options.quorumPatience * longestTimeout(options) - options.heartbeatMs - peer.distance.jitterMs;
+  const near = leadership.peers
+    .filter((other) => roundTripBetween(peer, other) < limitMs)
+    .map(({ id }) => id);
+  if (peer.distance.leaderMs < limitMs) near.push(state.id);
+  return isQuorum(configurationInForce(log).configuration, near);
 }
 
 /**
  * Whether no entries to a distant peer are overdue. Its `matchIndex` then only reflects the length of its link,
  * because entries on their way arrive even if the leader fails now.
  */
-function keepsUp({ options }: RaftState, time: Time, { distance, inFlight, isResending }: Progress): boolean {
-  const waitedMs = time.nowMs - (inFlight[0]?.sentMs ?? time.nowMs);
+function keepsUp({ commitIndex, options }: RaftState, time: Time, peer: Progress): boolean {
+  const { distance, inFlight, isResending, matchIndex } = peer;
+  const waitedMs = time.nowMs - (inFlight[0]?.sentMs ?? time.nowMs) - options.heartbeatMs;
+  // If no quorum has the entries either, the fault may well be the leader's.
   return (
-    !isResending && waitedMs <= (distance?.leaderMs ?? 0) + (distance?.jitterMs ?? 0) + options.heartbeatMs
+    !isResending &&
+    (matchIndex >= commitIndex || waitedMs <= (distance?.leaderMs ?? 0) + (distance?.jitterMs ?? 0))
   );
 }
 
@@ -77,11 +107,6 @@ export function findReadySuccessor(state: RaftState, time: Time): Progress | und
   return successorsOf(state, time).find(
     (peer) => peer.heartbeatsAnswered > 0 && isUpToDate(state, peer) && mayTakeOver(state, time, peer),
   );
-}
-
-/** Returns the peer's priority, or the lowest possible value if the peer is not up to date. */
-function preferenceOf(state: RaftState, peer: Progress): number {
-  return isUpToDate(state, peer) ? priorityOf(state, peer.id) : -Number.MAX_VALUE;
 }
 
 /** Whether the peer lacks at most one batch of committed entries, which may be in flight. */
@@ -99,24 +124,18 @@ export function priorityOf({ options: { priorities } }: RaftState, id: NodeId): 
  * timeout, and its state machine is running. A new leader assumes that peers it has not heard from yet are
  * alive. Any other target would leave the group without a working leader.
  */
-export function mayTakeOver(
-  state: RaftState,
-  time: Time,
-  { contact, distance, id, isHalted }: Progress,
-): boolean {
-  if (isHalted) return false;
-  const heard = contact ?? state.leadership?.since ?? null;
-  return (
-    configurationInForce(state.log).configuration.voters.includes(id) &&
-    !isUnresponsive(state, time, { contact: heard, distance })
-  );
+export function mayTakeOver(state: RaftState, time: Time, peer: Progress): boolean {
+  if (peer.isHalted || !configurationInForce(state.log).configuration.voters.includes(peer.id)) return false;
+  return !isUnresponsive(state, time, peer, peer.contact ?? state.leadership?.since);
 }
 
 function isUnresponsive(
   { timeoutMs }: RaftState,
   time: Time,
-  { contact, distance }: Pick<Progress, 'contact' | 'distance'>,
+  peer: Progress,
+  contact = peer.contact,
 ): boolean {
+  if (peer.hasExited || contact === null) return true;
   // The contact is a send time, so on a long link it is already one round trip old when the reply arrives.
-  return contact === null || time.nowMs - contact.nowMs >= timeoutMs + (distance?.leaderMs ?? 0);
+  return time.nowMs - contact.nowMs >= timeoutMs + (peer.distance?.leaderMs ?? 0);
 }

@@ -29,25 +29,35 @@ export function advanceSurvey({ leadership, options }: RaftState): readonly Node
   leadership.surveyAge += 1;
   const followers = leadership.peers.filter(({ distance }) => distance !== null);
   if (followers.length < 2 || followers.length > maxFollowers) return null;
-  // A probe may take the way over the leader.
-  const longestMs = 2 * Math.max(...followers.map(({ distance }) => distance?.leaderMs ?? 0));
-  const isOver = leadership.surveyAge > 2 * probesPerSurvey + longestMs / options.heartbeatMs;
+  const isOver = leadership.surveyAge > surveyLength(followers, options);
   if (isOver && (leadership.surveyAge > surveyInterval || followers.some((peer) => hasMoved(peer, options))))
     leadership.surveyAge = 1;
   if (leadership.surveyAge <= probesPerSurvey)
     return followers.filter(({ survey }) => survey !== null).map(({ id }) => id);
-  return isOver && followers.every(({ survey }) => survey !== null) ? null : [];
+  return isOver && followers.every(({ survey }) => survey?.isComplete) ? null : [];
 }
 
-/** Whether the leader's link to a follower has changed so much that the follower's other links may have too. */
+/** Returns the number of heartbeats after which all probes have returned. A probe may take the way over the leader. */
+function surveyLength(peers: readonly Progress[], { heartbeatMs }: RaftState['options']): number {
+  const longestMs = 2 * Math.max(...peers.map(({ distance }) => distance?.leaderMs ?? 0));
+  return 2 * probesPerSurvey + Math.floor(longestMs / heartbeatMs);
+}
+
+/** Whether a follower's links may have changed, as when its link to the leader has. */
 function hasMoved({ distance, survey }: Progress, { successorSlotMs }: RaftState['options']): boolean {
   if (distance === null || survey === null) return false;
-  const { leaderMs, jitterMs } = distance;
+  const { leaderMs, jitterMs, quorumMs } = distance;
+  // Only a survey shows that a cut link has healed.
+  if (quorumMs === Infinity) return true;
   return Math.abs(leaderMs - survey.leaderMs) > successorSlotMs + jitterMs + survey.leaderMs / 4;
 }
 
 /** Records the report in a heartbeat reply. A follower's first report starts a new survey. */
-export function recordSurvey({ leadership }: RaftState, peer: Progress, reply: AppendEntriesReply): void {
+export function recordSurvey(
+  { leadership, options }: RaftState,
+  peer: Progress,
+  reply: AppendEntriesReply,
+): void {
   const { incarnation, roundTrips } = reply;
   // The follower may have restarted elsewhere, or with an earlier release.
   if (peer.survey?.incarnation !== incarnation) peer.survey = null;
@@ -55,7 +65,11 @@ export function recordSurvey({ leadership }: RaftState, peer: Progress, reply: A
   if (peer.survey === null) leadership.surveyAge = 0;
   const { leaderMs } =
     leadership.surveyAge > probesPerSurvey ? (peer.survey ?? peer.distance) : peer.distance;
-  peer.survey = { incarnation, roundTrips, leaderMs };
+  const isComplete = leadership.surveyAge >= surveyLength(leadership.peers, options);
+  peer.survey =
+    peer.survey?.isComplete && !isComplete
+      ? { ...peer.survey, leaderMs }
+      : { incarnation, roundTrips, leaderMs, isComplete };
 }
 
 /** Probes the voters that the leader has named, and returns this follower's report. */
@@ -66,7 +80,12 @@ export function takeSurvey(turn: Turn, named: readonly NodeId[]): (readonly [Nod
     if (to !== state.id && isVoter(configuration, to))
       send(turn, storeOf(configuration, to), probeOf(state, 'probe', to, time.nowMs));
   }
-  state.roundTrips = state.roundTrips.filter(({ id }) => isVoter(configuration, id));
+  // Forget the results of earlier surveys, so that a link that was cut since is missing from the report.
+  const sinceMs =
+    named.length === 0 ? -Infinity : time.nowMs - 2 * probesPerSurvey * state.options.heartbeatMs;
+  state.roundTrips = state.roundTrips.filter(
+    ({ id, sentMs }) => isVoter(configuration, id) && sentMs > sinceMs,
+  );
   return state.roundTrips.map(({ id, samplesMs }) => [id, Math.min(...samplesMs)]);
 }
 
