@@ -62,7 +62,7 @@ export const faults: Readonly<Record<string, Fault>> = {
   'shutdown after a follower’s': {
     voters: fiveOrMore,
     inject: (trial, leader) => {
-      trial.world.crash(trial.nearestTo(leader)[1] ?? leader);
+      trial.world.crash(trial.anyFollowerOf(leader));
       trial.wait(0.1, 0.5);
       trial.shutDown(leader);
     },

@@ -6,6 +6,7 @@ import type { NodeId } from '../../src/raft/brands.js';
 import type { Outcome } from '../../src/raft/effects.js';
 import type { Rules } from '../../src/raft/options.js';
 import { drawBetween, type RandomState } from '../../src/raft/random.js';
+import { drawInt } from '../../src/simulation/checks/faults.js';
 import { internId } from '../../src/simulation/intern.js';
 import type { WorldObserver } from '../../src/simulation/observer.js';
 import type { World } from '../../src/simulation/world.js';
@@ -148,6 +149,10 @@ export class Trial {
 
   followersOf(leader: NodeId): NodeId[] {
     return this.voters.filter((id) => id !== leader);
+  }
+
+  anyFollowerOf(leader: NodeId): NodeId {
+    return this.followersOf(leader)[drawInt(this.#random, this.voters.length - 1)] ?? leader;
   }
 
   /** Returns this voter, and then the others from near to far. */

@@ -145,7 +145,7 @@ export const coreTable = {
   },
   /**
    * Minimum time, in ms, that a node's thread must actually have run without a heartbeat before the node
-   * suspects the leader. It protects the leader after a stall, such as CPU throttling or a suspended process.
+   * suspects the leader or grants a pre-vote. It protects the leader after a stall, such as CPU throttling or a suspended process.
    * It is capped at the election timeout, and 0 turns it off. A higher value tolerates longer starvation; a
    * lower one detects a dead leader sooner.
    *
@@ -244,7 +244,7 @@ export const coreTable = {
         about: 'a candidate requests votes while it persists its own vote',
       },
       /**
-       * A node repeats a pre-vote or vote request whose reply is overdue. If off, a lost message costs the whole round.
+       * A node repeats a pre-vote, vote or transfer request whose reply is overdue. If off, a lost message costs a timeout.
        */
       resendVoteRequests: { type: 'switch', about: 'repeat vote requests whose replies are overdue' },
       /**

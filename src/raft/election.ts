@@ -161,13 +161,16 @@ export function handlePreVoteReply(turn: Turn, message: PreVoteReply): void {
     winPreVote(turn, round);
     return;
   }
-  const { noticedLeader } = turn.state;
+  const { failedRounds, gaps, noticedLeader, options, timeoutMs } = turn.state;
   if (noticedLeader !== null && (message.reason === 'leaseLive' || message.reason === 'leaderActive')) {
     // The voter has no exit notice, and would keep its lease until the timeout.
     reportLoss(turn, closeRound(turn), 'onlySilentLeft', 0);
     campaignAfterExit(turn, noticedLeader);
     return;
   }
+  // A lease ends within T, and only a new round asks its voter again, so a round that has grown must not run its course.
+  const hasGrown = gaps !== null && failedRounds > 0 && options.voteTimeoutMs === null;
+  if (hasGrown && message.reason === 'leaseLive') armTimer(turn, 'preVote', timeoutMs);
   if (!turn.state.options.rules.earlyLoss) return;
   const isImpossible = isLost(round.ballot);
   if (!isImpossible && !dependsOnLostLeader(turn.state, round, message)) return;
@@ -237,10 +240,11 @@ export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'pee
   // An exit does not show that the node is unfit to lead.
   if (state.preferredTransfers?.to === notice.node) state.preferredTransfers = null;
   if (!state.options.rules.exitNotice || state.role !== 'follower') return;
-  if (notice.node !== state.termLeader && state.successorWaitMs !== 0) {
-    // The rank would make this node wait for a successor that may be the dead one.
-    state.successorWaitMs = null;
-    if (state.noticedLeader !== null && state.timers.election.armed)
+  if (notice.node !== state.termLeader) {
+    // The node that this one expected to lead next is gone, or the rank makes it wait for one that may be.
+    const expected = state.timeoutNow?.to ?? (state.termLeader === null ? state.votedFor : null);
+    if (state.successorWaitMs !== 0) state.successorWaitMs = null;
+    if ((state.noticedLeader !== null || expected === notice.node) && state.timers.election.armed)
       armTimer(turn, 'election', waitAfterExitNoticeMs(state));
   }
   if (state.leaderId !== notice.node) return;

@@ -22,7 +22,6 @@ import {
 import type { AppendEntries, AppendEntriesReply, ConflictHint } from './messages.js';
 import { adoptTerm, becomeFollower, closeRound, leaveGroup, reportLoss } from './roles.js';
 import { resetElectionTimer } from './extensions/failure-detection.js';
-import { endBackoffIfSteady } from './extensions/preference.js';
 import { takeSurvey } from './extensions/survey.js';
 import { laterOf, type Time } from './time.js';
 import {
@@ -129,7 +128,6 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   extendFollowerLease(state, state.contact);
   state.failedRounds = 0;
   if (state.yieldedTo.length > 0) state.yieldedTo = [];
-  if (state.preferredTransfers?.to === message.from) endBackoffIfSteady(turn);
   // Close any open round, which could depose this leader while this node's lease is live. The election timer must
   // then be armed again, or the node would never campaign if this leader failed.
   if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);

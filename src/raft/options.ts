@@ -150,6 +150,11 @@ export function longestTimeout({ adaptiveTimeout, electionTimeoutMs }: CoreOptio
   return adaptiveTimeout?.maxMs ?? electionTimeoutMs;
 }
 
+/** Returns a node's leadership priority, which is 0 by default. */
+export function priorityOf({ priorities }: CoreOptions, id: string): number {
+  return Object.hasOwn(priorities, id) ? (priorities[id] ?? 0) : 0;
+}
+
 /** Whether measured round trips change any timeout. In plain Raft, they do not. */
 export function usesRoundTrips({ rules }: CoreOptions): boolean {
   return rules.rankedSuccessors || rules.resendVoteRequests === true;

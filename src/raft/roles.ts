@@ -33,6 +33,7 @@ import {
  */
 export function openPreVote(turn: Turn): void {
   const { state } = turn;
+  const limitMs = drawVoteTimeout(turn);
   clearTimer(turn, 'election');
   state.responsive = [];
   const round = openRound(turn, 'preVote', nextTerm(state));
@@ -41,7 +42,7 @@ export function openPreVote(turn: Turn): void {
     winPreVote(turn, round);
     return;
   }
-  armTimer(turn, 'preVote', drawVoteTimeout(turn));
+  armTimer(turn, 'preVote', limitMs);
 }
 
 /** Starts the real election after a quorum has granted the pre-vote. */

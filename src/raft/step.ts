@@ -62,7 +62,7 @@ import { handleResendTimeout, stopResending } from './extensions/resend.js';
 import { handleProbe } from './extensions/survey.js';
 import { leaveGroup } from './roles.js';
 import { stepDownIfMandateEnded } from './extensions/service.js';
-import { transferIfPreferred } from './extensions/preference.js';
+import { endBackoffIfSteady, transferIfPreferred } from './extensions/preference.js';
 import {
   handleSnapshotDiscarded,
   handleSnapshotInstalled,
@@ -242,6 +242,7 @@ function dispatchMessage(turn: Turn, input: Extract<Input, { type: 'message' }>)
     case 'probeReply':
       return handleProbe(turn, message);
     case 'appendEntries':
+      if (state.preferredTransfers?.to === message.from) endBackoffIfSteady(turn);
       return handleAppendEntries(turn, message, arrived);
     case 'appendEntriesReply':
       return handleAppendEntriesReply(turn, message);

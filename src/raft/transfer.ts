@@ -36,7 +36,9 @@ export function handleTransfer(turn: Turn, { requestId, to }: Extract<Input, { t
     return;
   }
   const { voters } = configurationInForce(state.log).configuration;
-  const peer = successorsOf(state, time).find(({ id }) => voters.includes(id) && (to === null || id === to));
+  // A dead target costs a whole timeout, and a dead successor only a slot, so one missed heartbeat counts here.
+  const successors = successorsOf(state, time, state.options.heartbeatMs + state.options.successorSlotMs);
+  const peer = successors.find(({ id }) => voters.includes(id) && (to === null || id === to));
   if (peer === undefined) reply(turn, requestId, { type: 'transferFailed', reason: 'noSuchVoter' });
   else if (peer.isHalted) reply(turn, requestId, { type: 'transferFailed', reason: 'halted' });
   // A replica fails fast, because its service has already stopped and is waiting. In a `Cluster`, the target
@@ -205,7 +207,7 @@ export function handleTimeoutNow(
   { from, incarnation, term, counter, isProvisional }: TimeoutNow,
 ): void {
   const { state } = turn;
-  // The sender repeats its message until it hears of the campaign.
+  // The sender may repeat its message before it hears of the campaign.
   if (state.currentTerm === term + 1 && state.votedFor === state.id) return;
   const isFollowed = state.leaderId === from && state.leaderIncarnation === incarnation;
   if (!isFollowed || term !== state.currentTerm || !isVotingMember(state)) {

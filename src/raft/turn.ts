@@ -145,11 +145,9 @@ const roundGrowth = 8;
 export function drawVoteTimeout({ state }: Turn): number {
   // The many replies of a large group take longer. Waiting costs nothing if lost requests are repeated.
   const factor = state.options.rules.resendVoteRequests ? Math.sqrt(sizeFactor(state)) : 1;
-  // Without a leader, no heartbeat raises an adaptive timeout, so each failed round gives the next one longer.
-  const grownMs = Math.min(
-    longestTimeout(state.options),
-    state.timeoutMs * roundGrowth ** state.failedRounds,
-  );
+  // Without a leader, no heartbeat raises an adaptive timeout. If peers reply, however late, the rounds grow instead.
+  const growth = state.responsive.length === 0 ? 1 : roundGrowth ** state.failedRounds;
+  const grownMs = Math.min(longestTimeout(state.options), state.timeoutMs * growth);
   const roundMs =
     state.options.voteTimeoutMs ?? factor * drawElectionTimeout(state) + (grownMs - state.timeoutMs);
   return Math.max(roundMs, quorumWriteTimeoutMs(state));

@@ -46,31 +46,27 @@ export const raftElections: MutantsByFile = {
   'raft/extensions/succession.ts': [
     [
       'replicas: hands over to a node that is no voter any more',
-      'configuration.voters.includes(id)',
+      'configuration.voters.includes(peer.id)',
       'configuration',
     ],
-    [
-      'replicas: hands over to a silent node',
-      '!isUnresponsive(state, time, { contact: heard, distance })',
-      'true',
-    ],
+    ['replicas: hands over to a silent node', 'return !isSilentFor(', 'return true || !isSilentFor('],
     ['replicas: unwilling ones are ranked like the others', 'a.isWilling !== b.isWilling', 'false'],
-    [
-      'a node far behind is preferred',
-      'isUpToDate(state, peer) ? priorityOf(state, peer.id) : -Number.MAX_VALUE',
-      'priorityOf(state, peer.id)',
-    ],
-    ['priorities are not read', 'if (preference !== 0) return preference > 0;', ''],
+    ['a node far behind is preferred', '!isUpToDate(state, a) || !isUpToDate(state, b)', 'false'],
+    ['priorities are not read', 'preference !== 0', 'false'],
     ['a node that replays ranks like the others', '(a.unapplied === 0) !== (b.unapplied === 0)', 'false'],
     ['the longer replay goes first', 'a.unapplied < b.unapplied', 'a.unapplied > b.unapplied'],
     ['rule rankedSuccessors is not read', '  if (!state.options.rules.rankedSuccessors) return;\n', ''],
     [
       'pitfall 21: the silent are ranked like the others',
-      '  if (silent !== isUnresponsive(state, time, b)) return !silent;\n',
+      '  if (silent !== isSilentFor(state.timeoutMs, time, b)) return !silent;\n',
       '',
     ],
-    ['who has never replied is not silent', 'contact === null || time', 'contact !== null && time'],
-    ['silent only beyond T', 'contact.nowMs >= timeoutMs', 'contact.nowMs > timeoutMs'],
+    [
+      'who has never replied is not silent',
+      'contact === null) return true',
+      'contact === null) return peer.hasExited',
+    ],
+    ['silent only beyond T', 'contact.nowMs >= ms', 'contact.nowMs > ms'],
     ['the shorter log goes first', 'a.matchIndex > b.matchIndex', 'a.matchIndex < b.matchIndex'],
     ['pitfall 17: learners are ranked', '    if (!isVoter(configuration, peer.id)) continue;\n', ''],
   ],
@@ -86,17 +82,6 @@ export const raftElections: MutantsByFile = {
       'timeoutMs + Math.min(1, timeoutMs / 50) * leewayMs(',
     ],
     ['who is first stands at T sharp', 'leewayMs(options.successorSlotMs) + ', ''],
-    [
-      'the slot does not follow the round trips',
-      'Math.max(options.successorSlotMs, measuredMs)',
-      'options.successorSlotMs',
-    ],
-    ['the slot grows beyond a quarter of T', '0), timeoutMs / 4)', '0), timeoutMs)'],
-    [
-      'a short round trip lowers the slot as much as a long one raises it',
-      '1 + 9 * estimateStep',
-      '1 + estimateStep',
-    ],
     ['brand-new nodes draw their first timeout', 'if (!rules.rankedSuccessors) return', 'if (true) return'],
     ['brand-new nodes never draw', 'if (!rules.rankedSuccessors) return', 'if (false) return'],
     ['pitfall 13: without a rank no jitter', '? drawElectionTimeout(state)', '? timeoutMs'],
@@ -161,10 +146,14 @@ export const raftElections: MutantsByFile = {
     ['any refusal ends a pre-vote that only the lost leader could win', "reason !== 'leaseLive'", 'false'],
     [
       'pitfall 26: a lost pre-vote is closed without a retry',
-      '?? armRetryWait(turn);\n  reportLoss(turn, round, isImpossible',
-      '?? 0;\n  reportLoss(turn, round, isImpossible',
+      "'onlySilentLeft', armRetryWait(turn)",
+      "'onlySilentLeft', 0",
     ],
-    ['a lost pre-vote is not closed', '  closeRound(turn);\n  const retryInMs', '  const retryInMs'],
+    [
+      'a lost pre-vote is not closed',
+      '  closeRound(turn);\n  reportLoss(turn, round, is',
+      '  reportLoss(turn, round, is',
+    ],
     [
       'rule earlyLoss is not read in a vote',
       '} else if (turn.state.options.rules.earlyLoss && isLost',
@@ -267,8 +256,8 @@ export const raftElections: MutantsByFile = {
     ],
     [
       'exit token: a node without a notice sends it',
-      'const { noticedLeader } = turn.state;',
-      'const { termLeader: noticedLeader } = turn.state;',
+      'gaps, noticedLeader,',
+      'gaps, termLeader: noticedLeader,',
     ],
     [
       'exit token: a later successor never sends it',
@@ -300,8 +289,8 @@ export const raftElections: MutantsByFile = {
     ['a learner campaigns on a notice', '  if (!isVotingMember(state)) return;\n', ''],
     [
       'a noticed node waits out its timeout',
-      "armTimer(turn, 'election', waitAfterExitNoticeMs(state));",
-      'armElectionTimer(turn);',
+      "armTimer(turn, 'election', waitAfterExitNoticeMs(state));\n}",
+      'armElectionTimer(turn);\n}',
     ],
     [
       'the first in line takes the silence of the living for their reply',

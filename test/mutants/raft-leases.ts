@@ -28,10 +28,6 @@ export const raftLeases: MutantsByFile = {
     ['replicas: the end of a mandate is final', 'currentTerm > service.endedTerm', 'true'],
     ['replicas: a term is given up while the work shuts down', "service.will === 'shuttingDown' || ", ''],
     ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
-    ['replicas: an unwilling leader leads on', "service.will !== 'unwilling'", 'true'],
-    ['replicas: failing work is handed round at the same pace', ' * 2 ** state.unwillingTransfers.times', ''],
-    ['replicas: the wait of an unwilling leader is never reset', '> 2 * longestWaitMs', '> Infinity'],
-    ['replicas: an unwilling leader hands over to another', 'isFit = peer.isWilling && ', 'isFit = '],
   ],
   'raft/extensions/follower-lease.ts': [
     [

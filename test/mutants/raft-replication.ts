@@ -495,11 +495,7 @@ export const raftReplication: MutantsByFile = {
       'Math.max(peer.matchIndex, heldIndex) + 1',
       'heldIndex + 1',
     ],
-    [
-      'after one slow reply, lost entries wait for as long',
-      'Math.min(\n    turn.state.timeoutMs,',
-      'Math.max(\n    0,',
-    ],
+    ['after one slow reply, lost entries wait for as long', 'Math.min(timeoutMs,', 'Math.max(0,'],
     ['batches pile up on the way', ' && inFlight.length < maxInFlight', ''],
     ['one batch at a time', 'inFlight.length < maxInFlight', 'false'],
     [
@@ -520,11 +516,7 @@ export const raftReplication: MutantsByFile = {
     ['a long value on a slow link is sent again', ' + oldest.bytes / slowestBytesPerMs', ''],
     ['slow link: a backlog makes entries count as lost', ' + peer.linkPatienceMs', ''],
     ['long values pile up on the way', ' && bytes < maxBytesInFlight', ''],
-    [
-      'the first entries on a slow link are sent again',
-      'Math.max(repliedInMs, turn.state.leadership?.roundTripMs ?? 0)',
-      'repliedInMs',
-    ],
+    ['the first entries on a slow link are sent again', ', ...samplesOf(turn.state, peer.id)', ''],
     [
       'pitfall 15: commits an earlier term’s entry by counting',
       ' || termAt(state.log, index) !== state.currentTerm',

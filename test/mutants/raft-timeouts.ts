@@ -144,16 +144,12 @@ export const raftTimeouts: MutantsByFile = {
     ['the silence counts on the running clock', 'contact.nowMs + delayMs', 'contact.runningMs + delayMs'],
     [
       'the grace is longer than the timeout',
-      'Math.min(delayMs, options.stallGraceMs)',
+      'Math.min(timeoutMs, options.stallGraceMs)',
       'options.stallGraceMs',
     ],
-    ['the grace is all of the timeout', 'Math.min(delayMs, options.stallGraceMs)', 'delayMs'],
+    ['the grace is all of the timeout', 'Math.min(timeoutMs, options.stallGraceMs)', 'timeoutMs'],
     ['the grace counts while the node stands still', "delayMs, 'running')", "delayMs, 'now')"],
-    ['the grace counts from now', 'contact.runningMs + Math.min', 'turn.time.runningMs + Math.min'],
-    [
-      'a grace forgets its timeout',
-      "'election', deadlineMs, delayMs, 'running'",
-      "'election', deadlineMs, 0, 'running'",
-    ],
+    ['the grace counts from now', 'turn.time.runningMs + leftMs', 'turn.time.runningMs + delayMs'],
+    ['a grace forgets its timeout', "leftMs, delayMs, 'running'", "leftMs, 0, 'running'"],
   ],
 };

@@ -8,7 +8,7 @@ import { tierOf } from '../runner/tiers.js';
  * tiers `quick`, `deep` and `real`.
  */
 const suites: Readonly<Record<string, readonly string[]>> = {
-  raft: ['raft/', 'scenarios/', 'simulation/'],
+  raft: ['raft/', 'scenarios/', 'cluster/virtual/slow-elections.', 'simulation/'],
   actor: ['actor/', 'replica/replacement.'],
   base: ['actor/'],
   mandate: ['mandate/', 'simulation/replicas.'],

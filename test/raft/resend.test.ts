@@ -66,12 +66,13 @@ test('a node that never had a leader waits a heartbeat interval for its first re
   t.true(isNear(node.remainingMs('resend'), 9 + slot / 2));
 });
 
-test('regression: failed rounds lengthen the next up to an adaptive maximum, and requests are repeated within T', (t) => {
+test('regression: failed rounds with a reply lengthen the next up to an adaptive maximum, and requests are repeated within T', (t) => {
   const adaptiveTimeout = { minMs: T, maxMs: 20 * T, holdMs: 0, halfLifeMs: T };
   const node = successor({ options: { adaptiveTimeout, electionJitterMs: 0 } });
   node.fire('election');
-  for (const timeouts of [1, 8, 20, 20]) {
+  for (const timeouts of [1, 8, 20, 1]) {
     t.true(isNear(node.remainingMs('preVote'), timeouts * T));
+    if (timeouts < 20) node.peer('n3').repliesToPreVote();
     node.fire('preVote');
     node.fire('election');
   }

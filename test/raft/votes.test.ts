@@ -591,13 +591,16 @@ for (const [what, reason, ask] of [
   ['a pre-vote', 'leaseLive', (node) => node.peer('n3').asksPreVote()],
   ['a vote', null, (node) => node.peer('n3').asksVote()],
   ['its leader’s pre-vote', null, (node) => node.peer('n2').asksPreVote()],
-] satisfies [string, string | null, (node: TestNode) => Outcome][]) {
+] satisfies [string, 'leaseLive' | null, (node: TestNode) => Outcome][]) {
   test(`regression: within its stall grace, a voter ${reason === null ? 'grants' : 'refuses'} ${what}`, (t) => {
-    const reasonAfter = (runningMs: number, lease = true): unknown => {
+    for (const [runningMs, lease, expected] of [
+      [29, true, reason],
+      [30, true, null],
+      [29, false, null],
+    ] as const) {
       const node = followerOf('n2', { options: { stallGraceMs: 30 }, rules: { lease } });
       node.advance(2 * T, runningMs);
-      return reasonFor(ask(node));
-    };
-    t.deepEqual([reasonAfter(29), reasonAfter(30), reasonAfter(29, false)], [reason, null, null]);
+      t.is(reasonFor(ask(node)), expected);
+    }
   });
 }

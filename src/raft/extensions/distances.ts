@@ -6,12 +6,11 @@
 import { quorumValue } from '../ballot.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
-import { usesRoundTrips, type CoreOptions } from '../options.js';
+import { priorityOf, usesRoundTrips, type CoreOptions } from '../options.js';
 import type { Progress } from '../progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
 import { samplesOf } from './round-trips.js';
-import { priorityOf } from './succession.js';
 
 /** The position of one voter in the network. All times here are round trips, in ms. */
 export interface Distance {
@@ -32,7 +31,8 @@ export function estimateDistances(state: RaftState, time: Time): void {
     state.roundTrips = state.roundTrips.filter(({ id }) => peers.some((peer) => peer.id === id));
   // A transfer by priority must know whether its target reaches a quorum, however short the links are.
   const needsDistances = ({ id }: Progress): boolean =>
-    isLongLink(state.options, samplesOf(state, id)) || priorityOf(state, id) > priorityOf(state, state.id);
+    isLongLink(state.options, samplesOf(state, id)) ||
+    priorityOf(state.options, id) > priorityOf(state.options, state.id);
   const isNeeded = peers.some((peer) => needsDistances(peer) && distanceOf(state, time, peer) !== null);
   for (const peer of peers) peer.distance = isNeeded ? distanceOf(state, time, peer) : null;
   if (!isNeeded) return;

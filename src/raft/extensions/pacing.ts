@@ -40,10 +40,9 @@ export function expectedReplyMs(state: RaftState, phase: Phase): number {
  * the range, and in a large group also its limit.
  */
 export function backoffRangeMs(state: RaftState): number {
-  const { failedRounds, options, timeoutMs } = state;
-  const roundTripMs = state.roundTripMs ?? 0;
+  const { failedRounds, options, roundTripMs, timeoutMs } = state;
   const growth = 2 ** Math.min(failedRounds, maxDoublings);
-  const measuredMs = sizeFactor(state) * Math.min(Math.max(timeoutMs, roundTripMs), roundTripMs * growth);
+  const measuredMs = sizeFactor(state) * Math.min(timeoutMs, (roundTripMs ?? 0) * growth);
   return Math.max(Math.min(timeoutMs, options.retryJitterMs * growth), measuredMs);
 }
 

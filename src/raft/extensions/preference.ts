@@ -2,11 +2,12 @@
  * Transfers leadership to a preferred voter: one whose service is willing to lead while the leader's is not, or else one
  * with a higher priority. In a `Cluster`, all nodes are willing.
  */
+import { priorityOf } from '../options.js';
 import type { Progress } from '../progress.js';
 import type { RaftState } from '../state.js';
 import { beginTransfer } from '../transfer.js';
 import type { Turn } from '../turn.js';
-import { canKeepLead, isUpToDate, mayTakeOver, priorityOf, successorsOf } from './succession.js';
+import { canKeepLead, isUpToDate, mayTakeOver, successorsOf } from './succession.js';
 
 /** A preferred voter must have been fit for this many election timeouts, which rules out flapping nodes. */
 const steadyTimeouts = 10;
@@ -26,16 +27,15 @@ export function transferIfPreferred(turn: Turn): void {
   const isTarget = (peer: Progress): boolean => peer.fitSinceMs !== null && isPreferred(state, peer);
   if (transfer !== null || !peers.some(isTarget)) return;
   const successor = successorsOf(state, time).find(isTarget);
+  if (successor === undefined) return;
+  const isByPriority = service.will !== 'unwilling' || !successor.isWilling;
+  // A backoff for another reason or another preferred voter says nothing about this transfer.
+  if (preferredTransfers?.to !== (isByPriority ? successor.id : null)) state.preferredTransfers = null;
   const waitMs = steadyTimeouts * state.timeoutMs * 2 ** (state.preferredTransfers?.times ?? 0);
-  if (!successor || time.nowMs - (successor.fitSinceMs ?? 0) < Math.min(waitMs, longestWaitMs)) return;
+  if (time.nowMs - (successor.fitSinceMs ?? 0) < Math.min(waitMs, longestWaitMs)) return;
   // Restart the wait, so that a failed transfer is not retried immediately. Proposals are held during each attempt.
   successor.fitSinceMs = null;
-  beginTransfer(
-    turn,
-    successor,
-    null,
-    service.will === 'unwilling' && successor.isWilling ? 'unwilling' : 'priority',
-  );
+  beginTransfer(turn, successor, null, isByPriority ? 'priority' : 'unwilling');
 }
 
 /** Ends the backoff once the target of a transfer by priority has led for a while. Called with its heartbeats. */
@@ -48,7 +48,11 @@ function isPreferred(state: RaftState, peer: Progress): boolean {
   const { id, isWilling, unapplied } = peer;
   const { will } = state.service;
   if (will !== (isWilling ? 'willing' : 'unwilling')) return will === 'unwilling';
-  return unapplied === 0 && priorityOf(state, id) > priorityOf(state, state.id) && canKeepLead(state, peer);
+  return (
+    unapplied === 0 &&
+    priorityOf(state.options, id) > priorityOf(state.options, state.id) &&
+    canKeepLead(state, peer)
+  );
 }
 
 function isFit({ state, time }: Turn, peer: Progress): boolean {

@@ -8,10 +8,9 @@
  * can win. It does not affect voting, so a wrong rank costs time but never safety.
  */
 import { isQuorum } from '../ballot.js';
-import type { NodeId } from '../brands.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
-import { longestTimeout } from '../options.js';
+import { longestTimeout, priorityOf } from '../options.js';
 import type { Progress } from '../progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
@@ -30,28 +29,31 @@ export function rankSuccessors(state: RaftState, time: Time): void {
 
 /**
  * Returns the other voters, best successor first. `docs/protocol.md` lists the criteria of `goesBefore`.
+ * @param overdueMs among equals, a peer goes last if its newest reply is this much older than its round trip
  */
-export function successorsOf(state: RaftState, time: Time): Progress[] {
+export function successorsOf(state: RaftState, time: Time, overdueMs: number = Infinity): Progress[] {
   const { configuration } = configurationInForce(state.log);
   const ranked: Progress[] = [];
   for (const peer of state.leadership?.peers ?? []) {
     if (!isVoter(configuration, peer.id)) continue;
-    const next = ranked.findIndex((other) => goesBefore(state, time, peer, other));
+    const next = ranked.findIndex((other) => goesBefore(state, time, peer, other, overdueMs));
     if (next === -1) ranked.push(peer);
     else ranked.splice(next, 0, peer);
   }
   return ranked;
 }
 
-function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress): boolean {
-  const silent = isUnresponsive(state, time, a);
-  if (silent !== isUnresponsive(state, time, b)) return !silent;
+function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress, overdueMs: number): boolean {
+  const silent = isSilentFor(state.timeoutMs, time, a);
+  if (silent !== isSilentFor(state.timeoutMs, time, b)) return !silent;
   if (a.isHalted !== b.isHalted) return b.isHalted;
   if (!isUpToDate(state, a) || !isUpToDate(state, b)) return hasMore(a, b);
   if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
   if (a.isWilling !== b.isWilling) return a.isWilling;
-  const preference = priorityOf(state, a.id) - priorityOf(state, b.id);
+  const preference = priorityOf(state.options, a.id) - priorityOf(state.options, b.id);
   if (preference !== 0 && canKeepLead(state, preference > 0 ? a : b)) return preference > 0;
+  const overdue = isSilentFor(overdueMs, time, a);
+  if (!silent && overdue !== isSilentFor(overdueMs, time, b)) return !overdue;
   if (a.unapplied !== b.unapplied) return hasMore(a, b);
   // A new leader writes its vote and its first entry.
   let leadMs = 2 * (writeMsOf(state, b.id) - writeMsOf(state, a.id));
@@ -79,8 +81,8 @@ export function canKeepLead(state: RaftState, peer: Progress): boolean {
   const { leadership, log, options, timeoutMs } = state;
   if (writeMsOf(state, peer.id) >= Math.max(timeoutMs, quorumWriteTimeoutMs(state))) return false;
   if (peer.distance === null || leadership === null) return true;
-  const limitMs =
-    options.quorumPatience * longestTimeout(options) - options.heartbeatMs - peer.distance.jitterMs;
+  const patience = options.rules.quorumCheck ? options.quorumPatience : Infinity;
+  const limitMs = patience * longestTimeout(options) - options.heartbeatMs - peer.distance.jitterMs;
   const near = leadership.peers
     .filter((other) => roundTripBetween(peer, other) < limitMs)
     .map(({ id }) => id);
@@ -114,11 +116,6 @@ export function isUpToDate({ commitIndex, options }: RaftState, { matchIndex }: 
   return matchIndex + options.maxAppendEntries >= commitIndex;
 }
 
-/** Returns a node's leadership priority from the options, or 0 by default. */
-export function priorityOf({ options: { priorities } }: RaftState, id: NodeId): number {
-  return Object.hasOwn(priorities, id) ? (priorities[id] ?? 0) : 0;
-}
-
 /**
  * Whether leadership can be transferred to a peer: it remains a voter, has replied within the election
  * timeout, and its state machine is running. A new leader assumes that peers it has not heard from yet are
@@ -126,16 +123,11 @@ export function priorityOf({ options: { priorities } }: RaftState, id: NodeId): 
  */
 export function mayTakeOver(state: RaftState, time: Time, peer: Progress): boolean {
   if (peer.isHalted || !configurationInForce(state.log).configuration.voters.includes(peer.id)) return false;
-  return !isUnresponsive(state, time, peer, peer.contact ?? state.leadership?.since);
+  return !isSilentFor(state.timeoutMs, time, peer, peer.contact ?? state.leadership?.since);
 }
 
-function isUnresponsive(
-  { timeoutMs }: RaftState,
-  time: Time,
-  peer: Progress,
-  contact = peer.contact,
-): boolean {
+function isSilentFor(ms: number, time: Time, peer: Progress, contact = peer.contact): boolean {
   if (peer.hasExited || contact === null) return true;
   // The contact is a send time, so on a long link it is already one round trip old when the reply arrives.
-  return time.nowMs - contact.nowMs >= timeoutMs + (peer.distance?.leaderMs ?? 0);
+  return time.nowMs - contact.nowMs >= ms + (peer.distance?.leaderMs ?? 0) + (peer.distance?.jitterMs ?? 0);
 }

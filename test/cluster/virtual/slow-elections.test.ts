@@ -116,3 +116,40 @@ for (const exitNotice of [true, false]) {
     t.true((all('elected')[0]?.atMs ?? Infinity) < atMs + 20);
   });
 }
+
+test('regression: without an exit notice, a transfer passes over a follower that missed the last heartbeat', async (t) => {
+  const { cluster, all } = await start(t);
+  await cluster.hang('n2');
+  await cluster.sleep(T / 3);
+  await cluster.shutDown('n1');
+  t.like(all('handedOver'), [{ to: 'n3' }]);
+});
+
+test('regression: an adaptive cluster elects soon after a restart has restored its quorum', async (t) => {
+  const { cluster } = await start(t, { nodes: 3, electionTimeoutMs: 'adaptive' });
+  await cluster.crash('n2');
+  await cluster.propose(1);
+  const { atMs } = await cluster.crash('n1');
+  await cluster.sleep(1000);
+  const [ready] = await Promise.all([cluster.waitFor('ready'), cluster.restart('n2')]);
+  t.true(ready.atMs - atMs < 1250);
+});
+
+for (const afterMs of [0, 10]) {
+  test(`regression: no node waits for a target that exits ${afterMs} ms into the transfer`, async (t) => {
+    const { cluster } = await start(t);
+    await cluster.setLink('*', 'n2', { delay: 7 });
+    const ready = cluster.waitFor('ready');
+    const transfer = t.throwsAsync(cluster.transferLeadership('n2'));
+    await cluster.sleep(2 + afterMs);
+    const { atMs } = await cluster.crash('n2');
+    t.true((await ready).atMs - atMs < T / 5);
+    await transfer;
+  });
+}
+
+test('regression: without a quorum check, a distant preferred node gets the lead', async (t) => {
+  const { cluster } = await start(t, { priorities: { n2: 1 }, rules: { lease: false, quorumCheck: false } });
+  await moveAway(cluster, 'n2', 65);
+  t.like(await cluster.waitFor('ready'), { node: 'n2' });
+});
