@@ -270,6 +270,21 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   }
 
   /**
+   * Reads the cluster's clock, in fractional ms. It is the monotonic clock of {@link Cluster.sleep} and of the events'
+   * `atMs`, and not a date. In a simulation it shows virtual time. It also works after {@link Cluster.stop}.
+   *
+   * @example
+   * ```js
+   * const startMs = cluster.now();
+   * await cluster.propose('hello');
+   * console.log(`The write took ${cluster.now() - startMs} ms`);
+   * ```
+   */
+  now(): number {
+    return this.#client.engine.platform.nowMs();
+  }
+
+  /**
    * Lets the cluster run for `ms` on its own clock, which is that of the events' `atMs`. Fake timers do not affect it.
    *
    * @throws {ElectorateError} `invalidOption` if `ms` is negative or not a finite number.

@@ -8,6 +8,7 @@ const undoneBy = (call: string): Record<string, string> => ({
 
 export const clusterSignatures: Readonly<Record<string, Signature>> = {
   node: { parameters: ['id'] },
+  now: { parameters: [], refusal: 'throws' },
   status: { parameters: [limits] },
   subscribe: { parameters: ['listener'] },
   stop: { parameters: [] },

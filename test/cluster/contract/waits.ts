@@ -3,6 +3,17 @@ import test from 'ava';
 import { Cluster, type CallOptions, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
 
 export function testWaits(options: ClusterOptions): void {
+  test.serial('now reads the clock of faults and of sleep, also after the stop', async (t) => {
+    await using cluster = await Cluster.start({ ...options, nodes: 1 });
+    const beforeMs = cluster.now();
+    const { atMs } = await cluster.isolate('n1');
+    await cluster.sleep(2.5);
+    const afterMs = cluster.now();
+    t.true(beforeMs <= atMs && atMs + 2.5 <= afterMs);
+    await cluster.stop();
+    t.true(cluster.now() >= afterMs);
+  });
+
   test.serial(
     'waitFor resolves with the next event that matches, and rejects bad input at once',
     async (t) => {
