@@ -25,6 +25,12 @@ interface Running {
   isAwaited: boolean;
 }
 
+/** One call of `lead` or `leadership`, until it is disposed of. */
+interface Loop extends Disposable {
+  /** The mandate that the caller holds, or null while it waits for the next. */
+  mandate: Mandate | null;
+}
+
 export class LeaderWork {
   readonly #mandates: Mandates;
   readonly #running = new Set<Running>();
@@ -35,8 +41,9 @@ export class LeaderWork {
   #ends = 0;
   #closed = false;
 
-  /** The number of calls of `lead` and `leadership`, minus those whose callback threw. */
-  #requests = 0;
+  readonly #loops = new Set<Loop>();
+  /** The number of callbacks that threw while other loops went on, and that the service has not started again. */
+  #failed = 0;
   readonly #reportWill: (will: Service['will']) => void;
   #will: Service['will'] = 'unwilling';
 
@@ -45,9 +52,19 @@ export class LeaderWork {
     this.#reportWill = reportWill;
   }
 
-  ask(): void {
-    this.#requests += 1;
+  /** Makes the replica willing to lead while the returned loop waits for a mandate or holds a valid one. */
+  openLoop(): Loop {
+    const loop: Loop = {
+      mandate: null,
+      [Symbol.dispose]: () => {
+        this.#loops.delete(loop);
+        this.notify();
+      },
+    };
+    this.#failed = this.#loops.size === 0 ? 0 : Math.max(0, this.#failed - 1);
+    this.#loops.add(loop);
     this.#updateWill();
+    return loop;
   }
 
   /** Waits for a mandate with a term above `term`. Resolves with null if the replica stops first. */
@@ -64,7 +81,6 @@ export class LeaderWork {
   /** Runs a callback. Resolves when it returns, or throws because its signal aborted. */
   async work(mandate: Mandate, work: Work): Promise<void> {
     const running = { signal: mandate.signal, isAwaited: true };
-    const forget = onAbort(mandate.signal, () => this.notify());
     this.#running.add(running);
     try {
       await this.#within.run(running, async () => await work(mandate));
@@ -73,10 +89,9 @@ export class LeaderWork {
       // Yield to the event loop. A service that calls `lead` again at once would otherwise starve timers, and
       // never learn that its term is over.
       await realImmediate();
-      this.#requests -= 1;
+      this.#failed += 1;
       throw error;
     } finally {
-      forget();
       this.#running.delete(running);
       this.notify();
     }
@@ -132,7 +147,8 @@ export class LeaderWork {
 
   #updateWill(): void {
     const isLate = [...this.#running].some(({ signal }) => signal.aborted);
-    const wish = this.#requests > 0 && !isLate ? 'willing' : 'unwilling';
+    const isWanted = [...this.#loops].some(({ mandate }) => !mandate?.signal.aborted);
+    const wish = isWanted && this.#failed === 0 && !isLate ? 'willing' : 'unwilling';
     const will = this.#ends > 0 ? 'shuttingDown' : wish;
     if (will === this.#will || this.#closed) return;
     this.#will = will;

@@ -243,7 +243,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    *
    * Resolves when the replica is stopped. Rejects with the error that `work` throws, unless the aborted
    * signal caused that error. After a rejection, the replica leaves leadership to its peers until `lead` is
-   * called again.
+   * called again, even if another callback still runs.
    *
    * @throws {ElectorateError} `stateMachineFailed`, `nodeDown` or the code of another cause, if this replica's node
    * or a majority of the voters has failed and will not be restarted.
@@ -258,7 +258,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
   /**
    * Yields one {@link Mandate} for each term in which this replica is the leader, and ends when the replica
    * is stopped. Unlike with {@link Replica.lead}, a graceful shutdown does not wait for the body of the loop.
-   * `timeoutMs` limits the wait for each term.
+   * `timeoutMs` limits the wait for each term. Once its last loop has ended, by `break`, an error, a timeout or
+   * `signal`, the replica leaves leadership to its peers.
    *
    * @example
    * ```js
@@ -278,7 +279,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   async *#terms(options: CallOptions, isLoop: () => boolean): AsyncGenerator<Mandate, void, undefined> {
-    this.#work.ask();
+    using loop = this.#work.openLoop();
     for (let term = 0; ;) {
       const next = this.#diagnosed(
         (limit) => this.#nodes.untilHopeless((over) => this.#work.after(term, over), limit),
@@ -290,12 +291,18 @@ export class Replica<M = undefined> implements AsyncDisposable {
       ({ term } = mandate);
       // A loop body that only waits for the signal would not keep the process alive.
       const release = isLoop() ? this.#thread.keepAlive.acquire() : () => {};
-      const forget = onAbort(mandate.signal, release);
+      const forget = onAbort(mandate.signal, () => {
+        release();
+        this.#work.notify();
+      });
+      loop.mandate = mandate;
       try {
         yield mandate;
       } finally {
         forget();
         release();
+        loop.mandate = null;
+        this.#work.notify();
       }
     }
   }

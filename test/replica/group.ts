@@ -102,6 +102,8 @@ export async function nextMandate(
 ): Promise<{ replica: Replica; mandate: Mandate }> {
   const end = new AbortController();
   const waits = replicas.map(async (replica) => {
+    // This loop keeps the replica willing after the wait.
+    void replica.lead(() => {}).catch(() => {});
     for await (const mandate of replica.leadership({ signal: end.signal })) return { replica, mandate };
     throw new Error('It was stopped');
   });
