@@ -19,6 +19,7 @@ export function throughputReport(result: Result): Report {
     cells: [],
     blocks: [
       ...warnings(result),
+      ...cells.flatMap((cell) => pauses(cell, cells.length > 1)),
       ...cells.flatMap((cell) => leaderChanges(cell, cells.length > 1)),
       say(headline(cells), 'answer'),
       ...gapsOf(cells),
@@ -77,6 +78,21 @@ function headline(cells: readonly CellResult[]): string {
     samples: each.throughput.map(({ writes }) => writes.perSecond),
   }));
   return `Throughput: ${describeRanking(entries, 'higher', (rate) => `${rounded(rate)} writes/s`, 'median')}.`;
+}
+
+/** The load of the benchmark itself delays an idle thread by some tens of milliseconds. */
+const minPauseMs = 100;
+
+/** Warns of runs in which the process was paused, which would otherwise look like a slow cluster. */
+function pauses({ cell, throughput }: CellResult, isNamed: boolean): Block[] {
+  const pausesMs = throughput
+    .map(({ longestStallMs = 0 }) => longestStallMs)
+    .filter((ms) => ms >= minPauseMs);
+  if (pausesMs.length === 0) return [];
+  const text =
+    `The process was paused or the machine stalled in ${pausesMs.length} of ${counted(throughput.length, 'run')}, ` +
+    `for up to ${inMs(Math.max(...pausesMs))}. The figures include that time.`;
+  return [say(isNamed ? `${nameOf({ cell })}: ${text}` : text, 'warning')];
 }
 
 /** Warns of the terms that began beyond the one that an injected fault causes, and names handovers apart. */

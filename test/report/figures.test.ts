@@ -101,3 +101,8 @@ test('a comparison leaves out the handovers and the understated time without a l
   t.deepEqual(runSamples(released('hang')).get('leaderless')?.values, []);
   t.is(runSamples(released('crash')).get('leaderless')?.values.length, 1);
 });
+
+test('regression: a pause during the writes is named, and an ordinary delay is not', (t) => {
+  t.regex(steadyReport('transfer', {}, { longestStallMs: 1200 }), /paused.* 1 of 1 run, for up to 1200 ms/u);
+  t.notRegex(steadyReport('transfer', {}, { longestStallMs: 30 }), /paused/u);
+});

@@ -300,6 +300,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
         reads: calls,
         newTerms: maybe(number),
         outageMs: maybe(number),
+        longestStallMs: maybe(number),
         handovers: maybe(number),
         interrupted: maybe(boolean),
       }),

@@ -108,6 +108,11 @@ export interface Throughput {
    * until the next leader had replied. Absent without a fault, and in results of earlier releases.
    */
   readonly outageMs?: number | undefined;
+  /**
+   * The longest time after the warm-up in which an idle thread of the process did not run, in ms. Absent in results of
+   * earlier releases.
+   */
+  readonly longestStallMs?: number | undefined;
   /** True if an interruption ended the run early. Its rates and latencies then cover the shorter time. */
   readonly interrupted?: boolean | undefined;
 }

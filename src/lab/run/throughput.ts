@@ -7,6 +7,7 @@ import { realImmediate } from '../../base/real-timers.js';
 import { sharedNowMs } from '../../base/clock.js';
 import { timerSlackMs } from '../../base/timer-resolution.js';
 import { Cluster } from '../../cluster/cluster.js';
+import { StallMonitor } from '../../contention/stall-monitor.js';
 import type ReplicatedMap from '../../machine/map.js';
 import { invariant } from '../../raft/invariant.js';
 import { timedOut } from '../analysis/no-leader.js';
@@ -38,6 +39,7 @@ export async function measureThroughput(
   { run, seed, signal, began, wrote }: Task,
 ): Promise<void> {
   const options = { ...optionsToStart(cell.cluster, seed), stateMachine: builtInMap() };
+  await using monitor = await StallMonitor.start();
   await using cluster = await startMeasured(options, { signal });
   using settings = new InjectedSettings(cluster);
   began(cluster);
@@ -45,7 +47,7 @@ export async function measureThroughput(
   const limitMs = 4 * (warmUpMs + (cell.durationMs ?? 0)) + 2 * electionLimitMs(cluster.options);
   // Requests get no abort signal, because that would slow them down. Pending ones end when the cluster stops.
   const measured = await within(limitMs, interruption.signal, (limit) =>
-    Promise.race([measure(cluster, settings, cell, interruption, limit), untilAborted(limit)]),
+    Promise.race([measure(cluster, settings, cell, interruption, monitor, limit), untilAborted(limit)]),
   );
   if (measured === null)
     throw timedOut(
@@ -61,6 +63,7 @@ async function measure(
   settings: InjectedSettings,
   cell: Cell,
   interruption: Interruption,
+  monitor: StallMonitor,
   signal: AbortSignal,
 ): Promise<Omit<Throughput, 'run'>> {
   const { writes, durationMs, fault } = cell;
@@ -83,6 +86,7 @@ async function measure(
   const read = (client: number): Promise<unknown> => map.read({ get: `client ${client}` });
   await callUntil(write, after(Math.min(warmUpMs, durationMs / 2)));
   interruption.keepRun();
+  await monitor.longestMs();
   let isWritten = interruption.shorten(after(durationMs));
   const loseLeader = async (): Promise<Pick<Throughput, 'outageMs'>> => {
     if (fault === null) return {};
@@ -104,8 +108,16 @@ async function measure(
   const [written, lost] = await Promise.all([writing, loseLeader()]);
   await callUntil(read, after(Math.min(warmUpMs, durationMs / 2)));
   const reads = await callUntil(read, interruption.shorten(after(durationMs)));
+  const longestStallMs = await monitor.longestMs();
   const last = await cluster.waitForLeader({ signal });
-  return { writes: written, reads, newTerms: last.term - term, handovers: handovers(last.term), ...lost };
+  return {
+    writes: written,
+    reads,
+    newTerms: last.term - term,
+    handovers: handovers(last.term),
+    longestStallMs,
+    ...lost,
+  };
 }
 
 /** Returns a function that counts the handovers to a node with a higher priority, from now until a given term began. */
