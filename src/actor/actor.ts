@@ -28,7 +28,7 @@ import { MailboxLoop } from './mailbox-loop.js';
 import { Mailbox } from './mailbox.js';
 import { openNode, type Opened } from './open-node.js';
 import { parseMessage } from './parse-message.js';
-import type { ActorEvent, Delivery, NodeInit, Reply, Strain, ToNode } from './protocol.js';
+import type { ActorEvent, Delivery, NodeInit, NodeStatus, Reply, Strain, ToNode } from './protocol.js';
 import { Reporter } from './reporter.js';
 import { nodeRuntime, type Runtime } from './runtime.js';
 import { droppedBefore } from './send-window.js';
@@ -137,7 +137,8 @@ class Actor {
       rules.runningClock,
       (fromMs, untilMs) => this.#stallReporter.record(fromMs, untilMs),
       // Keep ticking at the full rate while there are listeners, so that short stalls are reported too.
-      () => (resources.reporter.hasListeners ? 0 : idleTickMsFor(init.options)),
+      // A virtual clock always does, because a listener must not change the run.
+      () => (loop.at !== undefined || resources.reporter.hasListeners ? 0 : idleTickMsFor(init.options)),
     );
     this.#timers = new Timers(loop, this.#clock, rules.fineTimers, (expiry) => {
       // Queue the expiry behind all messages that have arrived, including those still in the ports. After a
@@ -218,6 +219,7 @@ class Actor {
       eventLoop: loop,
       drain: () => this.#drain(),
       blockWhileHung: () => this.#hang(),
+      yieldToScript: () => resources.reporter.yieldToScript(),
       onTurnEnd: () => this.#recordTurn(),
       onStoreFailed: (failure) => resources.transport.storeFailed(failure),
       onBug: (error) => this.#fail(error),
@@ -233,18 +235,8 @@ class Actor {
     });
     this.#control = new Control(loop, init, {
       comparison: outcomes === null ? undefined : this.#finalComparison,
-      status: () =>
-        statusAt(this.#state, this.#clock.read(), this.#lastTurn, {
-          appliedIndex: this.#applier.appliedIndex,
-          applyLagMs: this.#applier.lagMs(this.#clock.read()),
-          isBehind: this.#state.unapplied > 0,
-          ...(this.#applier.stuck === null ? {} : { waitsFor: this.#applier.stuck }),
-          ...(this.#applier.waitsFor === null ? {} : { waitsFor: this.#applier.waitsFor }),
-          ...(this.#differences.size === 0 ? {} : { differences: [...this.#differences.values()] }),
-          mailbox: { ...this.#mailbox.counts, rejected: this.#rejected.total },
-          lostMs: this.#clock.lostMs,
-          strain: this.#takeLoadStats(loop.nowMs()),
-        }),
+      status: () => this.#status(),
+      beforeReplies: () => resources.reporter.beforeReplies(),
       log: (from, limit) => ({
         entries: this.#interpreter.flushedFrom(from, limit),
         commitIndex: this.#lastTurn.commitIndex,
@@ -260,6 +252,7 @@ class Actor {
         return isQueued ? null : { type: 'mailboxFull' };
       },
     });
+    runtime.exposeStatus?.(() => this.#status());
   }
 
   reportStoredMembers(): void {
@@ -453,6 +446,21 @@ class Actor {
 
   #drain(): void {
     if (this.#init.options.rules.drainBeforeSuspect) this.#resources.transport.drain();
+  }
+
+  #status(): NodeStatus {
+    const { lostMs, ...time } = this.#clock.peek();
+    return statusAt(this.#state, time, this.#lastTurn, {
+      appliedIndex: this.#applier.appliedIndex,
+      applyLagMs: this.#applier.lagMs(time),
+      isBehind: this.#state.unapplied > 0,
+      ...(this.#applier.stuck === null ? {} : { waitsFor: this.#applier.stuck }),
+      ...(this.#applier.waitsFor === null ? {} : { waitsFor: this.#applier.waitsFor }),
+      ...(this.#differences.size === 0 ? {} : { differences: [...this.#differences.values()] }),
+      mailbox: { ...this.#mailbox.counts, rejected: this.#rejected.total },
+      lostMs,
+      strain: this.#takeLoadStats(time.nowMs),
+    });
   }
 
   #takeLoadStats(nowMs: number): Strain {

@@ -38,6 +38,8 @@ interface MailboxLoopDeps {
   drain(): void;
   /** Blocks the thread for as long as a `hang` fault lasts. */
   blockWhileHung(): void;
+  /** Returns a promise if a simulated node must first let the script react to its latest events. */
+  yieldToScript(): Promise<void> | null;
   /** Called after each turn, once its write has ended. */
   onTurnEnd(): void;
   onStoreFailed(failure: Failure): void;
@@ -86,12 +88,17 @@ export class MailboxLoop {
    * need no promise.
    */
   #handleWaiting(): void {
-    const { mailbox, drain, blockWhileHung, onBug } = this.#deps;
+    const { mailbox, drain, blockWhileHung, yieldToScript, onBug } = this.#deps;
     this.#isBusy = true;
     try {
       while (!this.#isStopping) {
         // Input from another port can overtake the `hang` message.
         blockWhileHung();
+        const reaction = mailbox.isEmpty ? null : yieldToScript();
+        if (reaction !== null) {
+          this.#work = reaction.then(() => this.#handleWaiting());
+          return;
+        }
         // Before handling an expiry, also queue the messages that have arrived since it fired.
         if (mailbox.needsDrain) drain();
         const mail = mailbox.take();

@@ -179,6 +179,10 @@ export class Mailbox {
     return first?.type === 'timer' && needsDrain(first.expiry.timer);
   }
 
+  get isEmpty(): boolean {
+    return (this.#single ?? this.#lanes?.control.queue.first ?? this.#lanes?.data.queue.first) === undefined;
+  }
+
   get counts(): { control: number; data: number; droppedControl: number; droppedData: number } {
     const { control, data } = this.#open();
     return {

@@ -1,7 +1,8 @@
 /**
  * Posts a node's events in batches. Events that a script may be waiting for are posted right after the
  * messages of their turn. The rest are briefly deferred, so that the receiving thread does not compete for
- * CPU with an election, and are dropped if there are no listeners.
+ * CPU with an election, and are dropped if there are no listeners. In virtual time nothing competes for CPU, so
+ * each event is posted at once.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { NodeId } from '../raft/brands.js';
@@ -14,7 +15,7 @@ import type { ActorEvent, NodeEvent } from './protocol.js';
 const batchDelayMs = 3;
 
 /**
- * Events within an election round, and events of each write. Scripts cannot act on them, and `Cluster` and
+ * Events within an election round, and events of each write. `Cluster` and
  * `Replica` must not depend on them. The exception is a replica's own candidacy, to which its client
  * sends the pending proposals.
  */
@@ -45,6 +46,8 @@ export class Reporter {
   #waiting: NodeEvent[] = [];
   #cancel: Cancel | null = null;
   #isUrgent = false;
+  /** The virtual time of the latest event, until the script has had its turn. */
+  #unseenMs: number | null = null;
   /**
    * The number of listeners, in memory shared by the receiving thread. While it is null, every event is
    * posted.
@@ -66,6 +69,8 @@ export class Reporter {
 
   add(event: CoreEvent | ActorEvent, cause: Cause, atMs: number): void {
     this.#lastId += 1;
+    const isVirtual = this.#loop.at !== undefined;
+    if (isVirtual) this.#unseenMs = this.#loop.nowMs();
     const isCandidacy = event.type === 'roundOpened' && event.phase === 'vote';
     const isUrgent = !deferrable.has(event.type) || (isCandidacy && this.#isReplica);
     if (!this.hasListeners && (!isUrgent || onlyForListeners.has(event.type))) return;
@@ -78,13 +83,33 @@ export class Reporter {
       // Spread last: V8 is ten times slower when an object literal starts with a spread and then adds fields.
       ...event,
     });
-    if (isUrgent && !this.#isUrgent) {
+    if (isVirtual) {
+      this.#post();
+    } else if (isUrgent && !this.#isUrgent) {
       this.#isUrgent = true;
       this.#cancel?.();
       this.#cancel = this.#loop.soon(() => this.#post());
     } else {
       this.#cancel ??= this.#loop.after(batchDelayMs, () => this.#post());
     }
+  }
+
+  /** Posts a cluster's deferred events, so that a crash cannot lose the commit of an acknowledged write. */
+  beforeReplies(): void {
+    if (this.#isReplica) return;
+    this.#cancel?.();
+    this.#post();
+  }
+
+  /**
+   * In virtual time, resolves once the script has reacted to the events of this moment. Returns null if there are none.
+   * Listeners make no difference, because they must not change the run.
+   */
+  yieldToScript(): Promise<void> | null {
+    const unseenMs = this.#unseenMs;
+    if (unseenMs === null || unseenMs < this.#loop.nowMs()) return null;
+    this.#unseenMs = null;
+    return new Promise((resolve) => void this.#loop.at?.(unseenMs, resolve));
   }
 
   close(): void {

@@ -7,7 +7,7 @@ import type { Store } from '../storage/store.js';
 import type { BurdenDeps, Burdens } from './burdens/burdens.js';
 import { monitorGc, type GcMonitor } from './gc-monitor.js';
 import { openStore } from './open-store.js';
-import type { NodeInit } from './protocol.js';
+import type { NodeInit, NodeStatus } from './protocol.js';
 import { openVoteLog, type VoteLog } from './vote-log.js';
 
 /** The actor's dependencies, which the simulation, the warm-up and tests replace. */
@@ -20,6 +20,8 @@ export interface Runtime {
   openStore(init: NodeInit): Store | Promise<Store>;
   monitorGc(): GcMonitor;
   createBurdens(deps: BurdenDeps): Promise<Burdens>;
+  /** Receives the function that reads the node's status, for an observer on the same real thread. */
+  exposeStatus?(read: () => NodeStatus): void;
 }
 
 /** The dependencies of a node on a real thread. */

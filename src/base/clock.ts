@@ -115,14 +115,26 @@ export class NodeClock {
     const nowMs = this.#loop.nowMs();
     const lastMs = this.#lastMs;
     this.#lastMs = nowMs;
-    const slackMs = this.#loop.slackMs?.() ?? 0;
-    const sleepMs = Math.max(this.#tickMs, this.#delayMs);
-    if (nowMs - lastMs > sleepMs + Math.max(toleranceMs, toleranceShare * this.#delayMs) + slackMs) {
+    if (this.#isStall(nowMs - lastMs)) {
       this.#alertUntilMs = nowMs + alertMs;
       if (this.#excludesStalls) this.#lostMs += nowMs - lastMs - this.#tickMs;
       this.#onStall(lastMs, nowMs);
     }
     return { nowMs, runningMs: nowMs - this.#lostMs };
+  }
+
+  /** Like `read`, but does not count as a reading, so that a look at a node does not change how it measures stalls. */
+  peek(): Time & { readonly lostMs: number } {
+    const nowMs = this.#loop.nowMs();
+    const gapMs = nowMs - this.#lastMs;
+    const lostMs = this.#lostMs + (this.#excludesStalls && this.#isStall(gapMs) ? gapMs - this.#tickMs : 0);
+    return { nowMs, runningMs: nowMs - lostMs, lostMs };
+  }
+
+  #isStall(gapMs: number): boolean {
+    const slackMs = this.#loop.slackMs?.() ?? 0;
+    const sleepMs = Math.max(this.#tickMs, this.#delayMs);
+    return gapMs > sleepMs + Math.max(toleranceMs, toleranceShare * this.#delayMs) + slackMs;
   }
 
   /**

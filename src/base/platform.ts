@@ -34,7 +34,8 @@ export interface Platform extends EventLoop {
   /** Returns the operating system's id of this thread, or null if it has none. */
   osThreadId(): number | null;
   cpus(): number;
-  createChannel(): MessageChannel;
+  /** A `'script'` channel carries events or control calls. In virtual time it has no delay. */
+  createChannel(purpose?: 'script'): MessageChannel;
   /** Takes the next message of a port without waiting for the event loop, like `receiveMessageOnPort`. */
   receive(port: MessagePort): { readonly message: unknown } | undefined;
   /** Starts a thread, which ends when this one does. A URL names an entry point that exists only on real threads. */

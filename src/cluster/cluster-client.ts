@@ -13,6 +13,7 @@ import { limitedCall, type LimitedWork } from '../supervision/client/limited-cal
 import type { CallOptions } from '../supervision/client/call-options.js';
 import { Conditions } from '../supervision/client/conditions.js';
 import { Nodes } from '../supervision/client/nodes.js';
+import { nodeDown } from '../supervision/client/remote-node.js';
 import { SupervisorThread, type SupervisorCall } from '../supervision/client/supervisor-thread.js';
 import { Warnings } from '../supervision/client/warnings.js';
 import { createCodeCache, type CodeCache } from '../supervision/code-cache.js';
@@ -125,6 +126,7 @@ export class ClusterClient {
     const { engine } = this;
     return engine.during(
       limitedCall(options, run, () => this.#describe(what, null), engine.platform, engine.timeoutMs),
+      what,
     );
   }
 
@@ -147,6 +149,14 @@ export class ClusterClient {
       );
     };
     return limitedCall(options, run, describe, this.engine.platform, this.engine.timeoutMs);
+  }
+
+  /** Reads a node's status for an observer. It resets no counters, keeps nothing alive, and leaves a seeded run as it is. */
+  async inspect(id: NodeId): Promise<NodeStatus> {
+    const remote = this.nodes.remote(id);
+    const status = this.engine.statusOf?.(id);
+    if (status === null) throw nodeDown(id);
+    return status === undefined ? await remote.peek() : remote.keepCounters(status);
   }
 
   async status(): Promise<ClusterStatus> {

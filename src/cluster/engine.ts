@@ -1,11 +1,13 @@
 /** What runs a cluster: real threads, or the simulation in `virtual/`. */
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import type { NodeStatus } from '../actor/protocol.js';
 import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
 import { packageFiles } from '../base/package-files.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
+import type { NodeId } from '../raft/brands.js';
 
 export interface Engine {
   /** The platform of the caller's thread. */
@@ -14,8 +16,16 @@ export interface Engine {
   readonly timeoutMs: number;
   /** The end of each diagnosis, and of each warning about a node. It is empty, or starts with a line break. */
   readonly origin: string;
-  /** Returns `call`, and keeps the cluster's clock running until it settles. */
-  during<T>(call: Promise<T>): Promise<T>;
+  /**
+   * Settles as `call` does, and keeps the cluster's clock running until then.
+   *
+   * @param request The same text for calls that ask the same, by which the simulation recognizes polling.
+   */
+  during<T>(call: Promise<T>, request?: string): Promise<T>;
+  /** Stops a virtual clock during `work`, which takes real time and must not wait for the cluster. */
+  freeze<T>(work: () => Promise<T>): Promise<T>;
+  /** Reads the status of a simulated node without a message. Returns null if the node is down or blocked. */
+  statusOf?(id: NodeId): NodeStatus | null;
   /**
    * Runs a virtual clock at `speed` times real time, whether or not a call is pending, until the returned function is
    * called once.
@@ -28,6 +38,7 @@ export const threadsEngine: Engine = {
   timeoutMs: Infinity,
   origin: '',
   during: (call) => call,
+  freeze: (work) => work(),
 };
 
 /**

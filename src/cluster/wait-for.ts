@@ -50,6 +50,8 @@ async function nextEvent(
 ): Promise<ClusterEvent> {
   const matches = predicateOf(match, options);
   const { node, where } = options;
+  // On threads, earlier events may still be on their way.
+  const sinceMs = client.engine.platform.nowMs();
   const kind =
     typeof match === 'string' ? `${where === undefined ? '' : 'matching '}\`${match}\`` : 'matching';
   const stranger = (): string =>
@@ -61,7 +63,7 @@ async function nextEvent(
     const found = new Promise<ClusterEvent>((resolve, reject) => {
       unsubscribe = client.nodes.observe((event) => {
         try {
-          if (!matches(event)) return;
+          if (event.atMs < sinceMs || !matches(event)) return;
           resolve(event);
         } catch (error) {
           reject(error);

@@ -55,7 +55,8 @@ const maxPolls = 5;
  * ```
  */
 export function record<M>(cluster: Cluster<M>): Recording {
-  const { nodes, conditions, engine } = clientOf(cluster);
+  const client = clientOf(cluster);
+  const { nodes, conditions, engine } = client;
   nodes.checkRunning();
   const startMs = engine.platform.nowMs();
   const since = timeSince(startMs);
@@ -63,14 +64,11 @@ export function record<M>(cluster: Cluster<M>): Recording {
   const first = nodes.current;
   if (first !== null) {
     history.assumeLeader(first);
-    nodes
-      .remote(first.id)
-      .peek()
-      .then(
-        ({ configuration }) => history.assumeVoters(configuration.voters),
-        // The leader has exited, so the cluster's options must do.
-        () => {},
-      );
+    client.inspect(first.id).then(
+      ({ configuration }) => history.assumeVoters(configuration.voters),
+      // The leader has exited, so the cluster's options must do.
+      () => {},
+    );
   }
   let opening = first === null ? 'there is no leader' : `${first.id} is the leader of term ${first.term}`;
   const logged: ClusterEvent[] = [];
@@ -84,8 +82,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
       get nodeIds() {
         return cluster.nodeIds;
       },
-      // Unlike `status`, this leaves the counters to the script and does not keep the process alive.
-      node: (id) => ({ status: () => nodes.remote(id).peek() }),
+      node: (id) => ({ status: () => client.inspect(id) }),
     },
     engine.platform,
     since,
@@ -125,7 +122,9 @@ export function record<M>(cluster: Cluster<M>): Recording {
     for (let polls = 1; polls <= maxPolls; polls += 1) {
       if (!isRecording) break;
       scene.poll();
-      await engine.during(nodes.peek(cluster.nodeIds.filter((id) => conditions.isRunning(id))));
+      // A simulation has no events on their way, and its poll needs no message.
+      if (cluster.options.engine === 'simulation') break;
+      await nodes.peek(cluster.nodeIds.filter((id) => conditions.isRunning(id)));
       // A node can reply to the first poll before it posts the events of the same turn.
       if (polls > 1 && history.elections(nodes.current?.term).at(-1)?.election.knownMs !== null) break;
     }
@@ -152,9 +151,8 @@ export function record<M>(cluster: Cluster<M>): Recording {
       return history.elections().map(({ election }) => election);
     },
     async log() {
-      // An import takes real time. If it came first, the virtual time of the poll would differ from run to run.
       await catchUp();
-      const { wrap } = await import('../report/text.js');
+      const { wrap } = await engine.freeze(() => import('../report/text.js'));
       const indent = `\n${' '.repeat(timeWidth)}`;
       return lines()
         .map(({ atMs, text }) => timeColumn(atMs - startMs) + wrap(text, columns - timeWidth).join(indent))
@@ -164,8 +162,8 @@ export function record<M>(cluster: Cluster<M>): Recording {
       if (file instanceof URL ? file.protocol !== 'file:' : typeof file !== 'string' || file === '')
         refuseOption('file', file, 'to be a path or a `file:` URL');
       await catchUp();
-      const { savePage } = await import('./save-page.js');
-      await savePage(file, timeline, lines(), since);
+      const { savePage } = await engine.freeze(() => import('./save-page.js'));
+      await engine.freeze(() => savePage(file, timeline, lines(), since));
     },
     stop,
     [Symbol.asyncDispose]: stop,

@@ -117,9 +117,9 @@ export class NodeThread {
     this.id = settings.id;
     this.incarnation = settings.incarnation;
     const raft = platform.createChannel();
-    const control = platform.createChannel();
+    const control = platform.createChannel('script');
     const requests = platform.createChannel();
-    const events = platform.createChannel();
+    const events = platform.createChannel('script');
     this.controlPort = control.port1;
     this.requestPort = requests.port1;
     this.eventPort = events.port1;

@@ -9,11 +9,18 @@ export interface PortHolder {
   wake(run: () => void): void;
   /** Runs a task without any delay. */
   next(run: () => void): void;
+  /** Runs a task before the clock moves at all. */
+  instantly(run: () => void): void;
+  /** Whether the supervisor is carrying out a call of the script, whose messages then arrive instantly. */
+  isServingScript(): boolean;
 }
 
 type EventListener = (event: { data: unknown; origin: string; stopImmediatePropagation(): void }) => void;
 
-/** As with a real port, `receive` sees a message at once, and only the `message` event takes time. */
+/**
+ * As with a real port, `receive` sees a message at once, and only the `message` event takes time. On an instant channel it
+ * takes none and draws no random delay, so that the traffic there cannot change a run.
+ */
 export class VirtualPort extends EventEmitter {
   #holder: PortHolder | null = null;
   /** Null once either end is closed. */
@@ -21,10 +28,15 @@ export class VirtualPort extends EventEmitter {
   #inbox: unknown[] = [];
   #isScheduled = false;
   #isClosed = false;
+  #isInstant = false;
 
-  static pair(holder: PortHolder): { readonly port1: VirtualPort; readonly port2: VirtualPort } {
+  static pair(
+    holder: PortHolder,
+    isInstant: boolean,
+  ): { readonly port1: VirtualPort; readonly port2: VirtualPort } {
     const [port1, port2] = [new VirtualPort(), new VirtualPort()];
     [port1.#peer, port2.#peer] = [port2, port1];
+    [port1.#isInstant, port2.#isInstant] = [isInstant, isInstant];
     transfer([port1, port2], holder);
     return { port1, port2 };
   }
@@ -40,7 +52,8 @@ export class VirtualPort extends EventEmitter {
     transfer(transferList, peer === null ? null : peer.#holder);
     if (peer === null) return;
     peer.#inbox.push(copyOf(message));
-    peer.#schedule('wake');
+    if (!this.#isInstant && this.#holder?.isServingScript()) peer.#holder?.instantly(peer.#dispatchAll);
+    else peer.#schedule('wake');
   }
 
   receive(): { readonly message: unknown } | undefined {
@@ -94,22 +107,30 @@ export class VirtualPort extends EventEmitter {
 
   #schedule(when: 'wake' | 'next'): void {
     if (this.#isScheduled || !this.#hasEvent) return;
+    if (this.#isInstant) return this.#holder?.instantly(this.#dispatchAll);
     this.#isScheduled = true;
     this.#holder?.[when](this.#dispatch);
   }
 
   readonly #dispatch = (): void => {
     this.#isScheduled = false;
-    if (!this.#hasEvent) return;
+    if (this.#hasEvent) this.#emitNext();
+    this.#schedule('next');
+  };
+
+  readonly #dispatchAll = (): void => {
+    while (this.#hasEvent) this.#emitNext();
+  };
+
+  #emitNext(): void {
     if (this.#inbox.length > 0) {
       this.emit('message', this.#inbox.shift());
-      this.#schedule('next');
     } else {
       this.#isClosed = true;
       this.emit('close');
       this.discard();
     }
-  };
+  }
 }
 
 /** Moves the ports of a transfer list to a thread, or closes them if there is none. */

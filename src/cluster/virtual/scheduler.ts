@@ -29,6 +29,9 @@ export class Scheduler {
   /** The real event loop serves its timers and I/O after this many tasks. */
   tasksPerIteration = 64;
   readonly #queue = new EventQueue<Task>();
+  /** The tasks that go before those of the queue. */
+  readonly #urgent: Pick<Task, 'owner' | 'run'>[] = [];
+  #isRunningUrgent = false;
   readonly #random: RandomState;
   /** The overdue tasks of each blocked thread. */
   readonly #parked = new Map<Owner, Task[]>();
@@ -36,6 +39,8 @@ export class Scheduler {
   #nowNs = 0;
   /** The number of pending calls. */
   #holds = 0;
+  /** The number of {@link freeze} calls. */
+  #freezes = 0;
   /** The real work that virtual time waits for. */
   readonly #pauses = new Set<object>();
   #cancelPauseLimit: Cancel | null = null;
@@ -54,6 +59,11 @@ export class Scheduler {
     return this.#nowNs / 1e6;
   }
 
+  /** Whether the running task came from {@link scheduleUrgent}. */
+  get isRunningUrgent(): boolean {
+    return this.#isRunningUrgent;
+  }
+
   /** Draws a duration from a range in ms. */
   draw([minMs, maxMs]: readonly [number, number]): number {
     return drawBetween(this.#random, minMs, maxMs);
@@ -62,11 +72,31 @@ export class Scheduler {
   /** Runs a task just after `dueMs`. Tasks with the same time run in the order of the calls. */
   schedule(owner: Owner, dueMs: number, run: () => void, isTimer = false): Cancel {
     // Rounding up is not enough to get past `dueMs`, because the division in `nowMs` rounds too.
-    const atNs = Math.max(this.#nowNs, Math.floor(dueMs * 1e6) + 1);
+    const atNs = Math.max(this.#nowNs, Math.round(dueMs * 1e6) + 1);
     const task: Task = { atNs, order: 0, owner, isTimer, run };
     if (Number.isFinite(atNs)) this.#queue.push(task);
     this.#requestTurns();
     return () => void (task.run = null);
+  }
+
+  /**
+   * Runs a task before all others, at the current time. The urgent tasks that are waiting share one immediate, so a script
+   * continues only when it has received all the events of a step. The owner must be a thread that never blocks.
+   */
+  scheduleUrgent(owner: Owner, run: () => void): void {
+    this.#urgent.push({ owner, run });
+    this.#requestTurns();
+  }
+
+  /** Runs no task until `work` has settled, however long that takes. */
+  async freeze<T>(work: () => Promise<T>): Promise<T> {
+    this.#freezes += 1;
+    try {
+      return await work();
+    } finally {
+      this.#freezes -= 1;
+      this.#requestTurns();
+    }
   }
 
   /** Lets virtual time advance until the returned function is called. */
@@ -95,9 +125,13 @@ export class Scheduler {
     };
   }
 
+  get #mayRun(): boolean {
+    return this.#holds > 0 && this.#freezes === 0 && this.#pauses.size === 0;
+  }
+
   #requestTurns(): void {
     if (this.#turns > 0 || this.#holds === 0) return;
-    if (this.#pauses.size === 0 && this.#queue.size > 0) {
+    if (this.#mayRun && this.#queue.size + this.#urgent.length > 0) {
       for (; this.#turns < this.tasksPerIteration; this.#turns += 1) void realImmediate().then(this.#turn);
       return;
     }
@@ -109,12 +143,22 @@ export class Scheduler {
 
   readonly #turn = (): void => {
     try {
-      if (this.#holds > 0 && this.#pauses.size === 0) this.#runNext();
+      if (!this.#mayRun) return;
+      if (this.#urgent.length > 0) this.#runUrgent();
+      else this.#runNext();
     } finally {
+      this.#isRunningUrgent = false;
       this.#turns -= 1;
       this.#requestTurns();
     }
   };
+
+  #runUrgent(): void {
+    this.#isRunningUrgent = true;
+    for (const task of this.#urgent.splice(0)) if (task.owner.state() !== 'dead') runTask(task);
+    // The overdue tasks of a resumed node go before the script's next call to it.
+    this.#unpark();
+  }
 
   #runNext(): void {
     if (this.#parked.size > 0) this.#unpark();
@@ -127,12 +171,7 @@ export class Scheduler {
         continue;
       }
       this.#nowNs = task.atNs;
-      try {
-        run();
-      } catch (error) {
-        owner.fail(error);
-      }
-      return;
+      return runTask(task);
     }
   }
 
@@ -153,5 +192,13 @@ export class Scheduler {
     this.#cancelPauseLimit?.();
     this.#cancelPauseLimit = null;
     this.#requestTurns();
+  }
+}
+
+function runTask({ owner, run }: Pick<Task, 'owner' | 'run'>): void {
+  try {
+    run?.();
+  } catch (error) {
+    owner.fail(error);
   }
 }

@@ -4,7 +4,7 @@
  */
 import { runActor } from '../../actor/actor.js';
 import { createBurdens } from '../../actor/burdens/burdens.js';
-import type { NodeInit } from '../../actor/protocol.js';
+import type { NodeInit, NodeStatus } from '../../actor/protocol.js';
 import { openVoteLog } from '../../actor/vote-log.js';
 import { startTimeoutMs } from '../../base/limits.js';
 import type { MachineClass } from '../../machine/load-class.js';
@@ -12,6 +12,7 @@ import type { MachineInit } from '../../machine/machine-worker.js';
 import { serveMachine } from '../../machine/serve-machine.js';
 import { isThenable } from '../../machine/state-machine-host.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
+import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { longestTimeout } from '../../raft/options.js';
 import { openMemoryStore } from '../../storage/memory-store.js';
@@ -22,6 +23,7 @@ import { runSupervisor } from '../supervisor/supervisor.js';
 import { importMachine } from './import-machine.js';
 import { pace } from './pace.js';
 import { Scheduler } from './scheduler.js';
+import { momentMs, SpinGuard } from './spin-guard.js';
 import { VirtualThread, type Mains } from './thread.js';
 
 /** A call without `timeoutMs` rejects after this much virtual time, or this many election timeouts if that is longer. */
@@ -30,6 +32,9 @@ const callLimit = { ms: 60_000, timeouts: 200 };
 const maxPauseMs = 1_000;
 /** A flush of the simulated disk takes two such times, in ms. The write is durable after the first. */
 const halfFlushMs = [0.1, 0.4] as const;
+
+/** Reads the status of each node's latest incarnation. */
+type StatusReaders = Map<NodeId, () => NodeStatus | null>;
 
 /** Creates the engine of one cluster. A state machine that fails to load makes each node fail to start. */
 export async function createSimulation(options: ResolvedClusterOptions): Promise<Engine> {
@@ -40,8 +45,9 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
     stateMachine === null ? null : importMachine(stateMachine, startTimeoutMs(stateMachineTimeoutMs));
   await loaded?.catch(() => {});
 
+  const statuses: StatusReaders = new Map();
   const node = (init: NodeInit, thread: VirtualThread): Promise<void> =>
-    runNode(init, thread, (store) =>
+    runNode(init, thread, statuses, (store) =>
       options.store === 'disk' ? withFlushes(store, thread, scheduler) : store,
     );
   let hasWarned = false;
@@ -69,6 +75,7 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
     },
   };
   const platform = new VirtualThread(scheduler, mains);
+  const spinGuard = new SpinGuard(platform);
   let isPaced = false;
   return {
     platform,
@@ -82,16 +89,25 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
         isPaced = false;
       };
     },
-    during(call) {
-      if (isPaced) return call;
-      const release = scheduler.hold();
-      call.then(release, release);
-      return call;
+    during(call, request) {
+      const startMs = scheduler.nowMs;
+      const release = isPaced ? undefined : scheduler.hold();
+      return call.finally(async () => {
+        if (scheduler.nowMs - startMs < momentMs) await spinGuard.count(request);
+        release?.();
+      });
     },
+    freeze: (work) => scheduler.freeze(work),
+    statusOf: (id) => statuses.get(id)?.() ?? null,
   };
 }
 
-function runNode(init: NodeInit, thread: VirtualThread, wrap: (store: Store) => Store): Promise<void> {
+function runNode(
+  init: NodeInit,
+  thread: VirtualThread,
+  statuses: StatusReaders,
+  wrap: (store: Store) => Store,
+): Promise<void> {
   const gate = new Int32Array(init.hangGate);
   // The scheduler runs no task of a hung node, so the actor never gets to block the real thread on this gate.
   thread.isHung = () => gate[0] === 1;
@@ -99,6 +115,7 @@ function runNode(init: NodeInit, thread: VirtualThread, wrap: (store: Store) => 
   return runActor(init, {
     loop: thread,
     platform: thread,
+    exposeStatus: (read) => statuses.set(init.id, () => (thread.state() === 'running' ? read() : null)),
     monitorGc: () => ({ overlapMs: () => 0, close: () => {} }),
     openVoteLog: () => openVoteLog(init, ''),
     openStore({ store, group, id }) {

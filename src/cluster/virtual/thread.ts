@@ -30,6 +30,8 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
   /** Null for the caller's thread. */
   readonly #parent: VirtualThread | null;
   readonly #children = new Set<VirtualThread>();
+  /** Null for the caller's thread. */
+  #entry: ThreadEntry | null = null;
   /** The end of the latest {@link block}. */
   #busyUntilMs = 0;
   /** Set when the thread ends. Resolves when its parent has seen that. */
@@ -70,6 +72,16 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
     this.#scheduler.schedule(this, this.nowMs(), run);
   }
 
+  /** The script and the supervisor go before all nodes, so that a reaction to an event precedes the next step. */
+  instantly(run: () => void): void {
+    if (this.#entry === null || this.#entry === 'supervisor') this.#scheduler.scheduleUrgent(this, run);
+    else this.#scheduler.schedule(this, -Infinity, run);
+  }
+
+  isServingScript(): boolean {
+    return this.#entry === 'supervisor' && this.#scheduler.isRunningUrgent;
+  }
+
   /** Moves this thread's clock ahead, as if it had computed until then. The other threads go on meanwhile. */
   block(untilMs: number): void {
     this.#busyUntilMs = untilMs;
@@ -86,8 +98,8 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
     return 8;
   }
 
-  createChannel(): MessageChannel {
-    return VirtualPort.pair(this) as unknown as MessageChannel;
+  createChannel(purpose?: 'script'): MessageChannel {
+    return VirtualPort.pair(this, purpose === 'script') as unknown as MessageChannel;
   }
 
   receive(port: MessagePort): { readonly message: unknown } | undefined {
@@ -97,6 +109,7 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
   startThread(entry: ThreadEntry | URL, { workerData, transferList = [] }: WorkerOptions): Thread {
     invariant(typeof entry === 'string', 'the simulation cannot load an entry point');
     const child = new VirtualThread(this.#scheduler, this.#mains, this);
+    child.#entry = entry;
     this.#children.add(child);
     transfer(transferList, child);
     const data = copyOf(workerData) as never;

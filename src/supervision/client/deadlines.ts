@@ -17,18 +17,20 @@ const queuesByLoop = new WeakMap<EventLoop, Queues>();
 
 /** Calls `run` after at least `delayMs`, without keeping the process alive. Returns a function that cancels it. */
 export function setDeadline(loop: EventLoop, delayMs: number, run: () => void): () => void {
-  const wholeMs = Math.ceil(delayMs);
+  // Only a virtual clock has timers for fractions of a millisecond.
+  const waitMs = loop.at === undefined ? Math.ceil(delayMs) : delayMs;
   let queues = queuesByLoop.get(loop);
   if (queues === undefined) queuesByLoop.set(loop, (queues = new Map()));
-  const queue = queues.get(wholeMs) ?? openQueue(loop, queues, wholeMs);
-  const deadline = { atMs: loop.nowMs() + wholeMs, run };
+  const queue = queues.get(waitMs) ?? openQueue(loop, queues, waitMs);
+  const deadline = { atMs: loop.nowMs() + waitMs, run };
   queue.add(deadline);
   return () => void queue.delete(deadline);
 }
 
 function openQueue(loop: EventLoop, queues: Queues, delayMs: number): Set<Deadline> {
   const queue = new Set<Deadline>();
-  const wakeAfter = (ms: number): void => void loop.after(Math.min(ms, maxDurationMs), expire);
+  const wakeAfter = (ms: number): void =>
+    void (loop.at?.(loop.nowMs() + ms, expire) ?? loop.after(Math.min(ms, maxDurationMs), expire));
   const expire = (): void => {
     const nowMs = loop.nowMs();
     for (const deadline of queue) {

@@ -164,12 +164,15 @@ export class RemoteNode {
    * the process alive, and a node that does not reply has only one such request pending.
    */
   peek(): Promise<NodeStatus> {
-    const ask = async (node: Remote<NodeControl>): Promise<NodeStatus> => {
-      const status = await node.status();
-      this.#strain = addStrain(this.#strain, status.strain);
-      return status;
-    };
+    const ask = async (node: Remote<NodeControl>): Promise<NodeStatus> =>
+      this.keepCounters(await node.status());
     return (this.#peek ??= this.#pending.race(this.#calls(ask)).finally(() => (this.#peek = null)));
+  }
+
+  /** Keeps the counters of a status that the script has not asked for, for its next `status`. Returns that status. */
+  keepCounters(status: NodeStatus): NodeStatus {
+    this.#strain = addStrain(this.#strain, status.strain);
+    return status;
   }
 
   /** Starts an election. Resolves when the node has opened the round. */

@@ -52,8 +52,8 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
     platform: Platform = callerPlatform,
   ) {
     this.#platform = platform;
-    const control = platform.createChannel();
-    const events = platform.createChannel();
+    const control = platform.createChannel('script');
+    const events = platform.createChannel('script');
     const workerData = { ...init, controlPort: control.port2, eventPort: events.port2 };
     const { execArgv, env } = ownThreadOptions();
     const options = {

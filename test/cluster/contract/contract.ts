@@ -5,6 +5,7 @@
 import type { ClusterOptions } from '../../../src/index.js';
 import { calmCluster } from '../calm.js';
 import { patient, simulated } from '../support.js';
+import { testEvents } from './events.js';
 import { testFaults } from './faults.js';
 import { testLeadership } from './leadership.js';
 import { testLifecycle } from './lifecycle.js';
@@ -19,6 +20,7 @@ export function testContract(engine: NonNullable<ClusterOptions['engine']>): voi
   testFaults(options, calm);
   testLeadership(options, calm);
   testWaits(options);
+  testEvents(options);
   testProposals(options);
   testStateMachine(options);
 }
