@@ -10,9 +10,9 @@
  *   const leader = await cluster.waitForLeader();
  *   await cluster.propose({ hello: 'world' }); // resolves when the value is committed
  *
- *   await cluster.isolate(leader.id); // or crash, hang, partition, cut, setLink, stallDisk, burden
+ *   const fault = await cluster.isolate(leader.id); // or crash, hang, partition, cut, setLink, stallDisk, burden
  *   await cluster.waitForLeader({ afterTerm: leader.term });
- *   await cluster.heal(); // or restart, resume
+ *   await cluster.heal(fault);
  * } finally {
  *   await cluster.stop();
  * }
@@ -36,6 +36,7 @@ export type { StartOptions } from './cluster/start.js';
 export type { CallOptions } from './supervision/client/call-options.js';
 export type { ClusterEvent, Direction, SupervisorEvent } from './supervision/events.js';
 export type { Leader } from './supervision/leader-view.js';
+export type { Fault } from './cluster/fault-methods.js';
 export type { LinkPolicy, LinkPolicyInput } from './supervision/link.js';
 export type { MessageKind } from './supervision/message-kind.js';
 export type { RouterMetrics } from './supervision/router-metrics.js';

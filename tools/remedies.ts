@@ -132,6 +132,7 @@ type OrderedEvent =
   | 'crashed'
   | 'diskSlowed'
   | 'diskStalled'
+  | 'faultHealed'
   | 'healed'
   | 'hung'
   | 'isolated'

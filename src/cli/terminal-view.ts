@@ -96,11 +96,13 @@ export async function showLive(
   };
   const stops = [
     logEvents(cluster, addLine),
-    cluster.subscribe(({ type, node }) => {
+    cluster.subscribe((event) => {
+      const { type, node } = event;
       if (node !== null) used.add(node);
       if (type === 'isolated' && node !== null) isolated.add(node);
       if (type === 'healed') isolated.clear();
-      if (type === 'nodeHealed' && node !== null) isolated.delete(node);
+      const isHealed = type === 'nodeHealed' || (type === 'faultHealed' && event.fault === 'isolate');
+      if (isHealed && node !== null) isolated.delete(node);
     }),
   ];
   emitKeypressEvents(stdin);

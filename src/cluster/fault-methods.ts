@@ -5,17 +5,31 @@ import { resolveDelay, type Delay } from '../options/delay.js';
 import { checkValue, refuseOption } from '../options/option-table.js';
 import { asNodeId } from '../raft/brands.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
+import { listed } from '../text/format.js';
 import type { Direction } from '../supervision/events.js';
 import { resolveLinkPolicy, type LinkPolicyInput } from '../supervision/link.js';
 import type { ClusterClient } from './cluster-client.js';
+import type { Injection } from './protocol.js';
 import type { LinkEnd } from './supervisor/link-faults.js';
 import { tryTransfer } from './transfer.js';
 
 const directions = new Set<Direction>(['in', 'out', 'both']);
 
+/**
+ * An injected fault, as every fault method returns it. Pass this object, not a copy, to {@link Cluster.heal} to end
+ * the fault and no other. Some methods declare it as `Fault & void`, so that their result fits a `Promise<void>`.
+ */
+export interface Fault {
+  /** When the fault began, in ms on the same clock as the `atMs` of events. */
+  readonly atMs: number;
+}
+
 /** The fault injection methods of {@link Cluster}. */
 export abstract class FaultMethods {
   readonly #client: ClusterClient;
+  readonly #injections = new WeakMap<Fault, Injection>();
+  /** The warnings of ended faults so far, so that a loop does not repeat them. */
+  readonly #warned = new Set<string>();
 
   protected constructor(client: ClusterClient) {
     this.#client = client;
@@ -23,7 +37,7 @@ export abstract class FaultMethods {
 
   /**
    * Crashes a node: disconnects it, then terminates its thread or process without any cleanup. The node stays
-   * down until {@link Cluster.restart}.
+   * down until {@link Cluster.restart} or `heal(fault)`.
    *
    * @param id The node to crash.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
@@ -35,35 +49,26 @@ export abstract class FaultMethods {
    * await cluster.restart(leader.id);
    * ```
    */
-  async crash(id: string): Promise<{
-    /** When the node was disconnected, in ms on the same clock as the `atMs` of events. */
-    readonly atMs: number;
-  }> {
+  async crash(id: string): Promise<Fault> {
     const known = this.#client.members.known(id);
-    return await this.#client.call((supervisor) => supervisor.crash(known));
+    return this.#faultOf(await this.#client.call((supervisor) => supervisor.crash(known)));
   }
 
   /**
    * Shuts a node down gracefully. A leader first tries to transfer leadership. The node is then disconnected,
    * finishes its current write and closes its store. Resolves when its thread has exited. The node stays down
-   * until {@link Cluster.restart}. A write that {@link Cluster.stallDisk} blocks is lost.
+   * until {@link Cluster.restart} or `heal(fault)`. A write that {@link Cluster.stallDisk} blocks is lost.
    *
    * @param id The node to shut down.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
    */
-  async shutDown(
-    id: string,
-    options: CallOptions = {},
-  ): Promise<{
-    /** When the node was disconnected, in ms on the same clock as the `atMs` of events. */
-    readonly atMs: number;
-  }> {
+  async shutDown(id: string, options: CallOptions = {}): Promise<Fault> {
     const known = this.#client.members.known(id);
     const { nodes } = this.#client;
-    const shutDown = async (limit: CallOptions): Promise<{ readonly atMs: number }> => {
+    const shutDown = async (limit: CallOptions): Promise<Fault> => {
       if (nodes.current?.id === known) await tryTransfer(nodes, this.#client.options);
       // A call that was cancelled during the transfer must not stop the node long after it has rejected.
-      return await this.#client.call((supervisor) => supervisor.shutDown(known), limit);
+      return this.#faultOf(await this.#client.call((supervisor) => supervisor.shutDown(known), limit));
     };
     return await this.#client.diagnosed(`${known} had not shut down.`, options, (limit) =>
       nodes.race(() => shutDown(limit), limit),
@@ -71,8 +76,8 @@ export abstract class FaultMethods {
   }
 
   /**
-   * Freezes a node's thread or process until {@link Cluster.resume}, like a long garbage collection pause.
-   * The other nodes are not notified and must detect the failure by timeout.
+   * Freezes a node's thread or process until {@link Cluster.resume} or `heal(fault)`, like a long garbage
+   * collection pause. The other nodes are not notified and must detect the failure by timeout.
    *
    * @param id The node to freeze.
    * @throws {ElectorateError} `unknownNode`; `nodeDown` if the node is not running.
@@ -84,12 +89,9 @@ export abstract class FaultMethods {
    * await cluster.resume(leader.id);
    * ```
    */
-  async hang(id: string): Promise<{
-    /** When the freeze was requested, in ms on the same clock as the `atMs` of events. */
-    readonly atMs: number;
-  }> {
+  async hang(id: string): Promise<Fault> {
     const known = this.#client.members.known(id);
-    return await this.#client.call((supervisor) => supervisor.hang(known));
+    return this.#faultOf(await this.#client.call((supervisor) => supervisor.hang(known)));
   }
 
   /**
@@ -119,9 +121,9 @@ export abstract class FaultMethods {
    * @example
    * ```js
    * const leader = await cluster.waitForLeader();
-   * await cluster.isolate(leader.id);
+   * const fault = await cluster.isolate(leader.id);
    * await cluster.waitForLeader({ afterTerm: leader.term });
-   * await cluster.heal();
+   * await cluster.heal(fault);
    * ```
    */
   isolate(
@@ -136,28 +138,22 @@ export abstract class FaultMethods {
            */
           readonly direction?: Direction;
         },
-  ): Promise<{
-    /** When the links were cut, in ms on the same clock as the `atMs` of events. */
-    readonly atMs: number;
-  }>;
+  ): Promise<Fault>;
   /** The form with an options object, which `Parameters<Cluster['isolate']>` describes. */
-  isolate(id: string, options?: { readonly direction?: Direction }): Promise<{ readonly atMs: number }>;
-  async isolate(
-    id: string,
-    options: Direction | { readonly direction?: Direction } = {},
-  ): Promise<{ readonly atMs: number }> {
+  isolate(id: string, options?: { readonly direction?: Direction }): Promise<Fault>;
+  async isolate(id: string, options: Direction | { readonly direction?: Direction } = {}): Promise<Fault> {
     const known = this.#client.members.known(id);
     const { direction = 'both' } =
       typeof options === 'string' ? { direction: directionOf(options) } : options;
     if (!directions.has(direction)) {
       refuseOption('direction', direction, "to be 'in', 'out' or 'both'");
     }
-    return await this.#client.call((supervisor) => supervisor.isolate(known, direction));
+    return this.#faultOf(await this.#client.call((supervisor) => supervisor.isolate(known, direction)));
   }
 
   /**
-   * Partitions the network: cuts every link between different groups, and restores every cut link within a
-   * group. Undo it with {@link Cluster.heal}.
+   * Partitions the network: cuts every link between different groups. By default it replaces every earlier
+   * cut, isolation and partition. Undo it with {@link Cluster.heal}.
    *
    * @param groups Lists of node ids. The nodes that are not listed together form one more group, which
    * also gets the nodes that are added later. If every node is listed, an added node joins the leader's side: the
@@ -166,11 +162,23 @@ export abstract class FaultMethods {
    * node twice.
    * @example
    * ```js
-   * await cluster.partition([['n1', 'n2'], ['n3', 'n4', 'n5']]);
-   * await cluster.heal();
+   * const fault = await cluster.partition([['n1', 'n2'], ['n3', 'n4', 'n5']]);
+   * await cluster.heal(fault);
    * ```
    */
-  async partition(groups: readonly (readonly string[])[]): Promise<void> {
+  async partition(
+    groups: readonly (readonly string[])[],
+    {
+      mode,
+    }: {
+      /**
+       * `'add'` keeps the earlier cuts, isolations and partitions, and `'replace'` ends them.
+       *
+       * @default 'replace', with a warning if it ends an isolation, or a partition between unlisted nodes
+       */
+      readonly mode?: 'add' | 'replace';
+    } = {},
+  ): Promise<Fault & void> {
     if (!Array.isArray(groups) || !groups.every(Array.isArray)) {
       refuseOption('groups', groups, 'to be a list of lists of node ids');
     }
@@ -178,21 +186,24 @@ export abstract class FaultMethods {
     const all = known.flat();
     const twice = all.find((id, index) => all.indexOf(id) !== index);
     if (twice !== undefined) refuseOption('groups', twice, 'to name each node once');
-    await this.#client.call((supervisor) => supervisor.partition(known));
+    if (![undefined, 'add', 'replace'].includes(mode)) refuseOption('mode', mode, "to be 'add' or 'replace'");
+    const injection = await this.#client.call((supervisor) => supervisor.partition(known, mode ?? 'replace'));
+    if (mode === undefined)
+      this.#warnOfEnded('partition()', injection.ended, "partition(groups, { mode: 'add' })");
+    return this.#faultOf(injection);
   }
 
   /**
-   * Cuts the link between two nodes. Messages in flight are lost. Undo it with {@link Cluster.heal}, or for
-   * one direction with `setLink(a, b, {})`.
+   * Cuts the link between two nodes. Messages in flight are lost. Undo it with {@link Cluster.heal}.
    *
    * @param a One node; with `oneWay`, the sender. `'*'` is every node, including those added later.
    * @param b The other node or `'*'`; with `oneWay`, the receiver.
    * @throws {ElectorateError} `unknownNode`; `invalidOption` if `a` and `b` are the same node.
    * @example
    * ```js
-   * await cluster.cut('n1', 'n2'); // n1 and n2 cannot reach each other
+   * const fault = await cluster.cut('n1', 'n2'); // n1 and n2 cannot reach each other
    * await cluster.cut('n1', 'n3', { oneWay: true }); // n3 can still send to n1
-   * await cluster.heal();
+   * await cluster.heal(fault);
    * ```
    */
   async cut(
@@ -208,12 +219,26 @@ export abstract class FaultMethods {
        */
       readonly oneWay?: boolean;
     } = {},
-  ): Promise<void> {
+  ): Promise<Fault & void> {
     const [from, to] = this.#pair(a, b);
     checkValue('oneWay', { type: 'switch' }, oneWay);
-    await this.#client.call((supervisor) => supervisor.cut(from, to, oneWay));
+    return this.#faultOf(await this.#client.call((supervisor) => supervisor.cut(from, to, oneWay)));
   }
 
+  /**
+   * Ends one fault and keeps all others, even on the same link or node. For a crash or a shutdown it restarts the
+   * node, and for a hang it resumes the node. It does nothing if the fault has ended or been replaced.
+   *
+   * @param fault The result of the call that injected the fault.
+   * @throws {ElectorateError} An error of {@link Cluster.restart} if a node cannot start.
+   * @example
+   * ```js
+   * const first = await cluster.isolate('n1');
+   * await cluster.isolate('n2');
+   * await cluster.heal(first); // n2 still reaches no node.
+   * ```
+   */
+  heal(fault: Fault): Promise<void>;
   /**
    * Removes all injected network faults, disk faults and load. This undoes `isolate`, `partition`, `cut`,
    * `setLink`, `stallDisk`, `slowDisk` and `burden`, for every node or for one. Delayed messages still arrive at
@@ -222,7 +247,8 @@ export abstract class FaultMethods {
    * It does not bring back hung or crashed nodes: use {@link Cluster.resume} and {@link Cluster.restart}.
    *
    * @param id Heals only this node: its links in both directions, whichever call has harmed them, its disk and its
-   * load. With a value that is neither a node nor `'*'`, the call emits a warning and heals every node.
+   * load. The call warns if this opens a partition or another node's isolation. With a value that is not a fault,
+   * a node or `'*'`, it emits a warning and heals every node.
    * @throws {ElectorateError} `clusterStopped` or `clusterFailed` if the cluster is no longer running.
    * @example
    * ```js
@@ -236,23 +262,29 @@ export abstract class FaultMethods {
   heal(id?: string): Promise<void>;
   /** Heals every node. This signature lets the method serve as a callback that receives any value. */
   heal(): Promise<void>;
-  async heal(id: unknown = '*'): Promise<void> {
-    if (id !== '*') {
-      if (
-        typeof id === 'string' &&
-        (await this.#client.call((supervisor) => supervisor.healNode(asNodeId(id))))
-      )
-        return;
+  async heal(target: unknown = '*'): Promise<void> {
+    const injection = this.#injections.get(target as Fault);
+    if (injection !== undefined)
+      return await this.#client.call((supervisor) => supervisor.healFault(injection));
+    if (target !== '*') {
+      const ended =
+        typeof target === 'string'
+          ? await this.#client.call((supervisor) => supervisor.healNode(asNodeId(target)))
+          : null;
+      if (ended !== null) return this.#warnOfEnded('heal(id)', ended, 'isolate(id)');
       const nodes = this.#client.members.nodeIds.join(', ');
-      const shown = inspect(id, { depth: 0, breakLength: Infinity });
-      warn(`heal() heals every node, because ${shown} is not the id of a node (${nodes})`);
+      const shown = inspect(target, { depth: 0, breakLength: Infinity });
+      const hint =
+        typeof target === 'object' ? ', nor the awaited result of a fault method of this cluster' : '';
+      warn(`heal() heals every node, because ${shown} is not the id of a node (${nodes})${hint}`);
     }
     await this.#client.call((supervisor) => supervisor.heal());
   }
 
   /**
-   * Injects delay, loss, duplication or reordering into one direction of a link. The policy replaces the
-   * previous one, including a cut, and lasts until the next `setLink` or {@link Cluster.heal}.
+   * Injects delay, loss, duplication or reordering into one direction of a link. With `mode: 'add'`, the
+   * policy applies on top of the link's other faults. By default it replaces them all, including a partition or an
+   * isolation. Undo it with {@link Cluster.heal}.
    *
    * @param from The sending node, or `'*'` for every node, including those added later.
    * @param to The receiving node, or `'*'`.
@@ -260,16 +292,34 @@ export abstract class FaultMethods {
    * @throws {ElectorateError} `unknownNode`; `invalidOption` if the policy is invalid or both ends are one node.
    * @example
    * ```js
-   * // Delay messages from n1 to n2 by 5 to 20 ms, and drop 10% of them.
-   * await cluster.setLink('n1', 'n2', { delay: { type: 'uniform', minMs: 5, maxMs: 20 }, loss: 0.1 });
-   * await cluster.setLink('n1', 'n2', {});
-   * await cluster.setLink('*', '*', { delay: 20 });
-   * await cluster.setLink('*', 'n1', { messages: 'voteReply', loss: 1 });
+   * await cluster.setLink('*', '*', { delay: { type: 'uniform', minMs: 5, maxMs: 20 } }, { mode: 'add' });
+   * const fault = await cluster.setLink('*', 'n1', { messages: 'voteReply', loss: 1 }, { mode: 'add' });
+   * await cluster.heal(fault); // The delay remains.
    * ```
    */
-  async setLink(from: string, to: string, policy: LinkPolicyInput): Promise<void> {
+  async setLink(
+    from: string,
+    to: string,
+    policy: LinkPolicyInput,
+    {
+      mode,
+    }: {
+      /**
+       * What happens to the earlier faults of the link.
+       *
+       * - `'add'` keeps them all. Delays add up, and each policy may drop or duplicate a message.
+       * - `'update'` replaces the last policy that was set without `'add'`. It keeps cuts and added policies.
+       * - `'replace'` ends them all.
+       *
+       * @default 'replace', with a warning if it ends a partition or an isolation
+       */
+      readonly mode?: 'add' | 'update' | 'replace';
+    } = {},
+  ): Promise<Fault & void> {
     const [sender, addressee] = this.#pair(from, to);
     const resolved = resolveLinkPolicy(policy);
+    if (![undefined, 'add', 'update', 'replace'].includes(mode))
+      refuseOption('mode', mode, "to be 'add', 'update' or 'replace'");
     const { share, withinMs } = resolved.reordering;
     if (
       share > 0
@@ -279,7 +329,12 @@ export abstract class FaultMethods {
       warn(
         'setLink() reorders no message unless `reordering` has both fields, as in { share: 0.2, withinMs: 30 }',
       );
-    await this.#client.call((supervisor) => supervisor.setLink(sender, addressee, resolved));
+    const injection = await this.#client.call((supervisor) =>
+      supervisor.setLink(sender, addressee, resolved, mode ?? 'replace'),
+    );
+    if (mode === undefined)
+      this.#warnOfEnded('setLink()', injection.ended, "setLink(from, to, policy, { mode: 'add' })");
+    return this.#faultOf(injection);
   }
 
   /**
@@ -304,23 +359,17 @@ export abstract class FaultMethods {
           /** The duration of the stall, in ms. If omitted, the stall lasts until `heal()`. */
           readonly forMs?: number;
         },
-  ): Promise<{
-    /** When the stall began, in ms on the same clock as the `atMs` of events. */
-    readonly atMs: number;
-  }>;
+  ): Promise<Fault>;
   /** The form with an options object, which `Parameters<Cluster['stallDisk']>` describes. */
-  stallDisk(id: string, options?: { readonly forMs?: number }): Promise<{ readonly atMs: number }>;
-  async stallDisk(
-    id: string,
-    options: number | { readonly forMs?: number } = {},
-  ): Promise<{ readonly atMs: number }> {
+  stallDisk(id: string, options?: { readonly forMs?: number }): Promise<Fault>;
+  async stallDisk(id: string, options: number | { readonly forMs?: number } = {}): Promise<Fault> {
     const known = this.#client.members.known(id);
     const given = typeof options === 'number' ? { forMs: options } : options;
     if (typeof given !== 'object' || given === null)
       refuseOption('options', options, 'to be a number of milliseconds, or an object such as { forMs: 500 }');
     const { forMs } = given;
     if (forMs !== undefined) checkValue('forMs', { type: 'number', above: 0 }, forMs);
-    return await this.#client.call((supervisor) => supervisor.stallDisk(known, forMs ?? null));
+    return this.#faultOf(await this.#client.call((supervisor) => supervisor.stallDisk(known, forMs ?? null)));
   }
 
   /**
@@ -349,13 +398,13 @@ export abstract class FaultMethods {
        */
       readonly termsToo?: boolean;
     } = {},
-  ): Promise<void> {
+  ): Promise<Fault & void> {
     const known = this.#client.members.known(id);
     const resolved = {
       delay: resolveDelay('delay', delay),
       termsToo: checkValue('termsToo', { type: 'switch' }, termsToo),
     };
-    await this.#client.call((supervisor) => supervisor.slowDisk(known, resolved));
+    return this.#faultOf(await this.#client.call((supervisor) => supervisor.slowDisk(known, resolved)));
   }
 
   /**
@@ -376,7 +425,7 @@ export abstract class FaultMethods {
    * await cluster.burden('n1', null);
    * ```
    */
-  async burden(id: string, burden: BurdenInput | null): Promise<void> {
+  async burden(id: string, burden: BurdenInput | null): Promise<Fault & void> {
     const known = this.#client.members.known(id);
     const resolved = burden === null ? null : resolveBurden(burden);
     if (resolved?.type === 'memory' && this.#client.options.engine === 'simulation')
@@ -385,7 +434,7 @@ export abstract class FaultMethods {
         'memory',
         "to be 'hog' or 'flood' in a simulation, whose nodes have no heaps of their own",
       );
-    await this.#client.call((supervisor) => supervisor.burden(known, resolved));
+    return this.#faultOf(await this.#client.call((supervisor) => supervisor.burden(known, resolved)));
   }
 
   /**
@@ -407,6 +456,21 @@ export abstract class FaultMethods {
     await this.#client.diagnosed(`${known} had not restarted.`, options, (limit) =>
       this.#client.call((supervisor) => supervisor.restart(known), limit),
     );
+  }
+
+  #faultOf(injection: Injection): Fault & void {
+    const fault = { atMs: injection.atMs };
+    this.#injections.set(fault, injection);
+    return fault as Fault & void;
+  }
+
+  #warnOfEnded(call: string, ended: Injection['ended'], better: string): void {
+    if (ended === undefined || ended.length === 0) return;
+    const text =
+      `${call} has also ended ${listed(ended)} on the links that it changed. To keep other faults, write ` +
+      `\`const fault = await cluster.${better}\`, and later \`await cluster.heal(fault)\`.`;
+    if (!this.#warned.has(text)) warn(text + this.#client.engine.origin);
+    this.#warned.add(text);
   }
 
   #pair(a: string, b: string): [LinkEnd, LinkEnd] {

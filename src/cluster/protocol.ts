@@ -7,6 +7,7 @@ import type { Leader } from '../supervision/leader-view.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
 import type { CodeCache } from '../supervision/code-cache.js';
 import type { Starts } from '../supervision/data-dir/identity.js';
+import type { NodeFaultType } from '../supervision/node-faults.js';
 import type { RouterMetrics } from '../supervision/router-metrics.js';
 
 /** The `workerData` of the supervisor thread. */
@@ -41,6 +42,18 @@ export interface SupervisorInit {
    * the call.
    */
   readonly eventPort: MessagePort;
+}
+
+/** The supervisor's reply to a call that injects a fault. Passing it back ends the fault. */
+export interface Injection {
+  readonly id: number;
+  readonly type: 'down' | 'hang' | 'isolate' | 'partition' | 'cut' | 'setLink' | 'noLoad' | NodeFaultType;
+  /** The node and its incarnation at the time, or null and 0 if the fault is not of one node. */
+  readonly node: NodeId | null;
+  readonly incarnation: number;
+  readonly atMs: number;
+  /** The partitions and isolations that the call has ended without naming them, in words. */
+  readonly ended?: readonly string[];
 }
 
 /** One node in the result of {@link Cluster.status}: its lifecycle, role and term. */

@@ -103,6 +103,18 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   campaignRequested: describeEvent,
   healed: () => 'all links and disks healed',
   nodeHealed: () => 'had its links, disk and load healed',
+  faultHealed: ({ fault }) =>
+    ({
+      isolate: 'had its isolation healed',
+      partition: 'a partition is healed',
+      cut: 'a cut is healed',
+      setLink: 'a link policy is removed',
+      stallDisk: 'had its stalled disk healed',
+      slowDisk: 'had its slow disk healed',
+      hog: 'had its CPU load removed',
+      memory: 'had its memory load removed',
+      flood: 'no longer floods its peers',
+    })[fault],
   connected: () => 'is connected',
   disconnected: ({ reason }) => `is unreachable: ${reason}`,
   refused: ({ detail, by }) =>

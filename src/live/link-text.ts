@@ -2,7 +2,7 @@
 import type { Delay } from '../options/delay.js';
 import { percent } from '../report/words.js';
 import type { ClusterEvent } from '../supervision/events.js';
-import { isPerfect, type ResolvedLinkPolicy } from '../supervision/link.js';
+import { isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/link.js';
 import { inMs, listed } from '../text/format.js';
 
 export type LinkChange = Extract<ClusterEvent, { type: 'linkSet' | 'linkCut' }>;
@@ -57,9 +57,13 @@ function nameLinks(links: ReadonlySet<string>, nodes: readonly string[]): string
 }
 
 function describePolicy(policy: ResolvedLinkPolicy): string {
-  const { cut, delay, loss, duplication, entriesLost, reordering, messages } = policy;
-  if (cut) return 'cut';
-  if (isPerfect(policy)) return 'restored';
+  if (policy.cut) return 'cut';
+  const layers = layersOf(policy).filter((layer) => !isPerfect(layer));
+  return layers.length === 0 ? 'restored' : layers.map(describeLayer).join('; ');
+}
+
+function describeLayer(policy: ResolvedLinkPolicy): string {
+  const { delay, loss, duplication, entriesLost, reordering, messages } = policy;
   const faults = [
     delay !== null && `delayed by ${describeDelay(delay)}`,
     loss > 0 && `${percent(loss)} lost`,

@@ -21,6 +21,7 @@ export const eventTypes: readonly string[] = Object.keys({
   exitNoticed: true,
   exited: true,
   failed: true,
+  faultHealed: true,
   handedOver: true,
   healed: true,
   heartbeatNearMiss: true,

@@ -147,10 +147,12 @@ export type SupervisorObservation =
       readonly type: 'partitioned';
       /** The groups as passed to `partition()`. Unlisted nodes form one more group. */
       readonly groups: readonly (readonly NodeId[])[];
+      /** Present if the call had `mode: 'add'`, so that links within a group stay as they were. */
+      readonly added?: true;
     }
   /**
-   * One direction of a link has a new fault policy: `setLink()` was called, a second `isolate()` has restored the
-   * link, or an added node has inherited the policy. A call with `'*'` emits one event for each link.
+   * One direction of a link has a new fault policy: `setLink()` was called, `heal(fault)` or a second
+   * `isolate()` has changed the link, or an added node has inherited the policy. Each link has its own event.
    */
   | {
       readonly type: 'linkSet';
@@ -175,6 +177,15 @@ export type SupervisorObservation =
   | { readonly type: 'healed' }
   /** `heal(id)` was called: the faults of the links from and to `node`, its disk faults and its load are removed. */
   | { readonly type: 'nodeHealed' }
+  /**
+   * `heal(fault)` has ended one network fault, disk fault or load. A `linkSet` event follows for each link that this
+   * changes. The end of a crash or a hang is reported as `restarted` or `resumed` instead.
+   */
+  | {
+      readonly type: 'faultHealed';
+      /** The method that injected the fault or, for `burden()`, the type of the load. */
+      readonly fault: 'isolate' | 'partition' | 'cut' | 'setLink' | 'stallDisk' | 'slowDisk' | Burden['type'];
+    }
   /** `stallDisk()` was called: the node's writes are blocked. */
   | {
       readonly type: 'diskStalled';

@@ -119,16 +119,23 @@ export interface LinkPolicyInput extends Omit<LinkPolicy, 'delay'> {
 export interface ResolvedLinkPolicy extends ResolvedOptions<typeof policyTable> {
   /** The kinds of message that the faults apply to, or absent for every kind. `cut` always drops every kind. */
   readonly messages?: readonly MessageKind[];
+  /** The policies that `setLink` has added with `mode: 'add'`, if any. They apply as well, each to its own `messages`. */
+  readonly added?: readonly ResolvedLinkPolicy[];
 }
 
 /** The policy of a link without faults. */
 export const perfectLink: ResolvedLinkPolicy = Object.freeze(resolveOptions(policyTable, {}));
 
+/** Splits a policy into itself and those that were added to it. None of the results has `added`. */
+export function layersOf({ added = [], ...own }: ResolvedLinkPolicy): ResolvedLinkPolicy[] {
+  return [own, ...added];
+}
+
 /** Whether the policy injects no fault at all. */
 export function isPerfect(policy: ResolvedLinkPolicy): boolean {
   const { cut, delay, loss, duplication, entriesLost, reordering } = policy;
   const isUndisturbed = loss === 0 && duplication === 0 && !entriesLost && reordering.share === 0;
-  return !cut && delay === null && isUndisturbed;
+  return !cut && delay === null && isUndisturbed && (policy.added?.every(isPerfect) ?? true);
 }
 
 /**
@@ -156,7 +163,7 @@ export function resolveLinkPolicy(given: LinkPolicyInput): ResolvedLinkPolicy {
 /** The kinds of message that `entriesLost` drops. */
 const dataKinds: readonly MessageKind[] = ['entries', 'snapshotPart'];
 
-/** Whether the faults of the policy, apart from `cut`, apply to this kind of message. */
+/** Whether the policy's own faults, apart from `cut`, apply to this kind of message. */
 export function appliesTo({ messages }: ResolvedLinkPolicy, kind: MessageKind): boolean {
   return messages === undefined || includesKind(messages, kind);
 }
@@ -164,7 +171,11 @@ export function appliesTo({ messages }: ResolvedLinkPolicy, kind: MessageKind): 
 /** Whether no message of this kind can pass the link. */
 export function dropsAll(policy: ResolvedLinkPolicy, kind: MessageKind): boolean {
   const isLost = policy.loss === 1 || (policy.entriesLost && dataKinds.includes(kind));
-  return policy.cut || (isLost && appliesTo(policy, kind));
+  return (
+    policy.cut ||
+    (isLost && appliesTo(policy, kind)) ||
+    (policy.added?.some((each) => dropsAll(each, kind)) ?? false)
+  );
 }
 
 /** One copy of a message that is to be delivered. */
@@ -174,24 +185,29 @@ interface Copy {
   readonly reordered: boolean;
 }
 
-const atOnce: readonly Copy[] = Object.freeze([Object.freeze({ delayMs: 0, reordered: false })]);
-
 /**
- * Decides which copies of a message are delivered: none if it is lost, two if it is duplicated. Advances
- * `random` only for faults that the policy enables. The router handles `cut`, `entriesLost` and `messages`.
+ * Decides which copies of a message are delivered: none if a policy loses it, two if a policy duplicates it. The
+ * delays of the policies add up. Advances `random` only for faults that they enable. The router handles `cut`,
+ * `entriesLost` and `messages`.
  */
-export function drawCopies(policy: ResolvedLinkPolicy, random: RandomState): readonly Copy[] {
-  if (policy === perfectLink) return atOnce;
-  if (happens(policy.loss, random)) return [];
-  const copy = drawCopy(policy, random);
-  return happens(policy.duplication, random) ? [copy, drawCopy(policy, random)] : [copy];
+export function drawCopies(layers: readonly ResolvedLinkPolicy[], random: RandomState): readonly Copy[] {
+  if (layers.some(({ loss }) => happens(loss, random))) return [];
+  const copy = drawCopy(layers, random);
+  return layers.some(({ duplication }) => happens(duplication, random))
+    ? [copy, drawCopy(layers, random)]
+    : [copy];
 }
 
-function drawCopy({ delay, reordering }: ResolvedLinkPolicy, random: RandomState): Copy {
-  const delayMs = delay === null ? 0 : Math.min(maxDurationMs, drawDelayNs(delay, random) / 1e6);
-  return happens(reordering.share, random)
-    ? { delayMs: delayMs + drawBetween(random, 0, reordering.withinMs), reordered: true }
-    : { delayMs, reordered: false };
+function drawCopy(layers: readonly ResolvedLinkPolicy[], random: RandomState): Copy {
+  const copy = { delayMs: 0, reordered: false };
+  for (const { delay, reordering } of layers) {
+    if (delay !== null)
+      copy.delayMs = Math.min(maxDurationMs, copy.delayMs + drawDelayNs(delay, random) / 1e6);
+    if (!happens(reordering.share, random)) continue;
+    copy.delayMs += drawBetween(random, 0, reordering.withinMs);
+    copy.reordered = true;
+  }
+  return copy;
 }
 
 function happens(probability: number, random: RandomState): boolean {

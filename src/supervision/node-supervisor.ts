@@ -15,7 +15,7 @@ import type { ConfigurationInForce } from '../raft/log.js';
 import { noOlderCopy } from '../storage/store.js';
 import type { NodeFailure } from './client/failures.js';
 import type { SupervisorObservation } from './events.js';
-import { NodeFaults } from './node-faults.js';
+import { NodeFaults, type NodeFaultType } from './node-faults.js';
 import { eventFields, NodeHealth } from './node-health.js';
 import type { CurrentIncarnation, Exit, NodeState } from './node-state.js';
 import type { NodeIncarnation, NodeSettings, NodeThreadListener } from './node-thread.js';
@@ -208,6 +208,14 @@ export class NodeSupervisor {
     this.#state.current?.thread.burden(null);
     this.#state.current?.thread.stallDisk(null);
     this.#state.current?.thread.slowDisk(null);
+  }
+
+  /** Removes one disk fault or one type of load, if the node has it. */
+  healFault(fault: NodeFaultType): void {
+    if (!this.#faults.has(fault, this.#loop.nowMs())) return;
+    this.#emit({ type: 'faultHealed', fault });
+    const { current } = this.#state;
+    this.#faults.end(fault, current?.begun ? current.thread : undefined);
   }
 
   tellRoster(roster: readonly NodeId[]): void {

@@ -13,8 +13,16 @@ import type { NodeId } from '../raft/brands.js';
 import type { Message } from '../raft/messages.js';
 import { createRandom, type RandomState } from '../raft/random.js';
 import { DelayQueue, type SetAlarm } from './delay-queue.js';
-import { appliesTo, drawCopies, dropsAll, isPerfect, perfectLink, type ResolvedLinkPolicy } from './link.js';
-import { kindOf } from './message-kind.js';
+import {
+  appliesTo,
+  drawCopies,
+  dropsAll,
+  isPerfect,
+  layersOf,
+  perfectLink,
+  type ResolvedLinkPolicy,
+} from './link.js';
+import { kindOf, type MessageKind } from './message-kind.js';
 import { RouterMeter, type RouterMetrics } from './router-metrics.js';
 import type { RejectionReason } from './events.js';
 import type { Channels, NodeThread } from './node-thread.js';
@@ -37,8 +45,17 @@ interface Link {
   policy: ResolvedLinkPolicy;
   readonly random: RandomState;
   readonly terms: TermWatch;
-  /** The due time of the last in-order message. Later in-order messages are not delivered before it. */
-  lastDueMs: number;
+  /** The treatment of each kind of message that was sent under the current policy. */
+  readonly treatments: Map<MessageKind, Treatment>;
+  /** The due time of the last in-order message of each queue. Later ones are not delivered before it. */
+  readonly lastDueMs: Map<string, number>;
+}
+
+/** What the policy of a link does to one kind of message. */
+interface Treatment {
+  readonly layers: readonly ResolvedLinkPolicy[];
+  /** Kinds share a queue if the same delays apply to them, so that the delay of one kind holds up no other. */
+  readonly queue: string;
 }
 
 /** An incarnation that is connected to the router. */
@@ -90,7 +107,15 @@ export class Router<
     let column = 0;
     const linkOf = (from: NodeId, to: NodeId, place: readonly [number, number]): Link => {
       const random = createRandom(deriveSeed(this.#seed, ...place));
-      return { from, to, policy: perfectLink, random, terms: new TermWatch(), lastDueMs: 0 };
+      return {
+        from,
+        to,
+        policy: perfectLink,
+        random,
+        terms: new TermWatch(),
+        treatments: new Map(),
+        lastDueMs: new Map(),
+      };
     };
     for (const [other, links] of this.#links) {
       own.set(other, linkOf(id, other, [row, column]));
@@ -112,8 +137,7 @@ export class Router<
   connect(node: C): void {
     const { id } = node;
     for (const other of this.#links.keys())
-      for (const link of [this.#link(id, other), this.#link(other, id)])
-        if (link !== undefined) link.lastDueMs = 0;
+      for (const link of [this.#link(id, other), this.#link(other, id)]) link?.lastDueMs.clear();
     this.#connected.delete(id);
     this.#rewire(id);
     this.#connected.set(id, node);
@@ -169,11 +193,15 @@ export class Router<
     if (link === undefined) return;
     const old = link.policy;
     link.policy = policy;
+    link.treatments.clear();
     if (isPerfect(old) !== isPerfect(policy)) this.#rewirePair(from, to);
-    if (policy.cut || !isDeepStrictEqual(old.delay, policy.delay)) link.lastDueMs = 0;
-    if (!policy.cut && policy.messages === undefined) return;
+    const [before, after] = [old, policy].map((each) => delayingLayers(each).map(({ delay }) => delay));
+    if (policy.cut || !isDeepStrictEqual(before, after)) link.lastDueMs.clear();
+    const cutting = layersOf(policy).filter(({ cut, messages }) => cut || messages !== undefined);
+    if (cutting.length === 0) return;
     this.#meter.dropped[policy.cut ? 'cut' : 'lost'] += this.#delayed.remove(
-      (routed) => routed.link === link && dropsAll(policy, kindOf(routed.delivery.message)),
+      (routed) =>
+        routed.link === link && cutting.some((layer) => dropsAll(layer, kindOf(routed.delivery.message))),
     );
   }
 
@@ -218,7 +246,8 @@ export class Router<
       return;
     }
     const kind = kindOf(routed.delivery.message);
-    if (!appliesTo(link.policy, kind)) {
+    const { layers, queue } = treatmentOf(link, kind);
+    if (layers.length === 0) {
       atOnce.push(routed);
       return;
     }
@@ -227,11 +256,11 @@ export class Router<
       return;
     }
     const limit = link.terms.isStale(routed.delivery.message) ? maxDelayedStale : maxDelayedMessages;
-    const copies = drawCopies(link.policy, link.random);
+    const copies = drawCopies(layers, link.random);
     if (copies.length === 0) this.#meter.dropped.lost += 1;
     for (const { delayMs, reordered } of copies) {
-      const dueMs = reordered ? nowMs + delayMs : Math.max(nowMs + delayMs, link.lastDueMs);
-      if (!reordered) link.lastDueMs = dueMs;
+      const dueMs = reordered ? nowMs + delayMs : Math.max(nowMs + delayMs, link.lastDueMs.get(queue) ?? 0);
+      if (!reordered) link.lastDueMs.set(queue, dueMs);
       if (dueMs <= nowMs) atOnce.push(routed);
       else if (this.#delayed.size < limit) this.#delayed.add(routed, dueMs);
       else this.#meter.dropped.overflow += 1;
@@ -248,7 +277,8 @@ export class Router<
       const to = this.#connected.get(link.to);
       const from = this.#connected.get(link.from);
       const isSenderGone =
-        from?.incarnation !== delivery.message.incarnation && policy.outlivesSender !== true;
+        from?.incarnation !== delivery.message.incarnation &&
+        !outlivesSender(policy, kindOf(delivery.message));
       if (to === undefined || isSenderGone) {
         this.#meter.dropped.dead += 1;
       } else {
@@ -300,6 +330,27 @@ export class Router<
   #link(from: NodeId, to: NodeId): Link | undefined {
     return this.#links.get(from)?.get(to);
   }
+}
+
+function treatmentOf({ policy, treatments }: Link, kind: MessageKind): Treatment {
+  let treatment = treatments.get(kind);
+  if (treatment === undefined) {
+    const applies = (layer: ResolvedLinkPolicy): boolean => appliesTo(layer, kind);
+    treatment = {
+      layers: layersOf(policy).filter(applies),
+      queue: delayingLayers(policy).map(applies).join(),
+    };
+    treatments.set(kind, treatment);
+  }
+  return treatment;
+}
+
+function delayingLayers(policy: ResolvedLinkPolicy): ResolvedLinkPolicy[] {
+  return layersOf(policy).filter(({ delay }) => delay !== null);
+}
+
+function outlivesSender(policy: ResolvedLinkPolicy, kind: MessageKind): boolean {
+  return layersOf(policy).some((layer) => layer.outlivesSender === true && appliesTo(layer, kind));
 }
 
 /**

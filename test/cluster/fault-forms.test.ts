@@ -9,7 +9,7 @@ test.serial(
   async (t) => {
     await using cluster = await Cluster.start(simulated);
     const [watch, warnings] = [new Watch(cluster), collectWarnings(t)];
-    await cluster.isolate('n1').then(cluster.heal.bind(cluster));
+    await cluster.isolate('n1').then(structuredClone).then(cluster.heal.bind(cluster));
     await cluster.heal('n9');
     t.is(watch.all('healed').length, 2);
     await cluster.isolate('n1', 'outgoing' as never);

@@ -1,16 +1,18 @@
 /** How link faults combine and repeat: in the router, and as the diagnosis learns them from events. */
 import test from 'ava';
-import { LinkFaults } from '../../src/cluster/supervisor/link-faults.js';
+import { LinkFaults, type LinkEnd, type LinkMode } from '../../src/cluster/supervisor/link-faults.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import { Conditions } from '../../src/supervision/client/conditions.js';
 import type { Direction, SupervisorObservation } from '../../src/supervision/events.js';
-import { dropsAll, resolveLinkPolicy } from '../../src/supervision/link.js';
+import { dropsAll, resolveLinkPolicy, type ResolvedLinkPolicy } from '../../src/supervision/link.js';
 
 const [a, b, c, d, e] = [asNodeId('a'), asNodeId('b'), asNodeId('c'), asNodeId('d'), asNodeId('e')] as const;
 const lossy = resolveLinkPolicy({ loss: 1 });
 
 class Bench {
   members = [a, b, c];
+  /** Faults are numbered from 1. */
+  faults = 0;
   readonly conditions = new Conditions(() => 0);
   readonly blocked = new Map<string, boolean>();
   readonly links = new LinkFaults({
@@ -31,24 +33,34 @@ class Bench {
     return this;
   }
 
-  set(...given: Parameters<LinkFaults['set']>): this {
-    this.links.set(...given);
+  set(from: LinkEnd, to: LinkEnd, policy: ResolvedLinkPolicy, mode: LinkMode = 'replace'): this {
+    this.links.set(++this.faults, from, to, policy, mode);
     return this;
   }
 
-  cut(...given: Parameters<LinkFaults['cut']>): this {
-    this.links.cut(...given);
+  cut(...given: [LinkEnd, LinkEnd, boolean]): this {
+    this.links.cut(++this.faults, ...given);
     return this;
   }
 
   isolate(id: NodeId, direction: Direction = 'both'): this {
-    this.links.isolate(id, direction);
+    this.links.isolate(++this.faults, id, direction);
     return this.emit({ type: 'isolated', direction }, id);
   }
 
   partition(...groups: NodeId[][]): this {
-    this.links.partition(groups);
+    this.links.partition(++this.faults, groups, 'replace');
     return this.emit({ type: 'partitioned', groups });
+  }
+
+  addPartition(...groups: NodeId[][]): this {
+    this.links.partition(++this.faults, groups, 'add');
+    return this.emit({ type: 'partitioned', groups, added: true });
+  }
+
+  end(fault: number): this {
+    this.links.end(fault);
+    return this;
   }
 
   heal(id?: NodeId): this {
@@ -76,6 +88,47 @@ class Bench {
 }
 
 const cases: [title: string, act: (bench: Bench) => Bench, blocked: string][] = [
+  ['the end of an isolation keeps another', (on) => on.isolate(b).isolate(a).end(2), 'ab ba bc cb'],
+  ['the end of a cut keeps an equal one', (on) => on.cut(a, b, true).cut(a, b, true).end(2), 'ab'],
+  [
+    'the end of a replaced policy keeps its successor',
+    (on) => on.set(a, b, lossy).set(a, b, lossy).end(1),
+    'ab',
+  ],
+  [
+    'the end of a policy keeps an added one',
+    (on) => on.set(a, '*', lossy).set(a, b, lossy, 'add').end(1),
+    'ab',
+  ],
+  [
+    'an update keeps cuts and added policies',
+    (on) =>
+      on
+        .set(c, a, lossy)
+        .isolate(a, 'out')
+        .set(b, c, lossy, 'add')
+        .set('*', '*', resolveLinkPolicy({}), 'update'),
+    'ab ac bc',
+  ],
+  [
+    'a replacement ends added policies',
+    (on) => on.set(a, '*', lossy, 'add').set(a, b, resolveLinkPolicy({})),
+    'ac',
+  ],
+  ['an added partition keeps a cut', (on) => on.cut(a, b, true).addPartition([c]), 'ab ac bc ca cb'],
+  [
+    'a new node takes a side in each partition',
+    (on) => on.partition([a], [b, c]).addPartition([b], [a, c]).add(d).end(2),
+    'ab ac ad ba ca da',
+  ],
+  ['a new node inherits an added policy', (on) => on.set('*', a, lossy, 'add').add(d), 'ba ca da'],
+  [
+    'an inherited fault ends with its original',
+    (on) => on.isolate(a).set('*', b, lossy, 'add').add(d).end(1).end(2),
+    '',
+  ],
+  ['a new node inherits no ended partition', (on) => on.partition([a], [b, c]).end(1).add(d), ''],
+  ['a fault of a removed node can end', (on) => on.isolate(c).remove(c).end(1).add(c), ''],
   ['a second isolation replaces the first', (on) => on.isolate(a).isolate(a, 'in'), 'ba ca'],
   ['a second isolation keeps a cut', (on) => on.cut(a, b, true).isolate(a).isolate(a, 'in'), 'ab ba ca'],
   [

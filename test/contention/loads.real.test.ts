@@ -76,8 +76,8 @@ function clusterWith(error: Error): {
       calls.emit(String(count));
       return { atMs: 0 };
     },
-    async slowDisk() {},
-    async burden() {},
+    slowDisk: () => Promise.reject(error),
+    burden: () => Promise.reject(error),
   };
   return { cluster, calls };
 }

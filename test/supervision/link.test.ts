@@ -9,7 +9,7 @@ const sampleSize = 20_000;
 function sample(policy: LinkPolicy, seed = 1): ReturnType<typeof drawCopies>[] {
   const resolved = resolveLinkPolicy(policy);
   const random = createRandom(seed);
-  return Array.from({ length: sampleSize }, () => drawCopies(resolved, random));
+  return Array.from({ length: sampleSize }, () => drawCopies([resolved], random));
 }
 
 function delaysOf(policy: LinkPolicy): number[] {
@@ -22,8 +22,8 @@ function share(copies: readonly unknown[]): number {
 
 test('a perfect link delivers once, immediately and in order, and draws no random number', (t) => {
   const random = createRandom(1);
-  t.deepEqual(drawCopies(perfectLink, random), [{ delayMs: 0, reordered: false }]);
-  t.deepEqual(drawCopies(resolveLinkPolicy({}), random), [{ delayMs: 0, reordered: false }]);
+  t.deepEqual(drawCopies([perfectLink], random), [{ delayMs: 0, reordered: false }]);
+  t.deepEqual(drawCopies([resolveLinkPolicy({})], random), [{ delayMs: 0, reordered: false }]);
   t.deepEqual(random, createRandom(1));
 });
 

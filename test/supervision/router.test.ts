@@ -45,8 +45,8 @@ class Bench {
     this.router.route(from, incarnation, messages, sentMs);
   }
 
-  link(from: NodeId, to: NodeId, policy: LinkPolicyInput): void {
-    this.router.setLink(from, to, resolveLinkPolicy(policy));
+  link(from: NodeId, to: NodeId, policy: LinkPolicyInput, ...added: LinkPolicyInput[]): void {
+    this.router.setLink(from, to, { ...resolveLinkPolicy(policy), added: added.map(resolveLinkPolicy) });
   }
 
   at(id: NodeId): string[] {
@@ -409,4 +409,38 @@ test('regression: outlivesSender holds if the sender restarts or the link heals 
     bench.clock.advanceTo(2000);
     t.deepEqual(bench.at(b), ['a1']);
   }
+});
+
+const timeoutNow = (term: number): object => ({ ...heartbeat(a, b, term), type: 'timeoutNow' });
+
+test('the delays of combined policies add up, and that of one kind holds up no other', (t) => {
+  const bench = new Bench();
+  bench.link(a, b, { delay: 20 }, { messages: 'timeoutNow', delay: 100 });
+  bench.send(a, [timeoutNow(1), heartbeat(a, b, 2)]);
+  for (const [ms, received] of [
+    [19, []],
+    [1, ['a2']],
+    [99, ['a2']],
+    [1, ['a2', 'a1']],
+  ] as const) {
+    bench.clock.advance(ms);
+    t.deepEqual(bench.at(b), [...received]);
+  }
+});
+
+test('an added filter drops its kind, also in flight, and combined duplication makes one duplicate', (t) => {
+  const bench = new Bench();
+  bench.link(a, b, { delay: 20 });
+  bench.send(a, [timeoutNow(1), heartbeat(a, b, 2)]);
+  bench.link(
+    a,
+    b,
+    { delay: 20 },
+    { messages: 'timeoutNow', loss: 1 },
+    { duplication: 1 },
+    { duplication: 1 },
+  );
+  bench.send(a, [timeoutNow(3), heartbeat(a, b, 4)]);
+  bench.clock.advance(20);
+  t.deepEqual(bench.at(b), ['a2', 'a4', 'a4']);
 });

@@ -4,6 +4,7 @@
  * The table has one more node, `'*'`, which stands for the nodes that are added later. Faults reach its links like
  * those of any other node, and a new node starts with copies of them.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import type { Direction, SupervisorObservation } from '../../supervision/events.js';
@@ -13,15 +14,27 @@ import type { Router } from '../../supervision/router.js';
 /** One node, or `'*'` for every node. */
 export type LinkEnd = NodeId | '*';
 
-/** Why a link is cut. A link can have several causes, and works again when the last one is gone. */
-type Cause = 'cut' | 'partition' | 'senderIsolated' | 'receiverIsolated';
+/** What a call does to the earlier faults of its links. {@link Cluster.setLink} describes the modes. */
+export type LinkMode = 'add' | 'update' | 'replace';
 
+interface Partition {
+  readonly type: 'partition';
+  readonly groups: readonly (readonly LinkEnd[])[];
+  /** The group of each node. Unlisted nodes have none. */
+  readonly sides: Map<LinkEnd, number>;
+}
+
+/** Why a link is cut. A link can have several causes, and works again when the last one is gone. */
+type Cause = { readonly type: 'cut' } | { readonly type: 'isolation'; readonly node: NodeId } | Partition;
+
+/** The faults of a link are kept under the numbers of the calls that injected them. */
 interface Link<End = LinkEnd> {
   readonly from: End;
   readonly to: End;
-  /** The faults other than a cut. */
-  policy: ResolvedLinkPolicy;
-  readonly cuts: Set<Cause>;
+  /** The policy that the next `setLink` replaces. No policy here has `cut` set. */
+  base: { readonly fault: number; readonly policy: ResolvedLinkPolicy } | null;
+  readonly added: Map<number, ResolvedLinkPolicy>;
+  readonly cuts: Map<number, Cause>;
   /** Whether the link has had a fault since it was last healed, so that listeners may take it for faulty. */
   wasFaulty: boolean;
 }
@@ -33,37 +46,41 @@ interface LinkFaultsDeps {
   readonly emit: (observation: SupervisorObservation) => void;
 }
 
+/** `set`, `partition` and `heal` return the partitions and isolations that they end without naming them, in words. */
 export class LinkFaults {
   readonly #deps: LinkFaultsDeps;
   readonly #ends: LinkEnd[] = ['*'];
   readonly #links = new Map<string, Link>([
-    ['* *', { from: '*', to: '*', policy: perfectLink, cuts: new Set(), wasFaulty: false }],
+    ['* *', { from: '*', to: '*', base: null, added: new Map(), cuts: new Map(), wasFaulty: false }],
   ]);
-  /** The groups of the partition in force if it listed every member, and otherwise none. */
-  #groups: readonly (readonly LinkEnd[])[] = [];
-  /** The group of each node in the latest partition. Unlisted nodes have none. */
-  #sides = new Map<LinkEnd, number>();
+  /** The partitions in force that listed every member, so that a new node needs a side. */
+  readonly #fullPartitions = new Map<number, Partition>();
 
   constructor(deps: LinkFaultsDeps) {
     this.#deps = deps;
     for (const id of deps.router.ids) this.#createLinks(id);
   }
 
-  /** Replaces all faults of the links, including their cuts. */
-  set(from: LinkEnd, to: LinkEnd, policy: ResolvedLinkPolicy): void {
-    if (from === '*' && to === '*') this.#groups = [];
+  set(fault: number, from: LinkEnd, to: LinkEnd, given: ResolvedLinkPolicy, mode: LinkMode): string[] {
+    if (mode === 'replace' && from === '*' && to === '*') this.#fullPartitions.clear();
     const links = this.#select(from, to);
+    const ended = mode === 'replace' ? this.#describeCuts(links, () => false) : [];
+    const policy = { ...given, cut: false };
     this.#change(links, (link) => {
-      link.policy = { ...policy, cut: false };
-      link.cuts.clear();
-      if (policy.cut) link.cuts.add('cut');
+      if (mode === 'replace') clear(link);
+      if (mode === 'add') link.added.set(fault, policy);
+      else link.base = { fault, policy };
+      if (given.cut) link.cuts.set(fault, { type: 'cut' });
     });
     for (const link of this.#ofMembers(links)) this.#reportPolicy(link);
+    return ended;
   }
 
-  cut(a: LinkEnd, b: LinkEnd, oneWay: boolean): void {
+  cut(fault: number, a: LinkEnd, b: LinkEnd, oneWay: boolean): void {
     const links = this.#select(a, b);
-    this.#change(oneWay ? links : [...links, ...this.#select(b, a)], ({ cuts }) => cuts.add('cut'));
+    this.#change(oneWay ? links : [...links, ...this.#select(b, a)], ({ cuts }) =>
+      cuts.set(fault, { type: 'cut' }),
+    );
     for (const { from, to } of this.#ofMembers(links)) {
       // Two wildcards select both directions of each pair, and one event covers both.
       if (oneWay || a !== b || from < to) this.#deps.emit({ type: 'linkCut', from, to, oneWay });
@@ -71,34 +88,72 @@ export class LinkFaults {
   }
 
   /** Replaces an earlier isolation of the node, and reports the links that this restores. */
-  isolate(id: NodeId, direction: Direction): void {
+  isolate(fault: number, id: NodeId, direction: Direction): void {
     const links = this.#linksOf(id);
     const wereCut = links.filter(({ cuts }) => cuts.size > 0);
     this.#change(links, (link) => {
-      if (link.from === id) setCause(link, 'senderIsolated', direction !== 'in');
-      else setCause(link, 'receiverIsolated', direction !== 'out');
+      for (const [earlier, cause] of link.cuts)
+        if (cause.type === 'isolation' && cause.node === id) link.cuts.delete(earlier);
+      if (direction !== (link.from === id ? 'in' : 'out'))
+        link.cuts.set(fault, { type: 'isolation', node: id });
     });
     for (const link of this.#ofMembers(wereCut)) if (link.cuts.size === 0) this.#reportPolicy(link);
   }
 
-  /** Replaces all earlier cuts. The nodes that are not listed form one more group. */
-  partition(groups: readonly (readonly NodeId[])[]): void {
-    this.#sides = new Map(groups.flatMap((group, side) => group.map((id) => [id, side])));
-    this.#groups = this.#ends.every((id) => this.#sides.has(id) || !this.#isMember(id)) ? groups : [];
-    this.#change(this.#select('*', '*'), (link) => {
-      link.cuts.clear();
-      setCause(link, 'partition', this.#crossesPartition(link));
+  /** The nodes that are not listed form one more group. With `'replace'`, all earlier cuts end. */
+  partition(fault: number, groups: readonly (readonly NodeId[])[], mode: 'add' | 'replace'): string[] {
+    const sides = new Map<LinkEnd, number>(groups.flatMap((group, side) => group.map((id) => [id, side])));
+    const partition: Partition = { type: 'partition', groups, sides };
+    const links = this.#select('*', '*');
+    // A call that lists a node says whom that node reaches, whatever an earlier partition said.
+    const isNamed = ({ type }: Cause, { from, to }: Link): boolean =>
+      type === 'partition' && (sides.has(from) || sides.has(to));
+    const ended = mode === 'replace' ? this.#describeCuts(links, isNamed) : [];
+    if (mode === 'replace') this.#fullPartitions.clear();
+    if (this.#ends.every((id) => sides.has(id) || !this.#isMember(id)))
+      this.#fullPartitions.set(fault, partition);
+    this.#change(links, (link) => {
+      if (mode === 'replace') link.cuts.clear();
+      if (crosses(link, partition)) link.cuts.set(fault, partition);
     });
+    return ended;
   }
 
   /** Removes the faults of the links from and to a node. */
-  heal(id: LinkEnd): void {
-    if (id === '*') this.#groups = [];
-    this.#change(this.#linksOf(id), (link) => {
-      link.policy = perfectLink;
-      link.cuts.clear();
+  heal(id: LinkEnd): string[] {
+    if (id === '*') this.#fullPartitions.clear();
+    const links = this.#linksOf(id);
+    const others = this.#ends.filter((end) => end !== id && this.#isMember(end));
+    // A partition that separates only this node amounts to its isolation.
+    const ended = this.#describeCuts(links, (cause) =>
+      cause.type === 'isolation'
+        ? cause.node === id
+        : new Set(others.map((end) => cause.sides.get(end))).size === 1,
+    );
+    this.#change(links, (link) => {
+      clear(link);
       link.wasFaulty = false;
     });
+    return ended;
+  }
+
+  /** Whether any link still has this fault. */
+  has(fault: number): boolean {
+    return this.#linksWith(fault).length > 0;
+  }
+
+  /** Removes one fault, and reports the links that this changes. */
+  end(fault: number): void {
+    this.#fullPartitions.delete(fault);
+    const links = this.#linksWith(fault);
+    const before = new Map(links.map((link) => [link, policyOf(link)]));
+    this.#change(links, (link) => {
+      if (link.base?.fault === fault) link.base = null;
+      link.added.delete(fault);
+      link.cuts.delete(fault);
+    });
+    for (const link of this.#ofMembers(links))
+      if (!isDeepStrictEqual(before.get(link), policyOf(link))) this.#reportPolicy(link);
   }
 
   /**
@@ -108,29 +163,43 @@ export class LinkFaults {
   add(id: NodeId, voters: readonly NodeId[]): void {
     if (!this.#ends.includes(id)) this.#createLinks(id);
     this.#deps.router.add(id);
-    const needsSide = this.#groups.length > 0 && !this.#groups.flat().includes(id);
-    if (needsSide) {
-      const votes = this.#groups.map((group) => voters.filter((voter) => group.includes(voter)).length);
-      this.#sides.set(id, votes.indexOf(Math.max(...votes)));
+    const unlisting = [...this.#fullPartitions].filter(([, { groups }]) => !groups.flat().includes(id));
+    for (const [, { groups, sides }] of unlisting) {
+      const votes = groups.map((group) => voters.filter((voter) => group.includes(voter)).length);
+      sides.set(id, votes.indexOf(Math.max(...votes)));
     }
     this.#change(this.#linksOf(id), (link) => {
-      if (needsSide) setCause(link, 'partition', this.#crossesPartition(link) && !this.#isRestored(link, id));
+      const template = link.from === id ? this.#link('*', link.to) : this.#link(link.from, '*');
+      for (const [fault, partition] of unlisting) {
+        // A call after the partition, such as `heal(id)`, may have opened the peer to new nodes.
+        const isRestored = crosses(template, partition) && !template.cuts.has(fault);
+        if (crosses(link, partition) && !isRestored) link.cuts.set(fault, partition);
+        else link.cuts.delete(fault);
+      }
     });
   }
 
   /** Emits the faults of added nodes, because listeners know only the links that existed at each fault. */
   report(added: readonly NodeId[]): void {
     for (const link of this.#ofMembers(this.#select('*', '*'))) {
-      const { from, to, policy, cuts, wasFaulty } = link;
+      const { from, to, cuts, wasFaulty } = link;
       if (!added.includes(from) && !added.includes(to)) continue;
-      if (cuts.size > 0 && isPerfect(policy)) this.#deps.emit({ type: 'linkCut', from, to, oneWay: true });
+      if (cuts.size > 0 && isPerfect({ ...policyOf(link), cut: false }))
+        this.#deps.emit({ type: 'linkCut', from, to, oneWay: true });
       else if (wasFaulty) this.#reportPolicy(link);
     }
   }
 
   #createLinks(id: NodeId): void {
-    const copy = (from: LinkEnd, to: LinkEnd, { policy, cuts }: Link): void => {
-      this.#links.set(`${from} ${to}`, { from, to, policy, cuts: new Set(cuts), wasFaulty: false });
+    const copy = (from: LinkEnd, to: LinkEnd, { base, added, cuts }: Link): void => {
+      this.#links.set(`${from} ${to}`, {
+        from,
+        to,
+        base,
+        added: new Map(added),
+        cuts: new Map(cuts),
+        wasFaulty: false,
+      });
     };
     for (const other of this.#ends) {
       copy(id, other, this.#link('*', other));
@@ -149,14 +218,29 @@ export class LinkFaults {
     }
   }
 
-  #crossesPartition({ from, to }: Link): boolean {
-    return this.#sides.get(from) !== this.#sides.get(to);
+  /** Describes the partitions and isolations that cut these links, apart from those that the call has named. */
+  #describeCuts(
+    links: readonly Link[],
+    isNamed: (cause: Exclude<Cause, { type: 'cut' }>, link: Link) => boolean,
+  ): string[] {
+    const causes = new Map<number, string>();
+    for (const link of this.#ofMembers(links))
+      for (const [fault, cause] of link.cuts) {
+        if (cause.type === 'cut' || causes.has(fault) || isNamed(cause, link)) continue;
+        causes.set(
+          fault,
+          cause.type === 'isolation'
+            ? `the isolation of ${cause.node}`
+            : `the partition ${JSON.stringify(cause.groups)}`,
+        );
+      }
+    return [...causes.values()];
   }
 
-  /** Whether a call after the partition, such as `heal(id)`, has opened the peer of `added` to new nodes. */
-  #isRestored({ from, to }: Link, added: NodeId): boolean {
-    const template = from === added ? this.#link('*', to) : this.#link(from, '*');
-    return this.#crossesPartition(template) && !template.cuts.has('partition');
+  #linksWith(fault: number): Link[] {
+    return this.#select('*', '*').filter(
+      ({ base, added, cuts }) => base?.fault === fault || added.has(fault) || cuts.has(fault),
+    );
   }
 
   #reportPolicy(link: Link<NodeId>): void {
@@ -187,11 +271,20 @@ export class LinkFaults {
   }
 }
 
-function policyOf({ policy, cuts }: Link): ResolvedLinkPolicy {
-  return cuts.size === 0 ? policy : { ...policy, cut: true };
+function policyOf({ base, added, cuts }: Link): ResolvedLinkPolicy {
+  return {
+    ...(base?.policy ?? perfectLink),
+    cut: cuts.size > 0,
+    ...(added.size === 0 ? {} : { added: [...added.values()] }),
+  };
 }
 
-function setCause({ cuts }: Link, cause: Cause, isCut: boolean): void {
-  if (isCut) cuts.add(cause);
-  else cuts.delete(cause);
+function clear(link: Link): void {
+  link.base = null;
+  link.added.clear();
+  link.cuts.clear();
+}
+
+function crosses({ from, to }: Link, { sides }: Partition): boolean {
+  return sides.get(from) !== sides.get(to);
 }

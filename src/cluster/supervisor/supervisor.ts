@@ -31,11 +31,11 @@ import type { ResolvedLinkPolicy } from '../../supervision/link.js';
 import { NodeSupervisor } from '../../supervision/node-supervisor.js';
 import { PortChannels } from '../../supervision/port-channels.js';
 import { checkNiceness, setThreadPriority } from '../../supervision/priority.js';
-import type { SupervisorInit, SupervisorStatus } from '../protocol.js';
+import type { Injection, SupervisorInit, SupervisorStatus } from '../protocol.js';
 import type { FromSupervisor } from '../../supervision/supervised.js';
 import { Router } from '../../supervision/router.js';
 import { deriveSeed } from '../../supervision/seeds.js';
-import { LinkFaults, type LinkEnd } from './link-faults.js';
+import { LinkFaults, type LinkEnd, type LinkMode } from './link-faults.js';
 import { StartRecords } from './start-records.js';
 
 type Hosting = import('../hosts/node-process.js').Hosting;
@@ -87,6 +87,9 @@ export class Supervisor {
   readonly #platform: Platform;
   readonly #threadId: number | null;
   readonly #rejectionReports = new Map<NodeId, Throttle>();
+  /** The latest fault of each node and type, as `node type`. It has replaced the earlier ones. */
+  readonly #latestFaults = new Map<string, number>();
+  #lastFaultId = 0;
   #lastEventId = 0;
   #stopping = false;
 
@@ -156,16 +159,19 @@ export class Supervisor {
     };
   }
 
-  crash(id: NodeId): { readonly atMs: number } {
-    return this.#node(id).crash();
+  crash(id: NodeId): Injection {
+    return this.#register('down', id, this.#node(id).crash().atMs);
   }
 
-  async shutDown(id: NodeId): Promise<{ readonly atMs: number }> {
-    return await this.#node(id).shutDown();
+  async shutDown(id: NodeId): Promise<Injection> {
+    const node = this.#node(id);
+    const { incarnation } = node.status;
+    const { atMs } = await node.shutDown();
+    return { ...this.#register('down', id, atMs), incarnation };
   }
 
-  hang(id: NodeId): { readonly atMs: number } {
-    return this.#node(id).hang();
+  hang(id: NodeId): Injection {
+    return this.#register('hang', id, this.#node(id).hang().atMs);
   }
 
   resume(id: NodeId): void {
@@ -176,38 +182,68 @@ export class Supervisor {
     await this.#node(id).restart();
   }
 
-  stallDisk(id: NodeId, forMs: number | null): { readonly atMs: number } {
-    return this.#node(id).stallDisk(forMs === null ? null : this.#platform.nowMs() + forMs);
+  stallDisk(id: NodeId, forMs: number | null): Injection {
+    const { atMs } = this.#node(id).stallDisk(forMs === null ? null : this.#platform.nowMs() + forMs);
+    return this.#register('stallDisk', id, atMs);
   }
 
-  slowDisk(id: NodeId, delay: WriteDelay): void {
+  slowDisk(id: NodeId, delay: WriteDelay): Injection {
     this.#node(id).slowDisk(delay);
+    return this.#register('slowDisk', id);
   }
 
-  burden(id: NodeId, burden: Burden | null): void {
+  burden(id: NodeId, burden: Burden | null): Injection {
     this.#node(id).burden(burden);
+    return this.#register(burden?.type ?? 'noLoad', id);
   }
 
-  isolate(id: NodeId, direction: Direction): { readonly atMs: number } {
-    const atMs = this.#platform.nowMs();
-    this.#links.isolate(id, direction);
+  isolate(id: NodeId, direction: Direction): Injection {
     const { incarnation } = this.#node(id).status;
-    this.#emit({ type: 'isolated', direction }, { node: id, incarnation, atMs });
-    return { atMs };
+    const fault = this.#register('isolate', id);
+    this.#links.isolate(fault.id, id, direction);
+    this.#emit({ type: 'isolated', direction }, { node: id, incarnation, atMs: fault.atMs });
+    return fault;
   }
 
-  partition(groups: readonly (readonly NodeId[])[]): void {
-    const atMs = this.#platform.nowMs();
-    this.#links.partition(groups);
-    this.#emit({ type: 'partitioned', groups }, { atMs });
+  partition(groups: readonly (readonly NodeId[])[], mode: 'add' | 'replace'): Injection {
+    const fault = this.#register('partition', null);
+    const ended = this.#links.partition(fault.id, groups, mode);
+    this.#emit(
+      { type: 'partitioned', groups, ...(mode === 'add' ? { added: true } : {}) },
+      { atMs: fault.atMs },
+    );
+    return { ...fault, ended };
   }
 
-  cut(from: LinkEnd, to: LinkEnd, oneWay: boolean): void {
-    this.#links.cut(from, to, oneWay);
+  cut(from: LinkEnd, to: LinkEnd, oneWay: boolean): Injection {
+    const fault = this.#register('cut', null);
+    this.#links.cut(fault.id, from, to, oneWay);
+    return fault;
   }
 
-  setLink(from: LinkEnd, to: LinkEnd, policy: ResolvedLinkPolicy): void {
-    this.#links.set(from, to, policy);
+  setLink(from: LinkEnd, to: LinkEnd, policy: ResolvedLinkPolicy, mode: LinkMode): Injection {
+    const fault = this.#register('setLink', null);
+    return { ...fault, ended: this.#links.set(fault.id, from, to, policy, mode) };
+  }
+
+  /** Ends one fault, unless it has ended or been replaced. */
+  async healFault({ id, type, node, incarnation }: Injection): Promise<void> {
+    const target = this.#everKnown(node);
+    if (type === 'isolate' || type === 'partition' || type === 'cut' || type === 'setLink') {
+      if (this.#links.has(id))
+        this.#emit(
+          { type: 'faultHealed', fault: type },
+          { node, incarnation: target?.status.incarnation ?? 0 },
+        );
+      return this.#links.end(id);
+    }
+    if (target === undefined || this.#latestFaults.get(`${node} ${type}`) !== id) return;
+    this.#latestFaults.delete(`${node} ${type}`);
+    if (type === 'down') {
+      if (this.#nodes.has(target.id) && target.status.incarnation === incarnation) await target.restart();
+    } else if (type === 'hang') {
+      if (target.status.lifecycle === 'hung') target.resume();
+    } else if (type !== 'noLoad') target.healFault(type);
   }
 
   heal(): void {
@@ -217,14 +253,17 @@ export class Supervisor {
     for (const node of [...this.#nodes.values(), ...this.#removed.values()]) node.heal();
   }
 
-  /** Heals one node, even a removed one. Returns false if the cluster has never had the node. */
-  healNode(id: NodeId): boolean {
-    const node = this.#nodes.get(id) ?? this.#removed.get(id);
-    if (node === undefined) return false;
+  /**
+   * Heals one node, even a removed one. Returns the partitions and the isolations of other nodes that this opens, or
+   * null if the cluster has never had the node.
+   */
+  healNode(id: NodeId): readonly string[] | null {
+    const node = this.#everKnown(id);
+    if (node === undefined) return null;
     this.#emit({ type: 'nodeHealed' }, { node: id, incarnation: node.status.incarnation });
-    this.#links.heal(id);
+    const ended = this.#links.heal(id);
     node.heal();
-    return true;
+    return ended;
   }
 
   status(): SupervisorStatus {
@@ -383,6 +422,23 @@ export class Supervisor {
       { type: 'messageRejected', reason, detail: `${detail} (${times} since the last report)` },
       { node: id, incarnation },
     );
+  }
+
+  /** Numbers a new fault. */
+  #register(type: Injection['type'], node: NodeId | null, atMs = this.#platform.nowMs()): Injection {
+    this.#lastFaultId += 1;
+    this.#latestFaults.set(`${node} ${type}`, this.#lastFaultId);
+    return {
+      id: this.#lastFaultId,
+      type,
+      node,
+      incarnation: this.#everKnown(node)?.status.incarnation ?? 0,
+      atMs,
+    };
+  }
+
+  #everKnown(id: NodeId | null): NodeSupervisor | undefined {
+    return id === null ? undefined : (this.#nodes.get(id) ?? this.#removed.get(id));
   }
 
   #others(id: NodeId): NodeId[] {

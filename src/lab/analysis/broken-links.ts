@@ -53,7 +53,8 @@ export function breaksLink(event: LinkEvent, from: NodeId, to: NodeId): boolean 
         : null;
     case 'partitioned': {
       const groupOf = (id: NodeId): number => event.groups.findIndex((group) => group.includes(id));
-      return groupOf(from) !== groupOf(to);
+      if (groupOf(from) !== groupOf(to)) return true;
+      return event.added === true ? null : false;
     }
     case 'linkCut':
       return (event.from === from && event.to === to) ||

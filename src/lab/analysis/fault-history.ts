@@ -3,7 +3,13 @@ import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { Delay } from '../../options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../supervision/events.js';
-import { appliesTo, dropsAll, perfectLink, type ResolvedLinkPolicy } from '../../supervision/link.js';
+import {
+  appliesTo,
+  dropsAll,
+  layersOf,
+  perfectLink,
+  type ResolvedLinkPolicy,
+} from '../../supervision/link.js';
 import { breaksLink, isLinkEvent, type LinkEvent } from './broken-links.js';
 
 export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'>;
@@ -12,7 +18,7 @@ export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbe
 const vitalKinds = ['heartbeat', 'heartbeatReply', 'entries', 'entriesReply'] as const;
 const burdenParts = ['hog', 'memory', 'flood'] as const;
 /** The faults of a node that `heal()` ends. */
-const healableParts = ['stalledDisk', 'slowDisk', 'hog', 'memory', 'flood'] as const;
+const healableParts = ['stallDisk', 'slowDisk', 'hog', 'memory', 'flood'] as const;
 
 type NodePart = 'down' | 'hung' | (typeof healableParts)[number];
 
@@ -71,14 +77,24 @@ export class FaultHistory {
       ...this.#policies.get(link),
       ...(event.type === 'linkSet' ? {} : { cut }),
     };
-    const { loss, delay, reordering } = policy;
-    const isSevere =
-      loss ** (this.#timing.electionTimeoutMs / this.#timing.heartbeatMs) > negligibleProbability ||
-      this.#isLong(longestMs(delay) + (reordering.share > 0 ? reordering.withinMs : 0));
     for (const kind of vitalKinds) {
-      const effect = dropsAll(policy, kind) ? 'certain' : possibleIf(isSevere && appliesTo(policy, kind));
+      const layers = layersOf(policy).filter((layer) => appliesTo(layer, kind));
+      const effect = dropsAll(policy, kind) ? 'certain' : possibleIf(this.#areSevere(layers));
       this.#set(`${kind} ${link}`, effect, event);
     }
+  }
+
+  /** Whether the loss or the delay of these policies together can cause a timeout. */
+  #areSevere(layers: readonly ResolvedLinkPolicy[]): boolean {
+    let [loss, delayMs] = [0, 0];
+    for (const layer of layers) {
+      loss += (1 - loss) * layer.loss;
+      delayMs += longestMs(layer.delay) + (layer.reordering.share > 0 ? layer.reordering.withinMs : 0);
+    }
+    return (
+      loss ** (this.#timing.electionTimeoutMs / this.#timing.heartbeatMs) > negligibleProbability ||
+      this.#isLong(delayMs)
+    );
   }
 
   #effectsOnNode(event: ClusterEvent): (readonly [NodePart, Effect | null])[] {
@@ -98,7 +114,7 @@ export class FaultHistory {
       case 'resumed':
         return [['hung', null]];
       case 'diskStalled':
-        return [['stalledDisk', 'possible']];
+        return [['stallDisk', 'possible']];
       case 'diskSlowed':
         return [['slowDisk', possibleIf(this.#isLong(longestMs(event.delay.delay)))]];
       case 'burdened': {
@@ -106,6 +122,8 @@ export class FaultHistory {
         if (burden === null) return burdenParts.map((part) => [part, null]);
         return [[burden.type, possibleIf(burden.type !== 'hog' || this.#isLong(burden.forMs))]];
       }
+      case 'faultHealed':
+        return healableParts.filter((part) => part === event.fault).map((part) => [part, null]);
       case 'healed':
       case 'nodeHealed':
         return healableParts.map((part) => [part, null]);

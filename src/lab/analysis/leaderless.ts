@@ -111,10 +111,12 @@ function follow(following: Map<NodeId, Following>, event: KeptEvent): void {
 /** Tracks the nodes that hang, are isolated or have a stalled disk. Such a node still believes that it leads. */
 function disable(disabled: Set<NodeId>, event: KeptEvent): void {
   // An isolation is undone by restoring the node's links.
-  if (event.type === 'linkSet') for (const end of [event.from, event.to]) disabled.delete(end);
+  if (event.type === 'linkSet' && !event.policy.cut)
+    for (const end of [event.from, event.to]) disabled.delete(end);
   const { type, node } = event;
   if (node === null) return;
   if (type === 'hung' || type === 'isolated' || (type === 'diskStalled' && event.untilMs === null))
     disabled.add(node);
   else if (type === 'resumed' || type === 'diskStalled') disabled.delete(node);
+  else if (type === 'faultHealed' && ['isolate', 'stallDisk'].includes(event.fault)) disabled.delete(node);
 }

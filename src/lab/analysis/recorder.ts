@@ -45,6 +45,7 @@ const keptTypes = {
   partitioned: 'always',
   healed: 'always',
   nodeHealed: 'always',
+  faultHealed: 'always',
   written: 'a while',
   stalled: 'a while',
 } as const;

@@ -49,7 +49,12 @@ export async function divergeLogs(
     }
   };
   for (const [at, behind] of followers.slice(0, -1).entries()) {
-    await cluster.setLink(leader, behind, { ...settings?.link(leader, behind), entriesLost: true });
+    await cluster.setLink(
+      leader,
+      behind,
+      { ...settings?.link(leader, behind), entriesLost: true },
+      { mode: 'update' },
+    );
     // The last entry reaches no quorum, so its proposal never commits and must not be awaited.
     const proposed = cluster.node(leader).propose(at, { signal });
     proposed.catch(() => {});

@@ -246,22 +246,21 @@ async function addAgain(cluster: Cluster, id: NodeId): Promise<void> {
 }
 
 function isolateLeader(direction: Direction): (victim: FaultTarget) => Promise<InjectedFault> {
-  return async ({ cluster, leader, settings }) => {
-    const end = settings.saveLinks(leader);
-    return { ...(await cluster.isolate(leader, { direction })), end };
+  return async ({ cluster, leader }) => {
+    const fault = await cluster.isolate(leader, { direction });
+    return { atMs: fault.atMs, end: () => cluster.heal(fault) };
   };
 }
 
 async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFault> {
-  const { atMs } = await cluster.stallDisk(leader);
+  const fault = await cluster.stallDisk(leader);
   const ended = new AbortController();
   const writing = writeUntilStalled(cluster, leader, ended.signal);
   return {
-    atMs,
+    atMs: fault.atMs,
     end: async () => {
       ended.abort();
-      // End the stall by replacing it with one that expires immediately.
-      await cluster.stallDisk(leader, { forMs: Number.MIN_VALUE });
+      await cluster.heal(fault);
       await writing;
     },
   };

@@ -28,7 +28,7 @@ export class InjectedSettings implements Disposable {
     this.#unsubscribe = cluster.subscribe((event) => this.#see(event));
   }
 
-  /** Returns the current policy of one direction of a link. */
+  /** Returns the current policy of one direction of a link, without the cuts and added policies that `'update'` keeps. */
   link(from: NodeId, to: NodeId): LinkPolicy {
     return this.#links.get(`${from} ${to}`) ?? {};
   }
@@ -50,12 +50,17 @@ export class InjectedSettings implements Disposable {
       pairsOf(cluster.nodeIds).map(async ([from, to]) => {
         const delay = delayBetween(cell, from, to);
         if (delay === null && linkLoss === 0) return;
-        await cluster.setLink(from, to, {
-          ...this.link(from, to),
-          ...(delay === null ? {} : { delay }),
-          ...(linkLoss === 0 ? {} : { loss: linkLoss }),
-          ...(outlivesSender ? { outlivesSender } : {}),
-        });
+        await cluster.setLink(
+          from,
+          to,
+          {
+            ...this.link(from, to),
+            ...(delay === null ? {} : { delay }),
+            ...(linkLoss === 0 ? {} : { loss: linkLoss }),
+            ...(outlivesSender ? { outlivesSender } : {}),
+          },
+          { mode: 'update' },
+        );
       }),
     );
     await this.#catchUp();
@@ -65,7 +70,7 @@ export class InjectedSettings implements Disposable {
   saveLinks(id: NodeId): () => Promise<void> {
     const saved = this.#pairsWith(id).map(([from, to]) => [from, to, this.link(from, to)] as const);
     return async () => {
-      await Promise.all(saved.map((link) => this.#cluster.setLink(...link)));
+      await Promise.all(saved.map((link) => this.#cluster.setLink(...link, { mode: 'update' })));
       await this.#eventsSoFar();
     };
   }
@@ -102,21 +107,20 @@ export class InjectedSettings implements Disposable {
 
   #see(event: ClusterEvent): void {
     switch (event.type) {
-      case 'linkSet':
-        this.#links.set(`${event.from} ${event.to}`, event.policy);
+      case 'linkSet': {
+        const { added: _, ...policy } = event.policy;
+        this.#links.set(`${event.from} ${event.to}`, { ...policy, cut: false });
         break;
+      }
       case 'linkCut':
-        this.#setCut(event.from, event.to, true);
-        if (!event.oneWay) this.#setCut(event.to, event.from, true);
-        break;
       case 'isolated':
-        for (const [from, to] of this.#pairsWith(event.node))
-          if (event.direction !== (from === event.node ? 'in' : 'out')) this.#setCut(from, to, true);
+      case 'partitioned':
+        // No cut needs to be restored, but the script may have more settings to make.
         break;
-      case 'partitioned': {
-        const groupOf = (id: NodeId): number => event.groups.findIndex((group) => group.includes(id));
-        for (const [from, to] of pairsOf(this.#cluster.nodeIds))
-          this.#setCut(from, to, groupOf(from) !== groupOf(to));
+      case 'faultHealed': {
+        const { node, fault } = event;
+        if (fault === 'slowDisk') this.#disks.delete(node);
+        this.#burdens.set(node, this.#burdens.get(node)?.filter(({ type }) => type !== fault) ?? []);
         break;
       }
       case 'diskSlowed':
@@ -139,10 +143,6 @@ export class InjectedSettings implements Disposable {
         return;
     }
     this.#changes += 1;
-  }
-
-  #setCut(from: NodeId, to: NodeId, cut: boolean): void {
-    this.#links.set(`${from} ${to}`, { ...this.link(from, to), cut });
   }
 
   #pairsWith(id: NodeId | null): (readonly [NodeId, NodeId])[] {

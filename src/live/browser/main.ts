@@ -191,7 +191,7 @@ function openLivePage(): void {
     } else if (key === 'm' && id !== null) {
       if (!marked.delete(id)) marked.add(id);
     } else if (key === 'k' && id !== null && other !== undefined) void call('cut', id, other);
-    else if (key === 'g' && marked.size > 0) void call('partition', [[...marked]]);
+    else if (key === 'g' && marked.size > 0) void call('partition', [[...marked]], { mode: 'replace' });
     else if (key === ' ' && clock.mode === 'paused') play(clock.atMs, Number(speeds.value));
     else if (key === ' ') clock.pause();
     else if (key === 'ArrowLeft') step(-1);
@@ -285,7 +285,7 @@ function openLivePage(): void {
       selectedId = id;
     },
     onCut: (from, to) => void call('cut', from, to),
-    onPartition: (ids) => void call('partition', [ids]),
+    onPartition: (ids) => void call('partition', [ids], { mode: 'replace' }),
   });
   document.addEventListener('click', ({ target }) => {
     const key = (target as Element).closest('[data-key]')?.getAttribute('data-key');

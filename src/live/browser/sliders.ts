@@ -3,8 +3,8 @@ import type { Call } from './actions.js';
 
 /** The cluster call for each slider. One `*` means every node, and two mean every link. */
 const sliderCalls: Readonly<Record<string, (valueOf: (name: string) => number) => Call>> = {
-  delay: (valueOf) => ['setLink', '*', '*', linkOf(valueOf)],
-  loss: (valueOf) => ['setLink', '*', '*', linkOf(valueOf)],
+  delay: (valueOf) => ['setLink', '*', '*', linkOf(valueOf), { mode: 'update' }],
+  loss: (valueOf) => ['setLink', '*', '*', linkOf(valueOf), { mode: 'update' }],
   disk: (valueOf) => ['slowDisk', '*', { type: 'fixed', ms: valueOf('disk') }],
   busy: (valueOf) => {
     const forMs = valueOf('busy');

@@ -4,7 +4,7 @@ import type { NodeId } from '../../raft/brands.js';
 import { counted, listed, named } from '../../text/format.js';
 import type { SupervisorEvent } from '../events.js';
 import type { Leader } from '../leader-view.js';
-import { dropsAll, isPerfect, type ResolvedLinkPolicy } from '../link.js';
+import { dropsAll, isPerfect, layersOf, type ResolvedLinkPolicy } from '../link.js';
 import type { MessageKind } from '../message-kind.js';
 
 /** What the caller knows of the cluster, apart from the supervisor's events. */
@@ -30,7 +30,8 @@ export class Conditions {
   /** When the disk stall of each node ends. */
   readonly #stalls = new Map<NodeId, number>();
   readonly #slowDisks = new Set<NodeId>();
-  readonly #burdened = new Set<NodeId>();
+  /** The types of load on each node. */
+  readonly #burdened = new Map<NodeId, Set<string>>();
   readonly #nowMs: () => number;
 
   /** @param nowMs The clock of the events. */
@@ -47,7 +48,9 @@ export class Conditions {
       case 'partitioned': {
         const groupOf = (id: NodeId): number => event.groups.findIndex((group) => group.includes(id));
         for (const from of nodeIds)
-          for (const to of nodeIds) include(this.#cut, `${from} ${to}`, groupOf(from) !== groupOf(to));
+          for (const to of nodeIds)
+            if (groupOf(from) !== groupOf(to)) this.#cut.add(`${from} ${to}`);
+            else if (event.added !== true) this.#cut.delete(`${from} ${to}`);
         return;
       }
       case 'linkCut':
@@ -55,7 +58,8 @@ export class Conditions {
         if (!event.oneWay) this.#cut.add(`${event.to} ${event.from}`);
         return;
       case 'linkSet':
-        include(this.#cut, `${event.from} ${event.to}`, event.policy.cut);
+        if (event.policy.cut) this.#cut.add(`${event.from} ${event.to}`);
+        else this.#cut.delete(`${event.from} ${event.to}`);
         return this.#impair(`${event.from} ${event.to}`, { ...event.policy, cut: false });
       default:
         if (event.node !== null) this.#observeNode(event.node, event, nodeIds);
@@ -134,7 +138,12 @@ export class Conditions {
       case 'diskSlowed':
         return void this.#slowDisks.add(node);
       case 'burdened':
-        return include(this.#burdened, node, event.burden !== null);
+        if (event.burden === null) return void this.#burdened.delete(node);
+        return void this.#burdened.set(node, new Set(this.#burdened.get(node)).add(event.burden.type));
+      case 'faultHealed':
+        if (event.fault === 'stallDisk') this.#stalls.delete(node);
+        if (event.fault === 'slowDisk') this.#slowDisks.delete(node);
+        return void this.#burdened.get(node)?.delete(event.fault);
       default:
       // Other events change no condition.
     }
@@ -182,7 +191,10 @@ export class Conditions {
     for (const to of nodeIds) {
       const policy = this.#impaired.get(`${id} ${to}`);
       if (policy === undefined) continue;
-      const faults = describePolicy(policy);
+      const faults = layersOf(policy)
+        .filter((layer) => !isPerfect(layer))
+        .map(describePolicy)
+        .join(' plus ');
       peers.set(faults, [...(peers.get(faults) ?? []), to]);
     }
     return [...peers].map(([faults, ids]) => `injected ${faults} towards ${named(ids)}`);
@@ -201,7 +213,7 @@ export class Conditions {
       ...this.#impairmentsOf(id, nodeIds),
       ...(this.#isStalled(id) ? ['disk stalled'] : []),
       ...(this.#slowDisks.has(id) ? ['disk slowed'] : []),
-      ...(this.#burdened.has(id) ? ['under injected load'] : []),
+      ...((this.#burdened.get(id)?.size ?? 0) > 0 ? ['under injected load'] : []),
     ];
   }
 }
@@ -234,9 +246,4 @@ function describePolicy({
     ...(reordering.share === 0 ? [] : ['reordering']),
   ]);
   return messages === undefined ? faults : `${faults} of ${listed(messages)} messages`;
-}
-
-function include<T>(set: Set<T>, item: T, isIncluded: boolean): void {
-  if (isIncluded) set.add(item);
-  else set.delete(item);
 }

@@ -7,6 +7,7 @@ import { calmCluster } from '../calm.js';
 import { patient, simulated } from '../support.js';
 import { testEvents } from './events.js';
 import { testFaults } from './faults.js';
+import { testIndependentFaults } from './independent-faults.js';
 import { testLeadership } from './leadership.js';
 import { testLifecycle } from './lifecycle.js';
 import { testProposals } from './proposals.js';
@@ -18,6 +19,7 @@ export function testContract(engine: NonNullable<ClusterOptions['engine']>): voi
   const calm = calmCluster(options);
   testLifecycle(options, calm);
   testFaults(options, calm);
+  testIndependentFaults(options, calm);
   testLeadership(options, calm);
   testWaits(options);
   testEvents(options);

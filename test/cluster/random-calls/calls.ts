@@ -1,7 +1,7 @@
 /** The calls that a scenario can make, with the errors that the API reference allows for each. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { Cluster, ErrorCode } from '../../../src/index.js';
+import type { Cluster, ErrorCode, Fault } from '../../../src/index.js';
 import { record, type Recording } from '../../../src/lab/index.js';
 import type { History } from './history.js';
 import { repair, shared, type Defect, type Kind, type default as List } from './machine.js';
@@ -12,6 +12,8 @@ export interface Context {
   readonly history: History;
   /** A folder for saved recordings. */
   readonly folder: string;
+  /** Every fault so far, including those that have ended. */
+  readonly faults: Fault[];
   recording?: Recording;
   unsubscribe?: () => void;
 }
@@ -67,6 +69,17 @@ function call(weight: number, waitsFor: Call['waitsFor'], errors: Call['errors']
   return { weight, waitsFor, errors, run };
 }
 
+function fault(
+  weight: number,
+  waitsFor: Call['waitsFor'],
+  errors: Call['errors'],
+  inject: (context: Context, args: Arguments) => Promise<Fault>,
+): Call {
+  return call(weight, waitsFor, errors, async (context, args) =>
+    context.faults.push(await inject(context, args)),
+  );
+}
+
 function defect(name: Defect): Call {
   return call(1, 'none', [], () => shared.defects.add(name));
 }
@@ -106,6 +119,9 @@ export type CallName =
   | 'stallDisk'
   | 'slowDisk'
   | 'burden'
+  | 'addPartition'
+  | 'combinePolicy'
+  | 'healFault'
   | 'heal'
   | 'subscribe'
   | 'unsubscribe'
@@ -201,30 +217,30 @@ export const calls: Readonly<Record<CallName, Call>> = {
     assert.deepEqual(cluster.nodeIds.toSorted(), [...voters, ...learners].toSorted());
   }),
 
-  crash: call(3, 'none', node, ({ cluster }, { id }) => cluster.crash(id)),
-  shutDown: call(2, 'node', node, ({ cluster }, { id, limits }) => cluster.shutDown(id, limits)),
+  crash: fault(3, 'none', node, ({ cluster }, { id }) => cluster.crash(id)),
+  shutDown: fault(2, 'node', node, ({ cluster }, { id, limits }) => cluster.shutDown(id, limits)),
   restart: call(5, 'node', [...node, 'stateMachineFailed', 'startFailed'], ({ cluster }, { id, limits }) =>
     cluster.restart(id, limits),
   ),
-  hang: call(2, 'none', node, ({ cluster }, { id }) => cluster.hang(id)),
+  hang: fault(2, 'none', node, ({ cluster }, { id }) => cluster.hang(id)),
   resume: call(2, 'none', node, ({ cluster }, { id }) => cluster.resume(id)),
-  isolate: call(2, 'none', ['unknownNode'], ({ cluster }, { id, variant }) =>
+  isolate: fault(2, 'none', ['unknownNode'], ({ cluster }, { id, variant }) =>
     cluster.isolate(id, pick(['both', 'in', 'out'] as const, variant)),
   ),
-  partition: call(1, 'none', ['unknownNode'], ({ cluster }, { variant }) =>
+  partition: fault(1, 'none', ['unknownNode'], ({ cluster }, { variant }) =>
     cluster.partition([cluster.nodeIds.filter((_, bit) => (variant >> bit) & 1)]),
   ),
-  cut: call(1, 'none', ['unknownNode', 'invalidOption'], ({ cluster }, { id, variant }) =>
+  cut: fault(1, 'none', ['unknownNode', 'invalidOption'], ({ cluster }, { id, variant }) =>
     cluster.cut(id, pick(['*', ...cluster.nodeIds], variant), { oneWay: variant >= 32 }),
   ),
-  setLink: call(2, 'none', ['unknownNode'], ({ cluster }, { id, variant }) =>
+  setLink: fault(2, 'none', ['unknownNode'], ({ cluster }, { id, variant }) =>
     cluster.setLink(variant < 32 ? id : '*', '*', pick(policies, variant)),
   ),
-  stallDisk: call(1, 'none', node, ({ cluster }, { id, variant }) =>
+  stallDisk: fault(1, 'none', node, ({ cluster }, { id, variant }) =>
     cluster.stallDisk(id, variant < 16 ? {} : { forMs: 5 * variant }),
   ),
-  slowDisk: call(1, 'none', node, ({ cluster }, { id, variant }) => cluster.slowDisk(id, 1 + variant / 2)),
-  burden: call(1, 'none', node, ({ cluster }, { id, variant }) =>
+  slowDisk: fault(1, 'none', node, ({ cluster }, { id, variant }) => cluster.slowDisk(id, 1 + variant / 2)),
+  burden: fault(1, 'none', node, ({ cluster }, { id, variant }) =>
     cluster.burden(
       id,
       pick(
@@ -232,6 +248,23 @@ export const calls: Readonly<Record<CallName, Call>> = {
         variant,
       ),
     ),
+  ),
+  addPartition: fault(1, 'none', ['unknownNode'], ({ cluster }, { variant }) =>
+    cluster.partition(
+      [0, 1].map((side) => cluster.nodeIds.filter((_, bit) => ((variant >> bit) & 1) === side)),
+      { mode: 'add' },
+    ),
+  ),
+  combinePolicy: fault(2, 'none', ['unknownNode'], ({ cluster }, { id, variant }) =>
+    cluster.setLink('*', variant < 32 ? id : '*', pick(policies, variant), {
+      mode: variant % 4 === 0 ? 'update' : 'add',
+    }),
+  ),
+  healFault: call(
+    5,
+    'none',
+    ['nodeDown', 'stateMachineFailed', 'startFailed'],
+    ({ cluster, faults }, { variant }) => (faults.length === 0 ? null : cluster.heal(pick(faults, variant))),
   ),
   heal: call(3, 'none', [], ({ cluster }, { variant }) =>
     cluster.heal(pick(['*', '*', ...cluster.nodeIds], variant)),

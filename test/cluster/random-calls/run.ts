@@ -12,8 +12,8 @@ import type { Scenario } from './scenario.js';
 
 const stateMachine = new URL('machine.js', import.meta.url);
 
-/** The warnings that the state machine's defects cause. Any other one, as of a violated invariant, is a problem. */
-const expectedWarning = new RegExp(`${planned}|stateMachineTimeoutMs|ms of real time`, 'u');
+/** The warnings of planned defects and overlapping faults. Any other one, as of a violated invariant, is a problem. */
+const expectedWarning = new RegExp(`${planned}|stateMachineTimeoutMs|ms of real time|has also ended`, 'u');
 
 /** @param folder Receives the pages of recordings. */
 export async function runScenario(scenario: Scenario, folder: string): Promise<Report> {
@@ -52,7 +52,7 @@ async function play(
     stateMachine,
     stateMachineTimeoutMs: 100,
   });
-  const context: Context = { cluster, history: new History(), folder };
+  const context: Context = { cluster, history: new History(), folder, faults: [] };
   const caller = new Caller(context, report);
   try {
     if (writes !== null) await cluster.waitForLeader();

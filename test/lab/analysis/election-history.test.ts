@@ -11,9 +11,13 @@ function event(atMs: number, node: string | null, type: string, more: object = {
 const cut = (atMs: number, to: string): ClusterEvent => event(atMs, null, 'linkCut', { from: 'n1', to });
 const timeout = (atMs: number, node: string): ClusterEvent =>
   event(atMs, node, 'suspected', { leaderId: 'n1', term: 1, silentMs: 150 });
-const setLinks = (atMs: number, policy: LinkPolicyInput): ClusterEvent[] =>
+const setLinks = (atMs: number, policy: LinkPolicyInput, ...added: LinkPolicyInput[]): ClusterEvent[] =>
   ['n2', 'n3', 'n4', 'n5'].map((to) =>
-    event(atMs, null, 'linkSet', { from: 'n1', to, policy: resolveLinkPolicy(policy) }),
+    event(atMs, null, 'linkSet', {
+      from: 'n1',
+      to,
+      policy: { ...resolveLinkPolicy(policy), added: added.map(resolveLinkPolicy) },
+    }),
   );
 const isolated = (atMs: number, direction = 'both'): ClusterEvent =>
   event(atMs, 'n1', 'isolated', { direction });
@@ -52,6 +56,22 @@ const rows: readonly (readonly [
     [event(1100, 'n1', 'exited', { planned: true, restartAtMs: 1000, closedAtMs: 1090 })],
     'restart',
     1000,
+  ],
+  ['two delays that are long only together', setLinks(1000, { delay: 40 }, { delay: 40 }), 'links', 1000],
+  [
+    'an isolation that an added partition keeps',
+    [isolated(1000), event(1010, null, 'partitioned', { groups: [['n5']], added: true })],
+    'isolate',
+    1000,
+  ],
+  [
+    'the timeout, despite a healed disk stall',
+    [
+      event(100, 'n1', 'diskStalled', { untilMs: null }),
+      event(200, 'n1', 'faultHealed', { fault: 'stallDisk' }),
+    ],
+    null,
+    1150,
   ],
   ['the first of two isolations', [isolated(1000), isolated(1050)], 'isolate', 1000],
   [

@@ -196,15 +196,15 @@ const silencing = {
   hang: [{ type: 'hung' }, { type: 'resumed' }],
   isolate: [
     { type: 'isolated', direction: 'both' },
-    { type: 'linkSet', from: n1, to: n2 },
+    { type: 'linkSet', from: n1, to: n2, policy: { cut: false } },
   ],
   'cut-out': [
     { type: 'isolated', direction: 'out' },
-    { type: 'linkSet', from: n1, to: n2 },
+    { type: 'linkSet', from: n1, to: n2, policy: { cut: false } },
   ],
   'cut-in': [
     { type: 'isolated', direction: 'in' },
-    { type: 'linkSet', from: n2, to: n1 },
+    { type: 'linkSet', from: n2, to: n1, policy: { cut: false } },
   ],
   'disk-stall': [
     { type: 'diskStalled', untilMs: null },

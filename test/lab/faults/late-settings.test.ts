@@ -24,6 +24,6 @@ test('regression: a case waits for a script whose next call is just behind each 
   };
   using settings = new InjectedSettings(cluster as never);
   await settings.addCase(resolveCell({ linkLoss: 0.1 }));
-  const both = { duplication: 0.01, loss: 0.1 };
+  const both = { duplication: 0.01, loss: 0.1, cut: false };
   t.deepEqual(policies, [both, both]);
 });
