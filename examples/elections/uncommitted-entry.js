@@ -6,10 +6,10 @@ test('a partitioned leader rejoins and loses its uncommitted entry', async (t) =
   const cluster = await Cluster.start({ nodes: 3, electionTimeoutMs: 1000 });
   t.after(() => cluster.stop());
   const old = cluster.node((await cluster.settle()).id);
-  await cluster.partition([[old.id]]);
+  const fault = await cluster.partition([[old.id]]);
   await assert.rejects(old.propose('lost'), { code: 'outcomeUnknown' }); // Appended, but never committed.
   await cluster.settle();
-  await cluster.heal();
+  await cluster.heal(fault);
   await cluster.settle();
   assert.ok((await old.log()).every(({ type }) => type !== 'command'));
 });

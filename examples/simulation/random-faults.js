@@ -6,7 +6,7 @@ import { record } from 'electorate/lab';
 const stateMachine = new URL('tickets.js', import.meta.url);
 // Frequent snapshots make the nodes call `restore`.
 const options = { nodes: 3, stateMachine, snapshotAfter: 5 };
-const faults = { crash: 'restart', hang: 'resume', isolate: 'heal' };
+const faults = ['crash', 'hang', 'isolate'];
 const seeds = process.argv[2] ? [Number(process.argv[2])] : Array.from({ length: 50 }, (_, at) => at + 1);
 
 for (const seed of seeds) {
@@ -19,14 +19,14 @@ for (const seed of seeds) {
   const expected = { next: 1, owners: {} };
   try {
     for (let round = 0; round < 5; round += 1) {
-      const [node, [fault, undo]] = [pick(cluster.nodeIds), pick(Object.entries(faults))];
+      const [node, method] = [pick(cluster.nodeIds), pick(faults)];
       await cluster.setLink('*', '*', { loss: pick([0, 0.1]), delay: pick([1, 10]) });
-      await cluster[fault](node);
+      const fault = await cluster[method](node);
       for (const buyer of ['Anna', 'Ben', 'Cleo'].map((name) => name + round)) {
         await cluster.propose(buyer);
         expected.owners[buyer] = expected.next++;
       }
-      await cluster[undo](node);
+      await cluster.heal(fault);
       await cluster.settle();
       for (const id of cluster.nodeIds)
         assert.deepEqual((await cluster.node(id).read(null)).answer, expected);

@@ -87,10 +87,10 @@ export function clientOf<M>(cluster: Cluster<M>): ClusterClient {
  * const cluster = await Cluster.start({ nodes: 3 });
  * try {
  *   const leader = await cluster.waitForLeader();
- *   await cluster.isolate(leader.id);
+ *   const fault = await cluster.isolate(leader.id);
  *   const next = await cluster.waitForLeader({ afterTerm: leader.term });
  *   console.log(`${next.id} replaced ${leader.id}`);
- *   await cluster.heal();
+ *   await cluster.heal(fault);
  * } finally {
  *   await cluster.stop();
  * }
@@ -259,9 +259,9 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * @example
    * ```js
    * const old = await cluster.settle();
-   * await cluster.isolate(old.id);
+   * const fault = await cluster.isolate(old.id);
    * const next = await cluster.settle();
-   * await cluster.heal();
+   * await cluster.heal(fault);
    * await cluster.settle(); // The old leader has caught up.
    * ```
    */

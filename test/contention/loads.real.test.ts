@@ -76,8 +76,8 @@ function clusterWith(error: Error): {
       calls.emit(String(count));
       return { atMs: 0 };
     },
-    slowDisk: () => Promise.reject(error),
-    burden: () => Promise.reject(error),
+    slowDisk: async () => ({ atMs: 0 }) as never,
+    burden: async () => ({ atMs: 0 }) as never,
   };
   return { cluster, calls };
 }
