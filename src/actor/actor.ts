@@ -236,7 +236,6 @@ class Actor {
     this.#control = new Control(loop, init, {
       comparison: outcomes === null ? undefined : this.#finalComparison,
       status: () => this.#status(),
-      beforeReplies: () => resources.reporter.beforeReplies(),
       log: (from, limit) => ({
         entries: this.#interpreter.flushedFrom(from, limit),
         commitIndex: this.#lastTurn.commitIndex,

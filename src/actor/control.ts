@@ -33,8 +33,6 @@ type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 
 interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
   /** Absent if the node has no state machine, and so no results to compare. */
   readonly comparison?: FinalComparison | undefined;
-  /** Called before each batch of replies is posted. */
-  beforeReplies?(): void;
   /** Puts a request in the mailbox. Returns the refusal if it was dropped, or null if it was queued. */
   enqueue(request: Request): Reply | null;
   /** Queries the state machine after it has applied the log up to `index`. */
@@ -67,10 +65,7 @@ export class Control {
   ) {
     this.#controlled = controlled;
     this.#held = new HeldResults(loop);
-    this.#replies = new Outbox(loop, (replies) => {
-      controlled.beforeReplies?.();
-      requestPort.postMessage(replies);
-    });
+    this.#replies = new Outbox(loop, (replies) => requestPort.postMessage(replies));
     requestPort.on('message', (requests: Requests) => this.#take(requests));
     const control: NodeControl = {
       status: controlled.status,

@@ -15,9 +15,8 @@ import type { ActorEvent, NodeEvent } from './protocol.js';
 const batchDelayMs = 3;
 
 /**
- * Events within an election round, and events of each write. `Cluster` and
- * `Replica` must not depend on them. The exception is a replica's own candidacy, to which its client
- * sends the pending proposals.
+ * Events within an election round, and events of each write. `Cluster` and `Replica` must not depend on
+ * them. The exception is a replica's own candidacy, to which its client sends the pending proposals.
  */
 const deferrable: ReadonlySet<string> = new Set<NodeEvent['type']>([
   'committed',
@@ -92,13 +91,6 @@ export class Reporter {
     } else {
       this.#cancel ??= this.#loop.after(batchDelayMs, () => this.#post());
     }
-  }
-
-  /** Posts a cluster's deferred events, so that a crash cannot lose the commit of an acknowledged write. */
-  beforeReplies(): void {
-    if (this.#isReplica) return;
-    this.#cancel?.();
-    this.#post();
   }
 
   /**

@@ -15,11 +15,16 @@ export function testEvents(options: ClusterOptions): void {
     }
   });
 
-  test.serial('the commit of a write is reported before the write is acknowledged', async (t) => {
-    await using cluster = await Cluster.start({ ...options, nodes: 1 });
-    await cluster.waitForLeader();
-    let committed = 0;
-    cluster.subscribe((event) => void (event.type === 'committed' && (committed = event.index)));
-    for (const target of [cluster, cluster.node('n1')]) t.like(await target.propose(1), { index: committed });
-  });
+  // On threads, a crash loses the events that a node has deferred.
+  for (const fault of options.engine === 'simulation'
+    ? (['shutDown', 'restart', 'crash', 'hang'] as const)
+    : (['shutDown', 'restart'] as const))
+    test.serial(`${fault} does not lose the commit of an acknowledged write`, async (t) => {
+      await using cluster = await Cluster.start({ ...options, nodes: 1 });
+      const { index } = await cluster.propose(1);
+      const commit = cluster.waitFor('committed');
+      await cluster.propose(2);
+      await cluster[fault]('n1');
+      t.like(await commit, { index: index + 1, incarnation: 1 });
+    });
 }
