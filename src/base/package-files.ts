@@ -43,6 +43,9 @@ export const packageFiles = {
   simulation(): URL {
     return new URL('../cluster/virtual/simulation.js', import.meta.url);
   },
+  editHooks(): URL {
+    return new URL('../machine/edit-hooks.js', import.meta.url);
+  },
   typescriptHooks(): URL {
     return new URL('../machine/typescript-hooks.js', import.meta.url);
   },

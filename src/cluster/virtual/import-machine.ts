@@ -1,5 +1,6 @@
 /** Loads the state machine of a simulated cluster, before virtual time starts. */
 import { realTimeout } from '../../base/real-timers.js';
+import { currentUrlOf } from '../../machine/edited-module.js';
 import { importClass, type MachineClass } from '../../machine/load-class.js';
 
 /** The imports on the caller's thread that have not settled. Concurrent clusters share one, and so one listener. */
@@ -26,7 +27,7 @@ export function importMachine(module: string, limitMs: number): Promise<MachineC
         pendingImports.delete(module);
       };
       process.on('beforeExit', giveUp);
-      importClass(module).finally(release).then(resolve, reject);
+      importClass(currentUrlOf(module)).finally(release).then(resolve, reject);
     });
   pendingImports.set(module, pending);
   return pending;
