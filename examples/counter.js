@@ -1,9 +1,9 @@
 // @ts-check
 /**
- * A replicated counter that survives a leader crash. Run `node examples/counter.js` after `npm install && npm
+ * A replicated counter that survives a leader crash. Run `node examples/counter.js [simulation]` after `npm install && npm
  * run build`.
  */
-import { isMainThread } from 'node:worker_threads';
+import { realpathSync } from 'node:fs';
 import { Cluster, ElectorateError } from 'electorate';
 
 /** The state machine. Each node has its own instance and applies the same commands in the same order. */
@@ -30,10 +30,10 @@ export default class Counter {
   }
 }
 
-// The nodes import this file for the class, so run the demo only on the main thread.
-if (isMainThread) {
+/** @param {any} engine `'threads'` by default, or `'simulation'`. */
+async function demo(engine) {
   /** @type {Cluster<Counter>} */
-  const cluster = await Cluster.start({ nodes: 3, stateMachine: import.meta.url });
+  const cluster = await Cluster.start({ engine, nodes: 3, stateMachine: import.meta.url });
   const answers = { counted: 0, unknown: 0 };
   const client = async () => {
     for (let time = 0; time < 50; time += 1) {
@@ -57,3 +57,6 @@ if (isMainThread) {
   console.log(`Counter value: ${await cluster.read(null)}`);
   await cluster.stop();
 }
+
+// The nodes import this file too, so only the main script runs the demo. A top-level `await` would block their import.
+if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) void demo(process.argv[2]);

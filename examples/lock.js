@@ -1,7 +1,6 @@
 // @ts-check
-/** A lock service with fencing tokens. Run `node examples/lock.js` after `npm install && npm run build`. */
+/** A lock service with fencing tokens. Run `node examples/lock.js [simulation]` after `npm install && npm run build`. */
 import { realpathSync } from 'node:fs';
-import { setTimeout } from 'node:timers/promises';
 import { Cluster } from 'electorate';
 
 /**
@@ -37,16 +36,16 @@ export async function lock(cluster, patienceMs = 1_000) {
   for (;;) {
     const { isGranted, token } = (await cluster.propose({ lock: true })).result;
     if (isGranted) return token;
-    if (token !== seen.token) seen = { token, sinceMs: performance.now() };
-    if (performance.now() - seen.sinceMs >= patienceMs) await cluster.propose({ unlock: token });
-    else await setTimeout(20);
+    if (token !== seen.token) seen = { token, sinceMs: cluster.now() };
+    if (cluster.now() - seen.sinceMs >= patienceMs) await cluster.propose({ unlock: token });
+    else await cluster.sleep(20);
   }
 }
 
-// Run the demo only when this file is the main script, because the nodes import it too.
-if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) {
+/** @param {any} engine `'threads'` by default, or `'simulation'`. */
+async function demo(engine) {
   /** @type {Cluster<Lock>} */
-  const cluster = await Cluster.start({ nodes: 3, stateMachine: import.meta.url });
+  const cluster = await Cluster.start({ engine, nodes: 3, stateMachine: import.meta.url });
   // The protected resource rejects any token lower than the highest one it has seen.
   const account = { balance: 0, token: 0 };
   const enter = (token) => token === (account.token = Math.max(account.token, token));
@@ -54,7 +53,7 @@ if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) {
     const token = await lock(cluster);
     if (!enter(token)) return await deposit();
     const { balance } = account;
-    await setTimeout(2);
+    await cluster.sleep(2);
     if (!enter(token)) return await deposit();
     account.balance = balance + 1;
     if (account.balance === 10) await cluster.crash(id);
@@ -72,3 +71,6 @@ if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) {
   );
   await cluster.stop();
 }
+
+// The nodes import this file too, so only the main script runs the demo. A top-level `await` would block their import.
+if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) void demo(process.argv[2]);

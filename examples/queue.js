@@ -1,10 +1,9 @@
 // @ts-check
 /**
- * A job queue that tolerates worker failures. Run `node examples/queue.js` after `npm install && npm run
+ * A job queue that tolerates worker failures. Run `node examples/queue.js [simulation]` after `npm install && npm run
  * build`.
  */
 import { realpathSync } from 'node:fs';
-import { setTimeout } from 'node:timers/promises';
 import { Cluster } from 'electorate';
 
 /**
@@ -54,12 +53,12 @@ export async function work(cluster, run, patienceMs = 1_000) {
   for (;;) {
     const { left, tickets } = await cluster.read(null);
     if (left === 0) return;
-    const nowMs = performance.now();
+    const nowMs = cluster.now();
     seenSinceMs = new Map(tickets.map((ticket) => [ticket, seenSinceMs.get(ticket) ?? nowMs]));
     const overdue = tickets.filter((ticket) => nowMs - seenSinceMs.get(ticket) >= patienceMs);
     const { result: job } = await cluster.propose({ take: { overdue } });
     if (job === undefined) {
-      await setTimeout(20);
+      await cluster.sleep(20);
     } else {
       await run(job.name);
       await cluster.propose({ done: job.id });
@@ -67,10 +66,10 @@ export async function work(cluster, run, patienceMs = 1_000) {
   }
 }
 
-// Run the demo only when this file is the main script, because the nodes import it too.
-if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) {
+/** @param {any} engine `'threads'` by default, or `'simulation'`. */
+async function demo(engine) {
   /** @type {Cluster<Queue>} */
-  const cluster = await Cluster.start({ nodes: 3, stateMachine: import.meta.url });
+  const cluster = await Cluster.start({ engine, nodes: 3, stateMachine: import.meta.url });
   const done = new Map();
   const workAs = (worker) =>
     work(cluster, async (name) => {
@@ -89,3 +88,6 @@ if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) {
   console.log(`${done.size} jobs done, ${(await cluster.read(null)).left} left`);
   await cluster.stop();
 }
+
+// The nodes import this file too, so only the main script runs the demo. A top-level `await` would block their import.
+if (process.argv[1] && realpathSync(process.argv[1]) === import.meta.filename) void demo(process.argv[2]);
