@@ -1,4 +1,4 @@
-/** Sells numbered tickets. Remove `next` from the snapshot to see `random-faults.js` fail. */
+/** Sells numbered tickets. Remove `next` from the snapshot to see the tests beside it fail. */
 export default class Tickets {
   state = { next: 1, owners: {} };
   apply = (buyer) => (this.state.owners[buyer] = this.state.next++);

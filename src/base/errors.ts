@@ -87,6 +87,11 @@ export type ErrorCode =
    * cannot be serialized, or the class has no such method.
    */
   | 'queryFailed'
+  /**
+   * The option `audit` has found a bug in the state machine, and every call and `stop()` reject with it. `details` has
+   * the `kind` of cause, the `command` and its `index`, the `query`, the `path` of the field and the `seed`.
+   */
+  | 'auditFailed'
   /** Another cluster or process has the store open. Stop it, or choose another `dataDir`. */
   | 'storeLocked'
   /**

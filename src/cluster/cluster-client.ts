@@ -94,6 +94,7 @@ export class ClusterClient {
     );
     this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform, new Warnings(engine.origin));
     this.members = new Membership(nodeIds, this.nodes, (invoke) => this.#call(invoke));
+    if (engine.audit) engine.audit.onFailed = (error) => this.#end(error);
     if (founded) this.members.recover(removed.map(asNodeId));
   }
 
@@ -196,6 +197,7 @@ export class ClusterClient {
     await this.#thread.stop();
     this.nodes.close();
     if (this.#dataDir !== null) await removeTemporary(this.#dataDir);
+    await this.engine.audit?.finish();
   }
 
   #end(error: ElectorateError): void {

@@ -6,6 +6,7 @@ import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
 import { packageFiles } from '../base/package-files.js';
+import type { Audit } from '../machine/audit/audit.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 
@@ -16,6 +17,8 @@ export interface Engine {
   readonly timeoutMs: number;
   /** The end of each diagnosis, and of each warning about a node. It is empty, or starts with a line break. */
   readonly origin: string;
+  /** Present with the option `audit`. */
+  readonly audit?: Audit | undefined;
   /**
    * Settles as `call` does, and keeps the cluster's clock running until then.
    *

@@ -171,7 +171,8 @@ export class Membership {
       await this.#adopt(await followLeader(this.#nodes, committedMembers, { signal, isBackground: true }));
     } catch (error) {
       const hasEnded =
-        error instanceof ElectorateError && ['clusterStopped', 'clusterFailed'].includes(error.code);
+        error instanceof ElectorateError &&
+        ['clusterStopped', 'clusterFailed', 'auditFailed'].includes(error.code);
       if (hasEnded || error === signal.reason) return;
       const why = `The cleanup after an interrupted membership change failed. Repeat the change. ${messageOf(error)}`;
       process.emitWarning(why, 'ElectorateWarning');

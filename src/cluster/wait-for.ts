@@ -35,7 +35,8 @@ export function waitFor(
   const next = nextEvent(client, match, options);
   const wait: ObservedPromise<ClusterEvent> = new ObservedPromise((resolve, reject) => {
     next.then(resolve, (error: unknown) => {
-      if (error instanceof ElectorateError && error.code === 'clusterStopped') wait.catch(() => {});
+      if (error instanceof ElectorateError && ['clusterStopped', 'auditFailed'].includes(error.code))
+        wait.catch(() => {});
       reject(error);
     });
   });

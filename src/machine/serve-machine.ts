@@ -11,14 +11,22 @@ import { digestOf } from './outcomes.js';
 import { describe } from './results.js';
 import { StateMachineHost } from './state-machine-host.js';
 
-/** Serves the requests that arrive on `port`, including those that were queued while the module loaded. */
-export function serveMachine(port: MessagePort, instance: InstanceType<MachineClass>): void {
+/**
+ * Serves the requests that arrive on `port`, including those that were queued while the module loaded.
+ *
+ * @param before Runs before each request, which waits for it. It must not reject.
+ */
+export function serveMachine(
+  port: MessagePort,
+  instance: InstanceType<MachineClass>,
+  before?: (request: ToMachine) => Promise<void>,
+): void {
   let handle: ((message: ToMachine) => Promise<void>) | null = null;
   let last = Promise.resolve();
   port.on('message', (message: SharedArrayBuffer | ToMachine) => {
     if (!('type' in message)) handle = handlerFor(port, instance, new CurrentCall(message));
     // A request waits for the one before it, whose methods may be async.
-    else last = last.then(() => handle?.(message));
+    else last = (before ? last.then(() => before(message)) : last).then(() => handle?.(message));
   });
 }
 

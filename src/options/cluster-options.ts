@@ -22,7 +22,7 @@ const table: typeof memberTable & typeof coreTable & typeof clusterTable = {
   ...clusterTable,
 };
 
-/** The cluster options that commands, benchmark cases and replicas share: all but `engine`. */
+/** The cluster options that commands, benchmark cases and replicas share: all but `engine` and `audit`. */
 export const clusterOptionTable: OptionTable = table;
 
 /**
@@ -47,6 +47,8 @@ export interface ResolvedClusterOptions
   extends CoreOptions, Omit<ResolvedOptions<typeof clusterTable>, 'seed' | 'restart' | 'stateMachine'> {
   /** What runs the cluster. The options of a benchmark case or a replica do not have it. */
   readonly engine?: 'threads' | 'simulation';
+  /** Present if the state machine is audited. */
+  readonly audit?: true;
   /** Ids of the voters with which the cluster was started. */
   readonly voters: readonly NodeId[];
   /** Ids of the learners with which the cluster was started. */
@@ -71,9 +73,22 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     nodes,
     learners: learning,
     engine,
+    audit,
     ...given
   } = resolveOptions({ ...table, ...engineTable }, options);
   if (engine === 'simulation') checkSimulated(given);
+  checkOption(
+    'audit',
+    audit,
+    !audit || engine === 'simulation',
+    "to be left out unless `Cluster.start` gets `engine: 'simulation'`",
+  );
+  checkOption(
+    'audit',
+    audit,
+    !audit || given.stateMachine !== null,
+    'to be left out without a `stateMachine`',
+  );
   const voters = membersFrom('nodes', nodes, 0);
   const learners = membersFrom('learners', learning, voters.length);
   checkMembers('nodes', voters, learners);
@@ -120,6 +135,7 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     stateMachine: moduleFrom(given.stateMachine),
     restart: restartLimits(given.restart),
     ...(options.engine === undefined ? {} : { engine }),
+    ...(audit ? { audit } : {}),
     ...(options.snapshotAfter === undefined ? {} : { isSnapshotAfterGiven: true as const }),
   });
 }

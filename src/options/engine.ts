@@ -1,4 +1,4 @@
-/** The option `engine` of `Cluster.start`, and the options that the simulation cannot honor. */
+/** The options `engine` and `audit` of `Cluster.start`, and the options that the simulation cannot honor. */
 import { checkOption } from './option-table.js';
 
 export const engineTable = {
@@ -15,6 +15,14 @@ export const engineTable = {
     default: 'threads',
     about: 'threads (real worker threads) or simulation (repeatable, in virtual time)',
   },
+  /**
+   * Checks the `stateMachine` of a simulated cluster, by running every command and query on further instances. If
+   * `apply` is not deterministic, `snapshot` or `restore` loses something, instances share state, or `query` changes
+   * it, all calls and `stop()` reject with `auditFailed`. The class is called many times more often.
+   *
+   * @default false
+   */
+  audit: { type: 'switch', default: false, about: 'check the state machine of a simulated cluster' },
 } as const;
 
 /** The options that need a real machine, each with its default and with what the simulation lacks. */

@@ -183,6 +183,7 @@ const others = [
   'certificate',
   'dataDir',
   'niceness',
+  'audit',
 ] as const;
 
 /** The options that are specific to a replica, without those that it shares with a cluster. */

@@ -233,7 +233,7 @@ export type SupervisorObservation =
     }
   /**
    * The supervisor thread has died, and every call now rejects with `clusterFailed`. No further event
-   * follows.
+   * follows. A finding of the option `audit` causes this event too, and calls then reject with `auditFailed`.
    */
   | {
       readonly type: 'clusterFailed';

@@ -7,6 +7,7 @@ import { createBurdens } from '../../actor/burdens/burdens.js';
 import type { NodeInit, NodeStatus } from '../../actor/protocol.js';
 import { openVoteLog } from '../../actor/vote-log.js';
 import { startTimeoutMs } from '../../base/limits.js';
+import { Audit } from '../../machine/audit/audit.js';
 import type { MachineClass } from '../../machine/load-class.js';
 import type { MachineInit } from '../../machine/machine-worker.js';
 import { serveMachine } from '../../machine/serve-machine.js';
@@ -43,7 +44,9 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
   // Loading takes real time, so it must be over before virtual time starts.
   const loaded =
     stateMachine === null ? null : importMachine(stateMachine, startTimeoutMs(stateMachineTimeoutMs));
-  await loaded?.catch(() => {});
+  const Class = await loaded?.catch(() => {});
+  const audit =
+    options.audit && Class ? new Audit(Class, options, (work) => scheduler.freeze(work)) : undefined;
 
   const statuses: StatusReaders = new Map();
   const node = (init: NodeInit, thread: VirtualThread): Promise<void> =>
@@ -70,7 +73,7 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
     cachedNode: node,
     async stateMachine({ port }: MachineInit, thread) {
       const Machine = (await loaded) as MachineClass;
-      serveMachine(port, inVirtualTime(new Machine(), thread, scheduler, onLate));
+      serveMachine(port, inVirtualTime(new Machine(), thread, scheduler, onLate), audit?.see);
       await new Promise((resolve) => port.once('close', resolve));
     },
   };
@@ -79,6 +82,7 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
   let isPaced = false;
   return {
     platform,
+    audit,
     timeoutMs: Math.max(callLimit.ms, callLimit.timeouts * longestTimeout(options)),
     origin: `\nThe cluster ran in virtual time with seed ${seed}.`,
     pace(speed) {

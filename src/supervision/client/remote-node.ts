@@ -203,7 +203,7 @@ export class RemoteNode {
     }
     const { ended } = this.#pending;
     if (reply.type === 'outcomeUnknown' && ended !== null)
-      throw outcomeUnknown(this.#id, 'the node exited', ended);
+      throw ended.code === 'auditFailed' ? ended : outcomeUnknown(this.#id, 'the node exited', ended);
     throw refusalOf(this.#id, reply);
   }
 

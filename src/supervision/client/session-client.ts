@@ -48,7 +48,9 @@ export class SessionClient {
           // `commandFailed` is a definite outcome. Any other error of a retry leaves open whether an earlier
           // attempt was committed.
           if (code !== 'outcomeUnknown' || options.signal?.aborted === true)
-            throw isRetry && code !== 'commandFailed' ? mayBeCommitted(error) : error;
+            throw isRetry && code !== 'commandFailed' && code !== 'auditFailed'
+              ? mayBeCommitted(error)
+              : error;
           if (!isExpired(error)) continue;
           if (this.#session === session) this.#session = null;
           // Only a first attempt may move to a new session. After a retry, the command may already have been

@@ -40,7 +40,8 @@ export class Warnings {
               ? `the command at index ${event.firstIndex}`
               : `a command between index ${event.firstIndex} and ${event.lastIndex}`) +
             ' had different results. Make `apply` deterministic, keep all state in the instance, ' +
-            'and see "Diverging results" in docs/upgrades.md',
+            'and check that `snapshot` and `restore` lose nothing. The option `audit` of a simulated cluster ' +
+            'names the cause. See "Diverging results" in docs/upgrades.md',
         );
       case 'invariantViolated':
         if (this.#isRepeated(event.type, event.atMs, event.rule)) return;

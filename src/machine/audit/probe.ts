@@ -1,0 +1,145 @@
+/** One of the audit's own instances of a state machine, with what its latest call returned and left behind. */
+import { types } from 'node:util';
+import { deserialize } from 'node:v8';
+import { toJson } from '../../options/json.js';
+import type { MachineClass } from '../load-class.js';
+import { describe, readResult, readThrown, writeResult, writeThrown } from '../results.js';
+import { isThenable } from '../state-machine-host.js';
+import { differenceOf, promiseIn, type Difference } from './difference.js';
+import { within, type Source, type Surroundings } from './surroundings.js';
+
+/** A snapshot as JSON or bytes, or null if the class takes none. */
+export type Saved = string | Buffer | null;
+
+/** What a client would get from a call. */
+interface Outcome {
+  readonly result?: unknown;
+  readonly error?: { readonly message: string; readonly code?: unknown };
+}
+
+/** `snapshot` or `restore` has thrown the `cause`. */
+export class SnapshotError extends Error {}
+
+export interface ProbeSetup {
+  readonly Machine: MachineClass;
+  /** The real time that one call may take. */
+  readonly timeoutMs: number;
+  /** The surroundings of every `snapshot`, so that one which notes its own time still compares equal. */
+  readonly fixed: Surroundings;
+}
+
+export class Probe {
+  readonly instance: InstanceType<MachineClass>;
+  /** What the constructor, `apply` and `restore` have read. */
+  readonly sources: Set<Source>;
+  outcome: Outcome = {};
+  /** The path of a promise in the latest result. */
+  promisePath: string | null = null;
+  saved: Saved = null;
+  readonly #setup: ProbeSetup;
+
+  private constructor(setup: ProbeSetup, sources: Set<Source>) {
+    this.#setup = setup;
+    this.sources = sources;
+    this.instance = new setup.Machine();
+  }
+
+  /** Creates an instance, and restores `saved` unless that is null. */
+  static async create(setup: ProbeSetup, surroundings: Surroundings, saved: Saved = null): Promise<Probe> {
+    const sources = new Set<Source>();
+    const probe = await within(surroundings, sources, setup.timeoutMs, () => new Probe(setup, sources));
+    if (saved === null) probe.saved = await probe.#snapshot();
+    else {
+      const snapshot: unknown = typeof saved === 'string' ? JSON.parse(saved) : new Uint8Array(saved);
+      await probe.#run(surroundings, sources, () =>
+        attempt(
+          () => probe.instance.restore(snapshot as never),
+          () => {},
+          failureOf('restore'),
+        ),
+      );
+    }
+    return probe;
+  }
+
+  /** Applies a command or runs a query, and updates `outcome` and `saved`. */
+  async call(method: 'apply' | 'query', json: string, surroundings: Surroundings): Promise<void> {
+    const returned = (value: unknown): void => {
+      const result = readResult(writeResult(value)).value;
+      this.outcome = { result };
+      this.promisePath = result === undefined ? null : promiseIn(value, 'result');
+    };
+    const threw = (thrown: unknown): void => {
+      this.outcome = { error: { ...readThrown(writeThrown(thrown)), message: describe(thrown) } };
+    };
+    await this.#run(surroundings, method === 'apply' ? this.sources : new Set(), () =>
+      attempt(() => this.instance[method]?.(JSON.parse(json)), returned, threw),
+    );
+  }
+
+  /** Returns how the state has changed since the latest call returned, or null. */
+  async drift(): Promise<Difference | null> {
+    return stateDifference(this.saved, await this.#snapshot());
+  }
+
+  async #run(surroundings: Surroundings, sources: Set<Source>, call: () => unknown): Promise<void> {
+    const pending = within(surroundings, sources, this.#setup.timeoutMs, call);
+    // After a synchronous method, the snapshot must come before any work that the method did not await.
+    if (pending instanceof Promise) await pending;
+    this.saved = await this.#snapshot();
+  }
+
+  #snapshot(): Saved | Promise<Saved> {
+    const { instance } = this;
+    if (typeof instance.snapshot !== 'function' || typeof instance.restore !== 'function') return null;
+    return within(this.#setup.fixed, new Set(), this.#setup.timeoutMs, () =>
+      attempt(() => instance.snapshot(), save, failureOf('snapshot')),
+    );
+  }
+}
+
+/** Compares two results or errors. */
+export function outcomeDifference(a: Outcome, b: Outcome): Difference | null {
+  return differenceOf(a.error, b.error, 'error', true) ?? differenceOf(a.result, b.result, 'result', true);
+}
+
+/** Compares two snapshots. Their order does not count, unless `isOrdered` is set. */
+export function stateDifference(a: Saved, b: Saved, isOrdered = false): Difference | null {
+  if (a === b || (Buffer.isBuffer(a) && Buffer.isBuffer(b) && a.equals(b))) return null;
+  return differenceOf(contentOf(a), contentOf(b), 'state', isOrdered);
+}
+
+/** Returns the data of a snapshot. Text or bytes are decoded if they hold JSON or come from `v8.serialize`. */
+function contentOf(saved: Saved): unknown {
+  const content: unknown = typeof saved === 'string' ? JSON.parse(saved) : saved;
+  if (typeof content !== 'string' && !Buffer.isBuffer(content)) return content;
+  try {
+    return content[0] === 0xff ? deserialize(content as Buffer) : JSON.parse(content.toString());
+  } catch {
+    return content;
+  }
+}
+
+function save(state: unknown): Saved {
+  return types.isUint8Array(state) ? Buffer.from(state) : toJson(state ?? null, Infinity, 'snapshot()');
+}
+
+function failureOf(method: string): (cause: unknown) => never {
+  return (cause) => {
+    throw new SnapshotError(`\`${method}\` failed: ${describe(cause)}`, { cause });
+  };
+}
+
+/** Like `then` and `catch`, but synchronous if `call` is. */
+function attempt<T>(
+  call: () => unknown,
+  then: (value: unknown) => T,
+  failed: (error: unknown) => T,
+): T | Promise<T> {
+  try {
+    const value = call();
+    return isThenable(value) ? Promise.resolve(value).then(then).catch(failed) : then(value);
+  } catch (error) {
+    return failed(error);
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * Gives one call of a state machine its own clock and `Math.random`. Two instances that run within one millisecond
+ * would otherwise agree on the time. The globals are replaced only while that call or its continuations run.
+ */
+import { promiseHooks } from 'node:v8';
+import { streamOf } from '../../base/random-streams.js';
+import { realTimeout } from '../../base/real-timers.js';
+import { drawBetween, type RandomState } from '../../raft/random.js';
+
+/** What a call reads from outside its instance. Equal surroundings give equal readings. */
+export interface Surroundings {
+  /** The first reading of the clock. Each further one is a millisecond later, so that a busy wait ends. */
+  readonly nowMs: number;
+  readonly seed: number;
+  /** The range of the first random number. Later ones are uniform, so that a loop of draws ends. */
+  readonly firstDraw: readonly [min: number, max: number];
+}
+
+export type Source = 'the clock' | '`Math.random`';
+
+type Replacement = readonly [holder: object, name: string, value: unknown];
+
+/** Runs `call`, and adds what it reads to `sources`. A promise that it returns rejects after `timeoutMs` of real time. */
+export function within<T>(
+  { nowMs, seed, firstDraw }: Surroundings,
+  sources: Set<Source>,
+  timeoutMs: number,
+  call: () => T | Promise<T>,
+): T | Promise<T> {
+  let readings = 0;
+  let random: RandomState | undefined;
+  const now = (): number => {
+    sources.add('the clock');
+    return nowMs + readings++;
+  };
+  const draw = (): number => {
+    sources.add('`Math.random`');
+    const [min, max] = random === undefined ? firstDraw : [0, 1];
+    return drawBetween((random ??= streamOf(seed, 'audit')), min, max);
+  };
+
+  let undo: (() => void)[] = [];
+  // A module that loads during the call may keep a replacement, which must then act as the original.
+  const method = (holder: object, name: string, fake: () => number): Replacement => {
+    const real = Reflect.get(holder, name) as () => number;
+    return [holder, name, () => (undo.length > 0 ? fake() : real.call(holder))];
+  };
+  const enter = (): void => {
+    const FakeDate = new Proxy(Date, {
+      apply: (Real) => new Real(Real.now()).toString(),
+      construct: (Real, values, target) =>
+        Reflect.construct(Real, values.length > 0 ? values : [Real.now()], target),
+    });
+    const replacements: Replacement[] = [
+      method(Date, 'now', now),
+      method(performance, 'now', now),
+      method(Math, 'random', draw),
+      [Date.prototype, 'constructor', FakeDate],
+      [globalThis, 'Date', FakeDate],
+    ];
+    undo = replacements.map(replace);
+  };
+  const leave = (): void => undo.splice(0).forEach((restore) => restore());
+
+  const continuations = new WeakSet<Promise<unknown>>();
+  const unhook = promiseHooks.createHook({
+    init: (promise) => void (undo.length > 0 && continuations.add(promise)),
+    before: (promise) => void (continuations.has(promise) && enter()),
+    after: leave,
+  }) as () => void;
+  let result: T | Promise<T> | undefined;
+  try {
+    enter();
+    result = call();
+  } finally {
+    leave();
+    if (!(result instanceof Promise)) unhook();
+  }
+  return result instanceof Promise ? inTime(result, timeoutMs).finally(unhook) : result;
+}
+
+function inTime<T>(pending: Promise<T>, timeoutMs: number): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const cancel = realTimeout(timeoutMs, () =>
+      reject(new Error(`a method did not return within ${timeoutMs} ms`)),
+    );
+    pending.finally(cancel).then(resolve, reject);
+  });
+}
+
+/** Returns a function that restores the property. */
+function replace([holder, name, value]: Replacement): () => void {
+  const original = Reflect.getOwnPropertyDescriptor(holder, name);
+  Reflect.defineProperty(holder, name, { value, configurable: true, writable: true });
+  return () =>
+    original ? Reflect.defineProperty(holder, name, original) : Reflect.deleteProperty(holder, name);
+}

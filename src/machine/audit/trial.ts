@@ -1,0 +1,214 @@
+/** Runs commands and queries on several instances of a state machine, and infers a cause from which of them disagree. */
+import { realDateNow } from '../../base/real-timers.js';
+import type { MachineClass } from '../load-class.js';
+import { differenceOf, type Difference } from './difference.js';
+import type { Finding, Step } from './finding.js';
+import { outcomeDifference, Probe, stateDifference, type ProbeSetup } from './probe.js';
+import type { Surroundings } from './surroundings.js';
+
+interface Probes {
+  /** Gets every command and query. The others are compared with it. */
+  readonly original: Probe;
+  /** Gets every command and query, with a clock in 1970 and low random numbers. */
+  readonly past: Probe;
+  /** Gets every command and no query, with a clock in the future and high random numbers. */
+  readonly future: Probe;
+  /** Gets neither, so only shared state can change it. */
+  readonly idle: Probe;
+  /** Is replaced after every command by a new instance that restores its snapshot. */
+  restored: Probe;
+}
+
+/** The future clock jumps this far with each command. That changes every part of a date, down to the millisecond. */
+const jumpMs = Date.UTC(2071, 1, 3, 7, 13, 17, 1);
+/** After this many jumps the future clock starts over, so that its year keeps four digits. */
+const maxJumps = 70;
+const rareChance = 1e-6;
+/** Work that `apply` did not await is traced back over this many commands. */
+const maxRetired = 256;
+
+export class Trial {
+  readonly #setup: ProbeSetup;
+  readonly #probes: Probes;
+  /** The replaced instances. Each has applied one command, so a later change of its state comes from that command. */
+  readonly #retired: { readonly probe: Probe; readonly step: Step }[] = [];
+  #commands = 0;
+  #lastQuery: string | null = null;
+  /** The latest query that changed the order of the state, which is harmless until a result shows it. */
+  #reorderingQuery: string | null = null;
+
+  private constructor(setup: ProbeSetup, probes: Probes) {
+    this.#setup = setup;
+    this.#probes = probes;
+  }
+
+  /** @param timeoutMs The real time that one call of the class may take. */
+  static async create(Machine: MachineClass, timeoutMs: number): Promise<Trial> {
+    const { present, past, future } = surroundingsAt(0);
+    const setup = { Machine, timeoutMs, fixed: present };
+    return new Trial(setup, {
+      original: await Probe.create(setup, present),
+      past: await Probe.create(setup, past),
+      future: await Probe.create(setup, future),
+      restored: await Probe.create(setup, present),
+      idle: await Probe.create(setup, present),
+    });
+  }
+
+  /** Whether the latest command halts the nodes' state machines. */
+  get isHalted(): boolean {
+    return this.#probes.future.outcome.error?.code === 'unknownCommand';
+  }
+
+  async apply(json: string, step: Step): Promise<Finding | null> {
+    const { original, past, future, idle, restored } = this.#probes;
+    const at = surroundingsAt((this.#commands += 1));
+    const before = restored.saved;
+    await original.call('apply', json, at.present);
+    const shared = await idle.drift();
+    if (shared !== null) return { kind: 'sharedState', ...shared };
+    await past.call('apply', json, at.past);
+    await future.call('apply', json, at.future);
+    await restored.call('apply', json, at.present);
+    if (this.#retired.push({ probe: restored, step }) > maxRetired) this.#retired.shift();
+
+    const path = original.promisePath;
+    if (path !== null) return { kind: 'unawaited', path, note: `\`${path}\` is a promise.` };
+    const unequal = this.#compareTwins(step);
+    if (unequal !== null) return unequal;
+    const lost = outcomeDifference(original.outcome, restored.outcome) ?? lostState(original, restored);
+    if (lost !== null) {
+      // A loss repeats. A shared counter that only happened to strike the restored instance does not.
+      const again = await Probe.create(this.#setup, at.present, before);
+      await again.call('apply', json, at.present);
+      const repeats = before !== null && difference(restored, again) === null;
+      return repeats ? this.#loss(lost, restored) : { kind: 'sharedState', ...lost };
+    }
+    if (restored.saved === null) return null;
+    // A node restores a snapshot later than it was taken.
+    const next = (this.#probes.restored = await Probe.create(this.#setup, at.future, restored.saved));
+    const late = await restored.drift();
+    if (late !== null) return { kind: 'unawaited', ...late };
+    const dropped = lostState(original, next);
+    return dropped && this.#loss(dropped, next);
+  }
+
+  async query(json: string, step: Step): Promise<Finding | null> {
+    const { original, past, restored } = this.#probes;
+    // A query may read the clock, so all instances get the same one.
+    const { present } = surroundingsAt(this.#commands);
+    const ask = async (probe: Probe): Promise<Probe['outcome']> => {
+      await probe.call('query', json, present);
+      return probe.outcome;
+    };
+    const before = original.saved;
+    const answer = await ask(original);
+    const changed = stateDifference(before, original.saved);
+    if (changed !== null) return { kind: 'query', ...changed };
+    const earlier = this.#reorderingQuery;
+    if (stateDifference(before, original.saved, true) !== null) this.#reorderingQuery = json;
+    this.#lastQuery = json;
+
+    const [second, twin] = [await ask(original), await ask(past)];
+    await ask(past);
+    const [repeated, unequal] = [outcomeDifference(answer, second), outcomeDifference(answer, twin)];
+    // If every answer is new, the query reports something like memory usage, which it may.
+    if (repeated !== null) return unequal === null ? { kind: 'query', ...repeated } : null;
+    if (unequal !== null) return this.#nondeterministic(unequal);
+    if (restored.saved === null) return null;
+    const copy = await Probe.create(this.#setup, present, restored.saved);
+    const lost = outcomeDifference(answer, await ask(copy));
+    if (lost === null) return null;
+    return earlier === null ? this.#loss(lost, copy) : blameQuery(lost, { ...step, query: earlier });
+  }
+
+  /** Finds the first command whose work went on after `apply` had returned. */
+  async findUnawaited(): Promise<Finding | null> {
+    // Shared state changes the retired instances too.
+    const shared = await this.#probes.idle.drift();
+    if (shared !== null) return { kind: 'sharedState', ...shared };
+    for (const { probe, step } of this.#retired) {
+      const late = await probe.drift();
+      if (late !== null) return { kind: 'unawaited', ...late, step };
+    }
+    return null;
+  }
+
+  #compareTwins(step: Step): Finding | null {
+    const { original, past, future } = this.#probes;
+    const [first, second] = [difference(original, past), difference(past, future)];
+    const found = first ?? second;
+    if (found === null) return null;
+    if (first !== null && second !== null && isCounting(first, second))
+      return { kind: 'sharedState', ...found };
+    const areAllDifferent = first !== null && second !== null && difference(original, future) !== null;
+    if (original.sources.size > 0 || areAllDifferent) return this.#nondeterministic(found);
+    const query = this.#reorderingQuery ?? this.#lastQuery;
+    if (first === null && query !== null) return blameQuery(found, { ...step, query });
+    return {
+      kind: 'sharedState',
+      ...found,
+      note: 'Randomness from `crypto`, or I/O, can have the same effect.',
+    };
+  }
+
+  #nondeterministic(found: Difference): Finding {
+    const sources = [...this.#probes.original.sources].join(' and ');
+    const note = sources
+      ? `The class reads ${sources}, which the audit varies.`
+      : 'Look for `crypto`, `process.hrtime`, I/O or a module-level variable.';
+    return { kind: 'nondeterministic', ...found, note };
+  }
+
+  /** The fields of an instance may hold caches, so they only add a hint to a difference that has shown elsewhere. */
+  #loss(found: Difference, restored: Probe): Finding {
+    const field = differenceOf(this.#probes.original.instance, restored.instance, 'this', true);
+    return {
+      kind: 'snapshot',
+      ...found,
+      note: field ? `The instances differ in \`${field.path}\`.` : undefined,
+    };
+  }
+}
+
+function surroundingsAt(commands: number): Record<'present' | 'past' | 'future', Surroundings> {
+  const [nowMs, seed] = [realDateNow(), 3 * commands];
+  return {
+    present: { nowMs, seed, firstDraw: [0, 1] },
+    past: { nowMs: commands, seed: seed + 1, firstDraw: [0, rareChance] },
+    future: {
+      nowMs: nowMs + jumpMs * (1 + (commands % maxJumps)),
+      seed: seed + 2,
+      firstDraw: [1 - rareChance, 1],
+    },
+  };
+}
+
+function difference(a: Probe, b: Probe): Difference | null {
+  return stateDifference(a.saved, b.saved) ?? outcomeDifference(a.outcome, b.outcome);
+}
+
+/** In a snapshot that the audit cannot decode, such as a compressed one, another order may change any byte. */
+function lostState(original: Probe, restored: Probe): Difference | null {
+  const found = stateDifference(original.saved, restored.saved);
+  const isOpaque =
+    found?.path === 'state' &&
+    found.values.every((value) => typeof value === 'string' || Buffer.isBuffer(value));
+  return isOpaque ? null : found;
+}
+
+function blameQuery({ path, values: [queried, unqueried] }: Difference, step: Step): Finding {
+  return { kind: 'query', path, values: [unqueried, queried], step };
+}
+
+/** Whether three instances count on from each other, in a value such as `'tx-1'` or in the name of a field. */
+function isCounting(first: Difference, second: Difference): boolean {
+  if (first.path !== second.path)
+    return numberIn(second.path) - numberIn(first.path) === 1 && first.values[1] === undefined;
+  const [a = 0, b = 0, c = 0] = [...first.values, second.values[1]].map(numberIn);
+  return a !== b && b - a === c - b;
+}
+
+function numberIn(value: unknown): number {
+  return Number(typeof value === 'string' ? value.replaceAll(/\D/gu, '') : value);
+}

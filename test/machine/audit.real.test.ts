@@ -1,0 +1,268 @@
+/** The option `audit` names planted bugs, and passes correct classes. It waits in real time for late work. */
+import test from 'ava';
+import { Cluster, type ClusterOptions, type ElectorateError, type StateMachine } from '../../src/index.js';
+import { simulated, Watch } from '../cluster/support.js';
+
+type AnyCluster = Cluster<Required<StateMachine<unknown, unknown, unknown, unknown>>>;
+/** Pairs of a text in the bank and its replacement. */
+type Edits = Readonly<Record<string, string>>;
+
+const bank = `
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import v8 from 'node:v8';
+import zlib from 'node:zlib';
+let counter = 0;
+const shared = new Map();
+export default class {
+  #accounts = new Map(); #nextId = 1; #fees = 0;
+  apply(command) { return this[command.op](command); }
+  open({ name }) { this.#accounts.set(name, { id: this.#nextId++, balance: 0 }); }
+  pay({ name, untilMs }) {
+    const account = this.#accounts.get(name);
+    if (!account) throw Object.assign(new Error('no account'), { code: 'UNKNOWN' });
+    account.balance += 10;
+    this.#fees += 1;
+    return { paid: true };
+  }
+  reward() { return { name: [...this.#accounts.keys()].sort()[0] }; }
+  query() { return { fees: this.#fees }; }
+  snapshot() { return (this.save()); }
+  save() { return { accounts: [...this.#accounts], nextId: this.#nextId, fees: this.#fees, }; }
+  restore(saved) { this.load(saved); }
+  load({ accounts, nextId = 1, fees = 0 }) { this.#accounts = new Map(accounts); this.#nextId = nextId; this.#fees = fees; }
+}`;
+const commands = [
+  { op: 'open', name: 'ben' },
+  { op: 'open', name: 'anna' },
+  { op: 'pay', name: 'nobody' },
+  { op: 'pay', name: 'anna', untilMs: Date.now() + 3_600_000 },
+  { op: 'reward' },
+];
+
+function start(edits: Edits, options: ClusterOptions = {}): Promise<AnyCluster> {
+  const source = Object.entries(edits).reduce((text, [from, to]) => {
+    if (!text.includes(from)) throw new Error(`The bank has no ${from}`);
+    return text.replace(from, to);
+  }, bank);
+  const stateMachine = `data:text/javascript,${encodeURIComponent(source)}`;
+  return Cluster.start({ ...simulated, audit: true, stateMachine, ...options });
+}
+
+async function use(cluster: AnyCluster, all: readonly unknown[] = commands): Promise<void> {
+  for (const command of all) {
+    await cluster.propose(command).catch((error: ElectorateError) => {
+      if (error.code !== 'commandFailed') throw error;
+    });
+    await cluster.read(null);
+  }
+}
+
+const credit = 'account.balance += 10;';
+const balance = 'state.accounts[1][1].balance';
+const id = 'state.accounts[0][1].id';
+const creditIf = (condition: string): Edits => ({ [credit]: `if (${condition}) ${credit}` });
+const idFrom = (value: string): Edits => ({ 'this.#nextId++': value });
+const inQuery = (code: string): Edits => ({ 'query() {': `query() { ${code};` });
+const encoded = (write: string, read: string): Edits => ({
+  '(this.save())': write,
+  'load(saved)': `load(${read})`,
+});
+const reordered = { 'new Map(accounts)': 'new Map(accounts.sort())' };
+const usesOrder = { '.sort()[0]': '[0]' };
+const asynchronous = {
+  'apply(command) {': 'async apply(command) { await sleep(1);',
+  'snapshot() {': 'async snapshot() { await null;',
+  'restore(saved) {': 'async restore(saved) { await sleep(1);',
+};
+const asBytes = encoded('v8.serialize(this.save())', 'v8.deserialize(saved)');
+
+const bugs: readonly (readonly [title: string, Edits, kind: string, command: number, path: string])[] = [
+  [
+    'a forgotten field that commands use',
+    { 'nextId: this.#nextId,': '' },
+    'snapshot',
+    1,
+    'state.accounts[1][1].id',
+  ],
+  ['a forgotten field that only queries show', { 'fees: this.#fees,': '' }, 'snapshot', 3, 'result.fees'],
+  ['a field that `restore` ignores', { 'this.#fees = fees;': '' }, 'snapshot', 3, 'state.fees'],
+  ['a loss in a snapshot of bytes', { ...asBytes, 'this.#fees = fees;': '' }, 'snapshot', 3, 'state.fees'],
+  ['the order of a Map after `restore`', { ...usesOrder, ...reordered }, 'snapshot', 4, 'result.name'],
+  ['a snapshot that is not JSON', idFrom('1n'), 'snapshot', 0, 'state'],
+  [
+    'a missing await in `restore`',
+    { 'this.load(saved)': 'sleep(1).then(() => this.load(saved))' },
+    'snapshot',
+    0,
+    'state.accounts[0]',
+  ],
+  ['Date.now() as a value', idFrom('Date.now()'), 'nondeterministic', 0, id],
+  ['the date of today', idFrom('new Date().toDateString()'), 'nondeterministic', 0, id],
+  ['Date.now() before a deadline', creditIf('Date.now() < untilMs'), 'nondeterministic', 3, balance],
+  ['Date.now() after a deadline', creditIf('Date.now() > 1e12'), 'nondeterministic', 3, balance],
+  [
+    'Date.now() after an await',
+    { ...asynchronous, ...creditIf('Date.now() < untilMs') },
+    'nondeterministic',
+    3,
+    balance,
+  ],
+  ['Date.now() in the constructor', { '#nextId = 1': '#nextId = Date.now()' }, 'nondeterministic', 0, id],
+  ['Math.random() as a value', idFrom('Math.random()'), 'nondeterministic', 0, id],
+  ['Math.random() as a rare condition', creditIf('Math.random() > 0.001'), 'nondeterministic', 3, balance],
+  ['randomUUID()', idFrom('randomUUID()'), 'nondeterministic', 0, id],
+  ['a module-level counter', idFrom('`a-${++counter}`'), 'sharedState', 0, id],
+  ['a module-level counter in a key', idFrom('{ [`a${++counter}`]: 1 }'), 'sharedState', 0, `${id}.a1`],
+  ['a module-level counter as a condition', creditIf('++counter % 4'), 'sharedState', 3, balance],
+  [
+    'a module-level set of seen names',
+    creditIf('!shared.has(name) && shared.set(name)'),
+    'sharedState',
+    3,
+    balance,
+  ],
+  [
+    'a shared initial state',
+    { '= new Map(); #next': '= shared; #next' },
+    'sharedState',
+    0,
+    'state.accounts[0]',
+  ],
+  [
+    'a missing await of a timer',
+    { [credit]: `sleep(5).then(() => { ${credit} });` },
+    'unawaited',
+    3,
+    balance,
+  ],
+  [
+    'a missing await of a promise',
+    { [credit]: `Promise.resolve().then(() => { ${credit} });` },
+    'unawaited',
+    3,
+    balance,
+  ],
+  ['a missing await in a result', { 'paid: true': 'paid: sleep(1)' }, 'unawaited', 3, 'result.paid'],
+  ['a query that changes the snapshot', inQuery('this.#nextId++'), 'query', 0, 'state.nextId'],
+  [
+    'a query that changes a hidden field',
+    { ...inQuery('this.asked = true'), ...creditIf('this.asked') },
+    'query',
+    3,
+    balance,
+  ],
+  [
+    'a query that sorts in place',
+    { ...usesOrder, ...inQuery('this.#accounts = new Map([...this.#accounts].sort())') },
+    'query',
+    4,
+    'result.name',
+  ],
+];
+
+for (const [title, edits, kind, at, path] of bugs)
+  test.serial(`the audit names ${title}`, async (t) => {
+    const cluster = await start(edits);
+    await use(cluster).catch((error: ElectorateError) => t.is(error.code, 'auditFailed'));
+    const error = await t.throwsAsync<ElectorateError>(cluster.stop(), { code: 'auditFailed' });
+    t.like(error.details, { kind, command: commands[at], path, seed: simulated.seed }, error.message);
+    t.true(error.message.includes(JSON.stringify(commands[at])));
+  });
+
+const correct: Readonly<Record<string, Edits>> = {
+  'private fields and commands that throw': {},
+  'asynchronous methods': asynchronous,
+  'another order after `restore`': reordered,
+  'another order in bytes': { ...reordered, ...asBytes },
+  'another order in compressed bytes': {
+    ...reordered,
+    ...encoded('zlib.gzipSync(JSON.stringify(this.save()))', 'JSON.parse(zlib.gunzipSync(saved))'),
+  },
+  'a snapshot that notes its time': encoded('{ ...this.save(), at: Date.now() }', 'saved'),
+  'a cache and timings outside the snapshot': {
+    ...inQuery('this.cache = {}'),
+    ...creditIf('this.at = new Date()'),
+  },
+  'a query that reads the clock': { '{ fees: this.#fees }': '[Date.now(), Math.random()]' },
+  'a query that reports on its process': { '{ fees: this.#fees }': 'process.hrtime()' },
+  'a busy wait': { [credit]: 'for (const end = Date.now() + 2; Date.now() < end; );' },
+};
+
+for (const [title, edits] of Object.entries(correct))
+  test.serial(`the audit accepts ${title}, and leaves a run with faults unchanged`, async (t) => {
+    const run = async (audit: boolean): Promise<string> => {
+      await using cluster = await start(edits, { audit, snapshotAfter: 3 });
+      const { events } = new Watch(cluster);
+      await cluster.setLink('*', '*', { loss: 0.1 });
+      for (const node of cluster.nodeIds)
+        await Promise.all([use(cluster), use(cluster), cluster.sleep(3).then(() => cluster.restart(node))]);
+      return events.map(({ type, node, atMs }) => `${atMs} ${node} ${type}`).join('\n');
+    };
+    t.is(await run(true), await run(false));
+  });
+
+test.serial('the audit accepts a class without snapshots, and still compares its results', async (t) => {
+  await using cluster = await start({ 'snapshot()': 'unused()' });
+  await use(cluster);
+  const faulty = await start({ 'snapshot()': 'unused()', 'paid: true': 'paid: Date.now()' });
+  await t.throwsAsync(use(faulty), { message: /`result.paid`/u });
+  await t.throwsAsync(faulty.stop());
+});
+
+for (const [file, all, query] of [
+  [
+    'dist/src/machine/map.js',
+    [{ set: 'b', to: 1 }, { set: '1', to: [2] }, { delete: 'b' }, 'bad'],
+    { list: '' },
+  ],
+  ['examples/counter.js', [{ add: 1 }, { add: 2 }], null],
+  ['examples/lock.js', [{ lock: true }, { lock: true }, { unlock: 1 }], null],
+  ['examples/queue.js', [{ add: 'a' }, { add: 'b' }, { take: { overdue: [] } }, { done: 1 }], null],
+  ['examples/simulation/tickets.js', ['Anna', 'Ben'], null],
+] as const)
+  test.serial(`the audit accepts ${file}`, async (t) => {
+    const cluster = await start({}, { stateMachine: new URL(`../../../${file}`, import.meta.url) });
+    await Promise.allSettled(all.map((command) => cluster.propose(command)));
+    await Promise.allSettled([cluster.read(query)]);
+    await t.notThrowsAsync(cluster.stop());
+  });
+
+test.serial('a finding rejects every pending and later call, and the globals stay real', async (t) => {
+  const before = [Date, Date.now, Math.random, performance.now];
+  const cluster = await start({ ...asynchronous, ...idFrom('Date.now()') });
+  const leader = await cluster.settle();
+  const failure = { code: 'auditFailed', message: /seed 67663/u };
+  const calls = [
+    cluster.propose(commands[0]),
+    cluster.propose(commands[0], { retry: false }),
+    cluster.node(leader.id).propose(commands[0]),
+    cluster.sleep(1000),
+    cluster.waitFor('crashed'),
+    cluster.waitForLeader({ afterTerm: 9 }),
+  ];
+  await Promise.all(calls.map((call) => t.throwsAsync(call, failure)));
+  for (const call of [
+    () => cluster.propose(1),
+    () => cluster.read(null),
+    () => cluster.crash('n1'),
+    () => cluster.stop(),
+  ])
+    await t.throwsAsync(call, failure);
+  t.deepEqual([Date, Date.now, Math.random, performance.now], before);
+});
+
+test.serial('a method that never returns ends the audit with a warning', async (t) => {
+  await using cluster = await start(
+    { 'this[command.op](command)': 'new Promise(() => {})' },
+    { stateMachineTimeoutMs: 100 },
+  );
+  const warning = new Promise<Error>((resolve) => process.once('warning', resolve));
+  await t.throwsAsync(cluster.propose(1, { timeoutMs: 2000 }), { code: 'outcomeUnknown' });
+  t.regex((await warning).message, /audit .* has ended early/u);
+});
+
+test('`audit` is refused on threads and without a state machine', async (t) => {
+  for (const options of [{ engine: 'threads' }, { stateMachine: null }] as const)
+    await t.throwsAsync(start({}, options), { code: 'invalidOption', message: /`audit`/u });
+});
