@@ -15,6 +15,7 @@ import { unwritable } from '../lab/result/shape.js';
 import type { CommandSpec } from './command.js';
 import { destinationOf, reserveStreams } from './destination.js';
 import { Interrupted, untilInterrupted } from './exit.js';
+import { originOf } from '../live/heading.js';
 import { logEvents } from '../live/log-events.js';
 import { openBrowser } from '../live/open-browser.js';
 import { checkOutput, outputPath, outputTable } from './output.js';
@@ -108,7 +109,7 @@ export const up: CommandSpec = {
     );
     if (html === null) return await watch(cluster, signal);
     using feed = startFeed(cluster);
-    feed.emit({ script: `const cluster = await Cluster.start(${inspect(started)});` });
+    feed.emit({ origin: originOf(cluster.options), script: `const cluster = await Cluster.start(${inspect(started)});` });
     const show = async (until: AbortSignal): Promise<void> => {
       if (recorded !== null) process.stdout.write(`Recording to ${recorded === '-' ? 'stdout' : recorded}\n`);
       if (page !== true) return await watch(cluster, until);

@@ -12,9 +12,9 @@ const marginMs = 8;
 
 /** Returns the SVG of the timeline's last election, or null if the timeline has no election. */
 export function animateElection(timeline: ClusterTimeline): string | null {
-  const { election, text = '' } = timeline.events.findLast((event) => event.election !== undefined) ?? {};
-  if (election === undefined) return null;
-  const { lostMs, readyMs } = election;
+  const election = lastElection(timeline);
+  if (election === null) return null;
+  const { lostMs, readyMs, text } = election;
   const [fromMs, untilMs] = [lostMs - marginMs, readyMs + marginMs];
   const firstCampaign = timeline.events.find(
     ({ atMs, change }) => atMs > lostMs && change?.role === 'candidate',
@@ -52,6 +52,16 @@ text { fill: var(--ink); } .time { font-weight: 700; font-variant-numeric: tabul
 ${[...parts].map(([part, at]) => shownAt(part, at)).join('\n')}
 </svg>
 `;
+}
+
+/** `up` does not analyze its first election, which has no failed leader. That one shows only as a change of role. */
+function lastElection({ events, firstMs }: ClusterTimeline): { lostMs: number; readyMs: number; text: string } | null {
+  const { election, text = '' } = events.findLast((event) => event.election !== undefined) ?? {};
+  if (election !== undefined) return { ...election, text };
+  const won = events.find(({ change }) => change?.role === 'leader');
+  // A node that leads from the beginning was elected before the recording.
+  if (won === undefined || won.atMs <= firstMs) return null;
+  return { lostMs: firstMs, readyMs: won.atMs, text: `Election of ${won.node}` };
 }
 
 /** Wraps an SVG fragment in a looping animation that makes it visible only in the frames listed in `at`. */

@@ -5,6 +5,7 @@ import { explanationMarkup } from '../report/page.js';
 import type { TimelineEvent } from './browser/timeline.js';
 import type { LogLine } from './condensed-log.js';
 import { timeWidth } from './event-text.js';
+import { failureOf } from './heading.js';
 import { logEvents } from './log-events.js';
 import { followNodes, pollMs, timeSince } from './node-changes.js';
 import { clockOf } from './watch-elections.js';
@@ -54,7 +55,11 @@ export function startFeed(
   let flushTimer: NodeJS.Timeout | null = null;
   const timer = setInterval(tick, pollMs);
   const stops = [
-    cluster.subscribe(nodes.see),
+    cluster.subscribe((event) => {
+      nodes.see(event);
+      const failure = failureOf(event);
+      if (failure !== null) pending.push({ atMs: since(event.atMs), failure });
+    }),
     logEvents(cluster, (line, atMs, election) => {
       const text = line.slice(timeWidth);
       pending.push(lineEvent({ atMs, text, ...(election === null ? {} : { election }) }, since));

@@ -49,7 +49,7 @@ export async function livePage(methods: readonly string[] = [], speed = 1): Prom
   const scripts = [await readScripts(sharedScripts), await readScripts(liveScripts, import.meta.url)];
   return markup`${pageHead('Live cluster', pageStyle + sceneStyle + liveStyle, "; connect-src 'self'")}
     <main id="live" class="live" data-methods="${methods.join(' ')}" data-speed="${String(speed)}">
-      <p class="question">Raft leader election</p>
+      <p class="question">Raft leader election<span id="origin"></span></p>
       <h1 id="answer" role="status">${methods.length === 0 ? 'A benchmark is running: it fails one leader after another.' : 'Crash the leader to see which node takes over, and how fast.'}</h1>
       <p class="row">
         <button id="next" class="first">Crash the leader</button>

@@ -143,6 +143,8 @@ const event: Shape<Omit<TimelineEvent, 'picture'>> = object<Omit<TimelineEvent, 
   answeredMs: maybe(listOf(number)),
   broken: maybe(listOf(string)),
   script: maybe(string),
+  origin: maybe(string),
+  failure: maybe(string),
   election: maybe(object({ lostMs: number, readyMs: number, title: string, body: multiline })),
 });
 

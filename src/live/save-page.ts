@@ -13,8 +13,10 @@ export async function savePage(
   { first, firstMs, events }: ClusterTimeline,
   lines: readonly LogLine[],
   since: (atMs: number) => number,
+  heading: Pick<TimelineEvent, 'origin' | 'failure'>,
 ): Promise<void> {
   const story: TimelineEvent[] = [
+    { atMs: firstMs, ...heading },
     // The state that the evicted events had built up.
     ...Object.entries(first.nodes).map(([node, change]) => ({
       atMs: firstMs,

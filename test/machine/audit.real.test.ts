@@ -189,17 +189,18 @@ const correct: Readonly<Record<string, Edits>> = {
   'a busy wait': { [credit]: 'for (const end = Date.now() + 2; Date.now() < end; );' },
 };
 
-for (const [title, edits] of Object.entries(correct))
-  test.serial(`the audit accepts ${title}, and leaves a run with faults unchanged`, async (t) => {
-    const run = async (audit: boolean): Promise<string> => {
+    async function runWithFaults(edits: Edits, audit: boolean): Promise<string> {
       await using cluster = await start(edits, { audit, snapshotAfter: 3 });
       const { events } = new Watch(cluster);
       await cluster.setLink('*', '*', { loss: 0.1 });
       for (const node of cluster.nodeIds)
         await Promise.all([use(cluster), use(cluster), cluster.sleep(3).then(() => cluster.restart(node))]);
       return events.map(({ type, node, atMs }) => `${atMs} ${node} ${type}`).join('\n');
-    };
-    t.is(await run(true), await run(false));
+    }
+
+for (const [title, edits] of Object.entries(correct))
+  test.serial(`the audit accepts ${title}, and leaves a run with faults unchanged`, async (t) => {
+    t.is(await runWithFaults(edits, true), await runWithFaults(edits, false));
   });
 
 test.serial('the audit accepts a class without snapshots, and still compares its results', async (t) => {

@@ -60,6 +60,8 @@ function openLivePage(): void {
   let selectedId: string | null = null;
   const marked = new Set<string>();
   const used = new Set<string>();
+  /** The first failure of a recording, which stays its headline. */
+  let failure: string | undefined;
   /** The latest election event, and the one that the headline currently describes. */
   let newest: TimelineEvent | null = null;
   let watched: TimelineEvent | null = null;
@@ -79,7 +81,7 @@ function openLivePage(): void {
   };
   const showElection = (event: TimelineEvent | null): void => {
     watched = event;
-    if (event?.text !== undefined) find('answer').textContent = event.text;
+    if (event?.text !== undefined) find('answer').textContent = failure ?? event.text;
     find('steps').hidden = event === null;
   };
   const resetSliders = attachSliders(allowedMethods, call);
@@ -130,6 +132,8 @@ function openLivePage(): void {
     timeline.add(event);
     if (event.node !== undefined) used.add(event.node);
     if (event.text !== undefined) appendLogLine(event);
+    if (event.origin !== undefined) find('origin').textContent = ` · ${event.origin}`;
+    if (isRecording && event.failure !== undefined) find('answer').textContent = failure ??= event.failure;
     if (event.script !== undefined) {
       const line = document.createElement('code');
       line.textContent = `${event.script}\n`;

@@ -33,6 +33,10 @@ export interface TimelineEvent {
   readonly broken?: readonly string[];
   /** The line of JavaScript that reproduces the user's action. */
   readonly script?: string;
+  /** The engine and the seed of the cluster. */
+  readonly origin?: string;
+  /** A failure of the run. The first one is the headline of a recording. */
+  readonly failure?: string;
   /**
    * A completed election: when the old leader was lost, when the new leader first committed, and an
    * explanation as HTML.
