@@ -143,6 +143,7 @@ const bugs: readonly (readonly [title: string, Edits, kind: string, command: num
     3,
     balance,
   ],
+  ['a missing await in an async method', { 'apply(': 'async apply(', [credit]: `(async () => { await null; ${credit} })();` }, 'unawaited', 3, balance],
   ['a missing await in a result', { 'paid: true': 'paid: sleep(1)' }, 'unawaited', 3, 'result.paid'],
   ['a query that changes the snapshot', inQuery('this.#nextId++'), 'query', 0, 'state.nextId'],
   [

@@ -1,5 +1,5 @@
 /** One of the audit's own instances of a state machine, with what its latest call returned and left behind. */
-import { types } from 'node:util';
+import { inspect, types } from 'node:util';
 import { deserialize } from 'node:v8';
 import { toJson } from '../../options/json.js';
 import type { MachineClass } from '../load-class.js';
@@ -51,13 +51,8 @@ export class Probe {
     if (saved === null) probe.saved = await probe.#snapshot();
     else {
       const snapshot: unknown = typeof saved === 'string' ? JSON.parse(saved) : new Uint8Array(saved);
-      await probe.#run(surroundings, sources, () =>
-        attempt(
-          () => probe.instance.restore(snapshot as never),
-          () => {},
-          failureOf('restore'),
-        ),
-      );
+const restore = (): unknown => probe.instance.restore(snapshot as never);
+await probe.#run(surroundings, sources, restore, () => {}, failureOf('restore'));
     }
     return probe;
   }
@@ -72,9 +67,8 @@ export class Probe {
     const threw = (thrown: unknown): void => {
       this.outcome = { error: { ...readThrown(writeThrown(thrown)), message: describe(thrown) } };
     };
-    await this.#run(surroundings, method === 'apply' ? this.sources : new Set(), () =>
-      attempt(() => this.instance[method]?.(JSON.parse(json)), returned, threw),
-    );
+const call = (): unknown => this.instance[method]?.(JSON.parse(json));
+await this.#run(surroundings, method === 'apply' ? this.sources : new Set(), call, returned, threw);
   }
 
   /** Returns how the state has changed since the latest call returned, or null. */
@@ -82,17 +76,22 @@ export class Probe {
     return stateDifference(this.saved, await this.#snapshot());
   }
 
-  async #run(surroundings: Surroundings, sources: Set<Source>, call: () => unknown): Promise<void> {
-    const pending = within(surroundings, sources, this.#setup.timeoutMs, call);
-    // After a synchronous method, the snapshot must come before any work that the method did not await.
-    if (pending instanceof Promise) await pending;
-    this.saved = await this.#snapshot();
+  /** Takes the snapshot as soon as the method has finished, before any work that the method did not await. */
+  async #run(surroundings: Surroundings, sources: Set<Source>, call: () => unknown, returned: (value: unknown) => void, threw: (error: unknown) => void): Promise<void> {
+    let value: unknown;
+    const start = (): unknown => {
+      value = call();
+      return isThenable(value) ? (value = Promise.resolve(value)) : value;
+    };
+    const handled = within(surroundings, sources, this.#setup.timeoutMs, () => attempt(start, returned, threw));
+    const snapshot = (): Promise<Saved> => this.#snapshot();
+    [, this.saved] = await Promise.all([handled, isPending(value) ? value.then(snapshot, snapshot) : snapshot()]);
   }
 
-  #snapshot(): Saved | Promise<Saved> {
+  async #snapshot(): Promise<Saved> {
     const { instance } = this;
     if (typeof instance.snapshot !== 'function' || typeof instance.restore !== 'function') return null;
-    return within(this.#setup.fixed, new Set(), this.#setup.timeoutMs, () =>
+    return await within(this.#setup.fixed, new Set(), this.#setup.timeoutMs, () =>
       attempt(() => instance.snapshot(), save, failureOf('snapshot')),
     );
   }
@@ -142,4 +141,9 @@ function attempt<T>(
   } catch (error) {
     return failed(error);
   }
+}
+
+/** Only `inspect` reads the state of a promise without letting other continuations run first. */
+function isPending(value: unknown): value is Promise<unknown> {
+  return types.isPromise(value) && inspect(value, { depth: 0 }).includes('<pending>');
 }
