@@ -45,7 +45,9 @@ export const replay: CommandSpec = {
       .flatMap(({ atMs, text }) => {
         return text === undefined ? [] : [`${(atMs / 1000).toFixed(3).padStart(9)}  ${text}`];
       });
-    const heading = (['failure', 'origin'] as const).flatMap((field) => events.find((event) => event[field] !== undefined)?.[field] ?? []);
+    const heading = (['failure', 'origin'] as const).flatMap(
+      (field) => events.find((event) => event[field] !== undefined)?.[field] ?? [],
+    );
     const address = pathToFileURL(resolve(file)).href;
     process.stdout.write(`${[...heading, ...lines, '', `Open the recording: ${address}`].join('\n')}\n`);
     openBrowser(address);

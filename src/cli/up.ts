@@ -109,7 +109,10 @@ export const up: CommandSpec = {
     );
     if (html === null) return await watch(cluster, signal);
     using feed = startFeed(cluster);
-    feed.emit({ origin: originOf(cluster.options), script: `const cluster = await Cluster.start(${inspect(started)});` });
+    feed.emit({
+      origin: originOf(cluster.options),
+      script: `const cluster = await Cluster.start(${inspect(started)});`,
+    });
     const show = async (until: AbortSignal): Promise<void> => {
       if (recorded !== null) process.stdout.write(`Recording to ${recorded === '-' ? 'stdout' : recorded}\n`);
       if (page !== true) return await watch(cluster, until);

@@ -55,7 +55,10 @@ ${[...parts].map(([part, at]) => shownAt(part, at)).join('\n')}
 }
 
 /** `up` does not analyze its first election, which has no failed leader. That one shows only as a change of role. */
-function lastElection({ events, firstMs }: ClusterTimeline): { lostMs: number; readyMs: number; text: string } | null {
+function lastElection({
+  events,
+  firstMs,
+}: ClusterTimeline): { lostMs: number; readyMs: number; text: string } | null {
   const { election, text = '' } = events.findLast((event) => event.election !== undefined) ?? {};
   if (election !== undefined) return { ...election, text };
   const won = events.find(({ change }) => change?.role === 'leader');

@@ -7,6 +7,7 @@ import type { ClusterEvent } from '../supervision/events.js';
 import { ClusterTimeline, type NodeView } from './browser/timeline.js';
 import { condensedLog, isLogged, type LogLine } from './condensed-log.js';
 import { timeColumn, timeWidth } from './event-text.js';
+import { failureOf, originOf } from './heading.js';
 import { followNodes, pollMs, timeSince } from './node-changes.js';
 
 /** A recording of a cluster. It can be read at any time, also after it or its cluster has stopped. */
@@ -16,7 +17,10 @@ export interface Recording extends AsyncDisposable {
    * fault that cost the previous leader its leadership.
    */
   elections(): Promise<RecordedElection[]>;
-  /** Returns the faults and elections as text of at most 80 columns, with the seconds since the recording began. */
+  /**
+   * Returns the faults and elections as text of at most 80 columns, with the seconds since the recording began. It
+   * names the engine and the seed, and begins with the first failure, if any.
+   */
   log(): Promise<string>;
   /**
    * Writes a self-contained HTML page that replays the run. An existing file is replaced.
@@ -73,6 +77,11 @@ export function record<M>(cluster: Cluster<M>): Recording {
   let opening = first === null ? 'there is no leader' : `${first.id} is the leader of term ${first.term}`;
   const logged: ClusterEvent[] = [];
   const timeline = new ClusterTimeline(maxPageEvents);
+  const origin = originOf(cluster.options);
+  let firstFailure: string | null = null;
+  // The last check of an audit comes after the last event.
+  const failure = (): string | null =>
+    engine.audit?.failure?.message.replaceAll(/\.?\n */gu, '. ') ?? firstFailure;
   let hasDropped = false;
   let hasWarned = false;
   let isRecording = true;
@@ -106,6 +115,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
   const unsubscribe = nodes.observe((event) => {
     history.see(event);
     scene.see(event);
+    firstFailure ??= failureOf(event);
     if (isLogged(event) && logged.push(event) > maxLogged) {
       logged.splice(0, maxLogged / 2);
       opening = 'earlier lines were dropped to bound memory';
@@ -154,16 +164,20 @@ export function record<M>(cluster: Cluster<M>): Recording {
       await catchUp();
       const { wrap } = await engine.freeze(() => import('../report/text.js'));
       const indent = `\n${' '.repeat(timeWidth)}`;
-      return lines()
-        .map(({ atMs, text }) => timeColumn(atMs - startMs) + wrap(text, columns - timeWidth).join(indent))
-        .join('\n');
+      const timed = lines()
+        .toSpliced(1, 0, { atMs: startMs, text: origin })
+        .map(({ atMs, text }) => timeColumn(atMs - startMs) + wrap(text, columns - timeWidth).join(indent));
+      const failed = failure();
+      return [...(failed === null ? [] : wrap(failed, columns)), ...timed].join('\n');
     },
     async save(file) {
       if (file instanceof URL ? file.protocol !== 'file:' : typeof file !== 'string' || file === '')
         refuseOption('file', file, 'to be a path or a `file:` URL');
       await catchUp();
+      const failed = failure();
+      const heading = failed === null ? { origin } : { origin, failure: failed };
       const { savePage } = await engine.freeze(() => import('./save-page.js'));
-      await engine.freeze(() => savePage(file, timeline, lines(), since));
+      await engine.freeze(() => savePage(file, timeline, lines(), since, heading));
     },
     stop,
     [Symbol.asyncDispose]: stop,

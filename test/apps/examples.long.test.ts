@@ -80,18 +80,34 @@ test.serial('a value written to one replica of the store is read from another', 
 });
 
 test.serial('the lock, the queue and the counter run in the simulation', async (t) => {
-  for (const [file, last] of [['lock', /balance is 20\n.*rejected/u], ['queue', /200 jobs done, 0 left/u], ['counter', /value: 500/u]] as const)
+  for (const [file, last] of [
+    ['lock', /balance is 20\n.*rejected/u],
+    ['queue', /200 jobs done, 0 left/u],
+    ['counter', /value: 500/u],
+  ] as const)
     t.regex((await runProgram(root, [process.execPath, `examples/${file}.js`, 'simulation'])).stdout, last);
 });
 
-test.serial('the audited test has at most 20 lines with its class, and fails for a forgotten field', async (t) => {
-  const [script = '', machine = ''] = ['tickets.test.js', 'tickets.js'].map((file) => readFileSync(`${root}examples/simulation/${file}`, 'utf8'));
-  t.true((script + machine).trimEnd().split('\n').length <= 20);
-  for (const [forgotten, output] of [['', /pass 1/u], ['next: this.state.next, ', /this\.state\.next[^]*fail 1/u]] as const) {
-    const folder = writeProgram(t, { 'package.json': '{ "type": "module" }', 'tickets.test.js': script, 'tickets.js': machine.replace(forgotten, '') });
-    t.regex((await runProgram(folder, [process.execPath, '--test', 'tickets.test.js'])).stdout, output);
-  }
-});
+test.serial(
+  'the audited test has at most 20 lines with its class, and fails for a forgotten field',
+  async (t) => {
+    const [script = '', machine = ''] = ['tickets.test.js', 'tickets.js'].map((file) =>
+      readFileSync(`${root}examples/simulation/${file}`, 'utf8'),
+    );
+    t.true((script + machine).trimEnd().split('\n').length <= 20);
+    for (const [forgotten, output] of [
+      ['', /pass 1/u],
+      ['next: this.state.next, ', /this\.state\.next[^]*fail 1/u],
+    ] as const) {
+      const folder = writeProgram(t, {
+        'package.json': '{ "type": "module" }',
+        'tickets.test.js': script,
+        'tickets.js': machine.replace(forgotten, ''),
+      });
+      t.regex((await runProgram(folder, [process.execPath, '--test', 'tickets.test.js'])).stdout, output);
+    }
+  },
+);
 
 /** Copies the example of the simulation into a project, with five seeds and a changed state machine. */
 function simulationExample(t: ExecutionContext, change: (text: string) => string): string {

@@ -143,7 +143,13 @@ const bugs: readonly (readonly [title: string, Edits, kind: string, command: num
     3,
     balance,
   ],
-  ['a missing await in an async method', { 'apply(': 'async apply(', [credit]: `(async () => { await null; ${credit} })();` }, 'unawaited', 3, balance],
+  [
+    'a missing await in an async method',
+    { 'apply(': 'async apply(', [credit]: `(async () => { await null; ${credit} })();` },
+    'unawaited',
+    3,
+    balance,
+  ],
   ['a missing await in a result', { 'paid: true': 'paid: sleep(1)' }, 'unawaited', 3, 'result.paid'],
   ['a query that changes the snapshot', inQuery('this.#nextId++'), 'query', 0, 'state.nextId'],
   [
@@ -190,14 +196,14 @@ const correct: Readonly<Record<string, Edits>> = {
   'a busy wait': { [credit]: 'for (const end = Date.now() + 2; Date.now() < end; );' },
 };
 
-    async function runWithFaults(edits: Edits, audit: boolean): Promise<string> {
-      await using cluster = await start(edits, { audit, snapshotAfter: 3 });
-      const { events } = new Watch(cluster);
-      await cluster.setLink('*', '*', { loss: 0.1 });
-      for (const node of cluster.nodeIds)
-        await Promise.all([use(cluster), use(cluster), cluster.sleep(3).then(() => cluster.restart(node))]);
-      return events.map(({ type, node, atMs }) => `${atMs} ${node} ${type}`).join('\n');
-    }
+async function runWithFaults(edits: Edits, audit: boolean): Promise<string> {
+  await using cluster = await start(edits, { audit, snapshotAfter: 3 });
+  const { events } = new Watch(cluster);
+  await cluster.setLink('*', '*', { loss: 0.1 });
+  for (const node of cluster.nodeIds)
+    await Promise.all([use(cluster), use(cluster), cluster.sleep(3).then(() => cluster.restart(node))]);
+  return events.map(({ type, node, atMs }) => `${atMs} ${node} ${type}`).join('\n');
+}
 
 for (const [title, edits] of Object.entries(correct))
   test.serial(`the audit accepts ${title}, and leaves a run with faults unchanged`, async (t) => {

@@ -51,8 +51,8 @@ export class Probe {
     if (saved === null) probe.saved = await probe.#snapshot();
     else {
       const snapshot: unknown = typeof saved === 'string' ? JSON.parse(saved) : new Uint8Array(saved);
-const restore = (): unknown => probe.instance.restore(snapshot as never);
-await probe.#run(surroundings, sources, restore, () => {}, failureOf('restore'));
+      const restore = (): unknown => probe.instance.restore(snapshot as never);
+      await probe.#run(surroundings, sources, restore, () => {}, failureOf('restore'));
     }
     return probe;
   }
@@ -67,8 +67,8 @@ await probe.#run(surroundings, sources, restore, () => {}, failureOf('restore'))
     const threw = (thrown: unknown): void => {
       this.outcome = { error: { ...readThrown(writeThrown(thrown)), message: describe(thrown) } };
     };
-const call = (): unknown => this.instance[method]?.(JSON.parse(json));
-await this.#run(surroundings, method === 'apply' ? this.sources : new Set(), call, returned, threw);
+    const call = (): unknown => this.instance[method]?.(JSON.parse(json));
+    await this.#run(surroundings, method === 'apply' ? this.sources : new Set(), call, returned, threw);
   }
 
   /** Returns how the state has changed since the latest call returned, or null. */
@@ -77,15 +77,26 @@ await this.#run(surroundings, method === 'apply' ? this.sources : new Set(), cal
   }
 
   /** Takes the snapshot as soon as the method has finished, before any work that the method did not await. */
-  async #run(surroundings: Surroundings, sources: Set<Source>, call: () => unknown, returned: (value: unknown) => void, threw: (error: unknown) => void): Promise<void> {
+  async #run(
+    surroundings: Surroundings,
+    sources: Set<Source>,
+    call: () => unknown,
+    returned: (value: unknown) => void,
+    threw: (error: unknown) => void,
+  ): Promise<void> {
     let value: unknown;
     const start = (): unknown => {
       value = call();
       return isThenable(value) ? (value = Promise.resolve(value)) : value;
     };
-    const handled = within(surroundings, sources, this.#setup.timeoutMs, () => attempt(start, returned, threw));
+    const handled = within(surroundings, sources, this.#setup.timeoutMs, () =>
+      attempt(start, returned, threw),
+    );
     const snapshot = (): Promise<Saved> => this.#snapshot();
-    [, this.saved] = await Promise.all([handled, isPending(value) ? value.then(snapshot, snapshot) : snapshot()]);
+    [, this.saved] = await Promise.all([
+      handled,
+      isPending(value) ? value.then(snapshot, snapshot) : snapshot(),
+    ]);
   }
 
   async #snapshot(): Promise<Saved> {
