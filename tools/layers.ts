@@ -61,18 +61,18 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   machine: {
     contents: 'the state machine interface, its thread, client sessions and the built-in map',
-    imports: ['options', 'text'],
+    imports: ['options'],
   },
   storage: {
     contents: "a node's votes, log and snapshot, in a write-ahead log on disk or in memory",
-    imports: ['options', 'text'],
+    imports: ['options'],
   },
   options: { contents: 'option tables and input validation', imports: ['base'] },
-  text: { contents: 'formatting of durations, lists and reasons', imports: ['raft'] },
   base: {
     contents: 'errors, limits, clocks, the `Platform`, atomic file writes and type guards',
-    imports: ['raft'],
+    imports: ['text'],
   },
+  text: { contents: 'formatting of durations, lists and reasons', imports: ['raft'] },
   raft: {
     contents: 'the protocol, as the deterministic function `step(state, input, time) → effects`',
     imports: [],

@@ -3,9 +3,18 @@
  * error, so an {@link ElectorateError} is sent as plain data and rebuilt on the caller's side.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { expose, wrap, type Endpoint, type Remote } from 'comlink';
+import { expose, type Endpoint, type Remote } from 'comlink';
 import { isRecord } from '../base/guards.js';
 import { ElectorateError, fromWire, toWire, type WireError } from '../base/errors.js';
+
+/** Comlink's reply to a call: what the method has returned or thrown. */
+type Reply = { readonly id: string } & (
+  | { readonly type: 'RAW'; readonly value: unknown }
+  | { readonly type: 'HANDLER'; readonly value: { readonly isError: boolean; readonly value: WireError } }
+);
+
+/** All ports share the count, so that a peer's late reply matches no call on the port of a new connection. */
+let lastId = 0;
 
 /** Serves calls to the methods of `target` until the port is closed. */
 export function serveCalls(port: MessagePort, target: object): void {
@@ -48,14 +57,26 @@ function isCall(message: unknown): boolean {
 /**
  * Returns a function for calling the object at the other end of the port. A call rethrows the remote
  * ElectorateError. It never settles if the remote thread has exited, so race it against that exit.
+ *
+ * It writes comlink's messages itself. Comlink's `wrap` draws their ids from `Math.random`, so under a test's stub,
+ * concurrent calls would get each other's replies.
  */
 export function callsTo<T>(port: MessagePort): <R>(invoke: (remote: Remote<T>) => Promise<R>) => Promise<R> {
-  const remote = wrap<T>(port as unknown as Endpoint);
-  return async (invoke) => {
-    try {
-      return await invoke(remote);
-    } catch (error) {
-      throw error instanceof Error ? error : fromWire(error as WireError);
-    }
+  const pending = new Map<string, (reply: Reply) => void>();
+  port.on('message', (reply: Reply | null) => {
+    if (!isRecord(reply)) return;
+    pending.get(reply.id)?.(reply);
+    pending.delete(reply.id);
+  });
+  const call = async (method: string, ...values: unknown[]): Promise<unknown> => {
+    const id = String((lastId += 1));
+    const argumentList = values.map((value) => ({ type: 'RAW', value }));
+    port.postMessage({ id, type: 'APPLY', path: [method], argumentList });
+    const reply = await new Promise<Reply>((resolve) => pending.set(id, resolve));
+    if (reply.type === 'RAW') return reply.value;
+    const { isError, value: thrown } = reply.value;
+    throw isError ? Object.assign(new Error(thrown.message), thrown) : fromWire(thrown);
   };
+  const remote = new Proxy({}, { get: (_, method: string) => call.bind(null, method) }) as Remote<T>;
+  return async (invoke) => await invoke(remote);
 }

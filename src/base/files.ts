@@ -15,6 +15,7 @@ import {
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { randomId } from './real-random.js';
 
 /** The environment variable that selects the temporary folder on this system. */
 export const tmpdirVariable: string = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';
@@ -73,7 +74,7 @@ export function putFile(
   pieces: Iterable<string>,
   { mode = 0o666, isNew = false }: { readonly mode?: number; readonly isNew?: boolean } = {},
 ): void {
-  const draft = `${path}.${crypto.randomUUID()}.part`;
+  const draft = `${path}.${randomId()}.part`;
   try {
     const file = openSync(draft, 'wx', mode);
     try {
@@ -108,7 +109,7 @@ function publishUnlessPresent(draft: string, path: string): void {
  * replaced.
  */
 export async function putFileAsync(path: string, text: string, signal: AbortSignal): Promise<void> {
-  const draft = `${path}.${crypto.randomUUID()}.part`;
+  const draft = `${path}.${randomId()}.part`;
   // A rename that is queued in the thread pool cannot be cancelled, but it fails once the temporary file is
   // gone.
   const withdraw = (): void => ignoreErrors(['EROFS', 'EIO', ...heldFileCodes], () => removePath(draft));

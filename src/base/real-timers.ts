@@ -52,5 +52,6 @@ let RealDate: DateConstructor | undefined;
 export function realDateNow(): number {
   // A structured clone is an instance of the built-in class, even if the global `Date` is a fake.
   RealDate ??= structuredClone(new Date(0)).constructor as DateConstructor;
-  return RealDate.now();
+  // A spy on `Date.now` changes the built-in class itself.
+  return new RealDate().getTime();
 }

@@ -18,6 +18,7 @@ import {
 import { dirname, join, parse, resolve, sep } from 'node:path';
 import { makeFolder, putFile } from '../base/files.js';
 import { isSystemFile } from '../base/system-files.js';
+import { warn } from '../base/warn.js';
 import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
 import { isResultCsv } from '../report/csv.js';
 import { signature } from '../report/signature.js';
@@ -75,9 +76,8 @@ export function resolveOutputs(given: OutputFlags, kind: string): Outputs {
     checkOutput(option, path, given.force === true, kind);
   }
   if (outputs.svg !== null && isPictureFile(outputs.svg) && statOf(outputs.svg) === undefined)
-    process.emitWarning(
+    warn(
       `\`--svg\` writes all charts to the file ${given.svg}. For the folder that earlier releases made, end the name with /`,
-      'ElectorateWarning',
     );
   return outputs;
 }

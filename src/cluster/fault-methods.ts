@@ -1,6 +1,7 @@
 /** The methods of `Cluster` that inject and undo faults. They validate values and call the supervisor thread. */
 import { inspect } from 'node:util';
 import { resolveBurden, type BurdenInput } from '../actor/burden.js';
+import { warn } from '../base/warn.js';
 import { resolveDelay, type Delay } from '../options/delay.js';
 import { checkValue, refuseOption } from '../options/option-table.js';
 import { asNodeId } from '../raft/brands.js';
@@ -486,8 +487,4 @@ function directionOf(word: Direction): Direction {
   if (directions.has(word)) return word;
   warn(`isolate() cuts both directions, because ${inspect(word)} is not 'in', 'out' or 'both'`);
   return 'both';
-}
-
-function warn(message: string): void {
-  process.emitWarning(message, 'ElectorateWarning');
 }

@@ -5,6 +5,7 @@
  */
 import { inspect } from 'node:util';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import { warn } from '../base/warn.js';
 import { resolveMembers } from '../options/members.js';
 import { refuseOption } from '../options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
@@ -14,6 +15,7 @@ import { followLeader } from '../supervision/client/follow-leader.js';
 import type { Nodes } from '../supervision/client/nodes.js';
 import type { RemoteNode } from '../supervision/client/remote-node.js';
 import type { SupervisorCall } from '../supervision/client/supervisor-thread.js';
+import { briefText } from '../text/plain-text.js';
 import type { Supervisor } from './supervisor/supervisor.js';
 
 type Call = <T>(invoke: SupervisorCall<T, Supervisor>) => Promise<T>;
@@ -111,7 +113,7 @@ export class Membership {
 
   #unknownNode(id: string, nodeIds = this.nodeIds): ElectorateError {
     const shown = typeof id === 'string' ? `'${id}'` : `${inspect(id)} (expected its id, a string)`;
-    const why = `Unknown node ${shown}. The cluster's nodes are ${nodeIds.join(', ')}`;
+    const why = `Unknown node ${briefText(shown, 200)}. The cluster's nodes are ${nodeIds.join(', ')}`;
     return new ElectorateError('unknownNode', why, {
       details: { node: typeof id === 'string' ? id : inspect(id) },
     });
@@ -175,7 +177,7 @@ export class Membership {
         ['clusterStopped', 'clusterFailed', 'auditFailed'].includes(error.code);
       if (hasEnded || error === signal.reason) return;
       const why = `The cleanup after an interrupted membership change failed. Repeat the change. ${messageOf(error)}`;
-      process.emitWarning(why, 'ElectorateWarning');
+      warn(why);
     }
   }
 

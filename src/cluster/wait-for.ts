@@ -1,5 +1,6 @@
 /** The wait of a script for an event. */
 import { types } from 'node:util';
+import { siteOf, traced } from '../base/call-site.js';
 import { ElectorateError } from '../base/errors.js';
 import { isNodeId } from '../options/members.js';
 import { nearestName, refuseOption } from '../options/option-table.js';
@@ -32,7 +33,7 @@ export function waitFor(
   match: string | Predicate,
   options: WaitForOptions,
 ): Promise<ClusterEvent> {
-  const next = nextEvent(client, match, options);
+  const next = traced(nextEvent(client, match, options), { site: siteOf(waitFor), signal: options.signal });
   const wait: ObservedPromise<ClusterEvent> = new ObservedPromise((resolve, reject) => {
     next.then(resolve, (error: unknown) => {
       if (error instanceof ElectorateError && ['clusterStopped', 'auditFailed'].includes(error.code))

@@ -6,6 +6,7 @@ import { counted } from '../report/words.js';
 import { describeConfiguration, describeEvent } from '../simulation/describe.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { inMs, listed } from '../text/format.js';
+import { briefText } from '../text/plain-text.js';
 import { describeDelay } from './link-text.js';
 
 /** The width of the timestamp column at the start of each line, in characters. */
@@ -36,7 +37,11 @@ export function eventDescriber(): (event: ClusterEvent) => string | null {
       membersAt = event.index;
       return text;
     }
-    const line = event.node === null ? text : `${event.node} ${text}`;
+    // A reason may quote a user's text, which must not pass for further lines of the log.
+    const line = briefText(event.node === null ? text : `${event.node} ${text}`, 800).replaceAll(
+      /\n\s*/gu,
+      ' ',
+    );
     // An isolated node campaigns repeatedly. Log each distinct line once until the next election or `campaign()`.
     if (event.type === 'elected' || event.type === 'campaignRequested') attempts.clear();
     if (event.type === 'roundOpened' || event.type === 'roundLost' || event.type === 'voteRefused') {

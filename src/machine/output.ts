@@ -3,6 +3,7 @@
  * through every thread in between, one acknowledged chunk at a time, and lose the rest when one of them ends.
  */
 import { BroadcastChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import { randomId } from '../base/real-random.js';
 
 /** One write of a state machine to its standard output or standard error. */
 export interface Printed {
@@ -26,7 +27,7 @@ export class OutputRelay {
 
   /** @param onPrinted Replaces the default, which writes to this thread's `stdout` or `stderr`. */
   constructor(onPrinted: (printed: Printed) => void = print) {
-    const name = crypto.randomUUID();
+    const name = randomId();
     this.env = { [variable]: name };
     this.#onPrinted = onPrinted;
     this.#channel = new BroadcastChannel(name);

@@ -4,7 +4,10 @@
  * function validates its values itself.
  */
 import { inspect, types } from 'node:util';
+import { rateLimitedSites, siteOf, traced, tracedOnce, withCaller } from '../base/call-site.js';
 import { ElectorateError } from '../base/errors.js';
+import { warn } from '../base/warn.js';
+import { briefText } from '../text/plain-text.js';
 import { nearestName } from './option-table.js';
 
 /** The name of a parameter, or the names of the options that it may hold. */
@@ -18,6 +21,8 @@ export interface Signature {
   readonly hints?: Readonly<Record<string, string>>;
   /** How a wrong call fails. Without it, the call only warns, because an earlier release accepted it. */
   readonly refusal?: 'rejects' | 'throws';
+  /** Whether the function rejects with the very error that a callback has thrown. */
+  readonly rethrows?: boolean;
 }
 
 type AnyFunction = (...values: never[]) => unknown;
@@ -32,7 +37,7 @@ interface Mistake {
 const warned = new WeakMap<object, Set<string>>();
 
 /**
- * Returns a function that checks its arguments and then calls `run`.
+ * Returns a function that checks its arguments and then calls `run`. Its errors have the caller's line in their stack.
  *
  * @param name The function as a script would write it, such as `cluster.isolate`.
  * @param owner The object that is warned only once of each mistake. By default it is the receiver of the call.
@@ -43,11 +48,16 @@ export function checked<F extends AnyFunction>(
   run: F,
   owner?: object,
 ): F {
+  const nextSite = rateLimitedSites(call);
+  const { rethrows } = signature;
+  const trace = signature.parameters.length === 0 ? tracedOnce : traced;
+  // A function that takes a signal has it among the options in its last parameter.
+  const signalAt = signature.parameters.length - 1;
   function call(this: object | undefined, ...given: unknown[]): unknown {
     const values = isIteration(given) ? given.slice(0, Math.min(1, signature.parameters.length)) : given;
     for (const { option, value, rule } of mistakesIn(values, signature)) {
-      const shown = describe(value);
-      const text = `Expected \`${option}\` ${rule}, got ${shown}. Usage: ${usageOf(name, signature)}`;
+      const shown = briefText(describe(value));
+      const text = `Expected \`${briefText(option, 200)}\` ${rule}, got ${shown}. Usage: ${usageOf(name, signature)}`;
       if (signature.refusal === undefined) {
         warnOnce(owner ?? this ?? run, `${name} ${option}`, `\`${name}\` cannot use an argument. ${text}`);
         continue;
@@ -59,7 +69,13 @@ export function checked<F extends AnyFunction>(
     // A default parameter does not replace null, and reading an option from it would throw a TypeError.
     for (const [at, value] of values.entries())
       if (value === null && typeof signature.parameters[at] === 'object') values[at] = undefined;
-    return Reflect.apply(run, this, values);
+    const signal = (values[signalAt] as { readonly signal?: AbortSignal } | null | undefined)?.signal;
+    try {
+      const result: unknown = Reflect.apply(run, this, values);
+      return trace(result, { site: nextSite(), signal, rethrows });
+    } catch (error) {
+      throw withCaller(error, { site: siteOf(call), signal, rethrows });
+    }
   }
   return Object.defineProperties(call, {
     name: { value: run.name },
@@ -195,5 +211,5 @@ function warnOnce(owner: object, mistake: string, text: string): void {
   const mistakes = warned.get(owner) ?? new Set();
   if (mistakes.has(mistake)) return;
   warned.set(owner, mistakes.add(mistake));
-  process.emitWarning(text, 'ElectorateWarning');
+  warn(text);
 }

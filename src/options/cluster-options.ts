@@ -1,6 +1,7 @@
 /** Joins the option tables of a cluster, and resolves a user's options with the checks that span several. */
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { randomUint32 } from '../base/real-random.js';
 import { checkAddress } from './address.js';
 import { clusterTable } from './cluster-table.js';
 import {
@@ -131,7 +132,7 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     priorities: { ...core.priorities },
     voters,
     learners,
-    seed: given.seed ?? crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
+    seed: given.seed ?? randomUint32(),
     stateMachine: moduleFrom(given.stateMachine),
     restart: restartLimits(given.restart),
     ...(options.engine === undefined ? {} : { engine }),

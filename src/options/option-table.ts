@@ -14,6 +14,7 @@
 import { inspect, types } from 'node:util';
 import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs } from '../base/limits.js';
+import { briefText } from '../text/plain-text.js';
 
 /** The definition of one option. */
 export type OptionSpec = ValueSpec & {
@@ -186,9 +187,13 @@ export function refuseOption(option: string, value: unknown, rule: string): neve
   const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
   // `inspect` prints a date without its type, so it would look like a valid string.
   const shown = types.isDate(value) ? `the Date ${text}` : text;
-  throw new ElectorateError('invalidOption', `Expected \`${option}\` ${rule}, got ${shown}`, {
-    details: { option, rule, value: shown },
-  });
+  throw new ElectorateError(
+    'invalidOption',
+    `Expected \`${briefText(option, 200)}\` ${briefText(rule, 2_000)}, got ${briefText(shown)}`,
+    {
+      details: { option, rule, value: shown },
+    },
+  );
 }
 
 function resolveOption(option: string, spec: ValueSpec, value: unknown): unknown {
@@ -247,6 +252,8 @@ function unknownName(name: string, known: readonly string[]): string {
 /** Returns the known name of which `name` is probably a misspelling. */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const [nearest] = known
+    // The distance takes time in proportion to the length, and a far longer name is no typo.
+    .filter((other) => name.length <= 2 * other.length + 2)
     .map((other) => ({ other, edits: editDistance(name.toLowerCase(), other.toLowerCase()) }))
     // A name that differs in more than a third of its letters is unlikely to be a typo.
     .filter(({ other, edits }) => edits <= Math.max(2, other.length / 3))

@@ -3,6 +3,7 @@
  * the leader.
  */
 import { sharedNowMs } from '../base/clock.js';
+import { warn } from '../base/warn.js';
 import type { CallOptions } from '../supervision/client/call-options.js';
 import { followLeader } from '../supervision/client/follow-leader.js';
 import type { Nodes } from '../supervision/client/nodes.js';
@@ -70,10 +71,9 @@ export async function changeMembers(
  */
 function warnOfLoneFounder(members: Readonly<Record<string, string>>, caller: Caller): void {
   if (Object.keys(caller.members).length > 1 || Object.keys(members).length === 1) return;
-  process.emitWarning(
+  warn(
     `The option \`members\` of ${caller.id} lists only ${caller.id}. Add the other members to it before its next start: ` +
       'with an empty `dataDir` it could form a second group',
-    'ElectorateWarning',
   );
 }
 

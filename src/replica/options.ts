@@ -22,6 +22,7 @@ import {
 } from '../options/cluster-options.js';
 import { resolveMembers } from '../options/members.js';
 import type { NodeId } from '../raft/brands.js';
+import { checkGroupName } from './group-name.js';
 import { warnOfLoopback } from './loopback.js';
 
 const table = {
@@ -34,7 +35,7 @@ const table = {
   },
   /**
    * The name of the service. Required, and the same on all of its replicas. A replica refuses peers of
-   * another group.
+   * another group. The name travels in an HTTP header, which limits it to about 14,000 bytes.
    */
   group: {
     type: 'text',
@@ -273,6 +274,7 @@ export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaO
   if (group === undefined) return refuseOption('group', group, 'to be the name of the service');
   if (dataDir === undefined) return refuseOption('dataDir', dataDir, 'to be the path of a persistent folder');
   const addresses = checkMembers(members, tls !== null);
+  checkGroupName(group, addresses.size > 1);
   const address = addresses.get(id);
   if (address === undefined)
     return refuseOption('id', id, `to be one of \`members\` (${[...addresses.keys()].join(', ')})`);

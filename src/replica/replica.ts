@@ -4,6 +4,7 @@
 import { callerEventLoop } from '../base/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import type { NodeStatus } from '../actor/protocol.js';
+import { warn } from '../base/warn.js';
 import { checkMethods } from '../options/arguments.js';
 import { limits, type CallOptions } from '../supervision/client/call-options.js';
 import { openDataDir } from '../supervision/data-dir/data-dir.js';
@@ -127,6 +128,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     checkMethods('replica', this.prototype, {
       lead: {
         parameters: ['work'],
+        rethrows: true,
         hints: { signal: 'call `replica.stop()`, or use `replica.leadership({ signal })`' },
       },
       leadership: { parameters: [limits] },
@@ -584,7 +586,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
       case 'peerFailure':
         return this.#nodes.setFailure(message.node, message.failure);
       case 'warning':
-        return process.emitWarning(message.message, 'ElectorateWarning');
+        return warn(message.message);
       case 'openExitSocket':
         return void this.#exitSockets.open(message.order).catch(() => {});
       case 'mandateBegan':

@@ -9,6 +9,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import { warn } from '../base/warn.js';
 import { bytesOf, maxBatchBytes, type Snapshot } from '../raft/log.js';
 import { hasNoRecords } from './format-1/level-files.js';
 import { hasContent, readContent, replaceContent } from './format-1/level-records.js';
@@ -66,7 +67,7 @@ export async function openDiskStore(
   const close = async (): Promise<void> => {
     await writer.close();
     // A node that is stopping emits no more events.
-    if (writer.loss !== null) process.emitWarning(writer.loss, 'ElectorateWarning');
+    if (writer.loss !== null) warn(writer.loss);
     if (options.isLockedUntilExit !== true) await lock?.close();
   };
   try {

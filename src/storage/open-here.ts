@@ -22,6 +22,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { hasCode } from '../base/files.js';
+import { randomUint32 } from '../base/real-random.js';
 import { realSleep } from '../base/real-timers.js';
 
 /** A thread waits about ten seconds for another thread's open to succeed or fail. */
@@ -51,7 +52,7 @@ export async function unlessOpenHere<T>(path: string, lock: () => Promise<T>): P
     } finally {
       closeSync(announcement);
     }
-    await realSleep(Math.random() * maxBackoffMs);
+    await realSleep((randomUint32() / 2 ** 32) * maxBackoffMs);
   }
   return null;
 }

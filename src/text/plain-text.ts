@@ -10,3 +10,12 @@ export function plainText(text: string): string {
     return code === 0x7f ? '␡' : '�';
   });
 }
+
+/** Like {@link plainText}, but leaves out the middle of a long text. The end stays, because it often has the remedy. */
+export function briefText(text: string, maxLength = 500): string {
+  if (text.length <= maxLength) return plainText(text);
+  const kept = Math.floor(maxLength / 2);
+  const brief = `${text.slice(0, kept)} … (${text.length - 2 * kept} characters omitted) … ${text.slice(-kept)}`;
+  // A cut may have split a surrogate pair.
+  return plainText(brief).replaceAll(/\p{Cs}/gu, '');
+}

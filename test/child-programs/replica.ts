@@ -33,10 +33,11 @@ function say(...words: readonly unknown[]): void {
   process.stdout.write(`${words.join(' ')}\n`);
 }
 
-// Patch the clock before the start, because the replica captures `Date.now` then.
-const { now } = Date;
+// The replica ignores a stub of `Date.now`, and reads the wall clock with `getTime`.
 let aheadMs = 0;
-Date.now = () => now() + aheadMs;
+Reflect.set(Date.prototype, 'getTime', function getTime(this: Date): number {
+  return this.valueOf() + aheadMs;
+});
 
 const supervisor = once(process, 'worker') as Promise<[Worker]>;
 const replica = await Replica.start<InOrder>({

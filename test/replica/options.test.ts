@@ -3,6 +3,7 @@ import test from 'ava';
 import { ElectorateError } from '../../src/base/errors.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../src/replica/options.js';
+import { collectWarnings } from '../cluster/warnings.js';
 
 const good: ReplicaOptions = {
   id: 'a',
@@ -33,6 +34,8 @@ test('each invalid option is named in its error', (t) => {
   for (const [option, options] of [
     ['id', { id: 'd' }],
     ['group', { group: undefined }],
+    ['group', { group: 'g'.repeat(16_000) }],
+    ['group', { group: '節'.repeat(2_000) }],
     ['dataDir', { dataDir: undefined }],
     ['members', { members: {} }],
     ['members.b', { members: { ...good.members, b: 'nowhere' } }],
@@ -63,3 +66,15 @@ test('certificates are read up front, and another replica’s certificate or key
   t.is(refusedOption({ members: far, tls: { ...tls, key: (await make('g', 'a')).key } }), 'tls.key');
   t.is(refusedOption({ members: far, tls: { ...tls, cert: 'x' } }), 'tls.cert');
 });
+
+test.serial(
+  'a long group name that can work is accepted, with a warning near the limit or without peers',
+  async (t) => {
+    const warnings = collectWarnings(t);
+    t.is(refusedOption({ group: 'g'.repeat(14_000) }), null);
+    t.is(refusedOption({ group: 'g'.repeat(15_000) }), null);
+    t.is(refusedOption({ group: 'g'.repeat(20_000), members: { a: '127.0.0.1:1' } }), null);
+    await new Promise((resolve) => process.nextTick(resolve));
+    t.deepEqual(warnings.join().match(/got \d+/gu), ['got 15000', 'got 20000']);
+  },
+);

@@ -1,5 +1,6 @@
 /** Compares two results and determines which differences are statistically significant. */
 import { ElectorateError } from '../../base/errors.js';
+import { warn } from '../../base/warn.js';
 import type { Cell } from '../result/cell.js';
 import {
   differenceOf,
@@ -140,7 +141,7 @@ export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegr
   const failing = problems.filter(({ type }) => type === 'unmeasured').map(({ text }) => text);
   if (cells.length === 0 || a[0]?.cells.length !== b[0]?.cells.length)
     refuse(`to have measurements of the same benchmark cases. ${failing.join(' ')}`);
-  for (const { text } of problems) process.emitWarning(text, 'ElectorateWarning');
+  for (const { text } of problems) warn(text);
   return cells;
 }
 

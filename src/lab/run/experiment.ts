@@ -3,6 +3,7 @@
  * affects all cells alike.
  */
 import { randomInt } from 'node:crypto';
+import { warn } from '../../base/warn.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { ElectorateError } from '../../base/errors.js';
@@ -117,7 +118,7 @@ export async function runExperiment(
       cells.map(({ cluster }, at) => ({ given: options[at]?.cluster, rules: cluster.rules })),
     );
   const raised = cells.map(({ cluster }, at) => raisedTimeoutWarning(options[at]?.cluster ?? {}, cluster));
-  for (const text of new Set(raised)) if (text !== null) process.emitWarning(text, 'ElectorateWarning');
+  for (const text of new Set(raised)) if (text !== null) warn(text);
   // Worker threads that are still starting or compiling would disturb a measurement in real time.
   await using pool = cells.every(isSimulated) ? new SimulationPool() : new SimulationPool(1);
   return await runWithPool(experiment, cells, pool, run);
@@ -165,7 +166,7 @@ export async function runCells(
   const warnOnce = (text: string | null): void => {
     if (text === null || warned.has(text)) return;
     warned.add(text);
-    process.emitWarning(text, 'ElectorateWarning');
+    warn(text);
   };
   cells.flatMap(ineffectiveOptions).forEach(warnOnce);
   // In real time, a case waits minutes for a leader before it gives the same reason.

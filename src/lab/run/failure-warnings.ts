@@ -1,5 +1,6 @@
 /** Tells a script what its experiment could not measure. The command line says that in its report instead. */
 import { realImmediate } from '../../base/real-timers.js';
+import { warn } from '../../base/warn.js';
 import type { CellResult, Result } from '../result/result.js';
 
 /** Makes an experiment emit a process warning for each case that failed, and for its failed or skipped runs. */
@@ -8,7 +9,7 @@ export function warningOfFailures<Arguments extends unknown[]>(
 ): (...args: Arguments) => Promise<Result> {
   return async (...args) => {
     const result = await experiment(...args);
-    for (const text of result.cells.flatMap(failuresOf)) process.emitWarning(text, 'ElectorateWarning');
+    for (const text of result.cells.flatMap(failuresOf)) warn(text);
     // Node.js prints a warning in the next tick, which a script that exits at once would never reach.
     await realImmediate();
     return result;

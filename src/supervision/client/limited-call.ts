@@ -62,7 +62,6 @@ async function runInTime<T>(
   } catch (error) {
     const isUnknown = error instanceof ElectorateError && error.code === 'outcomeUnknown';
     if (late === null || (error !== late && !isUnknown)) throw error;
-    // The error is created here, so that its stack leads to the caller's `await`.
     const cause = new ElectorateError('timedOut', `${late.message}. ${await describe(true)}`);
     if (!isUnknown) throw cause;
     const why = `The proposal may or may not be committed. ${cause.message}`;
@@ -84,16 +83,12 @@ function isDefault(reason: unknown): reason is Error {
 function extend(reason: Error, text: string): void {
   if (!isDefault(reason)) return;
   const message = `${reason.message}. ${text}`;
-  // The reason's own stack shows only a timer. This one leads to the caller's `await`.
-  const frames = (new Error('trace').stack ?? '')
-    .split('\n')
-    .filter((line) => line.startsWith('    at async '));
-  const shown = [`${reason.name}: ${message}`, ...frames].join('\n');
   const define = (key: PropertyKey, value: unknown, enumerable = false): void =>
     void Reflect.defineProperty(reason, key, { value, enumerable, configurable: true, writable: true });
   // AVA prints only the enumerable properties of a DOMException.
   define('message', message, true);
-  define('stack', shown);
+  // The reason's own frames show only a timer. The public call adds those of its caller.
+  define('stack', `${reason.name}: ${message}`);
   // `node --test` passes a DOMException to its reporter only if it has this method.
-  define(inspect.custom, () => shown);
+  define(inspect.custom, () => reason.stack);
 }

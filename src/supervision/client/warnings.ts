@@ -1,6 +1,8 @@
 /** Turns the faults of nodes into process warnings, which a program without a listener also sees. */
 import type { NodeEvent } from '../../actor/protocol.js';
+import { warn } from '../../base/warn.js';
 import type { NodeId } from '../../raft/brands.js';
+import { briefText } from '../../text/plain-text.js';
 import type { SupervisorEvent } from '../events.js';
 
 /** A node that keeps failing for one reason causes one warning in this time, in ms. */
@@ -29,7 +31,7 @@ export class Warnings {
       case 'machineHalted':
         if (this.#isRepeated(event.type, event.atMs, event.waitsFor)) return;
         return this.#warn(
-          `The state machine of node ${event.node} has halted, and waits for ${event.waitsFor}`,
+          `The state machine of node ${event.node} has halted, and waits for ${briefText(event.waitsFor)}`,
         );
       case 'outcomesDiffer':
         // Both nodes of each pair report a difference, and do so again after every restart and election.
@@ -56,7 +58,7 @@ export class Warnings {
         if (this.#failing.has(event.node)) return;
         this.#failing.add(event.node);
         return this.#warn(
-          `Node ${event.node} cannot take a snapshot, so its log keeps growing: ${event.reason}`,
+          `Node ${event.node} cannot take a snapshot, so its log keeps growing: ${briefText(event.reason)}`,
         );
       case 'snapshotDamaged':
         return this.#report(event, 'has found a damaged snapshot, and will replace it', event.reason);
@@ -85,7 +87,9 @@ export class Warnings {
         return this.#report(event, 'is in a crash loop', event.reason);
       case 'failed':
         if (this.#started.has(event.node))
-          this.#warn(`Node ${event.node} has failed and will not be restarted. ${event.reason}`);
+          this.#warn(
+            `Node ${event.node} has failed and will not be restarted. ${briefText(event.reason, 800)}`,
+          );
         return;
       default:
       // Other events need no attention.
@@ -94,7 +98,7 @@ export class Warnings {
 
   #report({ node, atMs }: NodeEvent | SupervisorEvent, what: string, reason: string, stack?: string): void {
     if (this.#isRepeated(node, atMs, reason)) return;
-    this.#warn(`Node ${node} ${what}: ${reason}${stack === undefined ? '' : `\n${stack}`}`);
+    this.#warn(`Node ${node} ${what}: ${briefText(reason, 800)}${stack === undefined ? '' : `\n${stack}`}`);
   }
 
   /** Whether this reason was reported of the subject recently. If not, it counts as reported now. */
@@ -109,6 +113,6 @@ export class Warnings {
   }
 
   #warn(message: string): void {
-    process.emitWarning(message + this.#origin, 'ElectorateWarning');
+    warn(message + this.#origin);
   }
 }

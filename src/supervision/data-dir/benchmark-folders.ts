@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { flushFolder } from '../../base/files.js';
 import { ownThreadOptions } from '../../base/launch.js';
+import { randomId } from '../../base/real-random.js';
+import { realDateNow } from '../../base/real-timers.js';
 import { isSystemFile } from '../../base/system-files.js';
 import { packageFiles } from '../../base/package-files.js';
 import { describeMembers, hasStore, storePathOf, unusable } from './data-dir.js';
@@ -15,8 +17,8 @@ const subfolderName = /^cluster-\d{8}T\d{9}Z-[\da-f]{8}$/u;
 
 /** Names a subfolder that no other cluster has used. The names sort by time. */
 export function freshSubfolder(dataDir: string): string {
-  const time = new Date().toISOString().replaceAll(/[-:.]/gu, '');
-  return join(dataDir, `cluster-${time}-${crypto.randomUUID().slice(0, 8)}`);
+  const time = new Date(realDateNow()).toISOString().replaceAll(/[-:.]/gu, '');
+  return join(dataDir, `cluster-${time}-${randomId().slice(0, 8)}`);
 }
 
 /** Returns why a cluster with these members cannot start from the data in a folder, or null if it can. */

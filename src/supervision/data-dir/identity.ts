@@ -8,8 +8,10 @@ import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { putFileOnThread } from '../../base/file-writer.js';
 import { flushFolder, putFile, putFileAsync } from '../../base/files.js';
+import { randomId } from '../../base/real-random.js';
 import { isSystemFile } from '../../base/system-files.js';
 import { parseEditedJson, readSmallText } from '../../base/text-file.js';
+import { warn } from '../../base/warn.js';
 import { isPeerRecord, type PeerRecord } from '../../network/peer-history.js';
 import { isNodeId } from '../../options/members.js';
 import { refuseOption } from '../../options/option-table.js';
@@ -86,7 +88,7 @@ export interface ReplicaRecord {
 
 /** Returns a unique name for a new cluster. */
 export function newGroup(): string {
-  return `electorate-${crypto.randomUUID()}`;
+  return `electorate-${randomId()}`;
 }
 
 /** Whether the folder has an identity file, valid or not. */
@@ -254,10 +256,9 @@ function readIdentity(folder: string, onChange?: (path: string) => void): Identi
 
 /** Such a file is still used, because a tool that sorts the fields, or an earlier release, has the same effect. */
 function warnOfChange(path: string): void {
-  process.emitWarning(
+  warn(
     `${path} was formatted anew and no longer matches its checksum. If a value other than \`nodes\` and ` +
       '`removed` was changed, stop and undo that change',
-    'ElectorateWarning',
   );
 }
 

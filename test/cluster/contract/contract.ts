@@ -6,6 +6,7 @@ import type { ClusterOptions } from '../../../src/index.js';
 import { calmCluster } from '../calm.js';
 import { patient, simulated } from '../support.js';
 import { testEvents } from './events.js';
+import { testErrors } from './errors.js';
 import { testFaults } from './faults.js';
 import { testIndependentFaults } from './independent-faults.js';
 import { testLeadership } from './leadership.js';
@@ -21,6 +22,7 @@ export function testContract(engine: NonNullable<ClusterOptions['engine']>): voi
   testFaults(options, calm);
   testIndependentFaults(options, calm);
   testLeadership(options, calm);
+  testErrors(options);
   testWaits(options);
   testEvents(options);
   testProposals(options);

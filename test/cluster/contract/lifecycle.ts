@@ -97,7 +97,9 @@ export function testLifecycle(options: ClusterOptions, calm: GetCalm): void {
       const watch = new Watch(cluster);
       await cluster.crash('n1');
       process.emitWarning = emitWarning;
-      t.deepEqual(warnings, [mine]);
+      t.is(warnings.length, 1);
+      t.like(warnings[0], { name: 'ElectorateWarning', cause: mine });
+      t.regex(String((warnings[0] as Error).stack), /Error: mine\n.*lifecycle/u);
       t.is(watch.all('crashed').length, 1);
     },
   );
