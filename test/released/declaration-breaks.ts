@@ -107,7 +107,8 @@ class Comparison {
   #single(old: ts.Type, now: ts.Type, use: Use, path: string): string[] {
     const text = (type: ts.Type): string => this.#checker.typeToString(type);
     const changed = [`${path} has changed from ${text(old)} to ${text(now)}`];
-    if (kindOf(old) !== kindOf(now)) return old.flags & ts.TypeFlags.Void ? [] : changed;
+    if (old.flags & ts.TypeFlags.Void) return [];
+    if (kindOf(old) !== kindOf(now)) return changed;
     if (kindOf(old) !== 'object') {
       if (now.flags & ts.TypeFlags.Literal && text(old) !== text(now)) return changed;
       // An intersection with a primitive is a brand, such as `NodeId`.
