@@ -4,6 +4,7 @@
  */
 import { sharedNowMs } from './clock.js';
 import { ElectorateError, isError } from './errors.js';
+import { retryPause } from './retry-pause.js';
 import { framesOf } from './stack-text.js';
 
 /** One call of a public function. */
@@ -11,6 +12,8 @@ export interface Call {
   /** The stack at the time of the call. Without it, an error gets the stack of whatever awaits the call. */
   readonly site: object | null;
   readonly signal: AbortSignal | undefined;
+  /** The object whose method was called. */
+  readonly owner?: object | undefined;
   /** Whether the call passes on the errors of a callback, which must stay the same objects. */
   readonly rethrows?: boolean | undefined;
 }
@@ -51,9 +54,14 @@ export function traced<T>(result: T, call: Call): T {
   if (typeof result !== 'object' || result === null) return result;
   if (result instanceof Promise && result.constructor === Promise)
     return result.catch(function rethrow(error: unknown) {
+      const isOverload = error instanceof ElectorateError && error.code === 'mailboxFull';
       // Under overload most calls are refused, and a stack for each would slow down the others.
-      if (call.site === null && error instanceof ElectorateError && error.code === 'mailboxFull') throw error;
-      throw withCaller(error, { ...call, site: call.site ?? siteOf(rethrow) });
+      if (call.site === null && isOverload) throw error;
+      const located = withCaller(error, { ...call, site: call.site ?? siteOf(rethrow) });
+      // A refusal for overload has waited already.
+      const pause = isOverload ? undefined : retryPause(call.owner);
+      if (pause === undefined) throw located;
+      return pause.then(() => Promise.reject(located));
     }) as T;
   if (Symbol.asyncIterator in result) {
     const iterator = result as object as AsyncIterator<unknown>;

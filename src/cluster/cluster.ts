@@ -1,5 +1,6 @@
 /** The public `Cluster` class. Its fault methods are in `fault-methods.ts`. */
 import { recognizeCopies } from '../base/errors.js';
+import { setRetryPause } from '../base/retry-pause.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import { checkMethods, isSignal, isTimeoutMs } from '../options/arguments.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../options/cluster-options.js';
@@ -111,6 +112,8 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     this.#client = client;
     this.options = client.options;
     Object.defineProperty(this, clientKey, { value: client });
+    // The client owns the calls of node handles and of `waitFor`.
+    for (const owner of [this, client]) setRetryPause(owner, client.engine.retryPause);
     hasStarted = true;
   }
 

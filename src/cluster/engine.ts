@@ -25,6 +25,8 @@ export interface Engine {
    * @param request The same text for calls that ask the same, by which the simulation recognizes polling.
    */
   during<T>(call: Promise<T>, request?: string): Promise<T>;
+  /** Precedes each rejection of a simulated call, so that a loop of retries lets virtual time advance. */
+  readonly retryPause?: () => Promise<void>;
   /** Stops a virtual clock during `work`, which takes real time and must not wait for the cluster. */
   freeze<T>(work: () => Promise<T>): Promise<T>;
   /** Reads the status of a simulated node without a message. Returns null if the node is down or blocked. */

@@ -33,7 +33,11 @@ export function waitFor(
   match: string | Predicate,
   options: WaitForOptions,
 ): Promise<ClusterEvent> {
-  const next = traced(nextEvent(client, match, options), { site: siteOf(waitFor), signal: options.signal });
+  const next = traced(nextEvent(client, match, options), {
+    site: siteOf(waitFor),
+    signal: options.signal,
+    owner: client,
+  });
   const wait: ObservedPromise<ClusterEvent> = new ObservedPromise((resolve, reject) => {
     next.then(resolve, (error: unknown) => {
       if (error instanceof ElectorateError && ['clusterStopped', 'auditFailed'].includes(error.code))

@@ -1,4 +1,5 @@
 /** `record(cluster)`: the elections, the log and the replayable page of a script's own run. */
+import { setRetryPause } from '../base/retry-pause.js';
 import { clientOf, type Cluster } from '../cluster/cluster.js';
 import { ElectionHistory, type RecordedElection } from '../lab/analysis/election-history.js';
 import { checkMethods } from '../options/arguments.js';
@@ -182,6 +183,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
     stop,
     [Symbol.asyncDispose]: stop,
   };
+  setRetryPause(recording, engine.retryPause);
   const plain = { parameters: [], refusal: 'rejects' } as const;
   return checkMethods('recording', recording, {
     elections: plain,

@@ -64,7 +64,7 @@ export function checked<F extends AnyFunction>(
       }
       const error = new ElectorateError('invalidOption', text, { details: { option, rule, value: shown } });
       if (signature.refusal === 'throws') throw error;
-      return Promise.reject(error);
+      return traced(Promise.reject(error), { site: siteOf(call), signal: undefined, owner: owner ?? this });
     }
     // A default parameter does not replace null, and reading an option from it would throw a TypeError.
     for (const [at, value] of values.entries())
@@ -72,7 +72,7 @@ export function checked<F extends AnyFunction>(
     const signal = (values[signalAt] as { readonly signal?: AbortSignal } | null | undefined)?.signal;
     try {
       const result: unknown = Reflect.apply(run, this, values);
-      return trace(result, { site: nextSite(), signal, rethrows });
+      return trace(result, { site: nextSite(), signal, rethrows, owner: owner ?? this });
     } catch (error) {
       throw withCaller(error, { site: siteOf(call), signal, rethrows });
     }

@@ -53,6 +53,10 @@ test.serial(
     const begins = once(news, 'begins');
     mayEnd.abort();
     await stopped;
+    let hasYielded = false;
+    setImmediate(() => (hasYielded = true));
+    for (let calls = 0; calls < 250; calls += 1) await first.waitForLeader().catch(() => {});
+    t.true(hasYielded, 'a loop of rejected calls starved the event loop');
     const [next] = (await begins) as [Replica];
     t.deepEqual(told, [`${first.id} begins`, `${first.id} ends`, `${next.id} begins`]);
     await Promise.all(replicas.map((replica) => replica.stop()));

@@ -80,7 +80,7 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
   const platform = new VirtualThread(scheduler, mains);
   const spinGuard = new SpinGuard(platform);
   let isPaced = false;
-  return {
+  const engine: Engine = {
     platform,
     audit,
     timeoutMs: Math.max(callLimit.ms, callLimit.timeouts * longestTimeout(options)),
@@ -101,9 +101,11 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
         release?.();
       });
     },
+    retryPause: () => engine.during(Promise.resolve()),
     freeze: (work) => scheduler.freeze(work),
     statusOf: (id) => statuses.get(id)?.() ?? null,
   };
+  return engine;
 }
 
 function runNode(

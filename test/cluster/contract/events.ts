@@ -1,5 +1,6 @@
 /** What a script sees is what happened. `virtual/reactions.test.ts` has what only the simulation guarantees. */
 import test from 'ava';
+import { realImmediate } from '../../../src/base/real-timers.js';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
 
 export function testEvents(options: ClusterOptions): void {
@@ -13,6 +14,28 @@ export function testEvents(options: ClusterOptions): void {
       await cluster.propose('after');
       t.true((await next).atMs >= sinceMs, String(match));
     }
+  });
+
+  test.serial('a loop of calls that reject at once lets timers and the event loop run', async (t) => {
+    await using cluster = await Cluster.start({ ...options, nodes: 1 });
+    await cluster.crash('n1');
+    const retryUntil = async (wait: Promise<void>, call: () => Promise<unknown>): Promise<void> => {
+      const seen = { isOver: false };
+      void wait.then(() => (seen.isOver = true));
+      for (let calls = 0; calls < 100_000 && !seen.isOver; calls += 1) await call().catch(() => {});
+      t.true(seen.isOver, String(call));
+    };
+    for (const call of [
+      () => cluster.node('n1').propose(1),
+      () => cluster.node('n1').log({ from: 0 }),
+      () => cluster.campaign('n1'),
+      () => cluster.crash('n9'),
+      () => cluster.settle({ bogus: 1 } as never),
+      () => cluster.waitFor('elected', { signal: AbortSignal.abort() }),
+    ])
+      await retryUntil(cluster.sleep(1), call);
+    await cluster.stop();
+    await retryUntil(realImmediate(), () => cluster.propose(1));
   });
 
   // On threads, a crash loses the events that a node has deferred.

@@ -1,0 +1,23 @@
+/** Keeps a loop of public calls that reject at once from starving the timers and messages that would end it. */
+import { realImmediate } from './real-timers.js';
+
+/** This many calls may reject in one iteration of the event loop before the others wait for the next. */
+const freeRejections = 100;
+
+const virtualPauses = new WeakMap<object, () => Promise<void>>();
+let rejections = 0;
+let nextIteration: Promise<void> | undefined;
+
+/** Returns what a call of a method of `owner` must wait for before it rejects, if anything. */
+export function retryPause(owner: object | undefined): Promise<void> | undefined {
+  const pause = owner && virtualPauses.get(owner);
+  if (pause) return pause();
+  if (rejections === 0) nextIteration = realImmediate().then(() => void (rejections = 0));
+  rejections += 1;
+  return rejections > freeRejections ? nextIteration : undefined;
+}
+
+/** Replaces the pause for an object of a simulated cluster, whose run would not repeat after a real one. */
+export function setRetryPause(owner: object, pause: (() => Promise<void>) | undefined): void {
+  if (pause !== undefined) virtualPauses.set(owner, pause);
+}
