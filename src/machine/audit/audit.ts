@@ -5,6 +5,7 @@
 import type { ElectorateError } from '../../base/errors.js';
 import { unflattenEntries } from '../../base/flat-entries.js';
 import { realSleep } from '../../base/real-timers.js';
+import { warn } from '../../base/warn.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { Entry } from '../../raft/log.js';
 import type { MachineClass } from '../load-class.js';
@@ -98,9 +99,8 @@ export class Audit {
           cause: error.cause,
         });
       this.#isOver = true;
-      process.emitWarning(
+      warn(
         `The audit of seed ${this.#seed} has ended early, at index ${this.#lastIndex}: ${describe(error)}`,
-        'ElectorateWarning',
       );
     }
   }
