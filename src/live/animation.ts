@@ -62,8 +62,9 @@ function lastElection({
   const { election, text = '' } = events.findLast((event) => event.election !== undefined) ?? {};
   if (election !== undefined) return { ...election, text };
   const won = events.find(({ change }) => change?.role === 'leader');
-  // A node that leads from the beginning was elected before the recording.
-  if (won === undefined || won.atMs <= firstMs) return null;
+  // `record()` may begin long after the election. `up` begins with its cluster, and notes that as a line of script.
+  const hasStart = events.some(({ script }) => script !== undefined);
+  if (won === undefined || (won.atMs <= firstMs && !hasStart)) return null;
   return { lostMs: firstMs, readyMs: won.atMs, text: `Election of ${won.node}` };
 }
 
