@@ -6,7 +6,7 @@ import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
 import { packageFiles } from '../base/package-files.js';
-import type { Audit } from '../machine/audit/audit.js';
+import type { Audit } from './virtual/audit/audit.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 

@@ -9,7 +9,7 @@ test('the examples type-check', async (t) => {
   const examples = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.js'))
     .map((name) => `examples/${name}`);
-  t.is(examples.length, 14);
+  t.is(examples.length, 15);
   const options = '--ignoreConfig --noEmit --checkJs --noImplicitAny false --target es2022 --module nodenext';
   const tsc = ['node_modules/typescript/bin/tsc', ...options.split(' '), '--types', 'node', ...examples];
   await t.notThrowsAsync(promisify(execFile)(process.execPath, tsc, { cwd: root }));

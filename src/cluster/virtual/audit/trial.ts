@@ -1,6 +1,7 @@
 /** Runs commands and queries on several instances of a state machine, and infers a cause from which of them disagree. */
-import { realDateNow } from '../../base/real-timers.js';
-import type { MachineClass } from '../load-class.js';
+import { seedOf } from '../../../base/random-streams.js';
+import { realDateNow } from '../../../base/real-timers.js';
+import type { MachineClass } from '../../../machine/load-class.js';
 import { differenceOf, type Difference } from './difference.js';
 import type { Finding, Step } from './finding.js';
 import { outcomeDifference, Probe, stateDifference, type ProbeSetup } from './probe.js';
@@ -172,13 +173,13 @@ export class Trial {
 }
 
 function surroundingsAt(commands: number): Record<'present' | 'past' | 'future', Surroundings> {
-  const [nowMs, seed] = [realDateNow(), 3 * commands];
+  const nowMs = realDateNow();
   return {
-    present: { nowMs, seed, firstDraw: [0, 1] },
-    past: { nowMs: commands, seed: seed + 1, firstDraw: [0, rareChance] },
+    present: { nowMs, seed: seedOf(commands, 'present'), firstDraw: [0, 1] },
+    past: { nowMs: commands, seed: seedOf(commands, 'past'), firstDraw: [0, rareChance] },
     future: {
       nowMs: nowMs + jumpMs * (1 + (commands % maxJumps)),
-      seed: seed + 2,
+      seed: seedOf(commands, 'future'),
       firstDraw: [1 - rareChance, 1],
     },
   };

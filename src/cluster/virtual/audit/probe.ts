@@ -1,10 +1,10 @@
 /** One of the audit's own instances of a state machine, with what its latest call returned and left behind. */
 import { inspect, types } from 'node:util';
 import { deserialize } from 'node:v8';
-import { toJson } from '../../options/json.js';
-import type { MachineClass } from '../load-class.js';
-import { describe, readResult, readThrown, writeResult, writeThrown } from '../results.js';
-import { isThenable } from '../state-machine-host.js';
+import { toJson } from '../../../options/json.js';
+import type { MachineClass } from '../../../machine/load-class.js';
+import { describe, readResult, readThrown, writeResult, writeThrown } from '../../../machine/results.js';
+import { isThenable } from '../../../machine/state-machine-host.js';
 import { differenceOf, promiseIn, type Difference } from './difference.js';
 import { within, type Source, type Surroundings } from './surroundings.js';
 

@@ -2,16 +2,16 @@
  * The option `audit`: feeds each committed command once, and each query, to a `Trial`. It never calls the instances of
  * the nodes.
  */
-import type { ElectorateError } from '../../base/errors.js';
-import { unflattenEntries } from '../../base/flat-entries.js';
-import { realSleep } from '../../base/real-timers.js';
-import { warn } from '../../base/warn.js';
-import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
-import type { Entry } from '../../raft/log.js';
-import type { MachineClass } from '../load-class.js';
-import type { ToMachine } from '../machine-thread.js';
-import { describe } from '../results.js';
-import { Sessions } from '../sessions.js';
+import type { ElectorateError } from '../../../base/errors.js';
+import { unflattenEntries } from '../../../base/flat-entries.js';
+import { realSleep } from '../../../base/real-timers.js';
+import { warn } from '../../../base/warn.js';
+import type { ResolvedClusterOptions } from '../../../options/cluster-options.js';
+import type { Entry } from '../../../raft/log.js';
+import type { MachineClass } from '../../../machine/load-class.js';
+import type { ToMachine } from '../../../machine/machine-thread.js';
+import { describe } from '../../../machine/results.js';
+import { Sessions } from '../../../machine/sessions.js';
 import { auditError, type Finding, type Step } from './finding.js';
 import { SnapshotError } from './probe.js';
 import { Trial } from './trial.js';

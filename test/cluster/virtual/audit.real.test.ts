@@ -1,7 +1,7 @@
 /** The option `audit` names planted bugs, and passes correct classes. It waits in real time for late work. */
 import test from 'ava';
-import { Cluster, type ClusterOptions, type ElectorateError, type StateMachine } from '../../src/index.js';
-import { simulated, Watch } from '../cluster/support.js';
+import { Cluster, type ClusterOptions, type ElectorateError, type StateMachine } from '../../../src/index.js';
+import { simulated, Watch } from '../support.js';
 
 type AnyCluster = Cluster<Required<StateMachine<unknown, unknown, unknown, unknown>>>;
 /** Pairs of a text in the bank and its replacement. */
@@ -230,7 +230,7 @@ for (const [file, all, query] of [
   ['examples/simulation/tickets.js', ['Anna', 'Ben'], null],
 ] as const)
   test.serial(`the audit accepts ${file}`, async (t) => {
-    const cluster = await start({}, { stateMachine: new URL(`../../../${file}`, import.meta.url) });
+    const cluster = await start({}, { stateMachine: new URL(`../../../../${file}`, import.meta.url) });
     await Promise.allSettled(all.map((command) => cluster.propose(command)));
     await Promise.allSettled([cluster.read(query)]);
     await t.notThrowsAsync(cluster.stop());

@@ -3,9 +3,9 @@
  * would otherwise agree on the time. The globals are replaced only while that call or its continuations run.
  */
 import { promiseHooks } from 'node:v8';
-import { streamOf } from '../../base/random-streams.js';
-import { realTimeout } from '../../base/real-timers.js';
-import { drawBetween, type RandomState } from '../../raft/random.js';
+import { streamOf } from '../../../base/random-streams.js';
+import { realTimeout } from '../../../base/real-timers.js';
+import { drawBetween, type RandomState } from '../../../raft/random.js';
 
 /** What a call reads from outside its instance. Equal surroundings give equal readings. */
 export interface Surroundings {

@@ -1,6 +1,6 @@
 /** Finds the first field in which two values differ. No side effects. */
 import { inspect, types } from 'node:util';
-import { maxValueDepth } from '../../base/limits.js';
+import { maxValueDepth } from '../../../base/limits.js';
 
 export interface Difference {
   /** The field as JavaScript would access it, such as `state.accounts[0].balance`. */
