@@ -241,9 +241,9 @@ export function handlePeerExited(turn: Turn, notice: Extract<Input, { type: 'pee
   if (state.preferredTransfers?.to === notice.node) state.preferredTransfers = null;
   if (!state.options.rules.exitNotice || state.role !== 'follower') return;
   if (notice.node !== state.termLeader) {
-    // The node that this one expected to lead next is gone, or the rank makes it wait for one that may be.
+    // The dead node may rank before this one. Halving every wait saves most of its slot, and keeps the order.
+    if (state.successorWaitMs !== null) state.successorWaitMs /= 2;
     const expected = state.timeoutNow?.to ?? (state.termLeader === null ? state.votedFor : null);
-    if (state.successorWaitMs !== 0) state.successorWaitMs = null;
     if ((state.noticedLeader !== null || expected === notice.node) && state.timers.election.armed)
       armTimer(turn, 'election', waitAfterExitNoticeMs(state));
   }

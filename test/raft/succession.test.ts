@@ -245,7 +245,7 @@ test('a new leader sends the round trip of its vote, without its own stall, unti
   }
 });
 
-test('regression: a successor does not wait its slots for peers that have exited with the leader', (t) => {
+test('regression: a successor waits half as long if a peer has exited with the leader', (t) => {
   for (const exits of [
     ['n2', 'n3'],
     ['n3', 'n2'],
@@ -253,7 +253,7 @@ test('regression: a successor does not wait its slots for peers that have exited
     const node = follower(five);
     node.peer('n2').appends({ term: 1, rank: 10 });
     for (const id of exits) node.exitOf(id, { term: 1 });
-    t.true(node.remainingMs('election') <= r);
+    t.true(isNear(node.remainingMs('election'), 5 * slot));
   }
 });
 
