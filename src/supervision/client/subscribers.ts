@@ -51,6 +51,8 @@ export class Subscribers {
         try {
           listener(event);
         } catch (error) {
+          // Released programs expect the error itself.
+          process.emitWarning(error instanceof Error ? error : String(error));
           process.emitWarning(listenerWarning(error, event));
         }
       }
