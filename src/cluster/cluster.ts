@@ -489,8 +489,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * Calls `listener` with every future event of the nodes and the supervisor. On threads, a subscription keeps
    * the process alive until it is removed or the cluster stops. In a simulation, it does not advance time.
    *
-   * @param listener Receives each event. An exception that it throws is emitted as a process warning, and again as
-   * the `cause` of an `ElectorateWarning`.
+   * @param listener Receives each event. An exception that it throws is emitted as a process warning.
    * @returns A function that removes the listener.
    * @throws {ElectorateError} `invalidOption` if `listener` is not a function.
    * @example

@@ -120,7 +120,7 @@ test.serial(
     }
     t.is((await cluster.node(leader.id).status()).mailbox.rejected, 0);
     const { index } = await cluster.propose('value');
-    while (watch.all('committed', { node: flooded, index }).length === 0) await cluster.waitFor('committed');
+    while (watch.all('committed', { node: flooded, index }).length === 0) await cluster.sleep(5);
     t.deepEqual(
       watch.events.filter(({ atMs, type }) => atMs >= fromMs && telling.has(type)),
       [],

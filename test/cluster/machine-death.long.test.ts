@@ -70,7 +70,7 @@ test.serial('a crash loop below the restart limit fails calls, and ends with its
   await t.throwsAsync(proposal, { code: 'outcomeUnknown', message: /n1 has failed.*exited with code 3/u });
   await t.throwsAsync(cluster.read(null), { code: 'stateMachineFailed' });
   const restarts = watch.all('restarting').at(-1)?.restarts;
-  while (watch.all('restarted', { restarts }).length === 0) await cluster.waitFor('restarted');
+  while (watch.all('restarted', { restarts }).length === 0) await cluster.sleep(5);
   t.regex((await cluster.status()).nodes[0]?.failure?.message ?? '', /exited with code 3/u);
   t.is(warnings.filter((text) => text.includes('is in a crash loop')).length, 1);
 

@@ -113,8 +113,11 @@ export async function commitOf(
   node: NodeId,
   index: number,
 ): Promise<EventOf<'committed'>> {
-  const [past] = watch.all('committed', { node, index });
-  return past ?? (await cluster.waitFor('committed', { node, where: (event) => event.index === index }));
+  // On threads, `waitFor` would skip an event that is already on its way.
+  for (; ; await cluster.sleep(1)) {
+    const [event] = watch.all('committed', { node, index });
+    if (event !== undefined) return event;
+  }
 }
 
 /** The writes of entries by one node, in order. */

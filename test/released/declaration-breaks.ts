@@ -132,7 +132,9 @@ class Comparison {
       if (use === 'writes' && isOptional(field) && !isOptional(other)) return [`${place} is now required`];
       return this.types(checker.getTypeOfSymbol(field), checker.getTypeOfSymbol(other), use, place);
     });
-    if (use === 'writes' && !this.#returned.has(old))
+    // A program cannot build an instance of a class with private fields either.
+    const isOpaque = old.getProperties().some(({ name }) => name.includes('#private'));
+    if (use === 'writes' && !this.#returned.has(old) && !isOpaque)
       for (const [name, field] of after)
         if (!before.has(name) && !isOptional(field)) breaks.push(`${path}.${name} is new and required`);
     const [oldValues, newValues] = [old.getStringIndexType(), now.getStringIndexType()];

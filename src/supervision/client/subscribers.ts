@@ -2,12 +2,8 @@
  * The event listeners of a cluster. Each keeps the process alive until it is removed or no more events can
  * arrive.
  */
-import { inspect } from 'node:util';
-import { isError } from '../../base/errors.js';
-import { framesOf } from '../../base/stack-text.js';
 import type { Platform } from '../../base/platform.js';
 import type { NodeEvent } from '../../actor/protocol.js';
-import { briefText } from '../../text/plain-text.js';
 import type { ClusterEvent, SupervisorEvent } from '../events.js';
 import type { KeepAlive } from './keep-alive.js';
 
@@ -39,8 +35,8 @@ export class Subscribers {
   }
 
   /**
-   * Adds the wall-clock time to each event and calls the listeners. An exception from a listener becomes an
-   * `ElectorateWarning`.
+   * Adds the wall-clock time to each event and calls the listeners. An exception from a listener becomes a
+   * process warning.
    */
   emit(events: readonly (NodeEvent | SupervisorEvent)[]): void {
     if (this.#listeners.size === 0) return;
@@ -51,9 +47,7 @@ export class Subscribers {
         try {
           listener(event);
         } catch (error) {
-          // Released programs expect the error itself.
           process.emitWarning(error instanceof Error ? error : String(error));
-          process.emitWarning(listenerWarning(error, event));
         }
       }
     }
@@ -73,13 +67,4 @@ export class Subscribers {
     if (Math.abs(offsetMs - this.#wallClockOffsetMs) > 2) this.#wallClockOffsetMs = offsetMs;
     return this.#wallClockOffsetMs;
   }
-}
-
-/** The warning has the listener's frames, so that a test that throws it points to the failed assertion. */
-function listenerWarning(cause: unknown, { type }: ClusterEvent): Error {
-  const name = 'ElectorateWarning';
-  const thrown = isError(cause) ? `${cause.name}: ${cause.message}` : inspect(cause);
-  const message = `A listener threw at the event \`${type}\`: ${briefText(thrown)}`;
-  const stack = `${name}: ${message}${briefText(framesOf(cause), 4_000)}`;
-  return Object.assign(new Error(message, { cause }), { name, stack });
 }

@@ -40,10 +40,6 @@ export function testErrors(options: ClusterOptions): void {
     const stateMachine = new URL('../../state-machines/throws-text.js', import.meta.url);
     await using cluster = await Cluster.start({ ...options, nodes: 1, stateMachine, snapshotAfter: 1 });
     const recording = record(cluster);
-    const end = cluster.subscribe(() => {
-      end();
-      throw new Error(text);
-    });
     await Promise.all([cluster.waitFor('snapshotFailed'), cluster.propose(text)]);
     await cluster.status({ [text]: 1 });
     await setImmediate();
@@ -52,7 +48,7 @@ export function testErrors(options: ClusterOptions): void {
       t.throwsAsync(Cluster.start({ [text]: text })),
     ]);
     const quoting = warnings.filter((warning) => warning.includes('xxx'));
-    t.is(quoting.length, 3);
+    t.is(quoting.length, 2);
     for (const shown of [...quoting, await recording.log(), ...refusals.map(({ message }) => message)]) {
       t.regex(shown, /␛\[2Jstart.*omitted.*end/su);
       t.true(shown.length < 3_000 && !shown.includes('\u001B'));

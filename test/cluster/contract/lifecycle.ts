@@ -97,9 +97,7 @@ export function testLifecycle(options: ClusterOptions, calm: GetCalm): void {
       const watch = new Watch(cluster);
       await cluster.crash('n1');
       process.emitWarning = emitWarning;
-      t.is(warnings.length, 1);
-      t.like(warnings[0], { name: 'ElectorateWarning', cause: mine });
-      t.regex(String((warnings[0] as Error).stack), /Error: mine\n.*lifecycle/u);
+      t.deepEqual(warnings, [mine]);
       t.is(watch.all('crashed').length, 1);
     },
   );
