@@ -109,6 +109,20 @@ const bugs: readonly (readonly [title: string, Edits, kind: string, command: num
     balance,
   ],
   ['Date.now() in the constructor', { '#nextId = 1': '#nextId = Date.now()' }, 'nondeterministic', 0, id],
+  [
+    'a clock that the constructor keeps',
+    { '#fees = 0;': '#fees = 0; now = Date.now;', ...creditIf('this.now() < untilMs') },
+    'nondeterministic',
+    3,
+    balance,
+  ],
+  [
+    'a Math.random that the constructor keeps',
+    { '#fees = 0;': '#fees = 0; draw = Math.random;', ...creditIf('this.draw() > 0.001') },
+    'nondeterministic',
+    3,
+    balance,
+  ],
   ['Math.random() as a value', idFrom('Math.random()'), 'nondeterministic', 0, id],
   ['Math.random() as a rare condition', creditIf('Math.random() > 0.001'), 'nondeterministic', 3, balance],
   ['randomUUID()', idFrom('randomUUID()'), 'nondeterministic', 0, id],
@@ -121,6 +135,20 @@ const bugs: readonly (readonly [title: string, Edits, kind: string, command: num
     'sharedState',
     3,
     balance,
+  ],
+  [
+    'a shared default that a command appends to',
+    { ...idFrom('(shared.list ??= [])'), [credit]: 'account.id.push(1);' },
+    'sharedState',
+    3,
+    `${id}[0]`,
+  ],
+  [
+    'a shared default that a command overwrites',
+    { ...idFrom('(shared.limits ??= {})'), [credit]: 'account.id.daily = 1;' },
+    'sharedState',
+    3,
+    `${id}.daily`,
   ],
   [
     'a shared initial state',
@@ -150,6 +178,17 @@ const bugs: readonly (readonly [title: string, Edits, kind: string, command: num
     3,
     balance,
   ],
+  [
+    'a missing await that ends during a later command',
+    {
+      'apply(command) {': 'async apply(command) { await sleep(command.op === "reward" ? 60 : 0);',
+      [credit]: `sleep(20).then(() => { ${credit} });`,
+    },
+    'unawaited',
+    3,
+    balance,
+  ],
+  ['a missing await in the state', idFrom('sleep(1)'), 'unawaited', 0, id],
   ['a missing await in a result', { 'paid: true': 'paid: sleep(1)' }, 'unawaited', 3, 'result.paid'],
   ['a query that changes the snapshot', inQuery('this.#nextId++'), 'query', 0, 'state.nextId'],
   [
@@ -176,6 +215,17 @@ for (const [title, edits, kind, at, path] of bugs)
     t.like(error.details, { kind, command: commands[at], path, seed: simulated.seed }, error.message);
     t.true(error.message.includes(JSON.stringify(commands[at])));
   });
+
+test.serial('the audit points to the forgotten field, not to a field that it has affected', async (t) => {
+  const cluster = await start({
+    '#fees = 0;': '#fees = 0; paid = 0; isOpen = false;',
+    'open({ name }) {': 'open({ name }) { this.isOpen = true;',
+    [credit]: 'if (this.isOpen) this.paid++;',
+    ...encoded('{ ...this.save(), paid: this.paid }', '(this.paid = saved.paid, saved)'),
+  });
+  await t.throwsAsync(use(cluster), { message: /differ in `this.isOpen`/u });
+  await t.throwsAsync(cluster.stop());
+});
 
 const correct: Readonly<Record<string, Edits>> = {
   'private fields and commands that throw': {},

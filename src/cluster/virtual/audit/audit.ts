@@ -91,13 +91,7 @@ export class Audit {
       const finding = await this.#trial[method](json, step);
       if (finding !== null) await this.#conclude(finding);
     } catch (error) {
-      if (error instanceof SnapshotError)
-        return await this.#conclude({
-          kind: 'snapshot',
-          path: 'state',
-          note: error.message,
-          cause: error.cause,
-        });
+      if (error instanceof SnapshotError) return await this.#conclude(error.finding);
       this.#isOver = true;
       warn(
         `The audit of seed ${this.#seed} has ended early, at index ${this.#lastIndex}: ${describe(error)}`,
@@ -109,7 +103,7 @@ export class Audit {
   async #conclude(suspected: Finding | null): Promise<void> {
     this.#isOver = true;
     await realSleep(lateWorkMs);
-    const late = await this.#trial?.findUnawaited().catch(() => null);
+    const late = await this.#trial?.findUnawaited(suspected).catch(() => null);
     const finding = late?.kind === 'unawaited' ? late : (suspected ?? late);
     if (finding) this.onFailed((this.failure = auditError(finding, this.#step, this.#seed)));
   }

@@ -77,6 +77,11 @@ export function auditError(finding: Finding, latest: Step, seed: number): Electo
   });
 }
 
+/** The finding for a promise in a result or a snapshot. */
+export function promiseAt(path: string): Finding {
+  return { kind: 'unawaited', path, note: `\`${path}\` is a promise.` };
+}
+
 function shownValue(value: unknown): string {
   return shown(inspect(value, { breakLength: Infinity, compact: true }));
 }

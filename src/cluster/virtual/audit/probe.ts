@@ -6,6 +6,7 @@ import type { MachineClass } from '../../../machine/load-class.js';
 import { describe, readResult, readThrown, writeResult, writeThrown } from '../../../machine/results.js';
 import { isThenable } from '../../../machine/state-machine-host.js';
 import { differenceOf, promiseIn, type Difference } from './difference.js';
+import { promiseAt, type Finding } from './finding.js';
 import { within, type Source, type Surroundings } from './surroundings.js';
 
 /** A snapshot as JSON or bytes, or null if the class takes none. */
@@ -17,8 +18,15 @@ interface Outcome {
   readonly error?: { readonly message: string; readonly code?: unknown };
 }
 
-/** `snapshot` or `restore` has thrown the `cause`. */
-export class SnapshotError extends Error {}
+/** `snapshot` or `restore` has thrown, or the snapshot is refused. */
+export class SnapshotError extends Error {
+  readonly finding: Finding;
+
+  constructor(finding: Finding) {
+    super(finding.note);
+    this.finding = finding;
+  }
+}
 
 export interface ProbeSetup {
   readonly Machine: MachineClass;
@@ -131,12 +139,20 @@ function contentOf(saved: Saved): unknown {
 }
 
 function save(state: unknown): Saved {
-  return types.isUint8Array(state) ? Buffer.from(state) : toJson(state ?? null, Infinity, 'snapshot()');
+  if (types.isUint8Array(state)) return Buffer.from(state);
+  try {
+    return toJson(state ?? null, Infinity, 'snapshot()');
+  } catch (error) {
+    const path = promiseIn(state, 'state');
+    throw path === null ? error : new SnapshotError(promiseAt(path));
+  }
 }
 
 function failureOf(method: string): (cause: unknown) => never {
   return (cause) => {
-    throw new SnapshotError(`\`${method}\` failed: ${describe(cause)}`, { cause });
+    if (cause instanceof SnapshotError) throw cause;
+    const note = `\`${method}\` failed: ${describe(cause)}`;
+    throw new SnapshotError({ kind: 'snapshot', path: 'state', note, cause });
   };
 }
 

@@ -20,6 +20,11 @@ export type Source = 'the clock' | '`Math.random`';
 
 type Replacement = readonly [holder: object, name: string, value: unknown];
 
+type Readers = Readonly<Record<'now' | 'draw', () => number>>;
+
+/** The clock and the random numbers of the call that is running, if any. */
+let running: Readers | null = null;
+
 /** Runs `call`, and adds what it reads to `sources`. A promise that it returns rejects after `timeoutMs` of real time. */
 export function within<T>(
   { nowMs, seed, firstDraw }: Surroundings,
@@ -40,11 +45,6 @@ export function within<T>(
   };
 
   let undo: (() => void)[] = [];
-  // A module that loads during the call may keep a replacement, which must then act as the original.
-  const method = (holder: object, name: string, fake: () => number): Replacement => {
-    const real = Reflect.get(holder, name) as () => number;
-    return [holder, name, () => (undo.length > 0 ? fake() : real.call(holder))];
-  };
   const enter = (): void => {
     const FakeDate = new Proxy(Date, {
       apply: (Real) => new Real(Real.now()).toString(),
@@ -52,13 +52,14 @@ export function within<T>(
         Reflect.construct(Real, values.length > 0 ? values : [Real.now()], target),
     });
     const replacements: Replacement[] = [
-      method(Date, 'now', now),
-      method(performance, 'now', now),
-      method(Math, 'random', draw),
+      method(Date, 'now', 'now'),
+      method(performance, 'now', 'now'),
+      method(Math, 'random', 'draw'),
       [Date.prototype, 'constructor', FakeDate],
       [globalThis, 'Date', FakeDate],
     ];
-    undo = replacements.map(replace);
+    running = { now, draw };
+    undo = [...replacements.map(replace), () => (running = null)];
   };
   const leave = (): void => undo.splice(0).forEach((restore) => restore());
 
@@ -77,6 +78,12 @@ export function within<T>(
     if (!(result instanceof Promise)) unhook();
   }
   return result instanceof Promise ? inTime(result, timeoutMs).finally(unhook) : result;
+}
+
+/** A class may keep a replacement, as in `now = Date.now`. It then serves later calls, and is the original outside them. */
+function method(holder: object, name: string, reader: keyof Readers): Replacement {
+  const real = Reflect.get(holder, name) as () => number;
+  return [holder, name, () => running?.[reader]() ?? real.call(holder)];
 }
 
 function inTime<T>(pending: Promise<T>, timeoutMs: number): Promise<T> {

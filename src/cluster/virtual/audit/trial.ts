@@ -1,10 +1,10 @@
 /** Runs commands and queries on several instances of a state machine, and infers a cause from which of them disagree. */
 import { seedOf } from '../../../base/random-streams.js';
-import { realDateNow } from '../../../base/real-timers.js';
+import { realDateNow, realSleep } from '../../../base/real-timers.js';
 import type { MachineClass } from '../../../machine/load-class.js';
 import { differenceOf, type Difference } from './difference.js';
-import type { Finding, Step } from './finding.js';
-import { outcomeDifference, Probe, stateDifference, type ProbeSetup } from './probe.js';
+import { promiseAt, type Finding, type Step } from './finding.js';
+import { outcomeDifference, Probe, stateDifference, type ProbeSetup, type Saved } from './probe.js';
 import type { Surroundings } from './surroundings.js';
 
 interface Probes {
@@ -20,6 +20,15 @@ interface Probes {
   restored: Probe;
 }
 
+/** A replaced instance, with what it takes to repeat its only command. */
+interface Retired {
+  readonly probe: Probe;
+  readonly step: Step;
+  readonly json: string;
+  readonly before: Saved;
+  readonly present: Surroundings;
+}
+
 /** The future clock jumps this far with each command. That changes every part of a date, down to the millisecond. */
 const jumpMs = Date.UTC(2071, 1, 3, 7, 13, 17, 1);
 /** After this many jumps the future clock starts over, so that its year keeps four digits. */
@@ -27,12 +36,14 @@ const maxJumps = 70;
 const rareChance = 1e-6;
 /** Work that `apply` did not await is traced back over this many commands. */
 const maxRetired = 256;
+/** The longest real time that a repeated command gets to change the state again. */
+const maxRepeatMs = 2000;
 
 export class Trial {
   readonly #setup: ProbeSetup;
   readonly #probes: Probes;
   /** The replaced instances. Each has applied one command, so a later change of its state comes from that command. */
-  readonly #retired: { readonly probe: Probe; readonly step: Step }[] = [];
+  readonly #retired: Retired[] = [];
   #commands = 0;
   #lastQuery: string | null = null;
   /** The latest query that changed the order of the state, which is harmless until a result shows it. */
@@ -66,15 +77,16 @@ export class Trial {
     const at = surroundingsAt((this.#commands += 1));
     const before = restored.saved;
     await original.call('apply', json, at.present);
-    const shared = await idle.drift();
+    // An earlier command may have put a shared object into the state, which the idle instance lacks.
+    const shared = (await idle.drift()) ?? (await past.drift());
     if (shared !== null) return { kind: 'sharedState', ...shared };
     await past.call('apply', json, at.past);
     await future.call('apply', json, at.future);
     await restored.call('apply', json, at.present);
-    if (this.#retired.push({ probe: restored, step }) > maxRetired) this.#retired.shift();
+    this.#retired.push({ probe: restored, step, json, before, present: at.present });
+    if (this.#retired.length > maxRetired) this.#retired.shift();
 
-    const path = original.promisePath;
-    if (path !== null) return { kind: 'unawaited', path, note: `\`${path}\` is a promise.` };
+    if (original.promisePath !== null) return promiseAt(original.promisePath);
     const unequal = this.#compareTwins(step);
     if (unequal !== null) return unequal;
     const lost = outcomeDifference(original.outcome, restored.outcome) ?? lostState(original, restored);
@@ -83,7 +95,7 @@ export class Trial {
       const again = await Probe.create(this.#setup, at.present, before);
       await again.call('apply', json, at.present);
       const repeats = before !== null && difference(restored, again) === null;
-      return repeats ? this.#loss(lost, restored) : { kind: 'sharedState', ...lost };
+      return repeats ? await this.#loss(lost) : { kind: 'sharedState', ...lost };
     }
     if (restored.saved === null) return null;
     // A node restores a snapshot later than it was taken.
@@ -91,7 +103,7 @@ export class Trial {
     const late = await restored.drift();
     if (late !== null) return { kind: 'unawaited', ...late };
     const dropped = lostState(original, next);
-    return dropped && this.#loss(dropped, next);
+    return dropped && (await this.#loss(dropped));
   }
 
   async query(json: string, step: Step): Promise<Finding | null> {
@@ -120,19 +132,29 @@ export class Trial {
     const copy = await Probe.create(this.#setup, present, restored.saved);
     const lost = outcomeDifference(answer, await ask(copy));
     if (lost === null) return null;
-    return earlier === null ? this.#loss(lost, copy) : blameQuery(lost, { ...step, query: earlier });
+    return earlier === null ? await this.#loss(lost) : blameQuery(lost, { ...step, query: earlier });
   }
 
   /** Finds the first command whose work went on after `apply` had returned. */
-  async findUnawaited(): Promise<Finding | null> {
+  async findUnawaited(suspected: Finding | null): Promise<Finding | null> {
     // Shared state changes the retired instances too.
     const shared = await this.#probes.idle.drift();
     if (shared !== null) return { kind: 'sharedState', ...shared };
-    for (const { probe, step } of this.#retired) {
-      const late = await probe.drift();
-      if (late !== null) return { kind: 'unawaited', ...late, step };
+    for (const retired of this.#retired) {
+      const late = await retired.probe.drift();
+      if (late === null) continue;
+      if (suspected?.kind === 'sharedState' && !(await this.#driftsAlone(retired))) return null;
+      return { kind: 'unawaited', ...late, step: retired.step };
     }
     return null;
+  }
+
+  /** Repeats a command and waits as long again. No other instance runs meanwhile, so shared state changes nothing. */
+  async #driftsAlone({ json, before, present }: Retired): Promise<boolean> {
+    const probe = await Probe.create(this.#setup, present, before);
+    await probe.call('apply', json, present);
+    await realSleep(Math.min(realDateNow() - present.nowMs, maxRepeatMs));
+    return (await probe.drift()) !== null;
   }
 
   #compareTwins(step: Step): Finding | null {
@@ -162,8 +184,11 @@ export class Trial {
   }
 
   /** The fields of an instance may hold caches, so they only add a hint to a difference that has shown elsewhere. */
-  #loss(found: Difference, restored: Probe): Finding {
-    const field = differenceOf(this.#probes.original.instance, restored.instance, 'this', true);
+  async #loss(found: Difference): Promise<Finding> {
+    const { instance, saved } = this.#probes.original;
+    // A new copy lacks only what is lost. One that has applied a command also differs in the consequences.
+    const copy = await Probe.create(this.#setup, this.#setup.fixed, saved);
+    const field = differenceOf(instance, copy.instance, 'this', true);
     return {
       kind: 'snapshot',
       ...found,
