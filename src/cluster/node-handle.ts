@@ -5,7 +5,7 @@ import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-ma
 import { checkMethods } from '../options/arguments.js';
 import { toJson } from '../options/json.js';
 import { checkValue } from '../options/option-table.js';
-import { asLogIndex, type NodeId } from '../raft/brands.js';
+import { asLogIndex, type LogIndex, type NodeId } from '../raft/brands.js';
 import { limits, type CallOptions } from '../supervision/client/call-options.js';
 import type { Answered, Applied, LogEntry } from '../supervision/client/remote-node.js';
 import type { ClusterClient } from './cluster-client.js';
@@ -112,6 +112,13 @@ const signatures = {
 export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHandle<M> {
   const { nodes } = client;
   const what = `${id} had not replied.`;
+  const readIndex = (limit: CallOptions): Promise<LogIndex> => {
+    // The failure of a majority says more than `nodeDown`.
+    nodes.checkQuorum();
+    return nodes
+      .remote(id)
+      .whileRunning((wait) => nodes.ask((leader) => leader.readIndex(wait), wait), limit);
+  };
   const handle: NodeHandle<M> = {
     id,
     status: async (options = {}) =>
@@ -134,10 +141,7 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
       const json = toJson(query, client.options.maxValueBytes);
       checkValue('consistency', { type: 'choice', of: ['linearizable', 'local'] }, consistency);
       return await client.explained(what, options, async (limit) => {
-        const index =
-          consistency === 'local'
-            ? asLogIndex(0)
-            : await nodes.ask((leader) => leader.readIndex(limit), limit);
+        const index = consistency === 'local' ? asLogIndex(0) : await readIndex(limit);
         return (await nodes.remote(id).query(json, index, limit)) as Answered<AnswerOf<M>>;
       });
     },

@@ -292,6 +292,18 @@ export class RemoteNode {
     }
   }
 
+  /** Runs a wait for other nodes. Rejects and aborts it if this incarnation ends or the signal aborts. */
+  async whileRunning<T>(wait: (options: CallOptions) => Promise<T>, { signal }: CallOptions): Promise<T> {
+    this.#check(signal);
+    const over = new AbortController();
+    try {
+      return await this.#pending.race(wait({ signal: over.signal }), { signal });
+    } catch (error) {
+      over.abort(error);
+      throw error;
+    }
+  }
+
   /** Has a leader compare its results with its followers. It also works after `end`, and never fails. */
   async compareOutcomes(limitMs: number): Promise<void> {
     const comparing = this.#calls((node) => node.compareOutcomes(limitMs));

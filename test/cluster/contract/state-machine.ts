@@ -33,6 +33,30 @@ export function testStateMachine(options: ClusterOptions): void {
     },
   );
 
+  for (const fault of ['crash', 'shutDown'] as const)
+    test.serial(
+      `without a leader, the calls of a node reject with nodeDown after its ${fault}`,
+      async (t) => {
+        if (options.engine === 'simulation') fakeRealLimits(t);
+        await using cluster = await Cluster.start<Counter>({ ...options, ...counter, nodes: 2 });
+        const leader = await cluster.waitForLeader();
+        const follower = leader.id === 'n1' ? 'n2' : 'n1';
+        const node = cluster.node(follower);
+        await cluster.crash(leader.id);
+        const pending = t.throwsAsync(node.read(null), { code: 'nodeDown' });
+        await cluster[fault](follower);
+        await pending;
+        for (const call of [
+          () => node.read(null),
+          () => node.read(null, { consistency: 'local' }),
+          () => node.propose({ add: 1 }),
+          () => node.status(),
+          () => node.log(),
+        ])
+          await t.throwsAsync(call, { code: 'nodeDown' }, String(call));
+      },
+    );
+
   test.serial('a follower that is far behind gets a snapshot and continues from it', async (t) => {
     await bringFarBehind(t, (await calm(t)).cluster);
   });
