@@ -179,6 +179,8 @@ export class Supervisor {
   }
 
   async restart(id: NodeId): Promise<void> {
+    // The fault ends now, although the next incarnation may begin much later.
+    this.#latestFaults.delete(`${id} down`);
     await this.#node(id).restart();
   }
 

@@ -93,6 +93,14 @@ export function testIndependentFaults(options: ClusterOptions, calm: GetCalm): v
     t.deepEqual(watch.supervised(), before);
   });
 
+  for (const method of ['crash', 'shutDown'] as const)
+    test.serial(`heal(fault) leaves a node alone that is being restarted after its ${method}`, async (t) => {
+      await using cluster = await Cluster.start({ ...options, nodes: 1 });
+      const fault = await cluster[method]('n1');
+      await Promise.all([cluster.restart('n1'), cluster.heal(fault)]);
+      t.like((await cluster.status()).nodes[0], { lifecycle: 'up', incarnation: 2 });
+    });
+
   for (const [at, [first, second, expected]] of overlaps.entries())
     test.serial(`overlapping faults ${at + 1}: ${expected ?? 'no warning'}`, async (t) => {
       await using cluster = await Cluster.start({ ...options, nodes: 3 });
