@@ -1,7 +1,7 @@
 /** The pacing of a campaign: repeated requests and the backoff. */
 import test from 'ava';
 import { recordWriteLatency } from '../../src/raft/extensions/disks.js';
-import { follower, h, isNear, r, slot, T, type Setup, type TestNode } from './harness.js';
+import { candidate, follower, h, isNear, r, slot, T, type Setup, type TestNode } from './harness.js';
 
 const voters = (count: number): string[] => Array.from({ length: count }, (_, place) => `n${place + 1}`);
 
@@ -108,3 +108,13 @@ for (const [count, replyMs, rangeMs] of [
     t.true(Math.max(...waitsMs) <= rangeMs && Math.max(...waitsMs) > 0.7 * rangeMs, waitsMs.join(' '));
   });
 }
+
+test('a slow vote raises the winner’s adaptive timeout, unless the winner itself was stalled', (t) => {
+  const adaptiveTimeout = { minMs: T, maxMs: 20 * T, holdMs: T, halfLifeMs: T };
+  const isRaised = [2 * T, 1].map((runningMs) => {
+    const node = candidate({ options: { adaptiveTimeout } });
+    node.advance(2 * T, runningMs);
+    return node.peer('n2').repliesToVote().has('timeoutChanged');
+  });
+  t.deepEqual(isRaised, [true, false]);
+});

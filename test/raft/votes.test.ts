@@ -604,3 +604,10 @@ for (const [what, reason, ask] of [
     }
   });
 }
+
+test('a heartbeat that waits in the mailbox extends the lease, which refuses a vote too', (t) => {
+  const node = followerOf('n2');
+  node.advance(T - 1);
+  node.fire('election', node.time);
+  t.is(reasonFor(node.peer('n3').asksVote()), 'leaseLive');
+});

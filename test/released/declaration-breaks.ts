@@ -132,8 +132,8 @@ class Comparison {
       if (use === 'writes' && isOptional(field) && !isOptional(other)) return [`${place} is now required`];
       return this.types(checker.getTypeOfSymbol(field), checker.getTypeOfSymbol(other), use, place);
     });
-    // A program cannot build an instance of a class with private fields either.
-    const isOpaque = old.getProperties().some(({ name }) => name.includes('#private'));
+    // Nor does a program build the instances of the package's classes.
+    const isOpaque = ((old.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
     if (use === 'writes' && !this.#returned.has(old) && !isOpaque)
       for (const [name, field] of after)
         if (!before.has(name) && !isOptional(field)) breaks.push(`${path}.${name} is new and required`);
