@@ -187,7 +187,7 @@ export abstract class FaultMethods {
     const all = known.flat();
     const twice = all.find((id, index) => all.indexOf(id) !== index);
     if (twice !== undefined) refuseOption('groups', twice, 'to name each node once');
-    if (![undefined, 'add', 'replace'].includes(mode)) refuseOption('mode', mode, "to be 'add' or 'replace'");
+    mode = knownMode(mode, ['add', 'replace']);
     const injection = await this.#client.call((supervisor) => supervisor.partition(known, mode ?? 'replace'));
     if (mode === undefined)
       this.#warnOfEnded('partition()', injection.ended, "partition(groups, { mode: 'add' })");
@@ -319,8 +319,7 @@ export abstract class FaultMethods {
   ): Promise<Fault & void> {
     const [sender, addressee] = this.#pair(from, to);
     const resolved = resolveLinkPolicy(policy);
-    if (![undefined, 'add', 'update', 'replace'].includes(mode))
-      refuseOption('mode', mode, "to be 'add', 'update' or 'replace'");
+    mode = knownMode(mode, ['add', 'update', 'replace']);
     const { share, withinMs } = resolved.reordering;
     if (
       share > 0
@@ -487,4 +486,13 @@ function directionOf(word: Direction): Direction {
   if (directions.has(word)) return word;
   warn(`isolate() cuts both directions, because ${inspect(word)} is not 'in', 'out' or 'both'`);
   return 'both';
+}
+
+/** An unknown mode causes only a warning, because released programs could pass any extra argument. */
+function knownMode<Mode extends string>(mode: Mode | undefined, modes: readonly Mode[]): Mode | undefined {
+  if (mode === undefined || modes.includes(mode)) return mode;
+  warn(
+    `Expected \`mode\` to be one of ${modes.join(', ')}, got ${inspect(mode)}. The call replaces earlier faults.`,
+  );
+  return undefined;
 }

@@ -117,14 +117,16 @@ export function testIndependentFaults(options: ClusterOptions, calm: GetCalm): v
       );
     });
 
-  test.serial('an unknown mode of a fault is refused', async (t) => {
+  test.serial('an unknown mode of a fault causes a warning', async (t) => {
     const { cluster } = await calm(t);
     // The type checks that the results still fit what released programs declare.
     const calls: (() => Promise<void>)[] = [
       () => cluster.setLink('*', '*', {}, { mode: 'merge' as never }),
       () => cluster.partition([['n1']], { mode: 'update' as never }),
     ];
-    for (const call of calls)
-      await t.throwsAsync(call, { code: 'invalidOption', message: /`mode` to be 'add'/ });
+    const warnings = collectWarnings(t);
+    for (const call of calls) await call();
+    await setImmediate();
+    t.is(warnings.filter((text) => text.includes('`mode` to be one of add')).length, 2);
   });
 }
