@@ -136,7 +136,7 @@ class Recorder implements WorldObserver {
     if (!isSpecified(message)) return;
     const stamped = storeName === undefined ? message : { ...message, fromStore: storeName };
     const fields = this.#abstraction.message(stamped);
-    if (message.type === 'preVoteRequest' || message.type === 'voteRequest') {
+    if (['preVoteRequest', 'voteRequest', 'timeoutNow'].includes(message.type)) {
       // The specification can deliver a message any number of times, so an identical repeat adds nothing.
       if (this.#requests.has(encode(fields))) return;
       this.#requests.add(encode(fields));
@@ -239,8 +239,13 @@ class Recorder implements WorldObserver {
       // The requests of a round follow the event that opened it.
       const line = this.lines.at(-1);
       if (line?.action === 'Stand' && line.step === this.#step) line['token'] = message.token.term;
-    } else if (message.type === 'timeoutNow') this.#add(node, 'HandOver', { to });
-    else if (message.type === 'snapshotPartReply')
+    } else if (message.type === 'timeoutNow') {
+      const fields = this.#abstraction.message(
+        node.state.storeName === undefined ? message : { ...message, fromStore: node.state.storeName },
+      );
+      // An identical repeat is no further transfer.
+      if (!this.#requests.has(encode(fields))) this.#add(node, 'HandOver', { to });
+    } else if (message.type === 'snapshotPartReply')
       this.#add(node, 'ConfirmSnapshot', { index: message.installed ? message.position.index : 0 });
     else if (message.type === 'appendEntries') {
       this.#add(node, 'Replicate', {
