@@ -215,7 +215,8 @@ IsStranger(s, m) ==
   /\ ~IsOlder(Position(s.log, ConfigIndex(s.log, Len(s.log))), m.last)
 IsUpToDate(s, m) == ~IsOlder(m.last, Last(s.log))
 
-\* `active`: this node is leader and relies on the leases of a quorum.
+\* `active`: this node is leader and relies on the leases of a quorum. For a pre-vote, it may also be a
+\* follower within its grace period after a stall.
 OnPreVote(s, m, active) ==
   Send(s, "preVoteReply", {Sender(m)},
        [round |-> m.round,
@@ -343,7 +344,7 @@ OnTimeoutNow(s, m) ==
 
 Receive(s, m, active) ==
   /\ m \in net /\ m.to = s.id /\ IsIdle(s)
-  /\ active => s.role = "leader" /\ s.rules.lease
+  /\ active => s.rules.lease /\ (s.role = "leader" \/ (s.follows /\ m.type = "preVote"))
   /\ Become(IF ~IsFor(s, m) THEN s
             ELSE CASE m.type = "preVote"     -> OnPreVote(s, m, active)
                    [] m.type = "vote"        -> OnVote(s, m, active)

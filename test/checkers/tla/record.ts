@@ -184,7 +184,10 @@ class Recorder implements WorldObserver {
         message: this.#abstraction.message(message),
         active: effects.some(
           (each) =>
-            each.type === 'send' && 'reason' in each.message && each.message.reason === 'leaderActive',
+            each.type === 'observe' &&
+            each.event.type === 'voteRefused' &&
+            // A refusal for a lease that has ended is that of a stalled voter.
+            (each.event.reason === 'leaderActive' || each.event.followerLeaseLeftMs === 0),
         ),
       });
       if (message.type !== 'appendEntries' || message.term !== currentTerm) return;
