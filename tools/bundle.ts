@@ -60,6 +60,8 @@ const threadBundles = await bundle({
   // libraries are large and rarely needed, and a thread parses all of its bundle.
   external: ['classic-level', 'ws', './dist/src/base/libraries/*'],
   mainFields: ['module', 'main'],
+  // This erases the calls of identity functions, such as those of `raft/brands.ts`.
+  minifySyntax: true,
   inject: ['dist/src/base/linked-coverage.js'],
   sourcemap: true,
   sourcesContent: false,

@@ -44,6 +44,7 @@ interface ApplierDeps extends SnapshotDeps {
  */
 const maxSubmitted = { entries: 8_192, bytes: 4 * 2 ** 20 };
 const maxBatchEntries = 2_048;
+const noneAwaited: AwaitedRange = [1, 0];
 
 /**
  * Restores the stored snapshot into a new state machine. Resolves when the machine is ready or has halted,
@@ -137,7 +138,7 @@ export class Applier {
 
   get #ownRefusal(): Reply | null {
     const waitsFor = this.#waitsFor;
-    const { stuck } = this;
+    const stuck = this.#stuck;
     if (waitsFor !== null) return { type: 'mailboxFull', waitsFor };
     return stuck === null ? null : { type: 'mailboxFull', stuck };
   }
@@ -182,8 +183,8 @@ export class Applier {
       return;
     }
     this.#log = state.log;
-    this.#submit();
-    this.#snapshots.takeIfDue(state, time);
+    if (this.#submittedIndex < this.#commitIndex) this.#submit();
+    this.#snapshots.takeIfDue(state, time, this.#submittedIndex);
   }
 
   /** Replies to a committed proposal as soon as the state machine has applied it. */
@@ -227,7 +228,7 @@ export class Applier {
       else if (isHalt(result)) this.query(requestId, json, index, isForThisNode);
       else this.#deps.reply(requestId, { type: 'answered', index: readIndex, result });
     };
-    this.#run(this.#deps.machine.query(json).then(reply));
+    this.#deps.machine.query(json).then(reply).catch(this.#deps.failed);
   }
 
   sendPart(effect: SendPartEffect): void {
@@ -259,20 +260,27 @@ export class Applier {
       const entries = firstBatchOf(entriesFrom(this.#log, this.#submittedIndex + 1, count));
       invariant(entries.length > 0, 'the log has every committed entry that was not submitted');
       this.#submittedIndex = asLogIndex(this.#submittedIndex + entries.length);
-      this.#run(this.#apply(entries));
+      this.#apply(entries).catch(this.#deps.failed);
     }
-    if (this.#submittedIndex > from) this.#wakeReaders();
+    if (this.#readers.length > 0 && this.#submittedIndex > from) this.#wakeReaders();
   }
 
   async #apply(entries: readonly Entry[]): Promise<void> {
     let bytes = 0;
-    for (const entry of entries) bytes += bytesOf(entry);
+    // The range stays empty on a follower and during a replay, so their results never leave the machine's thread.
+    let awaited: AwaitedRange = noneAwaited;
+    for (const entry of entries) {
+      bytes += bytesOf(entry);
+      if (this.#proposals.has(entry.index))
+        awaited = [awaited === noneAwaited ? entry.index : awaited[0], entry.index];
+    }
     this.#snapshots.count(entries.length, bytes);
     this.#submittedBytes += bytes;
-    const results = await this.#deps.machine.apply(entries, this.#awaitedOf(entries));
+    const results = await this.#deps.machine.apply(entries, awaited);
     this.#submittedBytes -= bytes;
-    for (const [at, { index }] of entries.entries()) {
-      const result = results[at] ?? null;
+    let at = 0;
+    for (const { index } of entries) {
+      const result = results[at++] ?? null;
       if (isHalt(result)) return this.halt(result, 'command', index);
       this.#appliedIndex = index;
       this.#deps.outcomes?.note(index, result);
@@ -285,21 +293,13 @@ export class Applier {
     }
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is
     // expensive to collect.
-    if (this.#proposals.size === 0) this.#proposals = new Map();
+    if (awaited !== noneAwaited && this.#proposals.size === 0) this.#proposals = new Map();
     this.#lag.applied(this.#appliedIndex);
-    this.#submitLater();
-  }
-
-  /** The range is empty on a follower and during a replay, so their results never leave the state machine's thread. */
-  #awaitedOf(entries: readonly Entry[]): AwaitedRange {
-    const isAwaited = ({ index }: Entry): boolean => this.#proposals.has(index);
-    const first = entries.find(isAwaited);
-    return first === undefined ? [1, 0] : [first.index, (entries.findLast(isAwaited) ?? first).index];
+    if (this.#submittedIndex < this.#commitIndex) this.#submitLater();
   }
 
   /** Continues in the next event loop iteration, because without a thread the whole log would run as microtasks. */
   #submitLater(): void {
-    if (this.#submittedIndex >= this.#commitIndex) return;
     this.#cancelSubmit ??= this.#deps.loop.soon(() => {
       this.#cancelSubmit = null;
       this.#submit();
@@ -338,9 +338,5 @@ export class Applier {
       this.#proposals.delete(index);
       this.#deps.reply(requestId, { type: 'outcomeUnknown' });
     }
-  }
-
-  #run(work: Promise<void>): void {
-    work.catch((error: unknown) => this.#deps.failed(error));
   }
 }

@@ -11,8 +11,8 @@ export class ApplyLag {
   /** Records that the entries up to `index` are committed. */
   committed(index: number, nowMs: number): void {
     const last = this.#commits.at(-1);
-    const stepMs = Math.max(minStepMs, this.waitedMs(nowMs) / stepsPerLag);
-    if (last !== undefined && nowMs - last.atMs < stepMs) last.index = index;
+    if (last !== undefined && nowMs - last.atMs < Math.max(minStepMs, this.waitedMs(nowMs) / stepsPerLag))
+      last.index = index;
     else this.#commits.push({ index, atMs: nowMs });
   }
 

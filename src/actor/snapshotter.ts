@@ -75,9 +75,8 @@ export class Snapshotter {
     this.#since.bytes += bytes;
   }
 
-  /** Takes a snapshot at the last submitted entry if one is due. */
-  takeIfDue(state: RaftState, time: Time): void {
-    const index = this.#applied.submittedIndex();
+  /** Takes a snapshot at `index`, the last submitted entry, if one is due. */
+  takeIfDue(state: RaftState, time: Time, index: LogIndex): void {
     // The core has not yet learned of a snapshot that was installed.
     if (this.#saving !== null || index > state.commitIndex) return;
     const { entries, bytes } = this.#since;

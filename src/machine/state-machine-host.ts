@@ -40,14 +40,14 @@ export class StateMachineHost {
   /** @param convert replaces each result before the next entry is applied, so that a batch need not keep them all */
   async apply<T = never>(
     entries: readonly Entry[],
-    convert: (result: MachineResult, index: number) => MachineResult | T = (result) => result,
+    convert?: (result: MachineResult, index: number) => MachineResult | T,
   ): Promise<(MachineResult | T | Halt)[]> {
     const results: (MachineResult | T | Halt)[] = [];
     for (const entry of entries) {
       const pending = this.#halt === null ? this.#applyEntry(entry) : null;
       // Await only a promise, so that a synchronous state machine does not pay for one with every command.
       const result = pending instanceof Promise ? await pending : pending;
-      results.push(this.#halt ?? convert(result, entry.index));
+      results.push(this.#halt ?? (convert === undefined ? result : convert(result, entry.index)));
     }
     return results;
   }

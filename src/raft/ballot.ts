@@ -31,24 +31,18 @@ export function hasVoted({ granted, refused }: Ballot, id: NodeId): boolean {
 }
 
 /** Whether a quorum has granted its vote. A joint configuration needs a quorum of both voter sets. */
-export function isWon(ballot: Ballot): boolean {
-  return everySet(
-    ballot.configuration,
-    (voters) => countOf(voters, ballot.granted) >= quorumSize(voters.length),
-  );
+export function isWon({ configuration, granted }: Ballot): boolean {
+  return isQuorum(configuration, granted);
 }
 
 /** Whether a quorum is impossible, even if every peer that has not replied yet grants its vote. */
-export function isLost(ballot: Ballot): boolean {
-  return !everySet(
-    ballot.configuration,
-    (voters) => voters.length - countOf(voters, ballot.refused) >= quorumSize(voters.length),
-  );
+export function isLost({ configuration, refused }: Ballot): boolean {
+  return quorumValue(configuration, (id) => (refused.includes(id) ? 0 : 1)) < 1;
 }
 
 /** Whether `members` contains a quorum. A joint configuration needs a quorum of both voter sets. */
-export function isQuorum(configuration: Configuration, members: readonly NodeId[]): boolean {
-  return everySet(configuration, (voters) => countOf(voters, members) >= quorumSize(voters.length));
+export function isQuorum({ voters, oldVoters }: Configuration, members: readonly NodeId[]): boolean {
+  return hasMajority(voters, members) && (oldVoters === null || hasMajority(oldVoters, members));
 }
 
 /**
@@ -64,7 +58,7 @@ export function quorumValue(configuration: Configuration, valueOf: (id: NodeId) 
 }
 
 function quorumValueOf(voters: readonly NodeId[], valueOf: (id: NodeId) => number): number {
-  // Insertion sort is fastest here: there are only a few values, and the leader runs this for every reply.
+  // Insertion sort is fastest here: there are only a few values, and the leader runs this for every commit.
   const descending: number[] = [];
   for (const id of voters) {
     const value = valueOf(id);
@@ -76,16 +70,9 @@ function quorumValueOf(voters: readonly NodeId[], valueOf: (id: NodeId) => numbe
   return descending[quorumSize(voters.length) - 1] ?? Number.NEGATIVE_INFINITY;
 }
 
-/**
- * Whether `holds` is true for each voter set. An empty set has no quorum, so a node without a configuration
- * decides nothing.
- */
-function everySet(configuration: Configuration, holds: (voters: readonly NodeId[]) => boolean): boolean {
-  return holds(configuration.voters) && (configuration.oldVoters === null || holds(configuration.oldVoters));
-}
-
-function countOf(voters: readonly NodeId[], members: readonly NodeId[]): number {
+/** An empty set has no majority, so a node without a configuration decides nothing. */
+function hasMajority(voters: readonly NodeId[], members: readonly NodeId[]): boolean {
   let count = 0;
   for (const id of voters) if (members.includes(id)) count += 1;
-  return count;
+  return count >= quorumSize(voters.length);
 }

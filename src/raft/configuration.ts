@@ -95,7 +95,7 @@ export function matchesStore(
   id: NodeId,
   store: string | undefined,
 ): boolean {
-  return isSameStore(storeOf(configuration, id), store);
+  return store === undefined || isSameStore(storeOf(configuration, id), store);
 }
 
 /** Whether at least one store appears in both configurations. */

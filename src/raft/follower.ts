@@ -185,10 +185,11 @@ function checkLog(turn: Turn, message: AppendEntries): ConflictHint | null {
  */
 function appendEntries(turn: Turn, entries: readonly Entry[]): void {
   const { log, commitIndex } = turn.state;
-  const first = entries.find((entry) => !holds(log, entry));
+  const lastIndex = lastIndexOf(log);
+  const first = entries.find((entry) => entry.index > lastIndex || !holds(log, entry));
   if (first === undefined) return;
   const missing = entries.slice(entries.indexOf(first));
-  const conflict = first.index <= lastIndexOf(log);
+  const conflict = first.index <= lastIndex;
   if (conflict) {
     invariant(
       first.index > commitIndex,
@@ -209,9 +210,10 @@ function followLeaderCommit(turn: Turn, message: AppendEntries): void {
   const agreed = message.prevLog.index + message.entries.length;
   const index = asLogIndex(Math.min(message.leaderCommit, agreed));
   if (index <= state.commitIndex) return;
+  const wasChanging = configurationInForce(state.log).position.index > state.commitIndex;
   state.commitIndex = index;
   observe(turn, { type: 'committed', term: state.currentTerm, index });
-  campaignOnlyAsVoter(turn);
+  if (wasChanging) campaignOnlyAsVoter(turn);
 }
 
 /**
@@ -228,8 +230,8 @@ export function applyConfiguration(turn: Turn, before: Configuration): void {
 }
 
 /**
- * Arms the election timer if this node is a voter, and clears it otherwise. Call this whenever the
- * configuration or the commit index changes.
+ * Arms the election timer if this node is a voter, and clears it otherwise. Call this whenever a
+ * configuration is appended, truncated or committed.
  */
 function campaignOnlyAsVoter(turn: Turn): void {
   const { state } = turn;

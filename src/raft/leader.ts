@@ -167,12 +167,14 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
 
   const sinceMs = state.gaps === null ? 0 : quorumContactMs(state, time, 'runningMs');
   recordPeerContact(state, peer, message);
-  shortenHeartbeatInterval(turn);
-  recordQuorumGap(state, sinceMs, time);
+  if (state.isReplica) shortenHeartbeatInterval(turn);
   recordAcknowledgement(turn, peer.id);
-  recordGapReport(turn, peer, message);
-  // Followers grant a longer lease only after they learn the new timeout, so announce it immediately.
-  if (adaptTimeout(turn)) for (const other of leadership.peers) sendHeartbeat(turn, other);
+  if (state.gaps !== null) {
+    recordQuorumGap(state, sinceMs, time);
+    recordGapReport(turn, peer, message);
+    // Followers grant a longer lease only after they learn the new timeout, so announce it immediately.
+    if (adaptTimeout(turn)) for (const other of leadership.peers) sendHeartbeat(turn, other);
+  }
   if (message.entryCount === 0) {
     peer.heartbeatsAnswered += 1;
     sampleRoundTrip(state, peer.id, message.sent.nowMs, time.nowMs, heartbeatSamples);
@@ -185,7 +187,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
     if (matched <= peer.matchIndex) return;
     peer.repliedInMs = time.nowMs - message.sent.nowMs;
     advance(peer, matched);
-    advanceCommit(turn);
+    if (matched > state.commitIndex) advanceCommit(turn);
     replicate(turn, peer);
   } else if (message.hint !== null && message.prevLogIndex > peer.matchIndex && isInFlight(peer, message)) {
     // Only a mismatch for a batch in flight is handled. Others reply to an abandoned batch, or come from a

@@ -4,7 +4,7 @@
  */
 import { asLogIndex, asTerm, type LogIndex, type Term } from './brands.js';
 import type { Configuration } from './configuration.js';
-import { invariant } from './invariant.js';
+import { invariant, InvariantError } from './invariant.js';
 
 /** The payload that a client proposes. Its content is not inspected until it is applied. */
 export type Proposal =
@@ -59,6 +59,7 @@ export const maxBatchBytes: number = 256 * 1024;
 
 /** Returns the leading entries that fit into one batch. The first entry is always included. */
 export function firstBatchOf(entries: readonly Entry[]): readonly Entry[] {
+  if (entries.length === 1) return entries;
   let bytes = 0;
   const end = entries.findIndex((entry, at) => {
     bytes += bytesOf(entry);
@@ -132,7 +133,7 @@ export interface RaftLog extends WrittenLog {
    * The configurations in the log, oldest first. The first belongs to the base. The last is in effect from
    * the moment it is appended (§4.1).
    */
-  readonly configurations: ConfigurationInForce[];
+  readonly configurations: [ConfigurationInForce, ...ConfigurationInForce[]];
 }
 
 /** The position before the first entry. */
@@ -192,13 +193,11 @@ export function firstIndexOfTermAt(log: LogPart, index: LogIndex): LogIndex {
 }
 
 export function appendToLog(log: RaftLog, entries: readonly Entry[]): void {
-  let last = lastPositionOf(log);
+  let last = log.entries.at(-1) ?? log.base;
   for (const entry of entries) {
-    invariant(
-      entry.index === last.index + 1,
-      () => `entry ${entry.index} appended after index ${last.index}`,
-    );
-    invariant(entry.term >= last.term, () => `term ${entry.term} appended after a higher term`);
+    if (entry.index !== last.index + 1)
+      throw new InvariantError(`entry ${entry.index} appended after index ${last.index}`);
+    if (entry.term < last.term) throw new InvariantError(`term ${entry.term} appended after a higher term`);
     log.entries.push(entry);
     last = entry;
     if (entry.payload.type === 'configuration') {
@@ -247,8 +246,6 @@ export function applyLogWrite(log: WrittenLog, { truncateFrom, entries, base }: 
   log.base = base.position;
 }
 
-export function configurationInForce(log: RaftLog): ConfigurationInForce {
-  const inForce = log.configurations.at(-1);
-  invariant(inForce !== undefined, 'a log always knows the configuration of its base');
-  return inForce;
+export function configurationInForce({ configurations }: RaftLog): ConfigurationInForce {
+  return configurations[configurations.length - 1] ?? configurations[0];
 }

@@ -23,7 +23,7 @@ import type { Input } from './inputs.js';
 import { invariant } from './invariant.js';
 import { isLeaderConfirmed } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf } from './log.js';
-import { createProgress, findPeer, type Progress } from './progress.js';
+import { createProgress, findPeer } from './progress.js';
 import { replicateAndPersist } from './replicator.js';
 import { isInstalling } from './snapshots.js';
 import type { CatchUp, Leadership, MembershipChange, RaftState } from './state.js';
@@ -62,6 +62,7 @@ export function handleChangeMembers(turn: Turn, request: Extract<Input, { type: 
   const isReplaced = (id: NodeId): boolean => !matchesStore(target, id, storeOf(configuration, id));
   if ([...configuration.voters, ...(configuration.oldVoters ?? [])].some(isReplaced))
     return reply(turn, requestId, { type: 'configurationChanged' });
+  leadership.isChanging = true;
   const outcome = { type: 'membersChanged' } as const;
   if (
     isSameConfiguration({ ...configuration, oldVoters: null }, { ...target, oldVoters: null }) &&
@@ -96,10 +97,7 @@ export function handleChangeMembers(turn: Turn, request: Extract<Input, { type: 
   leadership.change = { requestId, outcome, catchUp: beginRound(turn, { target, added, round: 1 }) };
 }
 
-/**
- * Advances a membership change as far as possible. Called at the end of every turn, and does nothing on a
- * follower.
- */
+/** Advances a membership change as far as possible. Called after every turn while the leader `isChanging`. */
 export function advanceChange(turn: Turn): void {
   const { state } = turn;
   const { leadership } = state;
@@ -125,6 +123,7 @@ export function advanceChange(turn: Turn): void {
   }
   // A removed leader has managed the group until now without counting itself in quorums (§4.2.2).
   if (!isVoter(configuration, state.id)) stopLeading(turn);
+  else leadership.isChanging = leadership.peers.some((peer) => peer.removedUntilMs !== null);
 }
 
 /** Whether the current configuration is committed and not joint, so that the next change may start. */
@@ -295,7 +294,5 @@ function updatePeers({ state, time }: Turn, leadership: Leadership, lastIndex: L
  * them and its commit. Otherwise they would campaign and be refused forever.
  */
 function dropRemovedPeers({ time }: Turn, leadership: Leadership): void {
-  const isDone = ({ removedUntilMs }: Progress): boolean =>
-    removedUntilMs !== null && time.nowMs >= removedUntilMs;
-  if (leadership.peers.some(isDone)) leadership.peers = leadership.peers.filter((peer) => !isDone(peer));
+  leadership.peers = leadership.peers.filter((peer) => time.nowMs < (peer.removedUntilMs ?? Infinity));
 }

@@ -136,7 +136,8 @@ export function findPeer(
   id: NodeId,
   store: string | undefined,
 ): Progress | undefined {
-  return peers?.find((peer) => peer.id === id && isSameStore(peer.store, store));
+  for (const peer of peers ?? []) if (peer.id === id && isSameStore(peer.store, store)) return peer;
+  return undefined;
 }
 
 /** Records that the peer has all entries up to `matched`. The indexes never move backwards. */

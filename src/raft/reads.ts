@@ -9,6 +9,7 @@ import { asLogIndex } from './brands.js';
 import type { Input } from './inputs.js';
 import { quorumContactMs } from './extensions/follower-lease.js';
 import { sendHeartbeat } from './replicator.js';
+import type { Leadership } from './state.js';
 import { reply, type Turn } from './turn.js';
 
 export function handleRead(turn: Turn, { requestIds }: Extract<Input, { type: 'read' }>): void {
@@ -22,14 +23,12 @@ export function handleRead(turn: Turn, { requestIds }: Extract<Input, { type: 'r
 
 /**
  * Replies to the reads that a quorum has confirmed. The remaining reads share the next round of heartbeats,
- * which starts when the previous round is acknowledged. A new leader first waits for an entry of its own term
- * to commit, because until then it may not know the latest commit index. Called at the end of every turn,
+ * which starts when the previous round is acknowledged. The leader must be `ready`, because until an entry of its
+ * own term commits, it may not know the latest commit index. Called after every turn while reads wait,
  * because a membership change that leaves a sole voter also confirms reads.
  */
-export function resolveReads(turn: Turn): void {
+export function resolveReads(turn: Turn, leadership: Leadership): void {
   const { state, time } = turn;
-  const { leadership } = state;
-  if (leadership === null || leadership.reads.length === 0 || !leadership.ready) return;
   const { reads } = leadership;
   const confirmedMs = quorumContactMs(state, time, 'nowMs');
   while (reads[0] !== undefined && reads[0].askedMs <= confirmedMs) {

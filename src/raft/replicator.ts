@@ -51,8 +51,10 @@ export function replicate(turn: Turn, peer: Progress): void {
   const { commitIndex, log, options } = state;
   // End the catch-up when the peer is nearly up to date. Under load it never has everything, because more is
   // always being committed.
-  if (peer.matchIndex >= (peer.receipt?.index ?? 0) && isUpToDate(state, peer)) peer.receipt = null;
-  while (hasRoom(turn, peer) && peer.nextIndex <= lastIndexOf(log)) {
+  if (peer.receipt !== null && peer.matchIndex >= peer.receipt.index && isUpToDate(state, peer))
+    peer.receipt = null;
+  const lastIndex = lastIndexOf(log);
+  while (peer.nextIndex <= lastIndex && hasRoom(turn, peer)) {
     if (peer.nextIndex <= log.base.index) {
       if (peer.inFlight.length > 0) return;
       recordSent(turn, peer, []);
@@ -68,7 +70,7 @@ export function replicate(turn: Turn, peer: Progress): void {
 }
 
 function hasRoom({ state }: Turn, { inFlight, matchIndex }: Progress): boolean {
-  const [oldest] = inFlight;
+  const oldest = inFlight[0];
   if (oldest === undefined) return true;
   const bytes = inFlight.reduce((sum, batch) => sum + batch.bytes, 0);
   // A new leader assumes that its peers' logs match its own, so that its first clients need not wait for a
@@ -87,7 +89,9 @@ export function replicateAndPersist(turn: Turn, leadership: Leadership, entries:
   for (const peer of leadership.peers) replicate(turn, peer);
   persistLog(turn, null, entries);
   leadership.durableIndex = lastIndexOf(turn.state.log);
-  advanceCommit(turn);
+  // No peer has these entries yet, so only a new configuration or a sole voter can commit anything now.
+  const { voters } = configurationInForce(turn.state.log).configuration;
+  if (leadership.isChanging || voters.length === 1) advanceCommit(turn);
 }
 
 /**
@@ -111,13 +115,10 @@ export function appendProposals(
 
 function recordSent({ time }: Turn, peer: Progress, entries: readonly Entry[]): void {
   const prevIndex = asLogIndex(peer.nextIndex - 1);
-  const batch = {
-    sentMs: time.nowMs,
-    prevIndex,
-    lastIndex: asLogIndex(prevIndex + entries.length),
-    bytes: entries.reduce((sum, entry) => sum + bytesOf(entry), 0),
-  };
-  peer.inFlight = [...peer.inFlight, batch];
+  const lastIndex = asLogIndex(prevIndex + entries.length);
+  let bytes = 0;
+  for (const entry of entries) bytes += bytesOf(entry);
+  peer.inFlight = [...peer.inFlight, { sentMs: time.nowMs, prevIndex, lastIndex, bytes }];
 }
 
 /**

@@ -87,7 +87,7 @@ export function becomeCandidate(turn: Turn, token: TransferToken | null = null):
   if (!askWhileWriting) state.hardStateDirty = true;
   const round = openRound(turn, 'vote', state.currentTerm, token);
   if (askWhileWriting) state.hardStateDirty = true;
-  persistHardState(turn);
+  if (state.hardStateDirty) persistHardState(turn);
   recordVote(round.ballot, state.id, true);
   if (isWon(round.ballot)) becomeLeader(turn);
 }
@@ -124,12 +124,12 @@ export function becomeLeader(turn: Turn): void {
   state.leadership = {
     since: time,
     graceMs: state.timeoutMs,
-    peers: otherMembers(configuration, state.id).map((id) => ({
-      ...createProgress(id, lastIndex, storeOf(configuration, id)),
-      // Count a vote reply as contact. Otherwise the dead previous leader could be ranked as the first
-      // successor.
-      contact: hasVoted(ballot, id) ? asked : null,
-    })),
+    peers: otherMembers(configuration, state.id).map((id) => {
+      const peer = createProgress(id, lastIndex, storeOf(configuration, id));
+      // A vote reply counts as contact. Otherwise the dead previous leader could rank as the first successor.
+      if (hasVoted(ballot, id)) peer.contact = asked;
+      return peer;
+    }),
     surveyAge: 0,
     durableIndex: lastIndex,
     firstIndex,
@@ -138,6 +138,7 @@ export function becomeLeader(turn: Turn): void {
     stuck: null,
     pending: [],
     change: null,
+    isChanging: true,
     reads: [],
     readRoundMs: Number.NEGATIVE_INFINITY,
   };

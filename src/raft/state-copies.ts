@@ -1,5 +1,5 @@
 /** Copies and canonical forms of a node's state, for the model checker in `src/simulation/checks/exploration`. */
-import type { LogPosition, RaftLog } from './log.js';
+import type { RaftLog } from './log.js';
 import type { NodeId } from './brands.js';
 import { decayedGapMs } from './extensions/gaps.js';
 import type { Gaps, Leadership, MembershipChange, OpenRound, RaftState, TimerState } from './state.js';
@@ -151,19 +151,8 @@ function normalizeRound(round: OpenRound): OpenRound {
   return { ...round, asked: { nowMs: 0, runningMs: 0 } };
 }
 
-function cloneLog(log: RaftLog): RaftLog {
-  return {
-    base: log.base,
-    entries: [...log.entries],
-    configurations: log.configurations.map(({ position, configuration }) => ({
-      position: clonePosition(position),
-      configuration,
-    })),
-  };
-}
-
-function clonePosition(position: LogPosition): LogPosition {
-  return { term: position.term, index: position.index };
+function cloneLog({ base, entries, configurations }: RaftLog): RaftLog {
+  return { base, entries: [...entries], configurations: [...configurations] };
 }
 
 function cloneRound(round: OpenRound): OpenRound {

@@ -146,6 +146,8 @@ export interface Leadership {
   readonly pending: PendingProposal[];
   /** The membership change that a client is waiting for. */
   change: MembershipChange | null;
+  /** False once the configuration is committed and final, with this node as a voter and no removed peer left. */
+  isChanging: boolean;
   /**
    * Reads that are waiting for quorum confirmation. `readRoundMs` is when the last heartbeats were sent for
    * them. Times are on the `now` clock.
@@ -280,8 +282,8 @@ export interface RaftState {
   timeoutMs: number;
   /** The heartbeat gaps behind the adaptive election timeout, or null if the timeout is fixed. */
   readonly gaps: Gaps | null;
-  /** The write latency of each node with a slow disk (`disks.ts`). The record is replaced, never mutated. */
-  slowWrites: Readonly<Record<string, number>>;
+  /** The write latency of each node with a slow disk (`disks.ts`), or null if none has. It is never mutated. */
+  slowWrites: Readonly<Record<string, number>> | null;
   /** The expiry of this node's follower lease on the `now` clock, or negative infinity if it has none. */
   followerLeaseUntilMs: number;
   /** The persisted upper bound on the leases that a replica grants (`stored-lease.ts`). */
@@ -380,7 +382,7 @@ export function createState(init: StateInit): RaftState {
       init.options.adaptiveTimeout === null
         ? null
         : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, openGap: null, adoptedMs: 0 },
-    slowWrites: {},
+    slowWrites: null,
     followerLeaseUntilMs: Number.NEGATIVE_INFINITY,
     storedLease: { writtenMs: promiseMs, durableMs: 0 },
     service: { will: 'willing', endedTerm: 0 },

@@ -61,7 +61,7 @@ import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-leas
 import { handleResendTimeout, stopResending } from './extensions/resend.js';
 import { handleProbe } from './extensions/survey.js';
 import { leaveGroup } from './roles.js';
-import { stepDownIfMandateEnded } from './extensions/service.js';
+import { stepDownAfterMandate } from './extensions/service.js';
 import { endBackoffIfSteady, transferIfPreferred } from './extensions/preference.js';
 import {
   handleSnapshotDiscarded,
@@ -93,14 +93,15 @@ import { handlePreVoteRequest, handleVoteRequest } from './votes.js';
 export function step(state: RaftState, input: Input, time: Time): Effect[] {
   const turn: Turn = { state, time, cause: input.id, effects: [] };
   if (state.participating) {
-    markLeaseDurable(state);
+    if (state.isReplica) markLeaseDurable(state);
     dispatchInput(turn, input);
-    advanceChange(turn);
-    resolveReads(turn);
-    continueTransfer(turn);
-    stepDownIfMandateEnded(turn);
-    releaseProposals(turn);
-    stopResending(turn);
+    // Any input may advance or end the work that is in progress.
+    if (state.leadership?.isChanging) advanceChange(turn);
+    if (state.leadership?.ready && state.leadership.reads.length > 0) resolveReads(turn, state.leadership);
+    if (state.transfer !== null) continueTransfer(turn, state.transfer);
+    if (state.currentTerm <= state.service.endedTerm) stepDownAfterMandate(turn);
+    if (state.waiting.length > 0 && !mustHold(state)) releaseProposals(turn);
+    if (state.timers.resend.armed || state.timeoutNow !== null) stopResending(turn);
   } else if (input.type === 'propose') {
     for (const { requestId } of input.requests) reply(turn, requestId, { type: 'storeFailed' });
   } else if (input.type === 'transfer' || input.type === 'campaign') {
@@ -112,8 +113,8 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
   }
   // Persist a new term even if this turn sent no message, so that no later message can reveal it before it is
   // durable.
-  persistHardState(turn);
-  persistLeaseDuration(turn);
+  if (state.hardStateDirty) persistHardState(turn);
+  if (state.isReplica && state.participating) persistLeaseDuration(turn);
   return turn.effects;
 }
 

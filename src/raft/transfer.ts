@@ -105,13 +105,9 @@ export function holdProposals(turn: Turn, requests: readonly ProposalRequest[]):
   turn.state.waiting = waiting;
 }
 
-/**
- * Releases held proposals once leadership is settled. A node that is not the leader rejects them. Called
- * after every turn.
- */
+/** Releases held proposals once leadership is settled. A node that is not the leader rejects them. */
 export function releaseProposals(turn: Turn): void {
   const { waiting } = turn.state;
-  if (waiting.length === 0 || mustHold(turn.state)) return;
   turn.state.waiting = [];
   handlePropose(turn, waiting);
 }
@@ -120,10 +116,9 @@ export function releaseProposals(turn: Turn): void {
  * Completes or aborts the leadership transfer in progress. Called after every turn, so at least once per
  * heartbeat interval.
  */
-export function continueTransfer(turn: Turn): void {
+export function continueTransfer(turn: Turn, transfer: Transfer): void {
   const { state, time } = turn;
-  const { leadership, transfer } = state;
-  if (transfer === null) return;
+  const { leadership } = state;
   const lastIndex = lastIndexOf(state.log);
   const peer = leadership?.peers.find(({ id }) => id === transfer.to);
   if (leadership === null) {

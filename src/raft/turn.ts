@@ -27,8 +27,11 @@ export interface Turn {
 
 /** Queues a message, after a write of the term and vote if they have changed. */
 export function send(turn: Turn, toStore: string | undefined, message: Message): void {
-  persistHardState(turn);
-  turn.effects.push({ type: 'send', message: withWriteLatency(turn.state, addressTo(toStore, message)) });
+  const { state } = turn;
+  if (state.hardStateDirty) persistHardState(turn);
+  const isPlain = toStore === undefined && state.slowWrites === null;
+  const sent = isPlain ? message : withWriteLatency(state, addressTo(toStore, message));
+  turn.effects.push({ type: 'send', message: sent });
 }
 
 /**
@@ -49,12 +52,9 @@ export function observe(turn: Turn, event: CoreEvent): void {
   turn.effects.push({ type: 'observe', id, cause: turn.cause, event });
 }
 
-/**
- * Persists the term and vote if they have changed since the last write: at most once per turn, with the
- * latest values.
- */
+/** Persists the term and vote, which have changed since the last write. */
 export function persistHardState(turn: Turn): void {
-  if (turn.state.hardStateDirty) persistLog(turn, null, []);
+  persistLog(turn, null, []);
 }
 
 /**
@@ -179,8 +179,10 @@ export function armElectionTimer(turn: Turn): void {
  * its predecessor, so the new store must not campaign with that part of the log.
  */
 export function isVotingMember({ id, storeName, log, commitIndex }: RaftState): boolean {
+  const { configuration: newest } = configurationInForce(log);
   // A member name is reassigned to another store only after its removal is committed.
-  if (!matchesStore(configurationInForce(log).configuration, id, storeName)) return false;
+  if (!matchesStore(newest, id, storeName)) return false;
+  if (isVoter(newest, id)) return true;
   const decisive = log.configurations.findLast(
     ({ position, configuration }) => isVoter(configuration, id) || position.index <= commitIndex,
   );

@@ -118,7 +118,6 @@ function sendVoteReply(
 ): void {
   const { state, time } = turn;
   const phase = request.type === 'preVoteRequest' ? 'preVote' : 'vote';
-  const leaseMs = reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null;
   send(turn, request.fromStore, {
     type: request.type === 'preVoteRequest' ? 'preVoteReply' : 'voteReply',
     group: state.group,
@@ -132,7 +131,8 @@ function sendVoteReply(
     granted: reason === null,
     reason,
   });
-  const seen = {
+  const event = {
+    type: 'voteGranted',
     phase,
     term: request.term,
     round: request.round,
@@ -140,11 +140,10 @@ function sendVoteReply(
     silentMs: state.contact === null ? null : time.runningMs - state.contact.runningMs,
     sharedSilentMs: state.contact === null ? null : time.nowMs - state.contact.nowMs,
   } as const;
-  if (reason === null) observe(turn, { type: 'voteGranted', ...seen });
-  else {
-    const lease = { followerLeaseLeftMs: leaseMs, leaseRemainingMs: leaseMs };
-    observe(turn, { type: 'voteRefused', ...seen, reason, ...lease });
-  }
+  if (reason === null) return observe(turn, event);
+  const leaseMs = reason === 'leaseLive' ? followerLeaseLeftMs(state, time) : null;
+  const lease = { followerLeaseLeftMs: leaseMs, leaseRemainingMs: leaseMs };
+  observe(turn, { ...event, type: 'voteRefused', reason, ...lease });
 }
 
 /** Sends a heartbeat, and missing entries, to a node that campaigns against this active leader. */

@@ -111,7 +111,8 @@ export class Journal {
       const begin = at + lengthBytes;
       let { length } = record;
       if (Array.isArray(record)) {
-        record.forEach((number, place) => this.#view.setFloat64(begin + place * numberBytes, number, true));
+        for (let place = 0; place < length; place += 1)
+          this.#view.setFloat64(begin + place * numberBytes, record[place] ?? 0, true);
         length *= numberBytes;
       } else if (typeof record !== 'string') this.#bytes.set(record, begin);
       else if (length > 0) length = this.#bytes.write(record, begin);

@@ -173,15 +173,17 @@ const defaultHead = { hardState: null, truncateFrom: null, base: null, objects: 
 function recordsOfBatch({ hardState, truncateFrom, entries, base }: StoreBatch): JournalRecord[] {
   const objects: unknown[] = [];
   let texts = '';
-  const numbers = flattenEntries(entries).map((place) => {
-    if (typeof place === 'number') return place;
-    if (typeof place !== 'string') {
+  const numbers: number[] = [];
+  for (const place of flattenEntries(entries)) {
+    if (typeof place === 'number') numbers.push(place);
+    else if (typeof place === 'string') {
+      texts += place;
+      numbers.push(-1 - place.length);
+    } else {
       objects.push(place);
-      return Number.NaN;
+      numbers.push(Number.NaN);
     }
-    texts += place;
-    return -1 - place.length;
-  });
+  }
   const isDefault = hardState === null && truncateFrom === null && base === null && objects.length === 0;
   return [isDefault ? '' : JSON.stringify({ hardState, truncateFrom, base, objects }), numbers, texts];
 }

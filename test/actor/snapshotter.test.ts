@@ -55,7 +55,7 @@ function snapshotterOf({ maxDeferredBytes = 0, stateBytes = data.length } = {}) 
   const settle = async (afterMs = 0): Promise<string[]> => {
     await new Promise(setImmediate);
     loop.advance(afterMs);
-    snapshotter.takeIfDue(state, time);
+    snapshotter.takeIfDue(state, time, state.commitIndex);
     await new Promise(setImmediate);
     return seen.splice(0);
   };

@@ -7,7 +7,7 @@ export const raftElections: MutantsByFile = {
     ['a peer replies twice', 'if (hasVoted(ballot, from)) return false;', ''],
     [
       'pitfall 22: the new configuration alone decides',
-      'configuration.oldVoters === null || holds(configuration.oldVoters)',
+      'oldVoters === null || hasMajority(oldVoters, members)',
       'true',
     ],
     [
@@ -16,8 +16,12 @@ export const raftElections: MutantsByFile = {
       'return true\n',
     ],
     ['pitfall 22: the better half commits', 'Math.min(reached', 'Math.max(reached'],
-    ['pitfall 17: whoever replies is counted', 'return count;', 'return members.length;'],
-    ['a round is lost one refusal early', 'ballot.refused) >= quorumSize', 'ballot.refused) > quorumSize'],
+    ['pitfall 17: whoever replies is counted', 'return count >=', 'return members.length >='],
+    [
+      'a round is lost one refusal early',
+      'refused.includes(id) ?',
+      'refused.includes(id) || id === configuration.voters.find((voter) => !refused.includes(voter)) ?',
+    ],
     [
       'pitfall 3: the oldest contact, the least match',
       'descending[quorumSize(voters.length) - 1]',

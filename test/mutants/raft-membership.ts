@@ -21,6 +21,8 @@ export const raftMembership: MutantsByFile = {
     ['identity rule 5: another store of a learner is no change', ' && places[id].store === store', ''],
   ],
   'raft/membership.ts': [
+    ['a settled leader ignores a change', 'leadership.isChanging = true;', ''],
+    ['a leader settles before it drops a removed peer', 'peer.removedUntilMs !== null', 'false'],
     ['a new address is no change', 'hasPlaces(configuration, target)', 'true'],
     ['a change that is given up moves a member', '...places, ...unmoved', '...unmoved, ...places'],
     ['slow link: a new voter behind it is given up', '?.linkPatienceMs ?? 0)', '?.linkPatienceMs ?? 0) * 0'],
@@ -60,7 +62,7 @@ export const raftMembership: MutantsByFile = {
       'configuration.learners',
     ],
     ['§4.2.3 a removed node is not told', '    leadership.peers.push(peer);\n', ''],
-    ['§4.2.3 a removed node that is dead is told for ever', ' && time.nowMs >= removedUntilMs', ' && false'],
+    ['§4.2.3 a removed node that is dead is told for ever', 'peer.removedUntilMs ?? Infinity', 'Infinity'],
     ['identity rule 5: a voter’s store changes', '.some(isReplaced)', '.some(() => false)'],
     [
       'identity rule 5: a removed leader takes a change',

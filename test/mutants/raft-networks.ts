@@ -17,7 +17,7 @@ export const raftNetworks: MutantsByFile = {
     ['a lost TimeoutNow stays lost', 'send(turn, undefined, timeoutNow);', ''],
     ['TimeoutNow is repeated for ever', 'timers.resend.delayMs < turn.state.timeoutMs', 'true'],
     ['a voter that has replied is asked again', 'if (hasVoted(ballot, to)) continue;', ''],
-    ['the wait never grows', 'round.attempts += 1;', ''],
+    ['the wait never grows', 'open.attempts += 1;', ''],
   ],
   'raft/extensions/distances.ts': [
     ['a new leader takes its links for short', 'heartbeatsAnswered < minSamples', 'false'],

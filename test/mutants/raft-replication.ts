@@ -30,8 +30,8 @@ export const raftReplication: MutantsByFile = {
       'log.configurations.at(-1)',
     ],
     ['the hint skips no term', 'while (first > log.base.index + 1 && termAt', 'while (false && termAt'],
-    ['entries may leave gaps', 'entry.index === last.index + 1', 'true'],
-    ['terms may fall along the log', 'entry.term >= last.term', 'true'],
+    ['entries may leave gaps', 'entry.index !== last.index + 1', 'false'],
+    ['terms may fall along the log', 'entry.term < last.term', 'false'],
     ['a configuration counts only at the start', "entry.payload.type === 'configuration'", 'false'],
     ['a truncated configuration stays in force', '.position.index >= index)', '.position.index > index)'],
     [
@@ -175,7 +175,7 @@ export const raftReplication: MutantsByFile = {
       'if (termAt(log, index) !== undefined) return',
     ],
     ['the hint of a short log is one too low', 'asLogIndex(lastIndexOf(log) + 1)', 'lastIndexOf(log)'],
-    ['pitfall 24: truncates without a conflict', 'entries.find((entry) => !holds(log, entry))', 'entries[0]'],
+    ['pitfall 24: truncates without a conflict', '!holds(log, entry)', 'true'],
     ['truncates what is committed', 'first.index > commitIndex,', 'true,'],
     [
       'a truncation is not written',
@@ -223,8 +223,8 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'the first entry of a log is always a conflict',
-      '(entry) => !holds(log, entry)',
-      '(entry) => entry.index === 1 || !holds(log, entry)',
+      '!holds(log, entry)',
+      'entry.index === 1 || !holds(log, entry)',
     ],
     [
       'a reply vouches for the whole log',
@@ -234,7 +234,6 @@ export const raftReplication: MutantsByFile = {
   ],
   'raft/reads.ts': [
     ['§6.4: a read needs no proof', 'reads[0].askedMs <= confirmedMs', 'true'],
-    ['§6.4: a new leader serves reads at once', ' || !leadership.ready', ''],
     ['each read has a round of its own', ' || leadership.readRoundMs > confirmedMs', ''],
     [
       '§6.4: a new leader reads at the commit that it knew',
@@ -422,15 +421,11 @@ export const raftReplication: MutantsByFile = {
     ['a mismatch counts as a match', '} else if (message.success) {', '} else if (true) {'],
     ['each copy of a reply sends the next batch', '    if (matched <= peer.matchIndex) return;\n', ''],
     ['match is the end of the log', 'advance(peer, matched)', 'advance(peer, lastIndexOf(state.log))'],
-    [
-      'a reply commits nothing',
-      '    advance(peer, matched);\n    advanceCommit(turn);',
-      '    advance(peer, matched);',
-    ],
+    ['a reply commits nothing', 'matched > state.commitIndex', 'false'],
     [
       'the next batch waits for the heartbeat',
-      '    advanceCommit(turn);\n    replicate(turn, peer);',
-      '    advanceCommit(turn);',
+      'advanceCommit(turn);\n    replicate(turn, peer);',
+      'advanceCommit(turn);',
     ],
     ['an overtaken mismatch takes next back', ' && isInFlight(peer, message)', ''],
     ['the mismatch of an earlier copy counts', ' && sentMs <= sent.nowMs', ''],
@@ -456,8 +451,8 @@ export const raftReplication: MutantsByFile = {
     ['an outdated reply is contact during a write', 'if (!isOutdated(peer, message)) ', ''],
     [
       'a reply proves the moment of its arrival',
-      '  recordPeerContact(state, peer, message);\n  shorten',
-      '  recordPeerContact(state, peer, { ...message, sent: time });\n  shorten',
+      'peer, message);\n  if (state.isReplica)',
+      'peer, { ...message, sent: time });\n  if (state.isReplica)',
     ],
     [
       'identity rule 2: an acknowledgement counts by name',
@@ -471,6 +466,7 @@ export const raftReplication: MutantsByFile = {
     ],
   ],
   'raft/replicator.ts': [
+    ['a settled sole voter commits nothing', ' || voters.length === 1', ''],
     ['a proposal gets no reply', '    pending.push({ index, requestId });\n', ''],
     [
       'pitfall 14: new entries wait for the heartbeat',
@@ -479,7 +475,7 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'the own copy counts before it is written',
-      '  persistLog(turn, null, entries);\n  leadership.durableIndex = lastIndexOf(turn.state.log);\n  advanceCommit(turn);',
+      '  persistLog(turn, null, entries);',
       '  leadership.durableIndex = lastIndexOf(turn.state.log);\n  advanceCommit(turn);\n  persistLog(turn, null, entries);',
     ],
     ['the own copy never counts', '  leadership.durableIndex = lastIndexOf(turn.state.log);\n', ''],
@@ -487,8 +483,8 @@ export const raftReplication: MutantsByFile = {
     ['nobody is told a rank', 'peer.successorWaitMs', 'null'],
     [
       'under load, a leader waits for a peer with its next snapshot',
-      'isUpToDate(state, peer)) peer.receipt',
-      'peer.matchIndex >= commitIndex) peer.receipt',
+      'isUpToDate(state, peer)',
+      'peer.matchIndex >= commitIndex',
     ],
     [
       'what a snapshot has brought is sent again',

@@ -62,7 +62,7 @@ export const raftRoles: MutantsByFile = {
     ],
     ['a new leader begins without what it has seen', 'if (adaptTimeout(turn))', 'if (false)'],
     ['a new leader ranks nobody', '  rankSuccessors(state, time);\n', ''],
-    ['who has just voted is silent', 'hasVoted(ballot, id) ? asked : null', 'null'],
+    ['who has just voted is silent', 'hasVoted(ballot, id)', 'false'],
     ['who refused a new leader is silent', 'hasVoted(ballot, id)', 'ballot.granted.includes(id)'],
     [
       'a new leader takes its own standstill for long links',
@@ -109,13 +109,13 @@ export const raftRoles: MutantsByFile = {
     ['pitfall 5: a candidate writes nothing', '  if (askWhileWriting) state.hardStateDirty = true;\n', ''],
     [
       'pitfall 5: a sole voter leads before its vote is written',
-      '  persistHardState(turn);\n  recordVote',
-      '  recordVote',
+      'if (state.hardStateDirty) persistHardState(turn);',
+      '',
     ],
     [
       'vote: the own reply does not count',
-      '  persistHardState(turn);\n  recordVote(round.ballot, state.id, true);',
-      '  persistHardState(turn);',
+      'persistHardState(turn);\n  recordVote(round.ballot, state.id, true);',
+      'persistHardState(turn);',
     ],
     ['anybody becomes leader', "state.role === 'candidate', 'only", "true, 'only"],
     ['a leader keeps its vote timer', "  clearTimer(turn, 'vote');\n  const { round", '  const { round'],

@@ -3,6 +3,7 @@ import type { MutantsByFile } from './mutant.js';
 
 export const raftStep: MutantsByFile = {
   'raft/step.ts': [
+    ['§6.4: a new leader serves reads at once', 'state.leadership?.ready', 'state.leadership'],
     ['takes messages of another group', 'message.group !== state.group', 'false'],
     ['takes messages addressed to another node', 'message.to !== state.id || message', 'message'],
     ['takes messages of its own', ' || message.from === state.id', ''],
@@ -32,7 +33,11 @@ export const raftStep: MutantsByFile = {
       "      observe(turn, { type: 'storeFailed', error: input.error });\n",
       '',
     ],
-    ['an adopted term that nothing shows is not written', '  persistHardState(turn);\n', ''],
+    [
+      'an adopted term that nothing shows is not written',
+      'if (state.hardStateDirty) persistHardState(turn);',
+      '',
+    ],
     [
       'identity rule 3: a message for another store is handled',
       'if (!isSameStore(message.toStore, state.storeName))',
@@ -64,11 +69,7 @@ export const raftStep: MutantsByFile = {
     ['nobody tells how slow its disk is', 'writeMs === 0 ? message', 'true ? message'],
   ],
   'raft/turn.ts': [
-    [
-      'pitfall 5: sends, then writes',
-      "  persistHardState(turn);\n  turn.effects.push({ type: 'send', message: withWriteLatency(turn.state, addressTo(toStore, message)) });",
-      "  turn.effects.push({ type: 'send', message: withWriteLatency(turn.state, addressTo(toStore, message)) });\n  persistHardState(turn);",
-    ],
+    ['pitfall 5: sends, then writes', 'if (state.hardStateDirty) persistHardState(turn);', ''],
     ['pitfall 5: writes term and vote again and again', '  state.hardStateDirty = false;\n', ''],
     ['pitfall 5: writes no vote', '? { currentTerm, votedFor }', '? { currentTerm, votedFor: null }'],
     ['writes neither term nor vote', 'state.hardStateDirty ? ', 'false ? '],
@@ -100,7 +101,7 @@ export const raftStep: MutantsByFile = {
     ],
     [
       'identity rule 1: a store campaigns after its name was given away',
-      '!matchesStore(configurationInForce(log).configuration, id, storeName)',
+      '!matchesStore(newest, id, storeName)',
       'false',
     ],
     ['identity rule 3: messages name no store', 'toStore === undefined ?', 'true ?'],

@@ -44,8 +44,8 @@ export const raftTimeouts: MutantsByFile = {
     ],
     [
       'a leader learns gaps from less than a quorum',
-      " || quorumContactMs(state, time, 'runningMs') <= sinceMs",
-      '',
+      "quorumContactMs(state, time, 'runningMs') <= sinceMs",
+      'false',
     ],
     [
       'a deposed leader does not know for how long',

@@ -56,7 +56,7 @@ export function adoptTimeout(state: RaftState, message: AppendEntries, isNewLead
 /** Records, on the leader, the heartbeat gaps that a peer reports in its AppendEntries reply. */
 export function recordGapReport(turn: Turn, peer: Progress, { from, report }: AppendEntriesReply): void {
   const { state, time } = turn;
-  if (state.gaps === null || report === null) return;
+  if (report === null) return;
   peer.heard = { gapMs: report.heard.gapMs, atMs: time.nowMs - report.heard.ageMs };
   mergeQuorumGap(state, from, report.answered, time);
 }

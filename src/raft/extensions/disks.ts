@@ -22,7 +22,9 @@ const maxTimeouts = 100;
 export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number): void {
   const { electionTimeoutMs, successorSlotMs } = state.options;
   const writeMs = tookMs > Math.min(electionTimeoutMs / 2, successorSlotMs) ? tookMs : 0;
-  if (writeMs !== writeMsOf(state, id)) state.slowWrites = { ...state.slowWrites, [id]: writeMs };
+  if (writeMs === (state.slowWrites === null ? 0 : writeMsOf(state, id))) return;
+  const slowWrites = { ...state.slowWrites, [id]: writeMs };
+  state.slowWrites = Object.values(slowWrites).some((ms) => ms > 0) ? slowWrites : null;
 }
 
 /** Adds this node's write latency to an outgoing message if its disk is slow. */
@@ -33,7 +35,7 @@ export function withWriteLatency(state: RaftState, message: Message): Message {
 
 /** Returns a node's last known write latency, or 0 if its disk is not known to be slow. */
 export function writeMsOf({ slowWrites }: RaftState, id: NodeId): number {
-  const writeMs = slowWrites[id];
+  const writeMs = slowWrites?.[id];
   // Check the type, because a node named `constructor` would find an inherited property.
   return typeof writeMs === 'number' ? writeMs : 0;
 }
@@ -43,6 +45,7 @@ export function writeMsOf({ slowWrites }: RaftState, id: NodeId): number {
  * are fast.
  */
 export function quorumWriteTimeoutMs(state: RaftState): number {
+  if (state.slowWrites === null) return 0;
   const { configuration } = configurationInForce(state.log);
   return writeTimeoutMs(state, -quorumValue(configuration, (id) => -writeMsOf(state, id)));
 }

@@ -40,7 +40,7 @@ export function recordFollowerGap(state: RaftState, gapMs: number, time: Time): 
  * @param sinceMs the last quorum contact on the running clock, before this reply was counted
  */
 export function recordQuorumGap(state: RaftState, sinceMs: number, time: Time): void {
-  if (state.gaps === null || quorumContactMs(state, time, 'runningMs') <= sinceMs) return;
+  if (quorumContactMs(state, time, 'runningMs') <= sinceMs) return;
   recordOwnQuorumGap(state, time.runningMs - sinceMs, time);
 }
 

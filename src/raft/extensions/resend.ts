@@ -9,24 +9,23 @@ import { armTimer, clearTimer, send, type Turn } from '../turn.js';
 import { expectedReplyMs } from './pacing.js';
 
 /** Sends the round's request to each voter that has not replied, and schedules the next attempt. */
-export function requestVotes(turn: Turn, round: OpenRound): void {
+export function requestVotes(turn: Turn, open: OpenRound): void {
   const { group, id: from, incarnation } = turn.state;
-  const { ballot, lastLog, phase, term, token } = round;
+  const { ballot, lastLog, phase, round, term, token } = open;
   for (const to of otherVoters(ballot.configuration, from)) {
     if (hasVoted(ballot, to)) continue;
-    const request = { group, from, to, incarnation, term, round: round.round, lastLog };
     send(
       turn,
       storeOf(ballot.configuration, to),
       phase === 'preVote'
-        ? { type: 'preVoteRequest', ...request }
-        : { type: 'voteRequest', ...request, token },
+        ? { type: 'preVoteRequest', group, from, to, incarnation, term, round, lastLog }
+        : { type: 'voteRequest', group, from, to, incarnation, term, round, lastLog, token },
     );
   }
   // The limit lets a long round notice soon that a partition has healed.
   const replyMs = expectedReplyMs(turn.state, phase);
-  armResend(turn, Math.max(replyMs, Math.min(replyMs * 2 ** round.attempts, turn.state.timeoutMs)));
-  round.attempts += 1;
+  armResend(turn, Math.max(replyMs, Math.min(replyMs * 2 ** open.attempts, turn.state.timeoutMs)));
+  open.attempts += 1;
 }
 
 /** Schedules the next attempt. */
@@ -44,7 +43,7 @@ export function handleResendTimeout(turn: Turn): void {
   else turn.state.timeoutNow = null;
 }
 
-/** Clears the timer once nothing is left to repeat. Called after every turn. */
+/** Clears the timer once nothing is left to repeat. */
 export function stopResending(turn: Turn): void {
   const { state } = turn;
   if (state.round !== null || state.timeoutNow?.term !== state.currentTerm) state.timeoutNow = null;

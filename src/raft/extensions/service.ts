@@ -8,13 +8,13 @@ import { mayTakeOver } from './succession.js';
 import { armTimer, drawElectionTimeout, isVotingMember, type Turn } from '../turn.js';
 
 /**
- * Steps down and campaigns again if the service's leader lease (`Mandate`) for this term has ended, because only a
- * new term brings a new one. Called after every turn.
+ * Steps down and campaigns again once the service's leader lease (`Mandate`) for this term has ended, because only a
+ * new term brings a new one.
  */
-export function stepDownIfMandateEnded(turn: Turn): void {
+export function stepDownAfterMandate(turn: Turn): void {
   const { state, time } = turn;
-  const { currentTerm, leadership, service, transfer } = state;
-  if (leadership === null || currentTerm > service.endedTerm) return;
+  const { leadership, service, transfer } = state;
+  if (leadership === null) return;
   // Keep leading during a graceful shutdown or transfer: the heartbeats stop other replicas from starting
   // work before this one has finished.
   if (service.will === 'shuttingDown' || transfer !== null) return;

@@ -10,10 +10,11 @@ import { staggerMs } from './pacing.js';
 /** Sets how long each of the leader's successors, given best first, waits after the first. */
 export function assignSlots(state: RaftState, successors: readonly Progress[]): void {
   let waitMs = 0;
-  for (const [rank, peer] of successors.entries()) {
-    const previous = successors[rank - 1];
+  let previous: Progress | undefined;
+  for (const peer of successors) {
     if (previous !== undefined) waitMs += state.options.successorSlotMs + longSlotMs(state, previous, peer);
     peer.successorWaitMs = waitMs;
+    previous = peer;
   }
 }
 

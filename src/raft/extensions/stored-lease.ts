@@ -34,8 +34,8 @@ export function restartLeaseMs(state: RaftState): number {
  * Marks the last written lease length as durable. Called at the start of a turn, when all earlier writes are
  * on disk.
  */
-export function markLeaseDurable({ isReplica, storedLease }: RaftState): void {
-  if (isReplica) storedLease.durableMs = storedLease.writtenMs ?? 0;
+export function markLeaseDurable({ storedLease }: RaftState): void {
+  storedLease.durableMs = storedLease.writtenMs ?? 0;
 }
 
 /**
@@ -44,7 +44,6 @@ export function markLeaseDurable({ isReplica, storedLease }: RaftState): void {
  */
 export function persistLeaseDuration({ effects, state, time }: Turn): void {
   const { storedLease } = state;
-  if (!state.isReplica || !state.participating) return;
   // A sole voter grants no leases, except while the leader that it replaces is transferring leadership.
   const followsNobody = state.leaderId === null || state.role === 'leader';
   const wantedMs = followsNobody && isAlone(state) ? 0 : roundedUpMs(state);

@@ -179,11 +179,9 @@ export class Requests {
 
   #settle(replies: Replies): void {
     for (let at = 0; at < replies.length; at += replyWidth) {
-      const [index, term, result] = [
-        replies[at + 1],
-        replies[at + 2] as Term,
-        replies[at + 3] as MachineResult | HeldResult,
-      ];
+      const index = replies[at + 1];
+      const term = replies[at + 2] as Term;
+      const result = replies[at + 3] as MachineResult | HeldResult;
       const settle = this.#take(replies[at] as number);
       // The call was cancelled.
       if (settle === null && isHeld(result)) this.release(result);
