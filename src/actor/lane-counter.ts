@@ -13,6 +13,12 @@ export interface Senders {
   readonly size: number;
 }
 
+/**
+ * The most stale messages of one sender and type that keep their place in a lane. An election leaves that many
+ * behind, because the former leader may have 8 batches in flight to each peer.
+ */
+const maxStaleInOrder = 8;
+
 type BySender = Map<NodeId, Map<Message['type'], number>>;
 
 export class LaneCounter {
@@ -20,7 +26,6 @@ export class LaneCounter {
   readonly #peers: Senders;
   waiting = 0;
   dropped = 0;
-  #maxWaiting = 0;
   #droppable = 0;
   #messages = 0;
   #bytes = 0;
@@ -39,27 +44,9 @@ export class LaneCounter {
     return false;
   }
 
-  entered(mail: Mail): void {
-    this.waiting += countOf(mail);
-    this.#maxWaiting = Math.max(this.#maxWaiting, this.waiting);
-    this.#count(mail, 1);
-  }
-
-  /** Counts an item that took the mailbox's fast path towards the peak length. */
-  bypassed(): void {
-    this.#maxWaiting ||= 1;
-  }
-
-  left(mail: Mail): void {
-    this.waiting -= countOf(mail);
-    this.#count(mail, -1);
-  }
-
-  /** Returns the peak length since the last call, and resets the peak to the current length. */
-  takeMaxWaiting(): number {
-    const max = this.#maxWaiting;
-    this.#maxWaiting = this.waiting;
-    return max;
+  /** Whether a message that was just counted is stale, and its sender has queued more than an election explains. */
+  isStaleFlood({ isStale, message }: Extract<Mail, { type: 'message' }>): boolean {
+    return isStale === true && (this.#stale.get(message.from)?.get(message.type) ?? 0) > maxStaleInOrder;
   }
 
   #isFull(mail: Mail): boolean {
@@ -73,8 +60,11 @@ export class LaneCounter {
     return (this.#quotasOf(mail).get(from)?.get(type) ?? 0) >= shareOfLane(this.#bound, this.#peers.size);
   }
 
-  #count(mail: Mail, by: 1 | -1): void {
-    if (isDroppable(mail)) this.#droppable += by * countOf(mail);
+  /** Counts an item that enters (1) or leaves (-1) the lane. */
+  count(mail: Mail, by: 1 | -1): void {
+    const count = countOf(mail);
+    this.waiting += by * count;
+    if (isDroppable(mail)) this.#droppable += by * count;
     this.#bytes += by * bytesIn(mail);
     if (mail.type !== 'message') return;
     this.#messages += by;

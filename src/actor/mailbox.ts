@@ -1,12 +1,14 @@
 /**
  * The mailbox of a node, used both on real threads and in the simulation. The control lane has priority over
- * the data lane. Each lane is first in, first out, with four exceptions:
+ * the data lane. Each lane is first in, first out, with five exceptions:
  *
  * - The `start` item goes before everything.
  * - An expired heartbeat timer goes before messages.
  * - An exit notice goes before messages, and drops the queued messages of the exited incarnation.
  * - An expiry that could end a leadership or a candidacy goes behind the contacts (AppendEntries requests and
  *   replies) that are already queued, so that the node does not mistake its own stall for the failure of a peer.
+ * - A flood of stale messages goes behind both lanes. It could otherwise keep the control lane from ever being
+ *   empty, and no proposal or entry would be handled.
  */
 import { maxProposalsAtOnce } from '../base/limits.js';
 import { isSameStore } from '../raft/configuration.js';
@@ -17,6 +19,7 @@ import type { RaftState } from '../raft/state.js';
 import type { Time } from '../raft/time.js';
 import {
   bytesIn,
+  countOf,
   isContact,
   isDeposing,
   isDroppable,
@@ -37,11 +40,13 @@ export class Mailbox {
   readonly #rules: MailboxRules;
   /** The lanes are created on first use, because most simulated nodes never queue anything. */
   #lanes: Readonly<Record<LaneName, Lane>> | null = null;
-  /**
-   * Fast path: holds a message or heartbeat expiry that is the only item in the mailbox. Most items are, and
-   * they skip the queue and the counters.
-   */
+  /** The messages that wait behind both lanes. Each still counts against the capacity of its own lane. */
+  readonly #flood = new Queue();
+  /** Fast path: holds the only item in the mailbox. Most items are alone, and skip the queues and counters. */
   #single: Mail | null = null;
+  /** The number of items in all queues. */
+  #queued = 0;
+  #maxWaiting: Record<LaneName, number> = { control: 0, data: 0 };
   /**
    * The expiry at the head of the control lane, and how many queued contacts must still be handled before it.
    */
@@ -55,10 +60,9 @@ export class Mailbox {
 
   /** Adds an item. Returns false, and counts a drop, if its lane or the sender's quota is full. */
   offer(mail: Mail): boolean {
-    const lanes = this.#open();
-    const isAlone = lanes.control.counter.waiting + lanes.data.counter.waiting === 0;
-    if (!isAlone || !(mail.type === 'message' || isHeartbeat(mail))) return this.#enter(mail);
-    lanes[laneOf(mail)].counter.bypassed();
+    if (this.#single !== null || this.#queued > 0) return this.#enter(mail);
+    const lane = laneOf(mail);
+    this.#maxWaiting[lane] = Math.max(this.#maxWaiting[lane], countOf(mail));
     this.#single = mail;
     return true;
   }
@@ -69,16 +73,24 @@ export class Mailbox {
   }
 
   #enter(mail: Mail): boolean {
-    const { queue, counter } = this.#open()[laneOf(mail)];
+    const lane = laneOf(mail);
+    const { queue, counter } = this.#open()[lane];
     if (!counter.admits(mail)) return false;
     // Otherwise the last heartbeats of the exited leader would delay the election by another election
     // timeout.
     if (mail.type === 'peerExited') this.#dropMessagesOf(mail);
-    counter.entered(mail);
-    const isLater = this.#overtakes(mail);
-    if (isLater === null) queue.push(mail);
-    else queue.insertBefore(isLater, mail);
+    counter.count(mail, 1);
+    this.#queued += 1;
+    this.#maxWaiting[lane] = Math.max(this.#maxWaiting[lane], counter.waiting);
+    if (mail.type !== 'message') queue.insertBefore(this.#overtakes(mail), mail);
+    else if (this.#rules.controlLane && counter.isStaleFlood(mail)) this.#flood.push(mail);
+    else queue.push(mail);
     return true;
+  }
+
+  #leave(mail: Mail): void {
+    this.#lanes?.[laneOf(mail)].counter.count(mail, -1);
+    this.#queued -= 1;
   }
 
   /**
@@ -89,38 +101,37 @@ export class Mailbox {
   take(): Mail | undefined {
     const single = this.#single;
     this.#single = null;
-    if (single !== null || this.#lanes === null) return single ?? undefined;
+    if (this.#queued === 0 || this.#lanes === null) return single ?? undefined;
     const { control, data } = this.#lanes;
-    if (control.counter.waiting + data.counter.waiting === 0) return undefined;
     const contact = this.#hasContactFirst(control.queue, data.queue)
       ? (control.queue.remove(isContact) ?? data.queue.remove(isContact))
       : undefined;
-    const mail = contact ?? control.queue.shift() ?? data.queue.shift();
-    if (mail !== undefined) this.#lanes[laneOf(mail)].counter.left(mail);
+    const mail = contact ?? control.queue.shift() ?? data.queue.shift() ?? this.#flood.shift();
+    if (mail !== undefined) this.#leave(mail);
     if (mail?.type === 'propose') return this.#withProposalsBehind(mail, data);
     return mail?.type === 'read' ? this.#withReadsBehind(mail, data) : mail;
   }
 
   /** Merges consecutive proposals, up to one batch, so that they share one write. */
-  #withProposalsBehind(first: ProposeMail, { queue, counter }: Lane): Mail {
+  #withProposalsBehind(first: ProposeMail, { queue }: Lane): Mail {
     const requests = [...first.requests];
     let bytes = bytesIn(first);
     for (let next = queue.first; next?.type === 'propose'; next = queue.first) {
       bytes += bytesIn(next);
       if (requests.length + next.requests.length > maxProposalsAtOnce || bytes > maxBatchBytes) break;
       queue.shift();
-      counter.left(next);
+      this.#leave(next);
       requests.push(...next.requests);
     }
     return { ...first, requests };
   }
 
   /** Merges consecutive reads, so that one round of heartbeats confirms them all. */
-  #withReadsBehind(first: Extract<Mail, { type: 'read' }>, { queue, counter }: Lane): Mail {
+  #withReadsBehind(first: Extract<Mail, { type: 'read' }>, { queue }: Lane): Mail {
     const requestIds = [...first.requestIds];
     for (let next = queue.first; next?.type === 'read'; next = queue.first) {
       queue.shift();
-      counter.left(next);
+      this.#leave(next);
       requestIds.push(...next.requestIds);
     }
     return { ...first, requestIds };
@@ -175,12 +186,12 @@ export class Mailbox {
 
   /** Whether the next control item is an expiry before which pending messages must be received. */
   get needsDrain(): boolean {
-    const first = this.#lanes?.control.queue.first;
+    const first = this.#queued === 0 ? this.#single : this.#lanes?.control.queue.first;
     return first?.type === 'timer' && needsDrain(first.expiry.timer);
   }
 
   get isEmpty(): boolean {
-    return (this.#single ?? this.#lanes?.control.queue.first ?? this.#lanes?.data.queue.first) === undefined;
+    return this.#single === null && this.#queued === 0;
   }
 
   get counts(): { control: number; data: number; droppedControl: number; droppedData: number } {
@@ -198,16 +209,18 @@ export class Mailbox {
    */
   ageMs(nowMs: number): number {
     const { control, data } = this.#open();
-    const since = ({ queue }: Lane): number => queue.first?.arrived.nowMs ?? nowMs;
-    return nowMs - Math.min(since(control), since(data));
+    const since = ({ first }: Queue): number => first?.arrived.nowMs ?? nowMs;
+    return nowMs - Math.min(since(control.queue), since(data.queue), since(this.#flood));
   }
 
   /**
    * Returns the peak length of each lane since the last call, and resets the peaks to the current lengths.
    */
   takeMaxWaiting(): Record<LaneName, number> {
-    const { control, data } = this.#open();
-    return { control: control.counter.takeMaxWaiting(), data: data.counter.takeMaxWaiting() };
+    const { control, data } = this.counts;
+    const peaks = this.#maxWaiting;
+    this.#maxWaiting = { control, data };
+    return peaks;
   }
 
   /** Returns the lanes, after creating them if necessary and moving the fast-path item into them. */
@@ -250,9 +263,9 @@ export class Mailbox {
       mail.message.from === node &&
       mail.message.incarnation <= incarnation &&
       isSameStore(mail.message.fromStore, fromStore);
-    const lanes = this.#open();
-    for (const { queue } of Object.values(lanes)) {
-      for (const mail of queue.removeAll(isOver)) lanes[laneOf(mail)].counter.left(mail);
+    const { control, data } = this.#open();
+    for (const queue of [control.queue, data.queue, this.#flood]) {
+      for (const mail of queue.removeAll(isOver)) this.#leave(mail);
     }
   }
 
@@ -261,7 +274,7 @@ export class Mailbox {
    * null if there is none.
    */
   #newestContact({ leaderId, currentTerm }: Pick<RaftState, 'leaderId' | 'currentTerm'>): Time | null {
-    if (!this.#rules.drainBeforeSuspect || leaderId === null || this.#lanes === null) return null;
+    if (!this.#rules.drainBeforeSuspect || leaderId === null || this.isEmpty) return null;
     let newest: Time | null = null;
     for (const { queue } of Object.values(this.#open())) {
       for (const mail of queue.waiting()) {
@@ -279,7 +292,7 @@ export class Mailbox {
    */
   #hasContactFirst(control: Queue, data: Queue): boolean {
     const { first } = control;
-    if (first === undefined || !isDeposing(first) || !this.#rules.drainBeforeSuspect) return false;
+    if (first?.type !== 'timer' || !isDeposing(first) || !this.#rules.drainBeforeSuspect) return false;
     if (this.#deferredExpiry?.mail !== first) {
       const waiting = [...new Set([control, data])].flatMap((queue) => queue.waiting());
       this.#deferredExpiry = { mail: first, contacts: waiting.filter(isContact).length };
@@ -318,8 +331,8 @@ class Queue {
   }
 
   /** Inserts the item before the first one that matches `isLater`, or at the end if none does. */
-  insertBefore(isLater: (mail: Mail) => boolean, mail: Mail): void {
-    const at = this.#find(isLater);
+  insertBefore(isLater: ((mail: Mail) => boolean) | null, mail: Mail): void {
+    const at = isLater === null ? -1 : this.#find(isLater);
     this.#mails.splice(at === -1 ? this.#mails.length : at, 0, mail);
   }
 

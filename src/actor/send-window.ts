@@ -28,6 +28,11 @@ export class SendWindow {
   readonly #peers = new Map<NodeId, PeerQuotas>();
   /** The quota of each message in flight, oldest first. */
   readonly #inFlight: Quota[] = [];
+  /**
+   * Fast path: a message that found nothing in flight. It is counted only if it is still unread when the next
+   * one is sent.
+   */
+  #single: Delivery | null = null;
 
   /** @param peerField The address that differs between the messages on this port. */
   constructor({ mailbox, roster }: WindowSettings, peerField: 'from' | 'to') {
@@ -46,7 +51,20 @@ export class SendWindow {
    * @param unread How many of the messages admitted earlier the receiver has not taken yet.
    */
   admit(deliveries: readonly Delivery[], unread: number): Delivery[] {
-    this.#release(unread);
+    if (this.#single !== null && unread > 0) this.#admitByQuota([this.#single]);
+    this.#single = null;
+    if (this.#inFlight.length > unread) this.#release(unread);
+    const first = deliveries[0];
+    if (first === undefined || deliveries.length > 1 || unread > 0) return this.#admitByQuota(deliveries);
+    // Any quota has room for one message, but drops must be reported and a new term must be recorded.
+    const peer = this.#peers.get(first.message[this.#peerField]);
+    if (peer?.dropped !== null || first.message.term !== peer.terms.latest)
+      return this.#admitByQuota(deliveries);
+    this.#single = first;
+    return [first];
+  }
+
+  #admitByQuota(deliveries: readonly Delivery[]): Delivery[] {
     const admitted: Delivery[] = [];
     let owed: Set<PeerQuotas> | null = null;
     let peer: PeerQuotas | undefined;
@@ -119,13 +137,13 @@ export function windowedPipe(
 /** Tells the messages of a sender's latest term from those that it has outdated. */
 export class TermWatch {
   /** No leader or candidate has term 0, so that term is always stale. */
-  #latest = 1;
+  latest = 1;
 
   /** Records the term of the sender's next message, and returns whether the sender has used a higher one. */
   isStale({ type, term }: Pick<FlatMessage, 'type' | 'term'>): boolean {
-    if (!isCount(term) || term < this.#latest) return true;
+    if (!isCount(term) || term < this.latest) return true;
     // The sender of a pre-vote request has not entered its term.
-    if (type !== 'preVoteRequest') this.#latest = term;
+    if (type !== 'preVoteRequest') this.latest = term;
     return false;
   }
 }

@@ -422,3 +422,75 @@ test('regression: a lane full of proposals still admits the acknowledgements of 
   t.false(mailbox.offer(propose(11)));
   t.true(mailbox.offer({ ...message(appendReply({ entryCount: 1 })), isStale: false } as Mail));
 });
+
+function stale(content: Message): Mail {
+  return { type: 'message', message: content, sentMs: 0, arrived: arrivedAt(0), isStale: true };
+}
+
+/** Offers 32 stale replies for each lane. */
+function flood(mailbox: Mailbox): void {
+  for (let sent = 0; sent < 64; sent += 1) mailbox.offer(stale(appendReply({ entryCount: sent % 2 })));
+}
+
+for (const [name, mail] of Object.entries<Mail>({
+  'a proposal': propose(1),
+  'a read': read(1),
+  'a membership change': wish(1),
+  'a transfer': transfer,
+  'a batch of entries': message(append(2)),
+  'an acknowledgement': message(appendReply({ entryCount: 2 })),
+  'a heartbeat': message(heartbeat()),
+  'a vote request': message(voteRequest()),
+  'a quorum check': { ...expiry, expiry: { ...expiry.expiry, timer: 'quorumCheck' } },
+  'the heartbeat of a deposed leader': stale(heartbeat()),
+})) {
+  test(`regression: ${name} does not wait for stale messages that arrive faster than they are handled`, (t) => {
+    const mailbox = new Mailbox({ control: 1024, data: 4096 }, { size: 4 }, standardRules);
+    for (let turn = 0; turn < 16; turn += 1) {
+      flood(mailbox);
+      mailbox.take();
+    }
+    mailbox.offer(mail);
+    flood(mailbox);
+    t.deepEqual(mailbox.take(), mail);
+  });
+}
+
+for (const [name, count, controlLane] of [
+  ['the stale batches that an election leaves behind keep their place', 8, true],
+  ['rule controlLane off: a stale flood keeps its place', 30, false],
+] as const) {
+  test(name, (t) => {
+    const mailbox = new Mailbox(
+      { control: 1024, data: 4096 },
+      { size: 4 },
+      { ...standardRules, controlLane },
+    );
+    const mails = [...Array.from({ length: count }, () => stale(append(1))), propose(1)];
+    for (const mail of mails) mailbox.offer(mail);
+    t.deepEqual(takeAll(mailbox), mails);
+  });
+}
+
+test('a stale flood is counted while it waits, and is handled in the end unless its sender exits', (t) => {
+  const mailbox = new Mailbox({ control: 1024, data: 4096 }, { size: 4 }, standardRules);
+  flood(mailbox);
+  for (let turn = 0; turn < 16; turn += 1) mailbox.take();
+  t.like(mailbox.counts, { control: 24, data: 24 });
+  t.is(mailbox.ageMs(50), 50);
+  t.false(mailbox.isEmpty);
+  t.is(takeAll(mailbox).length, 48);
+  flood(mailbox);
+  mailbox.offer(exitOf(1));
+  t.deepEqual(takeAll(mailbox), [exitOf(1)]);
+  t.true(mailbox.isEmpty);
+});
+
+test('an item that is alone in the mailbox counts towards the peak, and as a waiting contact', (t) => {
+  const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
+  mailbox.offer(together(propose(1), propose(2)));
+  mailbox.take();
+  mailbox.offer(message(heartbeat(), 20));
+  t.deepEqual(waitingContact(mailbox, n2, 1), arrivedAt(20));
+  t.deepEqual(mailbox.takeMaxWaiting(), { control: 1, data: 2 });
+});

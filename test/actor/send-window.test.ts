@@ -131,3 +131,20 @@ test('a pipe counts messages as unread until their write has finished', (t) => {
     [6, 4, 6],
   );
 });
+
+test('a message that finds the window empty still uses its quota, reports drops and records its term', (t) => {
+  const port = new Port();
+  const sendAlone = (message: Message): FlatMessage[] => {
+    port.unread = 0;
+    return port.send(times(1, message));
+  };
+  sendAlone(heartbeat());
+  sendAlone(heartbeat());
+  t.is(port.send(times(12, heartbeat())).length, 9);
+  port.send(times(2, heartbeat()));
+  t.deepEqual(sendAlone(heartbeat()).map(droppedBefore), [{ control: 2, data: 0 }]);
+  const current = heartbeat({ term: asTerm(2) });
+  sendAlone(current);
+  port.unread = 0;
+  t.is(port.send(times(20, heartbeat()), times(1, current)).length, 11);
+});

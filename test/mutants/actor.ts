@@ -50,7 +50,9 @@ export const actor: MutantsByFile = {
       '!this.#rules.drainBeforeSuspect || leaderId === null',
       'leaderId === null',
     ],
-    ['the oldest is looked for in the control lane alone', 'since(control), since(data)', 'since(control)'],
+    ['the oldest is looked for in the control lane alone', 'since(data.queue), ', ''],
+    ['the most that waited is kept for ever', 'this.#maxWaiting = { control, data };', ''],
+    ['a stale flood starves the data lane', 'counter.isStaleFlood(mail)', 'false'],
     [
       'pitfall 1: what deposes goes before contacts that wait',
       'return this.#deferredExpiry.contacts >= 0;',
@@ -102,7 +104,6 @@ export const actor: MutantsByFile = {
       'this.#current',
     ],
     ['backpressure: stale mail fills a whole lane', '<= 2 * this.#droppable', '<= this.#droppable'],
-    ['the most that waited is kept for ever', 'this.#maxWaiting = this.waiting;', ''],
   ],
   'actor/mail.ts': [
     [
@@ -169,6 +170,7 @@ export const actor: MutantsByFile = {
   'actor/send-window.ts': [
     ['backpressure: a window has no limit', 'quota.used < this.#limits[lane]', 'true'],
     ['backpressure: a data window grows with its lane', 'Math.min(maxUnreadData, ', 'Math.max(0, '],
+    ['backpressure: a lone unread message uses no quota', 'this.#single = first;', ''],
     ['backpressure: a window never reopens', 'quota.used -= 1', 'quota.used -= 0'],
     [
       'backpressure: unread messages count as read',
