@@ -17,6 +17,7 @@ import { idealInput } from '../lab/result/summary.js';
 import { inMs } from '../text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { describeFault, conditions, titleOf, warnings } from './conditions.js';
+import { campaignDrift } from './drift.js';
 import { timedInOrder, cellCurves, formatLatency, timesTable, falseElectionsNote } from './shared.js';
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
 
@@ -32,6 +33,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
       ...warnings(result),
       say([headline(measured), falseElectionsNote([measured])].filter(Boolean).join('. '), 'answer'),
       ...excludingStalls(measured),
+      ...campaignDrift([measured]),
       say(describeFault([measured])),
       ...(worst === undefined || won.length < 2
         ? []

@@ -13,7 +13,7 @@ import type { Cell } from '../lab/result/cell.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { onPage, say, type Block } from './blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
-import { describeMachine, withheldCpuWarnings } from './machine.js';
+import { describeMachine, notableShare, quotaWarnings } from './machine.js';
 import { describeNetwork } from './network.js';
 import { describeProtocol } from './protocol.js';
 import { describeLogs, flushWarnings, preparedDataNotes } from './storage.js';
@@ -27,6 +27,12 @@ export const maxStalledShare = 0.1;
 
 /** A machine counts as busy when other programs use more than this share of its CPU. */
 export const busyShare = 0.2;
+
+/**
+ * This share of steal time explains an unreliable result on an otherwise idle machine: it amounts to a stall of 6 ms
+ * on one of two CPUs in every tenth election of 150 ms.
+ */
+const stallingStealShare = 0.002;
 
 /** Returns a warning that says how far an interrupted experiment got, or nothing for a complete one. */
 export function endedEarly({ complete, cells }: Result): Block[] {
@@ -78,30 +84,39 @@ export function isMeasured({ elections, runs, throughput }: CellResult): boolean
 export function warnings(result: Result): Block[] {
   const { cells, machine } = result;
   const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
-  // Simulations do not depend on the machine's load, and cases with contention load the machine on purpose.
-  const exposed = cells.filter(
-    ({ cell }) => cell.engine === 'threads' && (cell.contention ?? 'none') === 'none',
-  );
+  const exposed = cells.filter(expectsIdleMachine);
   const stalled = exposed.reduce((sum, { summary }) => sum + summary.stalled, 0);
   const measured = countFaults(exposed);
   const isUnreliable = stalled > maxStalledShare * measured;
   const isOutside = areExternal(cells);
-  const remedy = canRaisePriority(result)
+  const isBusy = machine.busy > busyShare;
+  const { stolen = 0 } = machine;
+  const isStolen = stolen > (isUnreliable && !isBusy ? stallingStealShare : notableShare);
+  const priority = canRaisePriority(result)
     ? ` or raise the priority of the cluster (\`--niceness ${raisedNiceness}\`)`
     : '';
+  // Nothing inside a virtual machine wins back the time that its hypervisor withholds.
+  const remedy = isStolen
+    ? 'Measure again later, or on a machine with dedicated CPUs.'
+    : `Close ${isUnreliable ? 'other programs' : 'them'}${priority}, and measure again.`;
   const found: [applies: boolean, text: string, tone: 'warning' | 'bad'][] = [
+    [
+      isStolen,
+      `The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.`,
+      'warning',
+    ],
     [
       isUnreliable,
       `The machine was too busy for reliable results: in ${stalled} of ${counted(measured, 'election')} (${percent(stalled / measured)}) ` +
         (isOutside
           ? 'the polling timer was more than 5 ms late. '
           : 'a thread or timer was more than 5 ms late, or a disk write took more than 20 ms. ') +
-        `Close other programs${remedy}, and measure again.`,
+        remedy,
       'warning',
     ],
     [
-      !isUnreliable && machine.busy > busyShare,
-      `This machine is busy: other programs used ${percent(machine.busy)} of its CPU. Close them${remedy}, and measure again.`,
+      !isUnreliable && isBusy,
+      `This machine is busy: other programs used ${percent(machine.busy)} of its CPU. ${remedy}`,
       'warning',
     ],
     [
@@ -113,7 +128,7 @@ export function warnings(result: Result): Block[] {
   return [
     ...preparedDataNotes(result),
     ...flushWarnings(result),
-    ...withheldCpuWarnings(machine),
+    ...quotaWarnings(machine),
     ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),
     ...cells.flatMap(({ cell, summary, failure }) => {
       // The message of a failure has the reason already.
@@ -121,6 +136,11 @@ export function warnings(result: Result): Block[] {
       return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
     }),
   ];
+}
+
+/** Simulations do not depend on the machine's load, and cases with contention load the machine on purpose. */
+export function expectsIdleMachine({ cell }: CellResult): boolean {
+  return cell.engine === 'threads' && (cell.contention ?? 'none') === 'none';
 }
 
 /** Whether the command has the flag `--niceness`, would accept it from this user, and could gain from it. */

@@ -27,19 +27,11 @@ export function describeMachine({
   return `${facts.join(', ')}.`;
 }
 
-/** Warns if a quota or the hypervisor withheld CPU time during the measurement. */
-export function withheldCpuWarnings({ cpuQuota, stolen = 0 }: Machine): Block[] {
-  const texts = [
-    ...(cpuQuota && cpuQuota.throttled > 0
-      ? [
-          `A CPU quota of ${inCpus(cpuQuota.cpus)} throttled this measurement in ${percent(cpuQuota.throttled)} of its periods, so the figures describe that limit.`,
-        ]
-      : []),
-    ...(stolen > notableShare
-      ? [`The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.`]
-      : []),
-  ];
-  return texts.map((text) => say(text, 'warning'));
+/** Warns if a CPU quota throttled the measurement. */
+export function quotaWarnings({ cpuQuota }: Machine): Block[] {
+  if (!cpuQuota?.throttled) return [];
+  const text = `A CPU quota of ${inCpus(cpuQuota.cpus)} throttled this measurement in ${percent(cpuQuota.throttled)} of its periods, so the figures describe that limit.`;
+  return [say(text, 'warning')];
 }
 
 /** Formats a CPU quota, such as `0.4 CPUs`. */

@@ -7,6 +7,7 @@ import { listed } from '../text/format.js';
 import { caseDetails } from './bench.js';
 import { isChart, onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, describeExitNotice, titleOf, warnings } from './conditions.js';
+import { campaignDrift } from './drift.js';
 import { describeRanking } from './ranking.js';
 import { cellCurves, formatLatency, rangesChart, timesTable, falseElectionsNote } from './shared.js';
 import { trendCharts } from './trends.js';
@@ -35,6 +36,7 @@ export function sweepReport(result: Result): Report {
     blocks: [
       ...warnings(result),
       say(`${headline(cells)} ${falseElectionsNote(cells)}`.trim(), 'answer'),
+      ...campaignDrift(cells),
       say(
         fault === null
           ? `${faults.size} kinds of fault are injected. ${describeExitNotice(cells)}`.trim()

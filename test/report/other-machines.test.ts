@@ -106,6 +106,25 @@ test('a busy machine is advised `--niceness` only where the command would accept
     t.false(advises(on(root, bench, withoutFlag)));
 });
 
+test('if the hypervisor withheld the CPU, a report says so and advises nothing that cannot help', (t) => {
+  const stalled = cellOf({}, [electionOf(140, { lateMs: { host: 30 } })]);
+  for (const [machine, cell, isHypervisor] of [
+    [{ busy: 0, stolen: 0.2 }, stalled, true],
+    [{ busy: 0.02, stolen: 0.01 }, stalled, true],
+    [{ busy: 0.3, stolen: 0.2 }, stalled, true],
+    [{ busy: 0.3, stolen: 0.2 }, bench, true],
+    [{ busy: 0.9, stolen: 0.01 }, stalled, false],
+    [{ busy: 0.9, stolen: 0.01 }, bench, false],
+    [{ busy: 0, stolen: 0.0005 }, stalled, false],
+    [{ busy: 0 }, stalled, false],
+  ] as const) {
+    const text = textOf(on({ ...machine, mayRaisePriority: true }, cell));
+    t.is(text.split('hypervisor withheld').length - 1, Number(isHypervisor), text);
+    t.is(/Close |--niceness/u.test(text), !isHypervisor, text);
+  }
+  t.deepEqual(warnings(on({ busy: 0, stolen: 0.01 })), [], 'a little steal time without stalls');
+});
+
 test('the wait for a coarse timer is not blamed on the machine, and the report mentions the timers', (t) => {
   const lateMs = { timer: 15, observer: 14, host: 12, router: 1 };
   t.true(isStalled({ lateMs: beyondSlack(lateMs, 0) }));

@@ -23,8 +23,8 @@ export interface Machine {
   /** The one-minute load average when the measurement began, or 0 if the system has none. */
   readonly load: number;
   /**
-   * The fraction of all CPU time that other processes or the hypervisor used just before the measurement,
-   * from 0 to 1. It is 0 for simulations.
+   * The fraction of all CPU time that other processes used just before the measurement, from 0 to 1. It is 0 for
+   * simulations. In older results, it includes the time that the hypervisor withheld.
    */
   readonly busy: number;
   /**
@@ -140,7 +140,8 @@ function processorTimes(): Readonly<Record<'busyMs' | 'stolenMs' | 'allMs', numb
     .slice(0, 8)
     .map((ticks) => 10 * Number(ticks));
   const allMs = ms.reduce((sum, each) => sum + each, 0);
-  return { busyMs: allMs - (ms[3] ?? 0) - (ms[4] ?? 0), stolenMs: ms[7] ?? 0, allMs };
+  const stolenMs = ms[7] ?? 0;
+  return { busyMs: allMs - (ms[3] ?? 0) - (ms[4] ?? 0) - stolenMs, stolenMs, allMs };
 }
 
 /** Returns `/proc/stat`, or an empty string on systems other than Linux. */

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import fs, { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +6,7 @@ import test from 'ava';
 import { burnInProcesses } from '../../../src/contention/burners.js';
 import { describeMachine, observeMachine } from '../../../src/lab/result/machine.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
+import { replace } from '../../support/replace.js';
 import { testRequiring } from '../../support/requirements.js';
 
 test.serial('a machine loaded by other processes is reported as busy', async (t) => {
@@ -22,6 +23,15 @@ test.serial('a machine loaded by other processes is reported as busy', async (t)
   } finally {
     await others.end();
   }
+});
+
+test.serial('steal time does not count as the load of other programs', async (t) => {
+  const read = readFileSync;
+  let ticks = 0;
+  replace(t, fs, 'readFileSync', (...all) =>
+    all[0] === '/proc/stat' ? `cpu  0 0 0 0 0 0 0 ${(ticks += 1000)} 0 0` : Reflect.apply(read, fs, all),
+  );
+  t.is((await observeMachine()).busy, 0);
 });
 
 const isPresent =
