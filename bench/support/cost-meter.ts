@@ -16,10 +16,18 @@ export interface Counts {
 export type Meter = (counts: Counts, work: () => Promise<unknown>) => Promise<void>;
 
 const sourceFolder = new URL('../../src/', import.meta.url).href;
-/** The simulator, with its task queue and random delays. It stands in for Node.js, whose calls do not count either. */
-const simulator = /^(?:cluster\/virtual\/|base\/(?:event-queue|real-timers) |raft\/random )/u;
-/** Real time limits how often this function runs. */
-const rateLimited = 'base/call-site siteOf';
+/** The functions whose names start with one of these do not count. */
+const uncounted = [
+  // The simulator, with its task queue and random delays, stands in for Node.js, whose calls do not count either.
+  'cluster/virtual/',
+  'base/event-queue ',
+  'base/real-timers ',
+  'raft/random ',
+  // The simulation loads the nodes unbundled, but the bundles of real threads have these calls erased.
+  'raft/brands ',
+  // Real time limits how often this function runs.
+  'base/call-site siteOf',
+];
 
 /** Starts counting. Import the library afterwards, because V8 adds its counters when it compiles a function. */
 export async function startMeter(): Promise<Meter> {
@@ -54,7 +62,7 @@ export async function startMeter(): Promise<Meter> {
         const place = `${url}:${body.startOffset}`;
         const name = names.get(place) ?? nameOf(url, functionName, body);
         names.set(place, name);
-        if (simulator.test(name) || name === rateLimited) continue;
+        if (uncounted.some((start) => name.startsWith(start))) continue;
         counts.callsOf[name] = (counts.callsOf[name] ?? 0) + body.count;
       }
   };
