@@ -161,7 +161,8 @@ export class Applier {
     const toReplay = this.#replayIndex - this.#appliedIndex;
     if (toReplay > 0) return recordApplyLag(state, Math.max(toReplay, this.behind), Infinity);
     this.#replayIndex = 0;
-    recordApplyLag(state, this.behind, this.lagMs(time));
+    const { behind } = this;
+    recordApplyLag(state, behind, behind === 0 ? 0 : this.lagMs(time));
   }
 
   /**

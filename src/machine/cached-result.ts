@@ -21,7 +21,6 @@ export function fromCached(cached: CachedResult): MachineResult {
 }
 
 /** Moves the bytes to a new, unreferenced buffer, which the next minor garbage collection frees. */
-export function release(cached: CachedResult): void {
-  if (cached instanceof Uint8Array)
-    structuredClone(cached.buffer, { transfer: [cached.buffer as ArrayBuffer] });
+export function release(cached: Uint8Array): void {
+  structuredClone(cached.buffer, { transfer: [cached.buffer as ArrayBuffer] });
 }

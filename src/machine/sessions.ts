@@ -71,7 +71,7 @@ export class Sessions {
       for (const [answered, cached] of session.results) {
         if (answered >= unanswered) break;
         session.results.delete(answered);
-        release(cached);
+        if (cached instanceof Uint8Array) release(cached);
       }
       // Replace the empty map: a long-lived one leaves its garbage in V8's old generation, which is expensive
       // to collect.

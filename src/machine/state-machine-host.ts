@@ -114,8 +114,8 @@ export class StateMachineHost {
     if (payload.type !== 'command') return null;
     const { json, ticket } = payload;
     this.#currentCall?.set('apply');
-    const apply = (): MachineResult | Promise<MachineResult> =>
-      this.#invoke(runCommand, json, this.#commandFailed);
+    const apply =
+      this.#machine === null ? noResult : () => this.#invoke(runCommand, json, this.#commandFailed);
     return ticket === undefined ? apply() : this.#sessions.applyOnce(ticket, apply);
   }
 
@@ -157,6 +157,10 @@ export class StateMachineHost {
       isBytes ? new Uint8Array(state) : encoder.encode(toJson(state, Infinity, 'snapshot()')),
     ];
   }
+}
+
+function noResult(): null {
+  return null;
 }
 
 function runCommand(machine: AnyMachine, json: string): unknown {

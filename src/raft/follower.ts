@@ -56,7 +56,8 @@ export function handleAppendEntries(turn: Turn, message: AppendEntries, arrived:
   recordLeaderContact(turn, message, arrived);
 
   const hint = checkLog(turn, message);
-  if (message.entries.length === 0 && (hint !== null || message.leaderCommit > lastIndexOf(state.log))) {
+  const lacksCommitted = message.leaderCommit > lastIndexOf(state.log);
+  if (message.entries.length === 0 && (hint !== null || lacksCommitted)) {
     leaveAfterDataLoss(turn, asLogIndex(Math.max(message.prevLog.index, message.leaderCommit)));
     return;
   }
@@ -65,10 +66,13 @@ export function handleAppendEntries(turn: Turn, message: AppendEntries, arrived:
     return;
   }
   const before = configurationInForce(state.log);
-  if (message.leaderCommit > lastIndexOf(state.log)) state.missedIndex = message.leaderCommit;
+  if (lacksCommitted) state.missedIndex = message.leaderCommit;
   appendEntries(turn, message.entries);
-  if (configurationInForce(state.log) !== before) applyConfiguration(turn, before.configuration);
+  const inForce = configurationInForce(state.log);
+  if (inForce !== before) applyConfiguration(turn, before.configuration);
+  const { commitIndex } = state;
   followLeaderCommit(turn, message);
+  if (state.commitIndex > commitIndex && inForce.position.index > commitIndex) campaignOnlyAsVoter(turn);
   sendAppendEntriesReply(turn, message, true, null);
 }
 
@@ -124,14 +128,15 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   state.leaderIncarnation = message.incarnation;
   state.contact = contact === null ? arrived : laterOf(contact, arrived);
   // Adopt the timeout before extending the lease, because the reply reports a lease of that length.
-  adoptTimeout(state, message, isNewLeader);
+  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);
   extendFollowerLease(state, state.contact);
   state.failedRounds = 0;
   if (state.yieldedTo.length > 0) state.yieldedTo = [];
   // Close any open round, which could depose this leader while this node's lease is live. The election timer must
   // then be armed again, or the node would never campaign if this leader failed.
   if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);
-  if (!isVotingMember(state)) return;
+  // Only a voter has an election timer.
+  if (!state.timers.election.armed && !isVotingMember(state)) return;
   state.successorWaitMs = message.successorWaitMs;
   if (message.entries.length === 0) state.roundTripMs = message.longLinks?.quorumMs ?? 0;
   resetElectionTimer(turn, state.contact);
@@ -142,9 +147,9 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
  * Call this before updating `contact`, and not for a leader's first message of a term.
  */
 export function recordHeartbeatGap(turn: Turn, leaderId: NodeId, arrived: Time): void {
-  const { contact, currentTerm, timeoutMs } = turn.state;
+  const { contact, currentTerm, gaps, timeoutMs } = turn.state;
   const gapMs = contact === null ? 0 : arrived.runningMs - contact.runningMs;
-  recordFollowerGap(turn.state, gapMs, turn.time);
+  if (gaps !== null) recordFollowerGap(turn.state, gapMs, turn.time);
   const share = gapMs / timeoutMs;
   if (share < nearMissShare || turn.state.leaderId !== leaderId) return;
   observe(turn, { type: 'heartbeatNearMiss', term: currentTerm, leaderId, gapMs, share });
@@ -210,10 +215,8 @@ function followLeaderCommit(turn: Turn, message: AppendEntries): void {
   const agreed = message.prevLog.index + message.entries.length;
   const index = asLogIndex(Math.min(message.leaderCommit, agreed));
   if (index <= state.commitIndex) return;
-  const wasChanging = configurationInForce(state.log).position.index > state.commitIndex;
   state.commitIndex = index;
   observe(turn, { type: 'committed', term: state.currentTerm, index });
-  if (wasChanging) campaignOnlyAsVoter(turn);
 }
 
 /**
@@ -271,7 +274,7 @@ function sendAppendEntriesReply(
     sent: message.sent,
     success,
     hint,
-    report: reportGaps(state, time),
+    report: state.gaps && reportGaps(state, state.gaps, time),
   };
   const { survey } = message;
   const withLinks =

@@ -168,7 +168,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   const sinceMs = state.gaps === null ? 0 : quorumContactMs(state, time, 'runningMs');
   recordPeerContact(state, peer, message);
   if (state.isReplica) shortenHeartbeatInterval(turn);
-  recordAcknowledgement(turn, peer.id);
+  if (leadership.replied !== null) recordAcknowledgement(turn, peer.id);
   if (state.gaps !== null) {
     recordQuorumGap(state, sinceMs, time);
     recordGapReport(turn, peer, message);

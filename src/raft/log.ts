@@ -169,8 +169,8 @@ export function entryAt({ base, entries }: LogPart, index: number): Entry | unde
  * Returns the term of the entry at `index`: 0 at index 0, and undefined if the entry is past the end of the
  * log or was compacted.
  */
-export function termAt(log: LogPart, index: number): Term | undefined {
-  return index === log.base.index ? log.base.term : entryAt(log, index)?.term;
+export function termAt({ base, entries }: LogPart, index: number): Term | undefined {
+  return index === base.index ? base.term : entries[index - base.index - 1]?.term;
 }
 
 /** Whether the log contains this entry. Compacted entries always match, because they were committed. */

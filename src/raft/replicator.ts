@@ -91,7 +91,7 @@ export function replicateAndPersist(turn: Turn, leadership: Leadership, entries:
   leadership.durableIndex = lastIndexOf(turn.state.log);
   // No peer has these entries yet, so only a new configuration or a sole voter can commit anything now.
   const { voters } = configurationInForce(turn.state.log).configuration;
-  if (leadership.isChanging || voters.length === 1) advanceCommit(turn);
+  if ((leadership.ready && leadership.isChanging) || voters.length === 1) advanceCommit(turn);
 }
 
 /**
@@ -201,10 +201,11 @@ export function advanceCommit(turn: Turn): void {
   const { state } = turn;
   const { leadership } = state;
   if (leadership === null) return;
-  const matchOf = (id: NodeId): number =>
-    id === state.id
-      ? leadership.durableIndex
-      : (leadership.peers.find((peer) => peer.id === id)?.matchIndex ?? 0);
+  const matchOf = (id: NodeId): number => {
+    if (id === state.id) return leadership.durableIndex;
+    for (const peer of leadership.peers) if (peer.id === id) return peer.matchIndex;
+    return 0;
+  };
   const index = asLogIndex(quorumValue(configurationInForce(state.log).configuration, matchOf));
   if (index <= state.commitIndex || termAt(state.log, index) !== state.currentTerm) return;
 

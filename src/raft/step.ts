@@ -227,7 +227,8 @@ function dispatchMessage(turn: Turn, input: Extract<Input, { type: 'message' }>)
   if (message.term > state.currentTerm + maxMissedTerms) {
     return observe(turn, { type: 'messageRefused', from: message.from, reason: 'impossibleTerm' });
   }
-  recordWriteLatency(state, message.from, message.writeMs ?? 0);
+  if (message.writeMs !== undefined || state.slowWrites !== null)
+    recordWriteLatency(state, message.from, message.writeMs ?? 0);
   switch (message.type) {
     case 'preVoteRequest':
       return handlePreVoteRequest(turn, message);

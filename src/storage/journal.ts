@@ -105,7 +105,8 @@ export class Journal {
 
   /** Writes records at byte offset `from` and returns the offset after the last one. */
   #write(from: number, records: readonly JournalRecord[]): number {
-    this.#grow(from + sizeOf(records));
+    const to = from + sizeOf(records);
+    if (to > this.#bytes.length) this.#grow(to);
     let at = from;
     for (const record of records) {
       const begin = at + lengthBytes;
@@ -123,7 +124,6 @@ export class Journal {
   }
 
   #grow(needed: number): void {
-    if (needed <= this.#bytes.length) return;
     const { byteLength, maxByteLength } = this.#buffer;
     if (needed > maxByteLength) {
       Atomics.store(this.#header, 1, 1n);

@@ -22,7 +22,7 @@ export const raftReplication: MutantsByFile = {
     ],
     ['pitfall 16: compares terms alone', ' || (a.term === b.term && a.index < b.index)', ''],
     ['a log like mine is older', 'a.index < b.index', 'a.index <= b.index'],
-    ['at the base there is no term', 'index === log.base.index ? log.base.term : ', ''],
+    ['at the base there is no term', 'index === base.index ? base.term : ', ''],
     ['what was forgotten agrees with nothing', 'index <= log.base.index || termAt', 'termAt'],
     [
       'the base has the newest configuration',
@@ -77,23 +77,23 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'lease: the contact that brings a T is promised the one before',
-      '  adoptTimeout(state, message, isNewLeader);\n  extendFollowerLease(state, state.contact);\n',
-      '  extendFollowerLease(state, state.contact);\n  adoptTimeout(state, message, isNewLeader);\n',
+      '  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);\n  extendFollowerLease(state, state.contact);\n',
+      '  extendFollowerLease(state, state.contact);\n  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);\n',
     ],
-    ['nobody takes the leader’s T', '  adoptTimeout(state, message, isNewLeader);\n', ''],
+    [
+      'nobody takes the leader’s T',
+      '  if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);\n',
+      '',
+    ],
     ['a failover counts as a gap', 'if (!isNewLeader) recordHeartbeatGap', 'if (true) recordHeartbeatGap'],
     [
       'a leader given up and heard again was never silent',
       'if (!isNewLeader) recordHeartbeatGap',
       'if (state.leaderId === message.from) recordHeartbeatGap',
     ],
-    ['gaps are not kept', '  recordFollowerGap(turn.state, gapMs, turn.time);\n', ''],
-    [
-      'gaps are on the wall clock',
-      'arrived.runningMs - contact.runningMs;\n  recordFollowerGap',
-      'arrived.nowMs - contact.nowMs;\n  recordFollowerGap',
-    ],
-    ['gaps are not reported', 'report: reportGaps(state, time),', 'report: null,'],
+    ['gaps are not kept', 'if (gaps !== null)', 'if (false)'],
+    ['gaps are on the wall clock', 'arrived.runningMs - contact.runningMs', 'arrived.nowMs - contact.nowMs'],
+    ['gaps are not reported', 'report: state.gaps &&', 'report: null &&'],
     ['AppendEntries of an earlier term is taken', 'if (message.term < state.currentTerm) {', 'if (false) {'],
     [
       'AppendEntries of a later term is not followed',
@@ -147,14 +147,10 @@ export const raftReplication: MutantsByFile = {
     ['a leader that is heard leaves k', '  state.failedRounds = 0;\n', ''],
     [
       'pitfall 25: a pre-vote outlives the leader’s return',
-      "  if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);\n  if",
-      '  if',
+      "  if (state.round !== null) reportLoss(turn, closeRound(turn), 'leaderHeard', null);\n",
+      '',
     ],
-    [
-      'a learner gets a timer',
-      '  if (!isVotingMember(state)) return;\n  state.successorWaitMs',
-      '  state.successorWaitMs',
-    ],
+    ['a learner gets a timer', '!state.timers.election.armed && !isVotingMember(state)', 'false'],
     ['a rank is not remembered', '  state.successorWaitMs = message.successorWaitMs;\n', ''],
     ['pitfall 26: a leader that is heard arms nothing', '  resetElectionTimer(turn, state.contact);\n', ''],
     [
@@ -196,7 +192,7 @@ export const raftReplication: MutantsByFile = {
     ],
     ['pitfall 24: the commit goes back', '  if (index <= state.commitIndex) return;\n', ''],
     ['a configuration that changes nothing is news', '!isSameConfiguration(configuration, before)', 'true'],
-    ['a configuration goes unnoticed', 'configurationInForce(state.log) !== before', 'false'],
+    ['a configuration goes unnoticed', 'inForce !== before', 'false'],
     [
       'pitfall 26: a new voter has no timer',
       'if (!state.timers.election.armed && !state.timers.preVote.armed) armElectionTimer(turn);',
@@ -416,7 +412,7 @@ export const raftReplication: MutantsByFile = {
     ['the reply to a message from the future counts', 'message.sent.nowMs > time.nowMs || ', ''],
     ['a success past the end of the log counts', ' || matched > lastIndexOf(state.log)', ''],
     ['contact of a peer goes back', 'peer.contact === null ? sent : laterOf(peer.contact, sent)', 'sent'],
-    ['nobody establishes a leader', '  recordAcknowledgement(turn, peer.id);\n', ''],
+    ['nobody establishes a leader', 'leadership.replied !== null', 'false'],
     ['a heartbeat’s reply moves match and next', 'if (message.entryCount === 0) {', 'if (false) {'],
     ['a mismatch counts as a match', '} else if (message.success) {', '} else if (true) {'],
     ['each copy of a reply sends the next batch', '    if (matched <= peer.matchIndex) return;\n', ''],

@@ -73,7 +73,7 @@ export const raftTimeouts: MutantsByFile = {
     ['a told gap begins anew', 'time.nowMs - gap.ageMs }', 'time.nowMs }'],
     [
       'lease: a follower says the floor',
-      'electionTimeoutMs: timeoutMs,',
+      'electionTimeoutMs: state.timeoutMs,',
       'electionTimeoutMs: state.options.electionTimeoutMs,',
     ],
   ],

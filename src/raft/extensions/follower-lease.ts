@@ -87,9 +87,10 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
   const since = leadership.since[clock] + (isPromise && !usesReportedLeases ? graceMs : 0);
   const timeOf = (id: NodeId): number => {
     if (id === state.id) return time[clock] + (isPromise ? timeoutMs : 0);
-    const peer = leadership.peers.find((candidate) => candidate.id === id);
-    if (peer === undefined || peer.contact === null) return since;
-    return Math.max(peer.contact[clock] + (isPromise ? peer.promisedMs : 0), since);
+    for (const peer of leadership.peers)
+      if (peer.id === id && peer.contact !== null)
+        return Math.max(peer.contact[clock] + (isPromise ? peer.promisedMs : 0), since);
+    return since;
   };
   return quorumValue(configurationInForce(state.log).configuration, timeOf);
 }

@@ -12,7 +12,7 @@ import { isLeaderActive, quorumContactMs } from './follower-lease.js';
 import { configurationInForce } from '../log.js';
 import type { AppendEntriesReply, GapReport, ReportedGap } from '../messages.js';
 import { heightOf, higherOf, type Peak } from './peak.js';
-import type { RaftState } from '../state.js';
+import type { Gaps, RaftState } from '../state.js';
 import type { Time } from '../time.js';
 
 /**
@@ -102,15 +102,12 @@ export function mergeQuorumGap(state: RaftState, from: NodeId, gap: ReportedGap,
 }
 
 /**
- * Builds the gap report for an AppendEntries reply, or returns null if the timeout is fixed. The report holds
- * the worst gaps rather than the latest, so a lost reply does no harm and a new leader learns them
- * immediately.
+ * Builds the gap report for an AppendEntries reply. The report holds the worst gaps rather than the latest, so a
+ * lost reply does no harm and a new leader learns them immediately.
  */
-export function reportGaps(state: RaftState, time: Time): GapReport | null {
-  const { gaps, timeoutMs } = state;
-  if (gaps === null) return null;
+export function reportGaps(state: RaftState, gaps: Gaps, time: Time): GapReport {
   return {
-    electionTimeoutMs: timeoutMs,
+    electionTimeoutMs: state.timeoutMs,
     heard: reported(state, gaps.heard, time),
     answered: reported(state, gaps.quorum, time),
   };
