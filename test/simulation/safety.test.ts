@@ -116,6 +116,8 @@ test('the checker detects a commit that no quorum holds', (t) => {
     for (const { id } of followers) world.setLink(leader.id, id, { up: false });
     world.propose(leader.id, 'y');
     for (const peer of leader.state.leadership?.peers ?? []) peer.matchIndex = asLogIndex(3);
+    // Only during a membership change does a leader count the copies without a reply.
+    if (leader.state.leadership !== null) leader.state.leadership.isChanging = true;
     world.propose(leader.id, 'z');
     world.run(100);
   });
