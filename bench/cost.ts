@@ -11,7 +11,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import type { Cluster, ClusterOptions } from '../src/index.js';
+import type { Cluster } from '../src/cluster/cluster.js';
+import type { ClusterOptions } from '../src/options/cluster-options.js';
 import { startMeter, type Counts } from './support/cost-meter.js';
 
 /** The mean cost of one operation. `functions` counts those that run in at least every second operation, on average. */
@@ -85,7 +86,7 @@ else if (update) writeFileSync(baselineFile, `${JSON.stringify(costs, null, 2)}\
 else checkBaseline();
 
 async function measure({ options, times, run }: Operation): Promise<Cost> {
-  const library = await import('../src/index.js');
+  const library = await import('../src/cluster/cluster.js');
   const cluster = await library.Cluster.start({ ...options, engine: 'simulation', seed: 1, store: 'memory' });
   // The first write opens the client's session.
   await cluster.propose(command);
