@@ -6,6 +6,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { sharedNowMs } from '../base/clock.js';
 import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs, maxFill, maxMegabytesPerSecond } from '../base/limits.js';
+import { clientOf } from '../cluster/cluster.js';
 import { refuseOption } from '../options/option-table.js';
 import type { NodeId } from '../raft/brands.js';
 import { counted, inMs } from '../text/format.js';
@@ -231,7 +232,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         takes: 'processor',
         begin: async ({ cluster, nodes }) => {
           const messages = await burden(cluster, nodes, { type: 'flood', fill });
-          const proposals = floodWithProposals(cluster, fill);
+          const proposals = floodWithProposals(clientOf(cluster).nodes, cluster.nodeIds, fill);
           return { end: async () => void (await Promise.all([proposals.end(), messages.end()])) };
         },
         evaluate: ({ mailbox: { fullest, dropped } }) => ({

@@ -96,15 +96,14 @@ test('any other error in a disk stall is reported when it ends', async (t) => {
   await t.throwsAsync(underWay.end(), { message: 'all is lost' });
 });
 
-/** A stub cluster whose nodes give scripted responses to proposals. */
-function clusterOf(
-  ids: readonly string[],
+/** Stub nodes that give scripted responses to proposals. */
+function nodesOf(
   propose: (id: string, signal: AbortSignal | undefined) => Promise<never>,
 ): Parameters<typeof floodWithProposals>[0] {
-  const node = (id: string): unknown => ({
+  const remote = (id: string): unknown => ({
     propose: (_: unknown, { signal }: { signal?: AbortSignal }) => propose(id, signal),
   });
-  return { nodeIds: ids, node } as unknown as Parameters<typeof floodWithProposals>[0];
+  return { remote } as unknown as Parameters<typeof floodWithProposals>[0];
 }
 
 test.serial('an unresponsive node is sent only a bounded number of proposals', async (t) => {
@@ -112,7 +111,7 @@ test.serial('an unresponsive node is sent only a bounded number of proposals', a
   const sent = new Map<string, number>();
   let beats = 0;
   const flood = floodWithProposals(
-    clusterOf(['n1', 'n2', 'n3'], (id, signal) => {
+    nodesOf((id, signal) => {
       sent.set(id, (sent.get(id) ?? 0) + 1);
       // The third node responds at once, so it sees every tick.
       if (id === 'n3') {
@@ -123,6 +122,7 @@ test.serial('an unresponsive node is sent only a bounded number of proposals', a
         signal?.addEventListener('abort', () => reject(signal.reason));
       });
     }),
+    ['n1', 'n2', 'n3'].map(asNodeId),
     1,
   );
   await eventually(async () => beats >= 6);
