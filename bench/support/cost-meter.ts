@@ -82,12 +82,13 @@ function nameOf(
 }
 
 /**
- * Returns the size of a message: the length of each key, string and typed array, and 8 bytes for any other value. The
- * size from `v8.serialize` depends on how V8 happens to store numbers and arrays.
+ * Returns the size of a message: the length of each key, string and typed array, 8 bytes for a number, and 1 for any
+ * other value. The size from `v8.serialize` depends on how V8 happens to store numbers and arrays.
  */
 function bytesOf(value: unknown): number {
   if (typeof value === 'string' || ArrayBuffer.isView(value))
     return Buffer.byteLength(value as string | Uint8Array);
   if (Array.isArray(value)) return value.reduce((sum: number, item) => sum + bytesOf(item), 0);
-  return value?.constructor === Object ? bytesOf(Object.entries(value)) : 8;
+  if (typeof value === 'number') return 8;
+  return value?.constructor === Object ? bytesOf(Object.entries(value)) : 1;
 }

@@ -27,6 +27,7 @@ import { needsDrain, laneOf, type LaneName, type Mail } from './mail.js';
 import { MailboxLoop } from './mailbox-loop.js';
 import { Mailbox } from './mailbox.js';
 import { openNode, type Opened } from './open-node.js';
+import type { Sent } from './packed.js';
 import { parseMessage } from './parse-message.js';
 import type { ActorEvent, Delivery, NodeInit, NodeStatus, Reply, Strain, ToNode } from './protocol.js';
 import { Reporter } from './reporter.js';
@@ -94,7 +95,6 @@ class Actor {
   readonly #outcomes: Outcomes | null;
   readonly #differences = new Map<NodeId, Difference>();
   readonly #finalComparison: FinalComparison;
-  readonly #hangGate: Int32Array;
   #lastTurn: LastTurn;
   readonly #gaps = new HeartbeatGaps();
   /**
@@ -121,7 +121,6 @@ class Actor {
     const { loop } = runtime;
     const { rules, heartbeatMs } = init.options;
     this.#init = init;
-    this.#hangGate = new Int32Array(init.hangGate);
     this.#runtime = runtime;
     this.#resources = resources;
     this.#setRoster(init.roster);
@@ -218,8 +217,8 @@ class Actor {
       clock: this.#clock,
       eventLoop: loop,
       drain: () => this.#drain(),
-      blockWhileHung: () => this.#hang(),
-      yieldToScript: () => resources.reporter.yieldToScript(),
+      hangGate: new Int32Array(init.hangGate),
+      yieldToScript: loop.at === undefined ? null : () => resources.reporter.yieldToScript(),
       onTurnEnd: () => this.#recordTurn(),
       onStoreFailed: (failure) => resources.transport.storeFailed(failure),
       onBug: (error) => this.#fail(error),
@@ -269,10 +268,7 @@ class Actor {
         };
         this.#resources.transport.listen({
           onInput: (input) => this.#take(input),
-          onDirect: (deliveries, { from, incarnation }) => {
-            if (this.#mailboxLoop.hasBegun)
-              this.#receive(deliveries, { has: (id) => id === from }, incarnation);
-          },
+          onDirect: (messages) => this.#receive(messages),
           onArrived: () => this.#mailboxLoop.run(),
           onClose: resolve,
         });
@@ -321,8 +317,7 @@ class Actor {
           this.#applier.halt(this.#resources.halt, 'snapshot', this.#applier.appliedIndex);
         break;
       case 'deliver':
-        // Before `begin`, the node does not participate and drops all messages.
-        if (this.#mailboxLoop.hasBegun) this.#receive(input.messages, this.#peers, null);
+        this.#receive(this.#validate(input.messages));
         break;
       case 'peerExited':
         if (this.#mailboxLoop.hasBegun) this.#offer({ ...input, arrived: this.#clock.read() });
@@ -337,7 +332,7 @@ class Actor {
         this.#resources.transport.join(input);
         break;
       case 'hang':
-        this.#hang();
+        this.#mailboxLoop.blockWhileHung();
         break;
       case 'stallDisk':
         this.#withBurdens(({ disk }) => disk.set(input.untilMs));
@@ -366,29 +361,27 @@ class Actor {
     for (const id of roster) if (id !== this.#init.id) this.#peers.add(id);
   }
 
-  /**
-   * Validates incoming messages and puts them in the mailbox.
-   *
-   * @param senders The nodes that may have sent them.
-   * @param incarnation The sender's expected incarnation, or null if the router has already checked it.
-   */
-  #receive(
-    deliveries: readonly Delivery[],
-    senders: Pick<ReadonlySet<string>, 'has'>,
-    incarnation: number | null,
-  ): void {
-    const arrived = this.#clock.read();
-    for (const { message: untrusted, sentMs } of deliveries) {
-      const parsed = parseMessage(untrusted, senders, incarnation);
-      if ('message' in parsed) {
-        const { message } = parsed;
-        const isStale = message.term < this.#state.currentTerm;
-        this.#compareOutcomes(message);
-        this.#offer({ type: 'message', message, sentMs, arrived, isStale });
-        this.#countDropsBefore(message, arrived.nowMs);
-      } else if (this.#rejected.count(arrived.nowMs) > 0) {
+  /** Returns the valid ones among the messages from the router, which may have come from another process. */
+  #validate(deliveries: readonly Delivery[]): Sent[] {
+    const valid: Sent[] = [];
+    for (const { message, sentMs } of deliveries) {
+      const parsed = parseMessage(message, this.#peers);
+      if ('message' in parsed) valid.push({ message: parsed.message, sentMs });
+      else if (this.#rejected.count(this.#clock.read().nowMs) > 0)
         this.#report({ type: 'messageRejected', ...parsed });
-      }
+    }
+    return valid;
+  }
+
+  /** Puts messages in the mailbox. Before `begin`, the node does not participate and drops them. */
+  #receive(messages: readonly Sent[]): void {
+    if (!this.#mailboxLoop.hasBegun) return;
+    const arrived = this.#clock.read();
+    for (const { message, sentMs } of messages) {
+      const isStale = message.term < this.#state.currentTerm;
+      if (this.#outcomes !== null) this.#compareOutcomes(this.#outcomes, message);
+      this.#offer({ type: 'message', message, sentMs, arrived, isStale });
+      if (message.dropped !== undefined) this.#countDropsBefore(message, arrived.nowMs);
     }
   }
 
@@ -400,17 +393,12 @@ class Actor {
     this.#mailboxLoop.run();
   }
 
-  #compareOutcomes(message: Message): void {
+  #compareOutcomes(outcomes: Outcomes, message: Message): void {
     this.#finalComparison.observe(message);
-    const difference = this.#outcomes?.compare(message) ?? null;
+    const difference = outcomes.compare(message);
     if (difference === null) return;
     this.#differences.set(difference.peer, difference);
     this.#report({ type: 'outcomesDiffer', ...difference });
-  }
-
-  /** Blocks the thread of a hung node until `resume`, as if it got no CPU time. */
-  #hang(): void {
-    while (Atomics.load(this.#hangGate, 0) === 1) Atomics.wait(this.#hangGate, 0, 1);
   }
 
   /**
@@ -499,8 +487,8 @@ class Actor {
 
   #recordTurn(): void {
     this.#lastTurn = lastTurnOf(this.#state);
-    if (configurationInForce(this.#state.log) === this.#reportedMembers) return;
-    this.#reportedMembers = configurationInForce(this.#state.log);
+    if (this.#lastTurn.members === this.#reportedMembers) return;
+    this.#reportedMembers = this.#lastTurn.members;
     // The supervisor needs the addresses to maintain connections to members in other processes.
     if (this.#reportedMembers.configuration.places !== undefined)
       this.#resources.transport.reportMembers(this.#reportedMembers);

@@ -1,18 +1,19 @@
 /**
  * A MessagePort to one incarnation of a peer, so that messages bypass the supervisor. The supervisor opens a
  * channel where the link has no faults, and revokes it by closing its gates. From that instant, neither end
- * sends or accepts a message, even one in flight.
+ * sends or accepts a message, even one in flight. Both ends run this code in one process, so messages need no
+ * validation.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { workerPlatform, type Platform } from '../base/platform.js';
 import type { Envelope } from '../raft/messages.js';
-import { pack, unpack } from './packed.js';
-import type { Delivery, ChannelEnd, NodeInit } from './protocol.js';
+import { pack, unpack, type Sent } from './packed.js';
+import type { ChannelEnd, NodeInit } from './protocol.js';
 import { SendWindow } from './send-window.js';
 
 export class DirectChannel {
   /** The address fields of incoming messages, which packed messages omit. */
-  readonly addresses: Omit<Envelope, 'term'>;
+  readonly #addresses: Envelope;
   readonly #outgoing: Gate;
   readonly #incoming: Gate;
   readonly #port: MessagePort;
@@ -25,17 +26,17 @@ export class DirectChannel {
     platform: Platform = workerPlatform,
   ) {
     this.#platform = platform;
-    this.addresses = { group: init.group, from: peer, to: init.id, incarnation };
+    this.#addresses = { group: init.group, from: peer, to: init.id, incarnation };
     this.#window = new SendWindow(init, 'to');
     this.#outgoing = new Gate(outgoing);
     this.#incoming = new Gate(incoming);
     this.#port = port;
   }
 
-  listen(onDeliveries: (deliveries: readonly Delivery[]) => void): void {
+  listen(onMessages: (messages: readonly Sent[]) => void): void {
     this.#port.on('message', (posted: Posted) => {
-      const deliveries = this.#accept(posted);
-      if (deliveries !== undefined) onDeliveries(deliveries);
+      const messages = this.#accept(posted);
+      if (messages !== undefined) onMessages(messages);
     });
   }
 
@@ -44,10 +45,10 @@ export class DirectChannel {
    *
    * @returns The number of messages sent, or null if the channel has been revoked.
    */
-  send(deliveries: readonly Delivery[]): number | null {
-    const admitted = this.#window.admit(deliveries, this.#outgoing.inFlight);
+  send(messages: readonly Sent[]): number | null {
+    const admitted = this.#window.admit(messages, this.#outgoing.inFlight) as readonly Sent[];
     if (!this.#outgoing.enter(admitted.length)) return null;
-    const [first] = admitted;
+    const first = admitted[0];
     if (first !== undefined)
       this.#port.postMessage(
         (admitted.length === 1 ? pack(first) : { batch: admitted.map(pack) }) satisfies Posted,
@@ -56,7 +57,7 @@ export class DirectChannel {
   }
 
   /** Synchronously receives the next pending messages, if there are any. */
-  take(): readonly Delivery[] | undefined {
+  take(): readonly Sent[] | undefined {
     if (this.#incoming.inFlight === 0) return undefined;
     const received = this.#platform.receive(this.#port);
     return received && this.#accept(received.message as Posted);
@@ -66,9 +67,12 @@ export class DirectChannel {
     this.#port.close();
   }
 
-  #accept(posted: Posted): readonly Delivery[] | undefined {
-    const batch = 'batch' in posted ? posted.batch : [posted];
-    return this.#incoming.leave(batch.length) ? batch.map((each) => unpack(each, this.addresses)) : undefined;
+  #accept(posted: Posted): readonly Sent[] | undefined {
+    const messages =
+      'batch' in posted
+        ? posted.batch.map((each) => unpack(each, this.#addresses))
+        : [unpack(posted, this.#addresses)];
+    return this.#incoming.leave(messages.length) ? messages : undefined;
   }
 }
 
@@ -97,7 +101,7 @@ export class Gate {
    * through the router.
    */
   enter(messages: number = 1): boolean {
-    return isOpen(Atomics.add(this.#inFlight, 0, messages));
+    return Atomics.add(this.#inFlight, 0, messages) > closed / 2;
   }
 
   /**
@@ -105,7 +109,7 @@ export class Gate {
    * must be dropped.
    */
   leave(messages: number = 1): boolean {
-    return isOpen(Atomics.sub(this.#inFlight, 0, messages));
+    return Atomics.sub(this.#inFlight, 0, messages) > closed / 2;
   }
 
   /** The number of messages that the receiver has not taken yet, or 0 if the gate is closed. */
@@ -123,7 +127,3 @@ export class Gate {
  * The value of a closed gate. It is so far below 0 that further `enter` calls cannot make the gate look open.
  */
 const closed = -(2 ** 30);
-
-function isOpen(inFlight: number): boolean {
-  return inFlight > closed / 2;
-}

@@ -90,11 +90,17 @@ export class Interpreter {
     atMs: number,
     first: ActorEvent | null = null,
   ): Promise<Failure | null> | null {
-    const to = nextPersist(effects);
+    const messages: Message[] = [];
+    let to = 0;
+    for (; to < effects.length; to += 1) {
+      const effect = effects[to] as Effect;
+      if (effect.type === 'persist') break;
+      if (effect.type === 'send') messages.push(effect.message);
+    }
     // Start the sends and the write first, so that peers and the disk work while this thread does the rest.
-    this.#send(effects.slice(0, to));
-    const write = effects[to];
-    const flushed = write?.type === 'persist' ? this.#flush(write, effects.slice(to + 1), cause) : null;
+    if (messages.length > 0) this.#send(messages);
+    const flushed =
+      to < effects.length ? this.#flush(effects[to] as PersistEffect, effects.slice(to + 1), cause) : null;
     if (first !== null) this.#deps.reporter.add(first, cause, atMs);
     for (let at = 0; at < to; at += 1) this.#executeLocal(effects[at], cause, atMs, false);
     return flushed;
@@ -131,10 +137,7 @@ export class Interpreter {
     }
   }
 
-  #send(effects: readonly Effect[]): void {
-    const messages: Message[] = [];
-    for (const effect of effects) if (effect.type === 'send') messages.push(effect.message);
-    if (messages.length === 0) return;
+  #send(messages: readonly Message[]): void {
     const { loop, transport, voteLog } = this.#deps;
     voteLog.sending(messages);
     transport.send(messages, loop.nowMs());
@@ -142,7 +145,7 @@ export class Interpreter {
 
   /** Performs the write, then executes the effects that follow it. */
   async #flush(write: PersistEffect, remaining: readonly Effect[], cause: Cause): Promise<Failure | null> {
-    const { loop, reporter, store, voteLog, beforeWrite } = this.#deps;
+    const { loop, store, voteLog, beforeWrite } = this.#deps;
     const { hardState, entries } = write;
     const startMs = loop.nowMs();
     let heldMs = 0;
@@ -164,24 +167,12 @@ export class Interpreter {
     applyLogWrite(this.#flushed, write);
     const nowMs = loop.nowMs();
     this.#lastWriteMs = nowMs - startMs;
-    reporter.add(
-      {
-        type: 'written',
-        durationMs: this.#lastWriteMs,
-        ...(heldMs > 0 ? { heldMs } : {}),
-        hardState: hardState !== null,
-        entries: entries.length,
-      },
-      cause,
-      nowMs,
-    );
-    return this.execute(remaining, cause, nowMs);
+    const written = {
+      type: 'written',
+      durationMs: this.#lastWriteMs,
+      hardState: hardState !== null,
+      entries: entries.length,
+    } as const;
+    return this.execute(remaining, cause, nowMs, heldMs > 0 ? { ...written, heldMs } : written);
   }
-}
-
-/** Returns the index of the first `persist` effect, or the length of the list if there is none. */
-function nextPersist(effects: readonly Effect[]): number {
-  let at = 0;
-  while (at < effects.length && effects[at]?.type !== 'persist') at += 1;
-  return at;
 }

@@ -20,7 +20,7 @@ import type { Applier } from './applier.js';
 import { causeOf, type Cause } from './cause.js';
 import type { HeartbeatGaps } from './heartbeat-gaps.js';
 import type { Interpreter } from './interpreter.js';
-import type { Mail } from './mail.js';
+import type { Expiry, Mail } from './mail.js';
 import type { Mailbox } from './mailbox.js';
 import type { ActorEvent } from './protocol.js';
 import { isPrecise } from './timers.js';
@@ -36,10 +36,10 @@ interface MailboxLoopDeps {
   readonly eventLoop: EventLoop;
   /** Moves the messages that wait in the node's ports to the mailbox. */
   drain(): void;
-  /** Blocks the thread for as long as a `hang` fault lasts. */
-  blockWhileHung(): void;
-  /** Returns a promise if a simulated node must first let the script react to its latest events. */
-  yieldToScript(): Promise<void> | null;
+  /** Holds 1 for as long as a `hang` fault lasts. */
+  readonly hangGate: Int32Array;
+  /** Only in virtual time: returns a promise if the script must first react to the node's latest events. */
+  readonly yieldToScript: (() => Promise<void> | null) | null;
   /** Called after each turn, once its write has ended. */
   onTurnEnd(): void;
   onStoreFailed(failure: Failure): void;
@@ -68,7 +68,7 @@ export class MailboxLoop {
 
   /** Accepts an item. Returns false if it was dropped because its lane or the sender's quota is full. */
   offer(mail: Mail): boolean {
-    return this.#takeWhileWriting(mail) || this.#deps.mailbox.offer(mail);
+    return (this.#isBusy && this.#takeWhileWriting(mail)) || this.#deps.mailbox.offer(mail);
   }
 
   /** Starts processing the mailbox, unless that is already in progress. It is safe to call this during a turn. */
@@ -88,13 +88,13 @@ export class MailboxLoop {
    * need no promise.
    */
   #handleWaiting(): void {
-    const { mailbox, drain, blockWhileHung, yieldToScript, onBug } = this.#deps;
+    const { mailbox, drain, yieldToScript, onBug } = this.#deps;
     this.#isBusy = true;
     try {
-      while (!this.#isStopping) {
+      while (!this.#isStopping && !mailbox.isEmpty) {
         // Input from another port can overtake the `hang` message.
-        blockWhileHung();
-        const reaction = mailbox.isEmpty ? null : yieldToScript();
+        this.blockWhileHung();
+        const reaction = yieldToScript?.() ?? null;
         if (reaction !== null) {
           this.#work = reaction.then(() => this.#handleWaiting());
           return;
@@ -128,7 +128,8 @@ export class MailboxLoop {
     applier.reportLag(state, time);
     const effects = this.#deps.step(state, input, time);
     gaps.observe(state);
-    const writing = interpreter.execute(effects, cause, time.nowMs, timerFired(mail));
+    const fired = mail.type === 'timer' ? timerFired(mail.expiry) : null;
+    const writing = interpreter.execute(effects, cause, time.nowMs, fired);
     if (writing !== null) return writing.then((failure) => this.#finishWrite(effects, failure));
     this.#deps.onTurnEnd();
     applier.advance(state, time);
@@ -141,7 +142,8 @@ export class MailboxLoop {
     const now = clock.read();
     this.#deps.onTurnEnd();
     if (failure === null) applier.advance(state, now);
-    if (effects.some(isLoss)) onStoreFailed({ ...failureOf('store', lossText), code: 'storeLost' });
+    if (!state.participating && effects.some(isLoss))
+      onStoreFailed({ ...failureOf('store', lossText), code: 'storeLost' });
     if (failure === null) return null;
     // Handle the failure before anything in the mailbox, because a node that cannot write must not reply.
     onStoreFailed({ ...failure, code: 'storeFailed' });
@@ -171,6 +173,12 @@ export class MailboxLoop {
     // These effects include no write, so `execute` completes synchronously.
     void interpreter.execute(effects, this.nextCause(mail, time.nowMs), time.nowMs);
     return true;
+  }
+
+  /** Blocks the thread of a hung node until `resume`, as if it got no CPU time. */
+  blockWhileHung(): void {
+    const { hangGate } = this.#deps;
+    while (Atomics.load(hangGate, 0) === 1) Atomics.wait(hangGate, 0, 1);
   }
 
   /** Numbers an item as the cause of events. Null stands for an event that the actor emits by itself. */
@@ -219,12 +227,7 @@ function isLoss(effect: Effect): boolean {
   return effect.type === 'persist' && effect.hardState?.lost === true;
 }
 
-/**
- * Returns the `timerFired` event for an expired election, pre-vote or vote timer, and null for any other
- * input.
- */
-function timerFired(mail: Mail): ActorEvent | null {
-  if (mail.type !== 'timer' || !isPrecise(mail.expiry.timer)) return null;
-  const { timer, deadlineMs, lateMs, lostMs } = mail.expiry;
-  return { type: 'timerFired', timer, deadlineMs, lateMs, lostMs };
+/** Returns the `timerFired` event for an election, pre-vote or vote timer, and null for any other. */
+function timerFired({ timer, deadlineMs, lateMs, lostMs }: Expiry): ActorEvent | null {
+  return isPrecise(timer) ? { type: 'timerFired', timer, deadlineMs, lateMs, lostMs } : null;
 }

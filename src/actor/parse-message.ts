@@ -13,7 +13,7 @@ import type {
 import type { Time } from '../raft/time.js';
 import { isCount, isRecord } from '../base/guards.js';
 import { continues, isEntry, isPosition, isPromiseMs, isSnapshot } from '../storage/parse-stored.js';
-import { describeValue, notAnObject, wrongField, type FieldName } from './wrong-field.js';
+import { notAnObject, wrongField, type FieldName } from './wrong-field.js';
 
 type Parsed =
   | { readonly message: Message }
@@ -23,21 +23,12 @@ type Parsed =
  * Returns the validated message, or the reason for rejecting it. Never throws.
  *
  * @param peers The nodes that may have sent it.
- * @param incarnation The sender's expected incarnation, or null to accept any.
  */
-export function parseMessage(
-  value: unknown,
-  peers: Pick<ReadonlySet<string>, 'has'>,
-  incarnation: number | null = null,
-): Parsed {
+export function parseMessage(value: unknown, peers: Pick<ReadonlySet<string>, 'has'>): Parsed {
   if (!isRecord(value)) return { reason: 'malformed', detail: notAnObject(value) };
   const { type, from } = value;
   if (typeof from !== 'string' || !peers.has(from)) {
     return { reason: 'unknownSender', detail: wrongField('from', 'a message', from) };
-  }
-  if (incarnation !== null && value['incarnation'] !== incarnation) {
-    const detail = `Expected \`incarnation\` of a message to be ${incarnation}, got ${describeValue(value['incarnation'])}`;
-    return { reason: 'unknownSender', detail };
   }
   const check = checks.get(type);
   if (check === undefined) return { reason: 'unknownType', detail: wrongField('type', 'a message', type) };

@@ -5,7 +5,12 @@
 import { asLogIndex } from '../raft/brands.js';
 import { isSoleVoter, isVoter } from '../raft/configuration.js';
 import { quorumLeaseEndMs } from '../raft/extensions/follower-lease.js';
-import { configurationInForce, lastPositionOf } from '../raft/log.js';
+import {
+  configurationInForce,
+  lastPositionOf,
+  type ConfigurationInForce,
+  type LogPosition,
+} from '../raft/log.js';
 import type { RaftState } from '../raft/state.js';
 import { mayTakeOver } from '../raft/extensions/succession.js';
 import type { Time } from '../raft/time.js';
@@ -25,28 +30,35 @@ type OfActor =
  * The part of the status that is captured after each turn, so that the status never shows state that is still
  * being written.
  */
-export type LastTurn = Omit<NodeStatus, OfActor | 'peers' | 'confirmed' | 'lastContactMs' | 'restartWaitMs'> &
-  Pick<RaftState, 'leadership'>;
+export interface LastTurn extends Pick<
+  RaftState,
+  | 'role'
+  | 'currentTerm'
+  | 'votedFor'
+  | 'leaderId'
+  | 'commitIndex'
+  | 'snapshot'
+  | 'timeoutMs'
+  | 'participating'
+  | 'leadership'
+> {
+  readonly members: ConfigurationInForce;
+  readonly lastLog: LogPosition;
+}
 
 export function lastTurnOf(state: RaftState): LastTurn {
-  const { configuration } = configurationInForce(state.log);
-  const lastLog = lastPositionOf(state.log);
   return {
-    id: state.id,
-    incarnation: state.incarnation,
     role: state.role,
-    learner: !isVoter(configuration, state.id),
-    term: state.currentTerm,
+    currentTerm: state.currentTerm,
     votedFor: state.votedFor,
     leaderId: state.leaderId,
-    configuration,
-    lastLogIndex: lastLog.index,
-    lastLogTerm: lastLog.term,
     commitIndex: state.commitIndex,
-    snapshotIndex: state.snapshot?.position.index ?? asLogIndex(0),
-    electionTimeoutMs: state.timeoutMs,
+    snapshot: state.snapshot,
+    timeoutMs: state.timeoutMs,
     participating: state.participating,
     leadership: state.leadership,
+    members: configurationInForce(state.log),
+    lastLog: lastPositionOf(state.log),
   };
 }
 
@@ -62,13 +74,27 @@ function confirmedUntilMs(state: RaftState, time: Time): number {
 export function statusAt(
   state: RaftState,
   time: Time,
-  { leadership, ...lastTurn }: LastTurn,
+  lastTurn: LastTurn,
   actor: Pick<NodeStatus, OfActor>,
 ): NodeStatus {
   const { contact, followerLeaseUntilMs } = state;
+  const { leadership, members, lastLog } = lastTurn;
   const leads = leadership !== null && leadership === state.leadership;
   return {
-    ...lastTurn,
+    id: state.id,
+    incarnation: state.incarnation,
+    role: lastTurn.role,
+    learner: !isVoter(members.configuration, state.id),
+    term: lastTurn.currentTerm,
+    votedFor: lastTurn.votedFor,
+    leaderId: lastTurn.leaderId,
+    configuration: members.configuration,
+    lastLogIndex: lastLog.index,
+    lastLogTerm: lastLog.term,
+    commitIndex: lastTurn.commitIndex,
+    snapshotIndex: lastTurn.snapshot?.position.index ?? asLogIndex(0),
+    electionTimeoutMs: lastTurn.timeoutMs,
+    participating: lastTurn.participating,
     ...actor,
     peers: (leadership?.peers ?? []).map((peer) => ({
       id: peer.id,

@@ -12,16 +12,14 @@ import type { ConfigurationInForce } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
 import { SharedCounters } from './shared-counters.js';
 import { DirectChannel } from './direct-channel.js';
-import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from './protocol.js';
+import type { Sent } from './packed.js';
+import type { FromNode, ChannelEnd, NodeInit, ToNode } from './protocol.js';
 import { SendWindow } from './send-window.js';
 
 interface Listener {
   onInput(input: ToNode): void;
-  /**
-   * Called for messages from a direct channel. The sender that they name is not yet checked against
-   * `addresses`.
-   */
-  onDirect(deliveries: readonly Delivery[], addresses: DirectChannel['addresses']): void;
+  /** Called for messages from a direct channel. */
+  onDirect(messages: readonly Sent[]): void;
   /** Called after all messages that have arrived so far were passed to the listener. */
   onArrived(): void;
   /** Called when the supervisor closes the port to stop the node, even if that happened before `listen`. */
@@ -64,8 +62,8 @@ export class Transport {
     this.#channels.get(end.peer)?.close();
     const channel = new DirectChannel(end, this.#init, this.#platform);
     this.#channels.set(end.peer, channel);
-    channel.listen((deliveries) => {
-      this.#listener?.onDirect(deliveries, channel.addresses);
+    channel.listen((messages) => {
+      this.#listener?.onDirect(messages);
       this.#arrived();
     });
   }
@@ -82,20 +80,20 @@ export class Transport {
     }
     for (const channel of this.#channels.values()) {
       for (let taken = 0; taken < maxDrainedBatches; taken += 1) {
-        const deliveries = channel.take();
-        if (deliveries === undefined) break;
-        this.#listener?.onDirect(deliveries, channel.addresses);
+        const messages = channel.take();
+        if (messages === undefined) break;
+        this.#listener?.onDirect(messages);
       }
     }
   }
 
   send(messages: readonly Message[], sentMs: number): void {
-    const routed: Delivery[] = [];
-    let toOnePeer: Delivery[] = [];
+    const routed: Sent[] = [];
+    let toOnePeer: Sent[] = [];
     for (let at = 0; at < messages.length; at += 1) {
       const message = messages[at] as Message;
       this.#counters.recordTerm(message);
-      toOnePeer.push({ message: flattenMessage(message), sentMs });
+      toOnePeer.push({ message, sentMs });
       if (messages[at + 1]?.to === message.to) continue;
       if (!this.#sendDirect(message.to, toOnePeer)) for (const each of toOnePeer) routed.push(each);
       toOnePeer = [];
@@ -145,10 +143,10 @@ export class Transport {
   }
 
   /** Returns false if there is no open channel to the peer. */
-  #sendDirect(to: NodeId, deliveries: readonly Delivery[]): boolean {
+  #sendDirect(to: NodeId, messages: readonly Sent[]): boolean {
     const channel = this.#channels.get(to);
     if (channel === undefined) return false;
-    const sent = channel.send(deliveries);
+    const sent = channel.send(messages);
     if (sent !== null) {
       this.#counters.countDirect(sent);
       return true;
@@ -158,9 +156,11 @@ export class Transport {
     return false;
   }
 
-  #sendRouted(deliveries: readonly Delivery[], sentMs: number): void {
+  #sendRouted(routed: readonly Sent[], sentMs: number): void {
     const gate = this.#counters.fromNode;
-    const messages = this.#window.admit(deliveries, gate.inFlight).map(({ message }) => message);
+    const messages = this.#window
+      .admit(routed, gate.inFlight)
+      .map(({ message }) => flattenMessage(message as Message));
     if (messages.length === 0) return;
     gate.enter(messages.length);
     this.#post({ type: 'outgoing', messages, sentMs });

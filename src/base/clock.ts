@@ -115,7 +115,7 @@ export class NodeClock {
     const nowMs = this.#loop.nowMs();
     const lastMs = this.#lastMs;
     this.#lastMs = nowMs;
-    if (this.#isStall(nowMs - lastMs)) {
+    if (nowMs - lastMs > this.#tickMs && this.#isStall(nowMs - lastMs)) {
       this.#alertUntilMs = nowMs + alertMs;
       if (this.#excludesStalls) this.#lostMs += nowMs - lastMs - this.#tickMs;
       this.#onStall(lastMs, nowMs);

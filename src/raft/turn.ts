@@ -34,10 +34,7 @@ export function send(turn: Turn, toStore: string | undefined, message: Message):
   turn.effects.push({ type: 'send', message: sent });
 }
 
-/**
- * Adds `toStore` only if it is defined, because a message with an optional field cannot use the packed
- * encoding of direct ports.
- */
+/** Adds `toStore` only if it is defined, so that other messages are not copied. */
 export function addressTo<M extends Envelope>(toStore: string | undefined, message: M): M {
   return toStore === undefined ? message : { toStore, ...message };
 }

@@ -3,7 +3,6 @@ import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { DirectChannel, Gate } from '../../src/actor/direct-channel.js';
 import type { ChannelEnd, NodeInit } from '../../src/actor/protocol.js';
-import { flattenMessage } from '../../src/base/flat-entries.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import { heartbeat } from './messages.js';
 
@@ -35,7 +34,7 @@ test('once a batch has been received, none of its messages counts as in flight',
     new DirectChannel({ ...end, incarnation: 1 }, { ...init, id } as unknown as NodeInit);
   const sender = open(n2, { peer: n1, outgoing: toN1, incoming: toN2, port: port1 });
   const receiver = open(n1, { peer: n2, outgoing: toN2, incoming: toN1, port: port2 });
-  const delivery = { message: flattenMessage(heartbeat()), sentMs: 0 };
+  const delivery = { message: heartbeat(), sentMs: 0 };
   t.is(sender.send([delivery, delivery, delivery]), 3);
   t.is(receiver.take()?.length, 3);
   t.is(new Gate(toN1).inFlight, 0);

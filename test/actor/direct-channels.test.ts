@@ -1,11 +1,10 @@
 /** What a node sends and accepts over a direct channel to a peer. */
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { Gate } from '../../src/actor/direct-channel.js';
 import { SharedCounters } from '../../src/actor/shared-counters.js';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { pack, unpack } from '../../src/actor/packed.js';
-import { flattenMessage, type FlatMessage } from '../../src/base/flat-entries.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
 import { startLocal, type LocalNode } from './harness.js';
@@ -15,9 +14,8 @@ interface Bench {
   readonly node: LocalNode;
   /** The gates for messages from n2 and to n2. */
   readonly gates: readonly [Gate, Gate];
-  readonly far: MessagePort;
   /** The messages received at the peer's end. */
-  readonly heard: FlatMessage[];
+  readonly heard: Message[];
   say(message: Message): void;
 }
 
@@ -27,7 +25,7 @@ async function withLine(t: Parameters<typeof startLocal>[0]): Promise<Bench> {
   const { port1, port2 } = new MessageChannel();
   const [outgoing, incoming] = [Gate.allocate(), Gate.allocate()];
   const gates = [new Gate(incoming), new Gate(outgoing)] as const;
-  const heard: FlatMessage[] = [];
+  const heard: Message[] = [];
   port2.on('message', (packed: unknown) => {
     const { group, id: from, incarnation } = node.init;
     heard.push(unpack(packed, { group, from, to: asNodeId('n2'), incarnation }).message);
@@ -39,11 +37,10 @@ async function withLine(t: Parameters<typeof startLocal>[0]): Promise<Bench> {
   return {
     node,
     gates,
-    far: port2,
     heard,
     say: (message) => {
       gates[0].enter();
-      port2.postMessage(pack({ message: flattenMessage(message), sentMs: sharedNowMs() }));
+      port2.postMessage(pack({ message, sentMs: sharedNowMs() }));
     },
   };
 }
@@ -60,19 +57,6 @@ test.serial(
     t.deepEqual([counters.sentDirect, Number(counters.highestSentTerm)], [1, 1]);
   },
 );
-
-test.serial('a message that claims another sender or incarnation is dropped', async (t) => {
-  const { node, heard, say, gates, far } = await withLine(t);
-  // Sent unpacked, because the packed form has no sender field.
-  for (const message of [heartbeat({ from: asNodeId('n3') }), heartbeat({ incarnation: 2 })]) {
-    gates[0].enter();
-    far.postMessage({ message, sentMs: sharedNowMs() });
-  }
-  say(heartbeat());
-  await node.until(() => heard[0]);
-  t.is(heard.length, 1);
-  t.is((await node.control.status()).mailbox.rejected, 2);
-});
 
 test.serial(
   'a direct channel with closed gates drops messages in flight, and the next message goes through the router',

@@ -14,7 +14,7 @@ for (const [lane, entryCount] of [
 ] as const) {
   test(`a stale reply for the ${lane} lane is well-formed, goes to that lane, and has no effect on any node`, (t) => {
     const message = staleReply(toN1, entryCount);
-    t.deepEqual(parseMessage(message, new Set(['n2']), 1), { message });
+    t.deepEqual(parseMessage(message, new Set(['n2'])), { message });
     t.is(isControlMessage(message), lane === 'control');
     const nodes = [follower(), followerOf('n2'), candidate(), leader(), leader({ term: 6, log: [1, 6] })];
     for (const node of nodes) {

@@ -48,7 +48,7 @@ test('pitfall 5: messages after a write are sent once it is flushed, and events 
   t.deepEqual(log, ['tell a']);
   disk.succeed();
   t.is(await turn, null);
-  t.deepEqual(log.slice(1), ['tell written', 'send n2', 'set election', 'tell b']);
+  t.deepEqual(log.slice(1), ['send n2', 'tell written', 'set election', 'tell b']);
 });
 
 test('after a failed write nothing is sent or emitted, but timers still follow the core and proposals get replies', async (t) => {

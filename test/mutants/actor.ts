@@ -132,7 +132,11 @@ export const actor: MutantsByFile = {
     ],
     ['what was truncated stays in the log that is shown', '    applyLogWrite(this.#flushed, write);\n', ''],
     ['pitfall 5: nothing waits for a flush', 'await store.write(write);', 'void store.write(write);'],
-    ['pitfall 5: sends before the flush', '#send(effects.slice(0, to))', '#send(effects)'],
+    [
+      'pitfall 5: sends before the flush',
+      'if (messages.length > 0) this.#send(messages);',
+      "this.#send(effects.flatMap((each) => (each.type === 'send' ? [each.message] : [])));",
+    ],
     [
       'pitfall 5: sends behind a failed write',
       "return failureOf('store', error);",
@@ -166,7 +170,7 @@ export const actor: MutantsByFile = {
     ['a node spins for as long as it has stood still', 'deadlineMs + this.#clock.lostMs', 'deadlineMs'],
   ],
   'actor/parse-message.ts': [['the envelope is not checked', 'checkEnvelope(message) ?? ', '']],
-  'actor/packed.ts': [['a short way: optional fields are lost', 'fields === replyFields', 'true']],
+  'actor/packed.ts': [['a short way: optional fields are lost', 'isHalted: list[19]', 'isHalted: undefined']],
   'actor/send-window.ts': [
     ['backpressure: a window has no limit', 'quota.used < this.#limits[lane]', 'true'],
     ['backpressure: a data window grows with its lane', 'Math.min(maxUnreadData, ', 'Math.max(0, '],
@@ -191,12 +195,8 @@ export const actor: MutantsByFile = {
     ],
   ],
   'actor/direct-channel.ts': [
-    [
-      'backpressure: a direct channel is always empty',
-      'deliveries, this.#outgoing.inFlight',
-      'deliveries, 0',
-    ],
-    ['backpressure: a batch leaves the gate as one message', 'leave(batch.length)', 'leave()'],
+    ['backpressure: a direct channel is always empty', 'messages, this.#outgoing.inFlight', 'messages, 0'],
+    ['backpressure: a batch leaves the gate as one message', 'leave(messages.length)', 'leave()'],
   ],
   'actor/transport.ts': [
     ['backpressure: the port to the supervisor is always empty', 'gate.enter(messages.length);', ''],
@@ -239,11 +239,7 @@ export const actor: MutantsByFile = {
       'this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight))',
       'this.#burdens?.disk.waitUntilWritable(isLight)',
     ],
-    [
-      'what comes before the beginning is heard',
-      'if (this.#mailboxLoop.hasBegun) this.#receive(input',
-      'this.#receive(input',
-    ],
+    ['what comes before the beginning is heard', 'if (!this.#mailboxLoop.hasBegun) return;', ''],
     ['the end does not wait for the write under way', 'await lastWrite;', 'void lastWrite;'],
     ['the store is left open', '      await this.#resources.store.close();\n', ''],
     ['status stays as it was in the beginning', 'this.#lastTurn = lastTurnOf(this.#state);\n    if', 'if'],
