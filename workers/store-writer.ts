@@ -1,5 +1,13 @@
 /** Entry point of the thread that writes a node's log and snapshots. */
+import { once } from 'node:events';
 import { workerData, type MessagePort } from 'node:worker_threads';
+import { runThread } from '../src/base/launch.js';
+import { runEach } from '../src/base/thread-reuse.js';
 import { runWriter } from '../src/storage/writer.js';
 
-runWriter((workerData as { readonly port: MessagePort }).port);
+runThread(() =>
+  runEach(workerData, async ({ port }: { readonly port: MessagePort }) => {
+    runWriter(port);
+    await once(port, 'close');
+  }),
+);

@@ -3,9 +3,13 @@ import { openMemoryStore } from '../storage/memory-store.js';
 import { ownerOf, type Store } from '../storage/store.js';
 import type { NodeInit } from './protocol.js';
 
-export async function openStore({ store, group, id }: NodeInit): Promise<Store> {
+export async function openStore({ store, group, id, reusesThreads = false }: NodeInit): Promise<Store> {
   const owner = ownerOf(group, id);
   if (store.kind === 'memory') return openMemoryStore(store.journal, owner);
   const { openDiskStore } = await import('../storage/disk-store.js');
-  return await openDiskStore(store.path, owner, { ...store, isLockedUntilExit: true });
+  return await openDiskStore(store.path, owner, {
+    ...store,
+    reusesThreads,
+    isLockedUntilExit: !reusesThreads,
+  });
 }

@@ -117,9 +117,10 @@ export const turnsPerSlice = 64;
 export const maxDrainedBatches = 1024;
 /**
  * Number of practice elections that warm up a node's thread, without and with V8's code from an earlier thread.
- * More did not shorten real elections.
+ * These only get the code compiled. A thread that a benchmark reuses runs enough for V8's baseline compiler too. Its
+ * optimizing compiler would need seconds for each thread.
  */
-export const warmUpElections = { cold: 6, cached: 2 } as const;
+export const warmUpElections = { cold: 6, cached: 2, reused: 24 } as const;
 /**
  * Limit of V8's young generation for a node's thread, in MB, by store type. Without a limit, V8 collects it
  * only when all of it is used. With a memory store, entries arrive so fast that it pays to keep them in the

@@ -33,6 +33,8 @@ export interface Internals {
   readonly supervisor?: string;
   /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
   readonly isMeasured?: boolean;
+  /** Whether a node restarts on the threads of its last incarnation. Only for nodes in this process. */
+  readonly reusesThreads?: boolean;
   /** Makes virtual time run at this multiple of real time between the start and `stop`. Threads ignore it. */
   readonly speed?: number;
 }
@@ -86,6 +88,7 @@ export class ClusterClient {
         starts: dataDir?.identity.starts ?? {},
         nodeEntry: internals.node ?? null,
         isMeasured: internals.isMeasured ?? measuresWarmNodes(),
+        reusesThreads: internals.reusesThreads ?? false,
         codeCache: (codeCache ??= createCodeCache()),
       },
       internals.supervisor ?? null,

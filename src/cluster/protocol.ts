@@ -33,6 +33,8 @@ export interface SupervisorInit {
   readonly nodeEntry: string | null;
   /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
   readonly isMeasured: boolean;
+  /** Whether a node restarts on the threads of its last incarnation. */
+  readonly reusesThreads: boolean;
   /** The compiled code that the node threads of all clusters in this process share. */
   readonly codeCache: CodeCache;
   /** Carries calls to the methods of `Supervisor`. */

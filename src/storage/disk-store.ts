@@ -42,6 +42,8 @@ interface OpenOptions extends ReadOptions {
    * through the thread pool.
    */
   readonly isLockedUntilExit?: boolean;
+  /** Whether the writer's thread stays for the next store that this thread opens. */
+  readonly reusesThreads?: boolean;
   /**
    * Whether the store is in a private folder that is deleted with its cluster. Such a store is not locked, and so
    * needs no LevelDB: it is never in format 1, and a node starts only after its last incarnation has exited.
@@ -62,7 +64,7 @@ export async function openDiskStore(
   options: OpenOptions = {},
 ): Promise<Store> {
   // The thread starts while this one locks and reads the store.
-  const writer = new WriterThread();
+  const writer = new WriterThread(options.reusesThreads);
   let lock: ClassicLevel | null = null;
   const close = async (): Promise<void> => {
     await writer.close();

@@ -3,10 +3,16 @@ import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from '
 import { failureOf, inContext, type Failure } from '../base/failure.js';
 import { ownThreadOptions } from '../base/launch.js';
 import { packageFiles } from '../base/package-files.js';
+import type { Thread } from '../base/platform.js';
+import { reusingThreads, type StartThread } from '../base/thread-reuse.js';
 import type { LossNotice, WriterReply, WriterRequest } from './writer.js';
 
+const startNew: StartThread = (options) =>
+  new Worker(packageFiles.storeWriter(), { ...ownThreadOptions(), ...options });
+const startOrReuse = reusingThreads(startNew);
+
 export class WriterThread {
-  readonly #worker: Worker;
+  readonly #worker: Thread;
   readonly #port: MessagePort;
   /** The callers that wait for a reply, oldest first. */
   readonly #waiting: ((reply: WriterReply) => void)[] = [];
@@ -16,11 +22,11 @@ export class WriterThread {
   #loss: string | null = null;
   #onLoss: (loss: string) => void = () => {};
 
-  constructor() {
+  /** @param isReused Whether the thread stays after `close`, for the next store that this thread opens. */
+  constructor(isReused = false) {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
-    this.#worker = new Worker(packageFiles.storeWriter(), {
-      ...ownThreadOptions(),
+    this.#worker = (isReused ? startOrReuse : startNew)({
       name: 'store writer',
       workerData: { port: port2 },
       transferList: [port2],

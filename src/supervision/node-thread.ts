@@ -88,6 +88,7 @@ export class NodeThread {
 
   readonly #platform: Platform;
   readonly #worker: Thread;
+  readonly #isReused: boolean;
   readonly #raftPort: MessagePort;
   readonly #window: SendWindow;
   /** Holds 1 while the thread must hang, and 0 otherwise. */
@@ -114,6 +115,7 @@ export class NodeThread {
     platform: Platform = workerPlatform,
   ) {
     this.#platform = platform;
+    this.#isReused = settings.reusesThreads === true;
     this.id = settings.id;
     this.incarnation = settings.incarnation;
     const raft = platform.createChannel();
@@ -220,8 +222,15 @@ export class NodeThread {
     this.#post({ type: 'burden', burden });
   }
 
-  /** Terminates the thread immediately, without cleanup. */
+  /**
+   * Terminates the thread immediately, without cleanup. A reused thread only ends its actor, which has all the
+   * volatile state of the node.
+   */
   terminate(reason: string): Promise<void> {
+    return this.#isReused ? this.stop(reason) : this.#kill(reason);
+  }
+
+  #kill(reason: string): Promise<void> {
     this.#failure ??= failureOf('node', reason);
     void this.#worker.terminate();
     return this.exited;
@@ -247,7 +256,7 @@ export class NodeThread {
   #terminateSoon(): void {
     this.#cancelStop ??= this.#platform.after(
       stopGraceMs,
-      () => void this.terminate('it did not stop in time and was terminated'),
+      () => void this.#kill('it did not stop in time and was terminated'),
     );
   }
 
@@ -259,7 +268,7 @@ export class NodeThread {
         const why = slowStart(limitMs);
         // Treat the timeout as permanent, because a restart would take just as long.
         refused = startError(this.id, failureOf('node', why));
-        void this.terminate(why);
+        void this.#kill(why);
       });
       const receive = (message: FromNode): void => {
         switch (message.type) {
@@ -287,7 +296,7 @@ export class NodeThread {
       this.#raftPort.on('message', receive);
       this.#raftPort.once('close', () => {
         // The exiting thread's cleanup must not take CPU time from the nodes that are now electing a leader.
-        lowerPriority(this.#threadId);
+        if (!this.#isReused) lowerPriority(this.#threadId);
         if (this.#closing) return;
         hasDied = this.#failure === null;
         this.#terminateSoon();

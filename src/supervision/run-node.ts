@@ -17,6 +17,8 @@ const shortTimeoutMs = 100;
 const warmUpAfterMs = 1_000;
 /** After each slice of such a warm-up, the thread rests this many times as long as the slice took. */
 const restPerWork = 4;
+/** With more requests than this besides the heartbeats, a client is busy, and the warm-up would slow it down. */
+const maxIdleRequestsPerSecond = 100;
 /** The largest cluster whose nodes all warm up at the same time. */
 const maxWarmingUp = 9;
 
@@ -31,7 +33,8 @@ export async function runNode(
   warmUpNowMs?: () => number,
 ): Promise<void> {
   const warm = async (pause?: Pause): Promise<void> => {
-    const elections = code?.isWarm === true ? warmUpElections.cached : warmUpElections.cold;
+    const elections =
+      warmUpElections[init.reusesThreads === true ? 'reused' : code?.isWarm === true ? 'cached' : 'cold'];
     if (await warmUp(init, elections, pause, warmUpNowMs)) code?.save('warm');
   };
   if (init.isMeasured === true || init.options.electionTimeoutMs < shortTimeoutMs)
@@ -53,7 +56,7 @@ async function warmUpFirst(init: NodeInit, warm: () => Promise<void>): Promise<v
   });
 }
 
-/** Starts the node at once, and warms up in slices that run only while the node has a live leader. */
+/** Starts the node at once, and warms up in slices that run only while the node has a live leader and no busy client. */
 async function warmUpWhenIdle(init: NodeInit, warm: (pause: Pause) => Promise<void>): Promise<void> {
   const { heartbeatMs } = init.options;
   // The nodes of a large cluster take turns, or their warm-ups together would starve its leader.
@@ -65,12 +68,23 @@ async function warmUpWhenIdle(init: NodeInit, warm: (pause: Pause) => Promise<vo
   const hasLiveLeader = (): boolean =>
     state?.role === 'leader' ||
     ((state?.leaderId ?? null) !== null && sharedNowMs() - (state?.contact?.nowMs ?? 0) < 1.5 * heartbeatMs);
+  let requests = 0;
   const rest = async (ms: number): Promise<boolean> => {
-    await sleep(ms);
-    while (!hasLiveLeader() && !stopped.signal.aborted) await sleep(heartbeatMs);
+    for (let waitMs = ms; !stopped.signal.aborted; waitMs = heartbeatMs) {
+      requests = 0;
+      await sleep(waitMs);
+      if (hasLiveLeader() && requests <= waitMs / heartbeatMs + (waitMs * maxIdleRequestsPerSecond) / 1000)
+        break;
+    }
     return !stopped.signal.aborted;
   };
-  const running = runActor(init, { step: (current, input, time) => step((state = current), input, time) });
+  const running = runActor(init, {
+    step(current, input, time) {
+      const { type } = input.type === 'message' ? input.message : input;
+      if (type === 'propose' || type === 'read' || type === 'appendEntries') requests += 1;
+      return step((state = current), input, time);
+    },
+  });
   await Promise.all([
     running.finally(() => stopped.abort()),
     rest(warmUpAfterMs * turn).then((isRunning) =>

@@ -79,6 +79,16 @@ test.serial('another node opens first, and warms up only while it has a leader',
   t.false(leaderless.code.isSaved);
 });
 
+test.serial('regression: a node does not warm up while a client is busy, but afterwards', async (t) => {
+  const voters = [asNodeId('n1')];
+  const alone = { roster: voters, configuration: { voters, oldVoters: null, learners: [] } };
+  const busy = await start(t, { ...alone, options: { ...slow, heartbeatMs: 30 } });
+  const idle = [await start(t, alone), await start(t, alone)];
+  while (!idle.every(({ code }) => code.isSaved)) await busy.node.propose('1');
+  t.false(busy.code.isSaved);
+  await busy.saved;
+});
+
 /** Runs the file on a new thread, because V8 also has a cache of its own for each thread. */
 async function runOnThread(path: string, cache: CodeCache, slot = 'warm'): Promise<unknown> {
   const module = new URL('../../src/supervision/code-cache.js', import.meta.url).href;

@@ -5,6 +5,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import { alarmAt } from '../../base/clock.js';
 import { workerPlatform, type Platform } from '../../base/platform.js';
+import { reusingThreads } from '../../base/thread-reuse.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import { serveCalls } from '../../actor/remote-calls.js';
 import { Throttle } from '../../actor/throttle.js';
@@ -45,7 +46,15 @@ export async function runSupervisor(
   init: SupervisorInit,
   platform: Platform = workerPlatform,
 ): Promise<void> {
-  serveCalls(init.controlPort, new Supervisor(init, platform, await hostingFor(init)));
+  serveCalls(
+    init.controlPort,
+    new Supervisor(init, init.reusesThreads ? withReusedThreads(platform) : platform, await hostingFor(init)),
+  );
+}
+
+function withReusedThreads(platform: Platform): Platform {
+  const start = reusingThreads((options) => platform.startThread('cachedNode', options));
+  return { ...platform, startThread: (_entry, options) => start(options) };
 }
 
 /**
@@ -394,7 +403,7 @@ export class Supervisor {
   }
 
   #settingsOf(id: NodeId, position: number, incarnation: number, store: StoreInit): NodeSettings {
-    const { options, group, isMeasured } = this.#init;
+    const { options, group, isMeasured, reusesThreads } = this.#init;
     const { voters, learners } = options;
     const marks = this.#records?.issue(id);
     const isFounder = voters.includes(id) || learners.includes(id);
@@ -403,6 +412,7 @@ export class Supervisor {
       group,
       incarnation,
       isMeasured,
+      reusesThreads,
       roster: [...this.#nodes.keys()],
       // A node that joins later learns the membership from the leader, and must not campaign until then.
       configuration: isFounder

@@ -74,7 +74,7 @@ interface InjectedFault {
 }
 
 const crash: FaultDefinition = {
-  about: "terminate the leader's thread",
+  about: 'end the leader at once; it restarts from its store',
   verb: 'crashes',
   leader: 'ended',
   inject: async ({ cluster, leader }) => {

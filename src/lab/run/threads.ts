@@ -55,10 +55,14 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
   const beganMs = sharedNowMs();
   /** Each recorder covers the time from one steady state to the next. */
   let recorder = new Recorder();
-  await using cluster = await startMeasured(optionsToStart(cell.cluster, task.seed), {
-    signal: task.signal,
-    onEvent: (event) => recorder.see(event),
-  });
+  await using cluster = await startMeasured(
+    optionsToStart(cell.cluster, task.seed),
+    {
+      signal: task.signal,
+      onEvent: (event) => recorder.see(event),
+    },
+    mayReuseThreads(cell.cluster),
+  );
   using settings = new InjectedSettings(cluster);
   task.began(cluster);
   const random = createRandom(task.seed);
@@ -80,6 +84,15 @@ export async function measureElections(cell: Cell, task: Task): Promise<void> {
     settled = await settleCase(cluster, cell, task.signal);
     reportFalseElections(recorder, task, context, wasInjected ? null : { id, term });
   }
+}
+
+/**
+ * Whether a node may restart on the threads that it had. A restarted node is usually the next candidate, so new threads
+ * would put cold code into every election. They are needed if the exit of the old ones can be observed: by an exit
+ * notice, or by a state machine, which a crash must not close.
+ */
+function mayReuseThreads({ placement, rules, stateMachine }: ResolvedClusterOptions): boolean {
+  return placement === 'threads' && !rules.exitNotice && stateMachine === null;
 }
 
 /**
@@ -120,10 +133,14 @@ function reportFalseElections(
  * Starts a cluster whose nodes warm up before they start, so that no measurement has cold code or a warm-up in it.
  * It runs in a new subfolder of `dataDir`, so that no cluster continues from the data of another.
  */
-export async function startMeasured(options: ClusterOptions, start: StartOptions): Promise<Cluster> {
+export async function startMeasured(
+  options: ClusterOptions,
+  start: StartOptions,
+  reusesThreads = false,
+): Promise<Cluster> {
   const dataDir =
     options.dataDir && (await nextDataDir(options.dataDir, resolveClusterOptions(options), start.signal));
-  return await startWith({ ...options, dataDir }, { isMeasured: true }, start);
+  return await startWith({ ...options, dataDir }, { isMeasured: true, reusesThreads }, start);
 }
 
 /** Converts resolved options back into options with which `Cluster.start` starts an equivalent cluster. */

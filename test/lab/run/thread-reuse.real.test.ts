@@ -1,0 +1,48 @@
+/** Tests when a benchmark restarts a node on its old threads, and that the node still starts from its store alone. */
+import { getPriority } from 'node:os';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
+import type { ClusterOptions } from '../../../src/options/cluster-options.js';
+import type { ClusterEvent } from '../../../src/supervision/events.js';
+import { temporaryFolder } from '../../cluster/support.js';
+import { testRequiring } from '../../support/requirements.js';
+
+/** Only Linux reports the ids of threads. */
+const onLinux = testRequiring('linux').serial;
+const stateMachine = new URL('../../../src/machine/map.js', import.meta.url);
+
+const rows: [name: string, isReused: boolean, options: (dataDir: string) => ClusterOptions][] = [
+  ['logs in memory', true, () => ({ store: 'memory' })],
+  ['locked stores on disk', true, (dataDir) => ({ dataDir })],
+  ['an exit notice', false, () => ({ store: 'memory', rules: { exitNotice: true } })],
+  ['a state machine', false, () => ({ store: 'memory', stateMachine })],
+];
+
+for (const [name, isReused, options] of rows) {
+  onLinux(
+    `with ${name}, a crashed leader restarts on ${isReused ? 'its old' : 'a new'} thread`,
+    async (t) => {
+      await using folder = await temporaryFolder();
+      const events: ClusterEvent[] = [];
+      let threadIds: Promise<(number | null)[]> | undefined;
+      await runExperiment('bench', [{ elections: 2, cluster: { nodes: 3, ...options(folder.path) } }], {
+        onCluster(cluster) {
+          threadIds = cluster.status().then(({ nodes }) => nodes.map(({ threadId }) => threadId));
+          cluster.subscribe((event) => {
+            events.push(event);
+            if (event.type === 'restarted') t.is(getPriority(Number(event.threadId)), getPriority());
+          });
+        },
+      });
+      const restarts = events.filter((event) => event.type === 'restarted');
+      t.true(restarts.length >= 2);
+      for (const { node, incarnation, threadId, term } of restarts) {
+        t.is((await threadIds)?.includes(threadId), isReused);
+        t.true(term > 0, 'the store has survived');
+        const of = (type: string, number: number) =>
+          events.find((event) => event.type === type && event.node === node && event.incarnation === number);
+        t.like(of('exited', incarnation - 1), { planned: true, reason: 'crash() was called' });
+        t.like(of('started', incarnation), { cause: { kind: 'start' } });
+      }
+    },
+  );
+}
