@@ -23,7 +23,7 @@ const rounds = size(3, 1);
 printHeader(`Wall time of electorate bench: medians of ${rounds} rounds, latency of all their elections`);
 
 for (const { flags, limit } of [
-  { flags: `--elections ${size(60, 2)}`, limit: 65 },
+  { flags: `--elections ${size(60, 2)}`, limit: 100 },
   { flags: `--elections ${size(100, 2)} --election-timeout 12`, limit: 50 },
 ]) {
   console.log(`bench ${flags}`);
@@ -39,7 +39,7 @@ for (const { flags, limit } of [
   });
   if (other !== undefined)
     checkTarget(
-      'wall time relative to the other build, if that is 0.2.0',
+      'wall time relative to the other build, if that is 0.3.0',
       (100 * own) / other,
       '≤',
       limit,
