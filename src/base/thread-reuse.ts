@@ -72,9 +72,10 @@ class ReusedThread {
   }
 
   #endRun(state: 'idle' | 'exited', exitCode: number): void {
+    const wasIdle = this.isIdle;
     this.#state = state;
     this.#thread.unref();
-    this.handle.emit('exit', exitCode);
+    if (!wasIdle) this.handle.emit('exit', exitCode);
   }
 
   #createHandle(): Thread & EventEmitter {

@@ -19,6 +19,8 @@ const warmUpAfterMs = 1_000;
 const restPerWork = 4;
 /** With more requests than this besides the heartbeats, a client is busy, and the warm-up would slow it down. */
 const maxIdleRequestsPerSecond = 100;
+/** After this time a node warms up beside a busy client too, or a loaded service would fail over with cold code. */
+const maxPostponedMs = 30_000;
 /** The largest cluster whose nodes all warm up at the same time. */
 const maxWarmingUp = 9;
 
@@ -69,12 +71,15 @@ async function warmUpWhenIdle(init: NodeInit, warm: (pause: Pause) => Promise<vo
     state?.role === 'leader' ||
     ((state?.leaderId ?? null) !== null && sharedNowMs() - (state?.contact?.nowMs ?? 0) < 1.5 * heartbeatMs);
   let requests = 0;
+  const postponedUntilMs = sharedNowMs() + maxPostponedMs;
+  const yieldsToClient = (waitedMs: number): boolean =>
+    requests > waitedMs / heartbeatMs + (waitedMs * maxIdleRequestsPerSecond) / 1000 &&
+    sharedNowMs() < postponedUntilMs;
   const rest = async (ms: number): Promise<boolean> => {
     for (let waitMs = ms; !stopped.signal.aborted; waitMs = heartbeatMs) {
       requests = 0;
       await sleep(waitMs);
-      if (hasLiveLeader() && requests <= waitMs / heartbeatMs + (waitMs * maxIdleRequestsPerSecond) / 1000)
-        break;
+      if (hasLiveLeader() && !yieldsToClient(waitMs)) break;
     }
     return !stopped.signal.aborted;
   };

@@ -74,7 +74,7 @@ interface InjectedFault {
 }
 
 const crash: FaultDefinition = {
-  about: 'end the leader at once; it restarts from its store',
+  about: 'stop the leader without warning; it restarts from its store',
   verb: 'crashes',
   leader: 'ended',
   inject: async ({ cluster, leader }) => {
