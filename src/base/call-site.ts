@@ -55,8 +55,8 @@ export function traced<T>(result: T, call: Call): T {
   if (result instanceof Promise && result.constructor === Promise)
     return result.catch(function rethrow(error: unknown) {
       const isOverload = error instanceof ElectorateError && error.code === 'mailboxFull';
-      // Under overload most calls are refused, and a stack for each would slow down the others.
-      if (call.site === null && isOverload) throw error;
+      // Under overload most calls are refused, and a stack for each would slow down the others. So would a `throw`.
+      if (call.site === null && isOverload) return result;
       const located = withCaller(error, { ...call, site: call.site ?? siteOf(rethrow) });
       // A refusal for overload has waited already.
       const pause = isOverload ? undefined : retryPause(call.owner);
