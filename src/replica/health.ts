@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeStatus } from '../actor/protocol.js';
-import type { NodeFailure } from '../supervision/client/failures.js';
+import type { NodeFailure } from '../supervision/node-health.js';
 import { isAddress } from '../options/address.js';
 import { maxNodes } from '../base/limits.js';
 import { isNodeId } from '../options/members.js';

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../base/guards.js';
 import { isFailureSource } from '../base/failure.js';
 import { failureFromText } from '../supervision/failure-text.js';
-import type { NodeFailure } from '../supervision/client/failures.js';
+import type { NodeFailure } from '../supervision/node-health.js';
 import type { NodeId } from '../raft/brands.js';
 import { plainText } from '../text/plain-text.js';
 

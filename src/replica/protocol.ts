@@ -1,6 +1,6 @@
 /** The messages between a replica's main thread and its supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
-import type { NodeFailure } from '../supervision/client/failures.js';
+import type { NodeFailure } from '../supervision/node-health.js';
 import type { FromSupervisor } from '../supervision/supervised.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
 import type { ExitSocketOrder } from '../network/exit-socket/holder.js';

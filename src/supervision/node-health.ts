@@ -1,11 +1,25 @@
 /** Tracks the failure that a node's status shows, and decides when a crash loop begins and ends. */
+import type { ErrorCode } from '../base/errors.js';
 import type { Cancel, EventLoop } from '../base/event-loop.js';
-import type { Failure } from '../base/failure.js';
+import type { Failure, FailureSource } from '../base/failure.js';
 import { maxDurationMs } from '../base/limits.js';
-import type { NodeFailure } from './client/failures.js';
 import { CrashLoop } from './crash-loop.js';
 import type { SupervisorObservation } from './events.js';
 import type { SupervisedNode } from './supervised.js';
+
+/** Why a node cannot be counted on. */
+export interface NodeFailure {
+  readonly source?: FailureSource | undefined;
+  readonly code: ErrorCode;
+  /** The name of the system's error, such as `'ENOSPC'`. */
+  readonly errno?: string | null;
+  readonly reason: string;
+  readonly stack?: string | undefined;
+  /** `'failed'`: no restart follows. `'looping'`: restarts do not help so far. `'stopped'`: a write has failed. */
+  readonly state: 'failed' | 'looping' | 'stopped';
+  /** True if a node in a crash loop has started again, and has not exited by itself since. */
+  readonly isRunning?: boolean;
+}
 
 /** What shows that a failure is over. A start proves that of a failed start or write, but a crash may recur. */
 type Proof = 'start' | 'probation';

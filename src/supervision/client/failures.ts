@@ -3,27 +3,13 @@
  * leader. Injected faults never count, because the script that caused them can also end them.
  */
 import type { NodeEvent } from '../../actor/protocol.js';
-import { ElectorateError, type ErrorCode } from '../../base/errors.js';
-import type { FailureSource } from '../../base/failure.js';
+import { ElectorateError } from '../../base/errors.js';
 import { quorumValue } from '../../raft/ballot.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { listed } from '../../text/format.js';
 import type { SupervisorEvent } from '../events.js';
-
-/** Why a node cannot be counted on. */
-export interface NodeFailure {
-  readonly source?: FailureSource | undefined;
-  readonly code: ErrorCode;
-  /** The name of the system's error, such as `'ENOSPC'`. */
-  readonly errno?: string | null;
-  readonly reason: string;
-  readonly stack?: string | undefined;
-  /** `'failed'`: no restart follows. `'looping'`: restarts do not help so far. `'stopped'`: a write has failed. */
-  readonly state: 'failed' | 'looping' | 'stopped';
-  /** True if a node in a crash loop has started again, and has not exited by itself since. */
-  readonly isRunning?: boolean;
-}
+import type { NodeFailure } from '../node-health.js';
 
 /** The error for calls that find no leader. If it `isFinal`, only an operator can bring a quorum back. */
 export interface Outage {

@@ -1,5 +1,6 @@
 import test from 'ava';
-import { Failures, type NodeFailure } from '../../../src/supervision/client/failures.js';
+import type { NodeFailure } from '../../../src/supervision/node-health.js';
+import { Failures } from '../../../src/supervision/client/failures.js';
 import type { SupervisorEvent } from '../../../src/supervision/events.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 
