@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { measureWarmNodes } from '../src/supervision/measured.js';
+import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
 import { idleTickMsFor } from '../src/base/clock.js';
 import { coreOptions } from '../src/options/core-options.js';
 import { summarize, type Summary } from '../src/lab/result/statistics.js';

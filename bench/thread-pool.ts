@@ -3,7 +3,7 @@
  * has. Both loads take the same CPU time, so a difference is time spent waiting for the pool. They take turns on
  * one cluster.
  */
-import { measureWarmNodes } from '../src/supervision/measured.js';
+import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { burnInThreads } from '../src/contention/burners.js';
 import type { RunningLoad } from '../src/contention/running-load.js';

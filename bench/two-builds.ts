@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { measureWarmNodes } from '../src/supervision/measured.js';
+import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
 import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/systems/loopback.js';
 import { median } from '../src/lab/result/statistics.js';

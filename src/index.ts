@@ -33,16 +33,16 @@ export type { LogOptions, NodeHandle, ReadOptions } from './cluster/node-handle.
 export type { CampaignResult } from './cluster/campaign.js';
 export type { EventOf, WaitForOptions } from './cluster/wait-for.js';
 export type { StartOptions } from './cluster/start.js';
-export type { CallOptions } from './supervision/client/call-options.js';
+export type { CallOptions } from './client/call-options.js';
 export type { ClusterEvent, Direction, SupervisorEvent } from './supervision/events.js';
 export type { Leader } from './supervision/leader-view.js';
 export type { Fault } from './cluster/fault-methods.js';
-export type { LinkPolicy, LinkPolicyInput } from './supervision/link.js';
-export type { MessageKind } from './supervision/message-kind.js';
-export type { RouterMetrics } from './supervision/router-metrics.js';
+export type { LinkPolicy, LinkPolicyInput } from './supervision/routing/link.js';
+export type { MessageKind } from './supervision/routing/message-kind.js';
+export type { RouterMetrics } from './supervision/routing/router-metrics.js';
 export type { ClusterNode, ClusterStatus } from './cluster/protocol.js';
 export type { SupervisedNode } from './supervision/supervised.js';
-export type { Answered, Applied, Committed, LogEntry } from './supervision/client/remote-node.js';
+export type { Answered, Applied, Committed, LogEntry } from './client/remote-node.js';
 export type { Delay } from './options/delay.js';
 export { ElectorateError, type ErrorCode, type ErrorDetails } from './base/errors.js';
 export type {

@@ -36,13 +36,15 @@ export const layers: Readonly<Record<string, Layer>> = {
   'index.ts': { contents: 'the main entry point', imports: ['cluster', 'replica'] },
   replica: {
     contents: '`Replica`, for leader election among the processes of a service',
-    imports: ['supervision', 'mandate'],
+    imports: ['client', 'data-dir', 'mandate'],
   },
   cluster: {
     contents:
       '`Cluster`, its supervisor, node processes and remote hosts; `virtual/` runs a cluster in virtual time',
-    imports: ['supervision'],
+    imports: ['client', 'data-dir'],
   },
+  client: { contents: 'calls to the nodes from the main thread', imports: ['supervision'] },
+  'data-dir': { contents: 'ownership of data folders', imports: ['network'] },
   supervision: {
     contents: "what both share: the client, a node's thread and its restarts, the router, the data folder",
     imports: ['network'],

@@ -1,7 +1,7 @@
 /** The data folders that a command takes as its arguments. */
 import { basename, resolve } from 'node:path';
 import { isSystemFile } from '../base/system-files.js';
-import { holdsIdentity } from '../supervision/data-dir/identity.js';
+import { holdsIdentity } from '../data-dir/identity.js';
 import { refuseOption } from '../options/option-table.js';
 
 /** @throws {ElectorateError} `invalidOption` if a folder is named twice */

@@ -4,8 +4,8 @@ import { refuseOption } from '../options/option-table.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Phase, RoundLossReason } from '../raft/events.js';
 import type { RefusalReason, Round } from '../raft/messages.js';
-import type { CallOptions } from '../supervision/client/call-options.js';
-import { nodeDown } from '../supervision/client/remote-node.js';
+import type { CallOptions } from '../client/call-options.js';
+import { nodeDown } from '../client/remote-node.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import type { ClusterClient } from './cluster-client.js';
 

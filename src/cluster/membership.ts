@@ -10,11 +10,11 @@ import { resolveMembers } from '../options/members.js';
 import { refuseOption } from '../options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import type { Members } from '../raft/configuration.js';
-import type { CallOptions } from '../supervision/client/call-options.js';
-import { followLeader } from '../supervision/client/follow-leader.js';
-import type { Nodes } from '../supervision/client/nodes.js';
-import type { RemoteNode } from '../supervision/client/remote-node.js';
-import type { SupervisorCall } from '../supervision/client/supervisor-thread.js';
+import type { CallOptions } from '../client/call-options.js';
+import { followLeader } from '../client/follow-leader.js';
+import type { Nodes } from '../client/nodes.js';
+import type { RemoteNode } from '../client/remote-node.js';
+import type { SupervisorCall } from '../client/supervisor-thread.js';
 import { briefText } from '../text/plain-text.js';
 import type { Supervisor } from './supervisor/supervisor.js';
 

@@ -6,8 +6,8 @@ import { checkMethods } from '../options/arguments.js';
 import { toJson } from '../options/json.js';
 import { checkValue } from '../options/option-table.js';
 import { asLogIndex, type LogIndex, type NodeId } from '../raft/brands.js';
-import { limits, type CallOptions } from '../supervision/client/call-options.js';
-import type { Answered, Applied, LogEntry } from '../supervision/client/remote-node.js';
+import { limits, type CallOptions } from '../client/call-options.js';
+import type { Answered, Applied, LogEntry } from '../client/remote-node.js';
 import type { ClusterClient } from './cluster-client.js';
 
 /** Options of {@link NodeHandle.log}. */

@@ -5,10 +5,10 @@ import type { NodeId, Term } from '../raft/brands.js';
 import type { Role } from '../raft/events.js';
 import type { Leader } from '../supervision/leader-view.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
-import type { CodeCache } from '../supervision/code-cache.js';
-import type { Starts } from '../supervision/data-dir/identity.js';
+import type { CodeCache } from '../supervision/warm-up/code-cache.js';
+import type { Starts } from '../data-dir/identity.js';
 import type { NodeFaultType } from '../supervision/node-faults.js';
-import type { RouterMetrics } from '../supervision/router-metrics.js';
+import type { RouterMetrics } from '../supervision/routing/router-metrics.js';
 
 /** The `workerData` of the supervisor thread. */
 export interface SupervisorInit {

@@ -9,11 +9,11 @@ import {
   type ResolvedClusterOptions,
 } from '../options/cluster-options.js';
 import { refuseOption } from '../options/option-table.js';
-import { checkRuntime } from '../supervision/client/check-runtime.js';
-import { limitedCall } from '../supervision/client/limited-call.js';
-import { checkListener } from '../supervision/client/nodes.js';
-import { adoptLastBenchmark } from '../supervision/data-dir/benchmark-folders.js';
-import { makeTemporaryDataDir, openDataDir, type DataDir } from '../supervision/data-dir/data-dir.js';
+import { checkRuntime } from '../client/check-runtime.js';
+import { limitedCall } from '../client/limited-call.js';
+import { checkListener } from '../client/nodes.js';
+import { adoptLastBenchmark } from '../data-dir/benchmark-folders.js';
+import { makeTemporaryDataDir, openDataDir, type DataDir } from '../data-dir/data-dir.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { checkNiceness } from '../supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';

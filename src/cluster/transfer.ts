@@ -4,10 +4,10 @@ import { timeLimit } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 import { longestTimeout } from '../raft/options.js';
-import type { CallOptions } from '../supervision/client/call-options.js';
-import { followLeader, transferFrom } from '../supervision/client/follow-leader.js';
-import type { Nodes } from '../supervision/client/nodes.js';
-import { transferFailed } from '../supervision/client/remote-node.js';
+import type { CallOptions } from '../client/call-options.js';
+import { followLeader, transferFrom } from '../client/follow-leader.js';
+import type { Nodes } from '../client/nodes.js';
+import { transferFailed } from '../client/remote-node.js';
 import type { Leader } from '../supervision/leader-view.js';
 
 /** Transfers leadership to `wanted`, or with null to the best successor. Resolves with the new leader. */

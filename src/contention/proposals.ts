@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import { ElectorateError } from '../base/errors.js';
 import type { NodeId } from '../raft/brands.js';
-import type { Nodes } from '../supervision/client/nodes.js';
+import type { Nodes } from '../client/nodes.js';
 import type { RunningLoad } from './running-load.js';
 
 type Remotes = Pick<Nodes, 'remote'>;

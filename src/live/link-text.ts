@@ -2,7 +2,7 @@
 import type { Delay } from '../options/delay.js';
 import { percent } from '../report/words.js';
 import type { ClusterEvent } from '../supervision/events.js';
-import { isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/link.js';
+import { isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 import { inMs, listed } from '../text/format.js';
 
 export type LinkChange = Extract<ClusterEvent, { type: 'linkSet' | 'linkCut' }>;

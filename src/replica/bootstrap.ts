@@ -10,7 +10,7 @@ import type { Network } from '../network/network.js';
 import { asLogIndex, asTerm } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
 import type { ConfigurationInForce } from '../raft/log.js';
-import { hasStore, markFounded, recordReplica, storePathOf } from '../supervision/data-dir/data-dir.js';
+import { hasStore, markFounded, recordReplica, storePathOf } from '../data-dir/data-dir.js';
 import type { NodeSupervisor } from '../supervision/node-supervisor.js';
 import type { NodeSettings } from '../supervision/node-thread.js';
 import { isDiskFull, isPassing } from '../supervision/passing-failure.js';

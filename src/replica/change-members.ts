@@ -4,10 +4,10 @@
  */
 import { sharedNowMs } from '../base/clock.js';
 import { warn } from '../base/warn.js';
-import type { CallOptions } from '../supervision/client/call-options.js';
-import { followLeader } from '../supervision/client/follow-leader.js';
-import type { Nodes } from '../supervision/client/nodes.js';
-import type { RemoteNode } from '../supervision/client/remote-node.js';
+import type { CallOptions } from '../client/call-options.js';
+import { followLeader } from '../client/follow-leader.js';
+import type { Nodes } from '../client/nodes.js';
+import type { RemoteNode } from '../client/remote-node.js';
 import { ElectorateError } from '../base/errors.js';
 import { realSleep } from '../base/real-timers.js';
 import { belongsToGroup, type Applicant } from '../network/admission.js';

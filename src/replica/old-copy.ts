@@ -5,7 +5,7 @@
 import type { NodeStatus } from '../actor/protocol.js';
 import { ElectorateError } from '../base/errors.js';
 import { isSoleVoter } from '../raft/configuration.js';
-import { recordReplica } from '../supervision/data-dir/data-dir.js';
+import { recordReplica } from '../data-dir/data-dir.js';
 import type { NodeSupervisor } from '../supervision/node-supervisor.js';
 import { waits } from '../text/waits.js';
 import { findLaterMembers } from './discovery.js';

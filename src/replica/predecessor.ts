@@ -6,7 +6,7 @@
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { ElectorateError } from '../base/errors.js';
-import { hasStore, storePathOf } from '../supervision/data-dir/data-dir.js';
+import { hasStore, storePathOf } from '../data-dir/data-dir.js';
 import { listen } from '../network/server.js';
 import { formatAddress, type Address } from '../options/address.js';
 import type { ResolvedReplicaOptions } from './options.js';

@@ -7,8 +7,8 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { checkAddress } from '../options/address.js';
-import { recordReplica, storePathOf } from '../supervision/data-dir/data-dir.js';
-import { restoreOwner } from '../supervision/data-dir/ownership.js';
+import { recordReplica, storePathOf } from '../data-dir/data-dir.js';
+import { restoreOwner } from '../data-dir/ownership.js';
 import { refuseOption } from '../options/option-table.js';
 import { asLogIndex, asTerm, type NodeId } from '../raft/brands.js';
 import {

@@ -1,6 +1,6 @@
 /** Reads the data folder of a stopped replica for a recovery, without changing it. */
-import { hasStore, storePathOf } from '../supervision/data-dir/data-dir.js';
-import { requireIdentity, type ReplicaRecord } from '../supervision/data-dir/identity.js';
+import { hasStore, storePathOf } from '../data-dir/data-dir.js';
+import { requireIdentity, type ReplicaRecord } from '../data-dir/identity.js';
 import { ElectorateError, type ErrorCode } from '../base/errors.js';
 import { refuseOption } from '../options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';

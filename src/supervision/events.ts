@@ -6,7 +6,7 @@ import type { Burden, WriteDelay } from '../actor/burden.js';
 import type { NodeEvent } from '../actor/protocol.js';
 import type { ErrorCode } from '../base/errors.js';
 import type { NodeId, Term } from '../raft/brands.js';
-import type { ResolvedLinkPolicy } from './link.js';
+import type { ResolvedLinkPolicy } from './routing/link.js';
 
 /** Selects the links of a node: `'in'` for messages to it, `'out'` for messages from it, or `'both'`. */
 export type Direction = 'in' | 'out' | 'both';

@@ -19,7 +19,7 @@ import { eventFields, NodeHealth, type NodeFailure } from './node-health.js';
 import type { CurrentIncarnation, Exit, NodeState } from './node-state.js';
 import type { NodeIncarnation, NodeSettings, NodeThreadListener } from './node-thread.js';
 import { RestartPlanner, type Plan } from './restart-planner.js';
-import type { Router } from './router.js';
+import type { Router } from './routing/router.js';
 import type { SupervisedNode } from './supervised.js';
 
 /** The services that a cluster's or a replica's supervisor provides to this class. */

@@ -15,7 +15,7 @@ import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { unreachable } from '../raft/invariant.js';
 import { heapRemedy, slowStart } from '../text/exit-reasons.js';
-import type { CodeCache } from './code-cache.js';
+import type { CodeCache } from './warm-up/code-cache.js';
 import { drain } from './drain.js';
 import { lowerPriority } from './priority.js';
 

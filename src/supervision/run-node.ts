@@ -7,9 +7,9 @@ import type { NodeInit } from '../actor/protocol.js';
 import { warmUpElections } from '../base/limits.js';
 import type { RaftState } from '../raft/state.js';
 import { step } from '../raft/step.js';
-import type { CompiledCode } from './code-cache.js';
-import type { Pause } from './fast-forward-loop.js';
-import { warmUp } from './warm-up.js';
+import type { CompiledCode } from './warm-up/code-cache.js';
+import type { Pause } from './warm-up/fast-forward-loop.js';
+import { warmUp } from './warm-up/warm-up.js';
 
 /** Below this election timeout, cold code is a large part of an election, and a warm-up could cause a false one. */
 const shortTimeoutMs = 100;

@@ -6,7 +6,7 @@ import { createServer, type Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '../base/errors.js';
 import type { Leader } from '../supervision/leader-view.js';
-import { measureWarmNodes } from '../supervision/measured.js';
+import { measureWarmNodes } from '../supervision/warm-up/measured.js';
 import type { ReplicaOptions } from '../replica/options.js';
 import { Replica } from '../replica/replica.js';
 

@@ -6,8 +6,8 @@ import { coreOptions } from '../../src/options/core-options.js';
 import { runActor } from '../../src/actor/actor.js';
 import type { Runtime } from '../../src/actor/runtime.js';
 import { nodeEventLoop } from '../../src/base/clock.js';
-import { KeepAlive } from '../../src/supervision/client/keep-alive.js';
-import { Requests, type NodeReply } from '../../src/supervision/client/requests.js';
+import { KeepAlive } from '../../src/client/keep-alive.js';
+import { Requests, type NodeReply } from '../../src/client/requests.js';
 import { flattenMessage, type FlatMessage } from '../../src/base/flat-entries.js';
 import type {
   FromNode,

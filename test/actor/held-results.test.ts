@@ -2,7 +2,7 @@
 import test from 'ava';
 import { HeldResults } from '../../src/actor/held-results.js';
 import { sliceBytes } from '../../src/actor/protocol.js';
-import { SliceFetcher } from '../../src/supervision/client/slice-fetcher.js';
+import { SliceFetcher } from '../../src/client/slice-fetcher.js';
 import { ResultPacker } from '../../src/machine/large-result.js';
 import { digestOf, Outcomes } from '../../src/machine/outcomes.js';
 import { asNodeId } from '../../src/raft/brands.js';

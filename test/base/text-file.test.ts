@@ -11,7 +11,7 @@ import { pageEnd, readRecording } from '../../src/live/recording.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import { readCertificate } from '../../src/network/credentials.js';
 import { readCredentials } from '../../src/replica/options.js';
-import { claim, findIdentity } from '../../src/supervision/data-dir/identity.js';
+import { claim, findIdentity } from '../../src/data-dir/identity.js';
 import type { Result } from '../../src/lab/result/result.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { savedVariants } from '../support/saved-variants.js';

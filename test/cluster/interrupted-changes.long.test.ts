@@ -1,7 +1,7 @@
 /** Tests that every interrupted membership call can be repeated, and that `nodeIds` follows the configuration. */
 import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import type { CallOptions } from '../../src/supervision/client/call-options.js';
+import type { CallOptions } from '../../src/client/call-options.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
 import { poll, quick, simulated, temporaryFolder } from './support.js';
 import { collectWarnings } from './warnings.js';

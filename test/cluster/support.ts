@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Cluster } from '../../src/cluster/cluster.js';
 import type { EventOf } from '../../src/cluster/wait-for.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
-import type { LogEntry } from '../../src/supervision/client/remote-node.js';
+import type { LogEntry } from '../../src/client/remote-node.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 import type { NodeId } from '../../src/raft/brands.js';
 

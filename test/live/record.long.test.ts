@@ -3,7 +3,7 @@ import test from 'ava';
 import { sharedNowMs } from '../../src/base/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { record } from '../../src/lab/index.js';
-import type { LinkPolicyInput } from '../../src/supervision/link.js';
+import type { LinkPolicyInput } from '../../src/supervision/routing/link.js';
 import { quick } from '../cluster/support.js';
 
 type Action = (cluster: Cluster, leader: string, a: string, b: string) => Promise<unknown>;

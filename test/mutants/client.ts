@@ -2,14 +2,14 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const client: MutantsByFile = {
-  'supervision/client/follow-leader.ts': [
+  'client/follow-leader.ts': [
     [
       'a membership change or transfer stays with a hung leader',
       'return (nodes.current?.term ?? 0) > term ? replaced : null;',
       'return null;',
     ],
   ],
-  'supervision/client/nodes.ts': [
+  'client/nodes.ts': [
     [
       'a failed majority makes the client forget its live leader',
       "if (error.code === 'nodeDown') this.checkQuorum();",

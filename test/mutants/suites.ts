@@ -15,7 +15,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   machine: ['machine/', 'machine/stuck.'],
   network: ['network/'],
   replica: ['replica/replacement.'],
-  supervision: ['cluster/random-calls/'],
+  client: ['cluster/random-calls/'],
   storage: ['storage/'],
 };
 

@@ -85,7 +85,7 @@ test('embedding a cluster loads comlink and no other package', (t) => {
 });
 
 test('the runtime that the simulation runs gets its clock, timers, channels and threads from its platform', (t) => {
-  const runtime = /^src\/(?:actor|machine|cluster(?!\/(?:hosts|virtual)\/)|supervision(?!\/data-dir\/))\//u;
+  const runtime = /^src\/(?:actor|machine|cluster(?!\/(?:hosts|virtual)\/)|client|supervision)\//u;
   const real =
     /\b(?:set(?:Timeout|Interval|Immediate)|real(?:Timeout|Sleep|Immediate)|sharedNowMs|Date\.now|Math\.random|receiveMessageOnPort|new (?:Worker|MessageChannel))\(|\btimeLimit\(\w+\)/u;
   const comments = /\/\*[^]*?\*\/|\/\/.*/gu;
@@ -97,11 +97,11 @@ test('the runtime that the simulation runs gets its clock, timers, channels and 
     // The simulation replaces these files, or does not reach that code.
     [
       'src/actor/gc-monitor.ts',
+      'src/client/check-runtime.ts',
       'src/cluster/supervisor/start-records.ts',
       'src/machine/output.ts',
-      'src/supervision/client/check-runtime.ts',
       'src/supervision/run-node.ts',
-      'src/supervision/warm-up.ts',
+      'src/supervision/warm-up/warm-up.ts',
     ],
   );
 });

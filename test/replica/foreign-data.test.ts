@@ -8,8 +8,8 @@ import { versions } from '../../src/network/versions.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { checkReply } from '../../src/replica/foreign-data.js';
-import { KeepAlive } from '../../src/supervision/client/keep-alive.js';
-import { Nodes } from '../../src/supervision/client/nodes.js';
+import { KeepAlive } from '../../src/client/keep-alive.js';
+import { Nodes } from '../../src/client/nodes.js';
 import { spoilt } from '../network/spoilt.js';
 import { seeded, seedCount } from '../support/seeded.js';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Replica } from '../../src/replica/replica.js';
-import { recordReplica } from '../../src/supervision/data-dir/data-dir.js';
+import { recordReplica } from '../../src/data-dir/data-dir.js';
 import { eventually } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { Group } from './group.js';

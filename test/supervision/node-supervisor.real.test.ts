@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from 'ava';
 import type { SupervisorObservation } from '../../src/supervision/events.js';
 import { NodeThread, type NodeIncarnation } from '../../src/supervision/node-thread.js';
 import { NodeSupervisor } from '../../src/supervision/node-supervisor.js';
-import { Router } from '../../src/supervision/router.js';
+import { Router } from '../../src/supervision/routing/router.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { coreOptions } from '../../src/options/core-options.js';
 import { asNodeId } from '../../src/raft/brands.js';

@@ -35,7 +35,7 @@ import { HostSecret, secretHeader } from './host-secret.js';
 import type { ToHosted } from './hosted-node.js';
 import { forkNode } from './fork-node.js';
 import { isFromHosted } from './node-process.js';
-import { makeProcessFolder } from '../../supervision/data-dir/process-folder.js';
+import { makeProcessFolder } from '../../data-dir/process-folder.js';
 import { Watchdog } from '../watchdog.js';
 
 /**

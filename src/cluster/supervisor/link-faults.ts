@@ -8,8 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import type { Direction, SupervisorObservation } from '../../supervision/events.js';
-import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../../supervision/link.js';
-import type { Router } from '../../supervision/router.js';
+import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../../supervision/routing/link.js';
+import type { Router } from '../../supervision/routing/router.js';
 
 /** One node, or `'*'` for every node. */
 export type LinkEnd = NodeId | '*';

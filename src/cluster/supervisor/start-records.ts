@@ -6,8 +6,8 @@
  */
 import type { NodeId } from '../../raft/brands.js';
 import type { StartMarks } from '../../storage/store.js';
-import { markFounded, recordNodes, recordStarts } from '../../supervision/data-dir/data-dir.js';
-import type { Starts } from '../../supervision/data-dir/identity.js';
+import { markFounded, recordNodes, recordStarts } from '../../data-dir/data-dir.js';
+import type { Starts } from '../../data-dir/identity.js';
 import type { SupervisorInit } from '../protocol.js';
 
 /**

@@ -14,7 +14,7 @@ import { ElectorateError } from '../../base/errors.js';
 import { nodeOptions } from '../../options/node-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { createJournal } from '../../storage/memory-store.js';
-import { hasStore, storePathOf } from '../../supervision/data-dir/data-dir.js';
+import { hasStore, storePathOf } from '../../data-dir/data-dir.js';
 import type {
   Direction,
   RejectionReason,
@@ -28,13 +28,13 @@ import {
   type NodeSettings,
   type NodeThreadListener,
 } from '../../supervision/node-thread.js';
-import type { ResolvedLinkPolicy } from '../../supervision/link.js';
+import type { ResolvedLinkPolicy } from '../../supervision/routing/link.js';
 import { NodeSupervisor } from '../../supervision/node-supervisor.js';
-import { PortChannels } from '../../supervision/port-channels.js';
+import { PortChannels } from '../../supervision/routing/port-channels.js';
 import { checkNiceness, setThreadPriority } from '../../supervision/priority.js';
 import type { Injection, SupervisorInit, SupervisorStatus } from '../protocol.js';
 import type { FromSupervisor } from '../../supervision/supervised.js';
-import { Router } from '../../supervision/router.js';
+import { Router } from '../../supervision/routing/router.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { LinkFaults, type LinkEnd, type LinkMode } from './link-faults.js';
 import { StartRecords } from './start-records.js';

@@ -1,7 +1,7 @@
 /**
  * Finds the periods in which an injected fault affected the link from one node to another. No side effects.
  */
-import { isPerfect } from '../../supervision/link.js';
+import { isPerfect } from '../../supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { KeptEvent } from './recorder.js';
 import type { Span } from './spans.js';

@@ -9,7 +9,7 @@ import {
   layersOf,
   perfectLink,
   type ResolvedLinkPolicy,
-} from '../../supervision/link.js';
+} from '../../supervision/routing/link.js';
 import { breaksLink, isLinkEvent, type LinkEvent } from './broken-links.js';
 
 export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'>;

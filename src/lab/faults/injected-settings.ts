@@ -6,7 +6,7 @@ import { realImmediate } from '../../base/real-timers.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../supervision/events.js';
-import type { LinkPolicy } from '../../supervision/link.js';
+import type { LinkPolicy } from '../../supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Cell } from '../result/cell.js';
 import { delayBetween, pairsOf } from './network.js';

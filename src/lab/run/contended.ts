@@ -11,7 +11,7 @@ import { heldInterval } from '../../base/held-timers.js';
 import { ownProcessEnvironment } from '../../base/launch.js';
 import { killTree } from '../../base/process-tree.js';
 import { seedOf } from '../../base/random-streams.js';
-import { makeProcessFolder } from '../../supervision/data-dir/process-folder.js';
+import { makeProcessFolder } from '../../data-dir/process-folder.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
 import type { ExternalLoad } from '../../contention/load-generator.js';
 import { Watchdog } from '../../cluster/watchdog.js';

@@ -10,8 +10,8 @@ import { isSystemFile } from '../../base/system-files.js';
 import { stateFormOf } from '../../machine/state-machine-host.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { refuseOption } from '../../options/option-table.js';
-import { freshSubfolder, whyUnfit } from '../../supervision/data-dir/benchmark-folders.js';
-import { findIdentity, holdsIdentity, identityFileName } from '../../supervision/data-dir/identity.js';
+import { freshSubfolder, whyUnfit } from '../../data-dir/benchmark-folders.js';
+import { findIdentity, holdsIdentity, identityFileName } from '../../data-dir/identity.js';
 import type { Cell } from '../result/cell.js';
 
 /** Returns the URL of the state machine of a case with `writes`. */

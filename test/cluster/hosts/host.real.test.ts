@@ -18,7 +18,7 @@ import { Cluster } from '../../../src/cluster/cluster.js';
 import { secretHeader } from '../../../src/cluster/hosts/host-secret.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
 import { hostProtocol, readToHost } from '../../../src/cluster/hosts/host-frames.js';
-import { findProcessFolders } from '../../../src/supervision/data-dir/process-folder.js';
+import { findProcessFolders } from '../../../src/data-dir/process-folder.js';
 import { maxClustersPerHost } from '../../../src/base/limits.js';
 import { readRefusal } from '../../../src/network/peer-connection.js';
 import type { Refusal } from '../../../src/network/refusal.js';

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
-import { findProcessFolders } from '../../../src/supervision/data-dir/process-folder.js';
+import { findProcessFolders } from '../../../src/data-dir/process-folder.js';
 import { makeAuthority, makeCredentials } from '../../../src/network/certificates.js';
 import { readCertificate } from '../../../src/network/credentials.js';
 import { eventually, temporaryFolder, valuesAt } from '../support.js';

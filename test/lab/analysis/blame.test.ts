@@ -1,5 +1,5 @@
 import test from 'ava';
-import { perfectLink } from '../../../src/supervision/link.js';
+import { perfectLink } from '../../../src/supervision/routing/link.js';
 import type { Resource } from '../../../src/contention/load-generator.js';
 import { fixedDelay } from '../../../src/options/delay.js';
 import { blameFor, blameForLostQuorum, type Suspicion } from '../../../src/lab/analysis/blame.js';
