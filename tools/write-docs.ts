@@ -11,7 +11,7 @@ import { format } from 'oxfmt';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { measureFigure16 } from '../src/lab/experiments/figure-16.js';
 import { explanationReport } from '../src/report/explain.js';
-import { renderPictures } from '../src/report/pictures.js';
+import { renderPictures } from '../src/report/render/pictures.js';
 import { reportOf } from '../src/report/report.js';
 import { docs, pages, putTable, runSessions, tables } from './docs.js';
 

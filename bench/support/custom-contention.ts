@@ -19,7 +19,7 @@ import type { Election } from '../../src/lab/result/election.js';
 import { findElections } from '../../src/lab/analysis/find-elections.js';
 import { Recorder } from '../../src/lab/analysis/recorder.js';
 import { settle } from '../../src/lab/faults/settle.js';
-import { slicesOf, suspensionsOf } from '../../src/lab/analysis/slices.js';
+import { slicesOf, suspensionsOf } from '../../src/lab/blame/slices.js';
 import type { WatchedRun } from '../../src/lab/analysis/watched-run.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
 

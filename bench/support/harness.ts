@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describeMachine, type Machine } from '../../src/lab/result/machine.js';
 import type { Result } from '../../src/lab/result/result.js';
 import { reportOf } from '../../src/report/report.js';
-import { renderText } from '../../src/report/text.js';
+import { renderText } from '../../src/report/render/text.js';
 
 /** Whether `--smoke` was passed. A smoke run takes seconds and only checks that the benchmark works. */
 export const isSmoke: boolean = process.argv.includes('--smoke');

@@ -4,7 +4,7 @@
  */
 import { Help, Option, type Command } from 'commander';
 import type { Block } from '../report/blocks.js';
-import { renderText } from '../report/text.js';
+import { renderText } from '../report/render/text.js';
 
 /** The parts of a command's definition that its help shows after the options. */
 export interface HelpSpec {

@@ -1,6 +1,6 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
 import { checkValue, refuseOption } from '../options/option-table.js';
-import type { Limit } from '../report/limits.js';
+import type { Limit } from './check-limits.js';
 import type { Options } from './command.js';
 import { parseMs } from './flag-values.js';
 

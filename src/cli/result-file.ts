@@ -2,7 +2,7 @@
 import { removePath } from '../base/files.js';
 import { textOf } from '../lab/result/long-result.js';
 import type { Result } from '../lab/result/result.js';
-import { isMeasured } from '../report/conditions.js';
+import { isMeasured } from '../report/setup/conditions.js';
 import { holdsCompleteResult, isFile, partialPathOf, writeDocument } from './output.js';
 
 const minIntervalMs = 1000;

@@ -1,16 +1,16 @@
 /** The commands that read saved results: `explain`, `compare` and `replay`. */
 import { resolve } from 'node:path';
-import { compareCases } from '../lab/analysis/compare.js';
+import { compareCases } from '../lab/comparison/compare.js';
 import type { Election } from '../lab/result/election.js';
 import { readResult } from '../lab/result/read.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { checkValue, refuseOption, resolveOptions } from '../options/option-table.js';
 import { say } from '../report/blocks.js';
-import { setupDifferences } from '../report/setup-differences.js';
+import { setupDifferences } from '../report/setup/setup-differences.js';
 import { comparisonReport, verdictOf } from '../report/compare.js';
 import { explanationReport } from '../report/explain.js';
-import { renderMarkdown } from '../report/markdown.js';
-import { flushWarnings, preparedDataNotes } from '../report/storage.js';
+import { renderMarkdown } from '../report/render/markdown.js';
+import { flushWarnings, preparedDataNotes } from '../report/setup/storage.js';
 import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
 import { replay } from './replay.js';

@@ -5,7 +5,7 @@ import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { warningDays } from '../replica/renewal.js';
 import { survey, type Member, type Survey } from '../replica/survey.js';
 import { say, type Block } from '../report/blocks.js';
-import { renderText } from '../report/text.js';
+import { renderText } from '../report/render/text.js';
 import type { CommandSpec } from './command.js';
 
 const table = {

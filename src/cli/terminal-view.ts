@@ -13,7 +13,7 @@ import type { SupervisedNode } from '../supervision/supervised.js';
 import { messageOf } from '../base/errors.js';
 import type { Block } from '../report/blocks.js';
 import { unusedName, actions } from '../live/browser/actions.js';
-import { renderText, wrap } from '../report/text.js';
+import { renderText, wrap } from '../report/render/text.js';
 import { callCluster } from '../live/calls.js';
 import { Interrupted } from './exit.js';
 import { timeWidth } from '../live/event-text.js';

@@ -1,7 +1,7 @@
 /** Prints reports and progress bars to the terminal. */
 import { styleText } from 'node:util';
 import type { Report } from '../report/blocks.js';
-import { renderText } from '../report/text.js';
+import { renderText } from '../report/render/text.js';
 
 /** Prints a report at the terminal's width, in color if supported. Respects `NO_COLOR` and `FORCE_COLOR`. */
 export function print(report: Report, stream: NodeJS.WriteStream = process.stdout): void {

@@ -17,7 +17,7 @@
 import { checked } from '../options/arguments.js';
 import * as burners from '../contention/burners.js';
 import * as recording from '../live/record.js';
-import * as comparison from './analysis/compare.js';
+import * as comparison from './comparison/compare.js';
 import * as explanation from './analysis/explain.js';
 import * as ablation from './experiments/ablate.js';
 import * as advice from './experiments/advise.js';

@@ -1,7 +1,7 @@
 /** Streams the timeline events of a running cluster, for the live page and for `up --record`. */
 import type { Cluster } from '../cluster/cluster.js';
 import type { WatchedElection } from '../lab/analysis/election-history.js';
-import { explanationMarkup } from '../report/page.js';
+import { explanationMarkup } from '../report/render/page.js';
 import type { TimelineEvent } from './browser/timeline.js';
 import type { LogLine } from './condensed-log.js';
 import { timeWidth } from './event-text.js';

@@ -2,7 +2,7 @@
 import type { NodeStatus } from '../actor/protocol.js';
 import type { EventLoop } from '../base/event-loop.js';
 import type { ClusterEvent } from '../supervision/events.js';
-import { breaksLink, isLinkEvent } from '../lab/analysis/broken-links.js';
+import { breaksLink, isLinkEvent } from '../lab/blame/broken-links.js';
 import { isOfNode } from '../lab/analysis/recorder.js';
 import type { NodeId } from '../raft/brands.js';
 import { initialNodeView, type TimelineEvent, type NodeView } from './browser/timeline.js';

@@ -1,8 +1,8 @@
 /** Builds the live page, which also plays recordings: one HTML file with inline styles and scripts. */
 import type { TimelineEvent } from './browser/timeline.js';
-import { markup, trusted } from '../report/markup.js';
-import { electionDialog, pageHead, readScripts } from '../report/page.js';
-import { pageStyle } from '../report/style.js';
+import { markup, trusted } from '../report/render/markup.js';
+import { electionDialog, pageHead, readScripts } from '../report/render/page.js';
+import { pageStyle } from '../report/render/style.js';
 
 /** Browser modules shared with the HTML report. They are inlined before the live page's own. */
 const sharedScripts = ['elements.js', 'escape.js', 'dialog.js'];

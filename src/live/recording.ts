@@ -19,7 +19,7 @@ import {
 } from '../lab/result/shape.js';
 import { isReplicationEvent, type TimelineEvent, type NodeView } from './browser/timeline.js';
 import { serializeEvents } from './page.js';
-import { signature } from '../report/signature.js';
+import { signature } from '../report/render/signature.js';
 import type { EventFeed } from './feed.js';
 
 /**

@@ -7,7 +7,7 @@ import type { CellResult, JudgedSituation, Result } from '../lab/result/result.j
 import { differenceOf, type Difference } from '../lab/result/difference.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
-import { describeFault, conditions, warnings } from './conditions.js';
+import { describeFault, conditions, warnings } from './setup/conditions.js';
 import { byTime } from './shared.js';
 import { counted, formatDifference, digits } from './words.js';
 

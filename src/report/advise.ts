@@ -4,7 +4,7 @@ import { minElectionsToValidate } from '../lab/analysis/validate-advice.js';
 import type { Result } from '../lab/result/result.js';
 import { inMs } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
-import { conditions, warnings } from './conditions.js';
+import { conditions, warnings } from './setup/conditions.js';
 import { cellCurves } from './shared.js';
 import { counted, percent } from './words.js';
 

@@ -16,8 +16,8 @@ import type { CellResult, Result } from '../lab/result/result.js';
 import { idealInput } from '../lab/result/summary.js';
 import { inMs } from '../text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
-import { describeFault, conditions, titleOf, warnings } from './conditions.js';
-import { campaignDrift } from './drift.js';
+import { describeFault, conditions, titleOf, warnings } from './setup/conditions.js';
+import { campaignDrift } from './setup/drift.js';
 import { timedInOrder, cellCurves, formatLatency, timesTable, falseElectionsNote } from './shared.js';
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
 

@@ -4,10 +4,10 @@ import {
   type ComparedCells,
   type ComparedFigure,
   type Comparison,
-} from '../lab/analysis/compare.js';
+} from '../lab/comparison/compare.js';
 import { listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
-import type { SetupDifference } from './setup-differences.js';
+import type { SetupDifference } from './setup/setup-differences.js';
 import { counted, formatDifference, digits, percent, phaseWords } from './words.js';
 
 /**

@@ -6,7 +6,7 @@ import { dynatuneChange } from '../lab/result/published.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { summarize } from '../lab/result/statistics.js';
 import { onPage, say, type Report } from './blocks.js';
-import { conditions, lostHeartbeats, warnings } from './conditions.js';
+import { conditions, lostHeartbeats, warnings } from './setup/conditions.js';
 import { byTime, cellCurves, minSamplesToCompare } from './shared.js';
 import { digits, percent } from './words.js';
 

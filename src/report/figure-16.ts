@@ -8,7 +8,7 @@ import { differenceOf } from '../lab/result/difference.js';
 import { kolmogorovSmirnov, summarize } from '../lab/result/statistics.js';
 import { figure16 } from '../simulation/figure-16.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
-import { conditions, warnings } from './conditions.js';
+import { conditions, warnings } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart } from './shared.js';
 import { counted, digits } from './words.js';
 

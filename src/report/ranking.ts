@@ -1,5 +1,5 @@
 /** Finds the best and the worst cases of a sweep. Cases that the data cannot tell apart are tied. */
-import { comparisonLevel } from '../lab/analysis/compare.js';
+import { comparisonLevel } from '../lab/comparison/compare.js';
 import { differenceOf } from '../lab/result/difference.js';
 import { median } from '../lab/result/statistics.js';
 import { listed } from '../text/format.js';

@@ -4,7 +4,7 @@ import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
 import { benchReport } from './bench.js';
 import { say, type Report } from './blocks.js';
-import { endedEarly, failedCases, isMeasured } from './conditions.js';
+import { endedEarly, failedCases, isMeasured } from './setup/conditions.js';
 import { dynatuneReport } from './dynatune.js';
 import { figure16Report } from './figure-16.js';
 import { stressReport } from './stress.js';

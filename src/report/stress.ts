@@ -8,7 +8,7 @@ import type { Run } from '../lab/result/run.js';
 import type { Result } from '../lab/result/result.js';
 import { listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
-import { describeFault, conditions, warnings } from './conditions.js';
+import { describeFault, conditions, warnings } from './setup/conditions.js';
 import { cellCurves, timesTable } from './shared.js';
 import { closestCall, describeProof, judge, worstFirst, type Contended } from './stress-cases.js';
 import { gridChart, gridOf, shortNameOf, smallestTimeouts, type Grid } from './stress-grid.js';

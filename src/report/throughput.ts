@@ -4,7 +4,7 @@ import type { Calls, CellResult, CellSummary, Result, Throughput } from '../lab/
 import { median, summarize, type Summary } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
-import { conditions, describeExitNotice, warnings } from './conditions.js';
+import { conditions, describeExitNotice, warnings } from './setup/conditions.js';
 import { describeRanking } from './ranking.js';
 import { rangesChart } from './shared.js';
 import { trendCharts } from './trends.js';

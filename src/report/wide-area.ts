@@ -5,7 +5,7 @@ import { wideAreaPercentiles, wideAreaSettings } from '../lab/result/published.j
 import type { CellResult, Result } from '../lab/result/result.js';
 import { minSamplesForP99, summarize } from '../lab/result/statistics.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
-import { conditions, lostHeartbeats, warnings } from './conditions.js';
+import { conditions, lostHeartbeats, warnings } from './setup/conditions.js';
 import { byTime, curveOf, curvesChart, minSamplesToCompare } from './shared.js';
 import { digits } from './words.js';
 

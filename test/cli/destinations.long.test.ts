@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { ExecutionContext } from 'ava';
-import { signature } from '../../src/report/signature.js';
+import { signature } from '../../src/report/render/signature.js';
 import { testRequiring } from '../support/requirements.js';
 import { main } from './electorate.js';
 

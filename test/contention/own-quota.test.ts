@@ -2,8 +2,8 @@ import test from 'ava';
 import { ownQuota } from '../../src/contention/own-quota.js';
 import type { Result } from '../../src/lab/result/result.js';
 import { reportOf } from '../../src/report/report.js';
-import { setupDifferences } from '../../src/report/setup-differences.js';
-import { renderText } from '../../src/report/text.js';
+import { setupDifferences } from '../../src/report/setup/setup-differences.js';
+import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf } from '../report/fixture.js';
 
 function quotaIn(version: 1 | 2, files: Record<string, string>): ReturnType<typeof ownQuota> {

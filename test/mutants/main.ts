@@ -7,7 +7,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { renderText } from '../../src/report/text.js';
+import { renderText } from '../../src/report/render/text.js';
 import { compile, createLane, type Broken } from './broken-copies.js';
 import { runBatch, type Outcome } from './run-batch.js';
 import { suiteOf } from './suites.js';

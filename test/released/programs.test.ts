@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { addCommand } from '../../src/cli/command.js';
 import { readResult, type Result } from '../../src/lab/index.js';
 import { checked } from '../../src/options/arguments.js';
-import { csvOf } from '../../src/report/csv.js';
+import { csvOf } from '../../src/report/render/csv.js';
 import { collectWarnings } from '../cluster/warnings.js';
 import { readReleased, releasedFile } from './files.js';
 

@@ -1,12 +1,12 @@
 /** Tests the comparison of two results: first their settings and machines, then their figures. */
 import test from 'ava';
-import { compareCases } from '../../src/lab/analysis/compare.js';
+import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellOptions } from '../../src/lab/run/cell.js';
 import type { Result } from '../../src/lab/result/result.js';
 import type { Report } from '../../src/report/blocks.js';
-import { setupDifferences } from '../../src/report/setup-differences.js';
+import { setupDifferences } from '../../src/report/setup/setup-differences.js';
 import { comparisonReport } from '../../src/report/compare.js';
-import { renderMarkdown } from '../../src/report/markdown.js';
+import { renderMarkdown } from '../../src/report/render/markdown.js';
 import { cellOf, electionOf, resultOf, unwon } from './fixture.js';
 
 const times = [150, 151, 152, 153];

@@ -8,9 +8,9 @@ import type { CellOptions } from '../../src/lab/run/cell.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult, Result, Throughput } from '../../src/lab/result/result.js';
 import { partitionsReport } from '../../src/report/histories.js';
-import { renderPage } from '../../src/report/page.js';
+import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
-import { renderText } from '../../src/report/text.js';
+import { renderText } from '../../src/report/render/text.js';
 import { judgeInParts } from '../../src/simulation/verdicts.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf, throughputOf } from './fixture.js';
 

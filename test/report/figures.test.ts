@@ -1,6 +1,6 @@
 /** Tests that the sentences of a report hold beside the default options too. */
 import test from 'ava';
-import { electionSamples, runSamples } from '../../src/lab/analysis/figure-samples.js';
+import { electionSamples, runSamples } from '../../src/lab/comparison/figure-samples.js';
 import type { Calls, Result, Throughput } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellOptions } from '../../src/lab/run/cell.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { failureBlocks, historiesReport } from '../../src/report/histories.js';
-import { renderText } from '../../src/report/text.js';
+import { renderText } from '../../src/report/render/text.js';
 
 test('the headline of a simulation with missing seeds says so and is not green', (t) => {
   const counts = {

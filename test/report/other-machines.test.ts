@@ -4,11 +4,11 @@ import { beyondSlack, isStalled } from '../../src/lab/result/election.js';
 import type { Machine } from '../../src/lab/result/machine.js';
 import { parseResult } from '../../src/lab/result/read.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
-import { renderPage } from '../../src/report/page.js';
+import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
-import { setupDifferences } from '../../src/report/setup-differences.js';
-import { warnings } from '../../src/report/conditions.js';
-import { renderText } from '../../src/report/text.js';
+import { setupDifferences } from '../../src/report/setup/setup-differences.js';
+import { warnings } from '../../src/report/setup/conditions.js';
+import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';
 
 const tmpfs = { type: 'tmpfs', inMemory: true };

@@ -1,6 +1,6 @@
 /** Tests report pages in a real browser at desktop and phone widths. */
 import { runExperiment } from '../../src/lab/run/experiment.js';
-import { renderPage } from '../../src/report/page.js';
+import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { showPage } from './browser.js';
 import { cellOf, needlessOf, resultOf, runOf } from './fixture.js';

@@ -1,17 +1,17 @@
 /** Tests the blocks of each report by their fields, not their wording. */
 import test from 'ava';
 import { advise } from '../../src/lab/result/advice.js';
-import { compareCases } from '../../src/lab/analysis/compare.js';
+import { compareCases } from '../../src/lab/comparison/compare.js';
 import { raftFigure16 } from '../../src/lab/result/published.js';
 import { parseResult } from '../../src/lab/result/read.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
 import type { Block, Report } from '../../src/report/blocks.js';
 import { comparisonReport } from '../../src/report/compare.js';
-import { renderPage } from '../../src/report/page.js';
-import { renderPictures } from '../../src/report/pictures.js';
+import { renderPage } from '../../src/report/render/page.js';
+import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
-import { renderText } from '../../src/report/text.js';
+import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, resultOf, runOf, simulatedBench, throughputOf, unwon } from './fixture.js';
 
 function blocksOf<K extends Block['type']>(

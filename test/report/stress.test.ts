@@ -4,11 +4,11 @@ import type { CellResult, Result } from '../../src/lab/result/result.js';
 import type { Run, RunSeries } from '../../src/lab/result/run.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import { unfolded, type Block, type Report } from '../../src/report/blocks.js';
-import { renderPage } from '../../src/report/page.js';
-import { renderPictures } from '../../src/report/pictures.js';
+import { renderPage } from '../../src/report/render/page.js';
+import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
 import { curveOf } from '../../src/report/shared.js';
-import { renderText } from '../../src/report/text.js';
+import { renderText } from '../../src/report/render/text.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
 
 function blocksOf<K extends Block['type']>(

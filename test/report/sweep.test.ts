@@ -6,12 +6,12 @@ import type { CellResult, Result } from '../../src/lab/result/result.js';
 import type { CellOptions } from '../../src/lab/run/cell.js';
 import { resolveCells } from '../../src/lab/run/experiment.js';
 import { unfolded, type Block } from '../../src/report/blocks.js';
-import { csvOf, isResultCsv } from '../../src/report/csv.js';
-import { checkLimits } from '../../src/report/limits.js';
-import { renderPage } from '../../src/report/page.js';
-import { renderPictures } from '../../src/report/pictures.js';
+import { csvOf, isResultCsv } from '../../src/report/render/csv.js';
+import { checkLimits } from '../../src/cli/check-limits.js';
+import { renderPage } from '../../src/report/render/page.js';
+import { renderPictures } from '../../src/report/render/pictures.js';
 import { reportOf } from '../../src/report/report.js';
-import { renderText } from '../../src/report/text.js';
+import { renderText } from '../../src/report/render/text.js';
 import { testRequiring } from '../support/requirements.js';
 import { cellOf, electionOf, needlessOf, resultOf, runOf, throughputOf, unwon } from './fixture.js';
 

@@ -10,7 +10,7 @@ import {
   perfectLink,
   type ResolvedLinkPolicy,
 } from '../../supervision/routing/link.js';
-import { breaksLink, isLinkEvent, type LinkEvent } from './broken-links.js';
+import { breaksLink, isLinkEvent, type LinkEvent } from '../blame/broken-links.js';
 
 export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'>;
 

@@ -6,7 +6,7 @@ import type { Leader } from '../../supervision/leader-view.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
 import { ElectionAnalysis, type LeaderLoss } from './analyse.js';
-import { blameFor, blameForLostQuorum, type Suspicion } from './blame.js';
+import { blameFor, blameForLostQuorum, type Suspicion } from '../blame/blame.js';
 import type { Acknowledged } from '../faults/clients.js';
 import type { Blame, Election } from '../result/election.js';
 import type { FaultName } from '../faults/names.js';

@@ -1,7 +1,7 @@
 /** Condenses the recording of a run into a few short time series, whatever its length. No side effects. */
 import type { Acknowledged } from '../faults/clients.js';
 import type { RunSeries } from '../result/run.js';
-import type { LongGap } from './heartbeat-gaps.js';
+import type { LongGap } from '../blame/heartbeat-gaps.js';
 import { leadershipsOf } from './leaderless.js';
 import type { Span } from './spans.js';
 import type { Slice, WatchedRun } from './watched-run.js';

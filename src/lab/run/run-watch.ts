@@ -5,7 +5,7 @@ import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../supervision/events.js';
 import type { Pressure } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { Heartbeats } from '../analysis/heartbeat-gaps.js';
+import type { Heartbeats } from '../blame/heartbeat-gaps.js';
 import type { NodeSpan } from '../analysis/run-series.js';
 import type { Run } from '../result/run.js';
 

@@ -1,7 +1,7 @@
 import test from 'ava';
 import type { PressureSample } from '../../../src/contention/pressure.js';
 import { outagesOf } from '../../../src/lab/analysis/outages.js';
-import { slicesOf, suspensionsOf } from '../../../src/lab/analysis/slices.js';
+import { slicesOf, suspensionsOf } from '../../../src/lab/blame/slices.js';
 import { commonOf, lengthOf, unionOf, without, type Span } from '../../../src/lab/analysis/spans.js';
 import { partitionPoint } from '../../../src/lab/analysis/watched-run.js';
 

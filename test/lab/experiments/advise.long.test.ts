@@ -1,7 +1,7 @@
 import test from 'ava';
 import { adviseTimeouts } from '../../../src/lab/experiments/advise.js';
 import { reportOf } from '../../../src/report/report.js';
-import { renderText } from '../../../src/report/text.js';
+import { renderText } from '../../../src/report/render/text.js';
 
 test('advice under contention covers the stalls of the load, and is validated under it', async (t) => {
   const contention = 'hog:40/200@current-leader';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { measureDynatune, measureWideArea, type Result } from '../../../src/lab/index.js';
 import { reportOf } from '../../../src/report/report.js';
-import { renderText } from '../../../src/report/text.js';
+import { renderText } from '../../../src/report/render/text.js';
 
 const textOf = (result: Result): string => renderText(reportOf(result), { columns: 1000 });
 

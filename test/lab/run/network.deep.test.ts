@@ -9,7 +9,7 @@ import { cellOptionTable, resolveCell, type CellOptions } from '../../../src/lab
 import { clusterOptionTable } from '../../../src/options/cluster-options.js';
 import { fixedDelay } from '../../../src/options/delay.js';
 import type { OptionSpec } from '../../../src/options/option-table.js';
-import { describeNetwork } from '../../../src/report/network.js';
+import { describeNetwork } from '../../../src/report/setup/network.js';
 import { seedCount } from '../../support/seeded.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 

@@ -9,7 +9,7 @@ import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { injectLeaderFaults } from '../../../src/lab/run/leader-faults.js';
 import { createRandom } from '../../../src/raft/random.js';
 import { reportOf } from '../../../src/report/report.js';
-import { renderText } from '../../../src/report/text.js';
+import { renderText } from '../../../src/report/render/text.js';
 import { quick } from '../../cluster/support.js';
 import { measure, sampleFaults, small, testFault } from './measure.js';
 

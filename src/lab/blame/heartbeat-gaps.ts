@@ -1,0 +1,73 @@
+/**
+ * Combines the heartbeat gaps that followers measured with those that ended in a timeout, and leaves out what
+ * an injected fault caused. No side effects.
+ */
+import type { LateHeartbeat } from '../../actor/protocol.js';
+import type { Run } from '../result/run.js';
+import { summarize } from '../result/statistics.js';
+import type { InjectedLeaderFault } from '../analysis/find-elections.js';
+import { eventsOf, timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
+
+/** What the followers reported about their leader's messages. */
+export interface Heartbeats {
+  /** The time without a late message that each status covered, and when the status was read. */
+  readonly onTime: readonly { readonly atMs: number; readonly forMs: number }[];
+  readonly late: readonly LateHeartbeat[];
+  readonly nearMisses: readonly Pick<LateHeartbeat, 'atMs' | 'term'>[];
+}
+
+/** A gap that was longer than the heartbeat interval. */
+export interface LongGap extends LateHeartbeat {
+  readonly timedOut: boolean;
+}
+
+/** Returns the figures of a run's heartbeat gaps, and the long gaps among them. */
+export function heartbeatGapsOf(
+  run: WatchedRun,
+  { onTime, late, nearMisses }: Heartbeats,
+  injected: readonly InjectedLeaderFault[],
+): Pick<Run, 'heartbeatGaps' | 'timedOutGaps' | 'nearMisses'> & { readonly long: readonly LongGap[] } {
+  const { measured, cluster } = run;
+  const faultsMs = faultsByTerm(run, injected);
+  const counts = ({ atMs, term }: Pick<LateHeartbeat, 'atMs' | 'term'>): boolean =>
+    atMs >= measured.fromMs && atMs <= Math.min(measured.untilMs, faultsMs.get(term) ?? Infinity);
+  const long = [
+    ...late.map((gap) => ({ ...gap, gapMs: Math.max(gap.gapMs, cluster.heartbeatMs), timedOut: false })),
+    ...timedOutGaps(run),
+  ].filter(counts);
+  const shares = long.map(({ gapMs, timeoutMs }) => gapMs / timeoutMs);
+  let uncountedMs = 0;
+  for (const { atMs, forMs } of onTime) {
+    const share = cluster.heartbeatMs / timeoutAt(run, atMs);
+    for (uncountedMs += forMs; uncountedMs >= cluster.heartbeatMs; uncountedMs -= cluster.heartbeatMs)
+      shares.push(share);
+  }
+  return {
+    long,
+    heartbeatGaps: shares.length === 0 ? null : summarize(shares),
+    timedOutGaps: long.filter(({ timedOut }) => timedOut).length,
+    nearMisses: nearMisses.filter(counts).length,
+  };
+}
+
+/** Returns when the leader of each term was first hit by an injected fault. */
+function faultsByTerm(run: WatchedRun, injected: readonly InjectedLeaderFault[]): Map<number, number> {
+  return new Map(
+    injected.toReversed().flatMap(({ leader, atMs }) => {
+      const elected = eventsOf(run, 'elected').findLast(
+        (event) => event.node === leader && event.atMs <= atMs,
+      );
+      return elected === undefined ? [] : [[elected.term, atMs] as const];
+    }),
+  );
+}
+
+/** No message ends these gaps, so only the follower's `suspected` event tells of them. */
+function timedOutGaps(run: WatchedRun): LongGap[] {
+  return eventsOf(run, 'suspected').map(({ atMs, term, silentMs, sharedSilentMs }) => {
+    const timeoutMs = timeoutAt(run, atMs);
+    // If the follower timed out sooner on its running clock, its own stall counted towards the timeout.
+    const gapMs = silentMs >= timeoutMs ? silentMs : sharedSilentMs;
+    return { atMs, term, gapMs, sharedGapMs: sharedSilentMs, timeoutMs, timedOut: true };
+  });
+}

@@ -1,0 +1,41 @@
+/** Renders a report as Markdown, e.g. for a pull request comment. Charts are omitted. */
+import type { Block, Report } from '../blocks.js';
+import { holdsFigures } from './text.js';
+
+/** Returns the report as Markdown, ending with a newline. */
+export function renderMarkdown({ blocks }: Pick<Report, 'blocks'>): string {
+  const parts = blocks.flatMap((block) => (block.pageOnly === true ? [] : markdownOf(block)));
+  return `${parts.join('\n\n')}\n`;
+}
+
+function markdownOf(block: Block): string[] {
+  switch (block.type) {
+    case 'heading':
+      return [`### ${plain(block.text)}`];
+    case 'sentence':
+      return [block.tone === 'plain' || block.tone === 'quiet' ? plain(block.text) : `**${plain(block.text)}**`]; // prettier-ignore
+    case 'table':
+      return [tableOf(block.head, block.rows), ...(block.note === undefined ? [] : [plain(block.note)])];
+    case 'facts':
+      return [tableOf(['', ''], block.facts)];
+    case 'paste':
+      return [`\`\`\`\n${block.text}\n\`\`\``];
+    default:
+      return [];
+  }
+}
+
+function tableOf(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const rule = head.map((_, column) => (column > 0 && holdsFigures(rows, column) ? '--:' : '---'));
+  return [head.map(plain), rule, ...rows.map((row) => row.map(plain))]
+    .map((cells) => `| ${cells.join(' | ')} |`)
+    .join('\n');
+}
+
+/** Escapes Markdown syntax and @-mentions, because names come from untrusted result files. */
+function plain(text: string): string {
+  return text
+    .replaceAll(/[\\`*_[\]<>|#~]/gu, String.raw`\$&`)
+    .replaceAll(/(?<!\w)@(?=\w)/gu, '@<!-- -->')
+    .replaceAll('\n', ' ');
+}

@@ -1,0 +1,208 @@
+/** Renders a report as one self-contained HTML file, with inline styles, data and scripts. */
+import { readFile } from 'node:fs/promises';
+import { deflateSync } from 'node:zlib';
+import type { Election } from '../../lab/result/election.js';
+import type { CellResult } from '../../lab/result/result.js';
+import { isChart, unfolded, type Block, type Chart, type Report } from '../blocks.js';
+import type { PageData } from '../browser/data.js';
+import type { Drawn } from '../draw/draw.js';
+import { drawTimeline, signDefs } from '../draw/timeline.js';
+import { patternDefs } from '../draw/palette.js';
+import { markup, trusted, type Markup } from './markup.js';
+import { pageStyle } from './style.js';
+import { holdsFigures, withUnits } from './text.js';
+import { electionTitle, explanationBlocks } from '../explain.js';
+
+/** The browser scripts, in dependency order. */
+const scripts = ['elements.js', 'reading.js', 'dialog.js', 'main.js'];
+
+/**
+ * Above this many elections, the report includes details only for those with a timeline, to keep the file
+ * small enough to share.
+ */
+const maxDetailedElections = 1000;
+
+/** Returns the HTML document. Everything except the per-election dialog works without JavaScript. */
+export async function renderPage({ title, blocks, cells }: Report): Promise<string> {
+  const { draw } = await import('../draw/draw.js');
+  const areFew = cells.reduce((sum, { elections }) => sum + elections.length, 0) <= maxDetailedElections;
+  const detailed = cells.flatMap((cell) =>
+    cell.elections
+      .filter(({ timeline }) => areFew || timeline !== null)
+      .map((election) => ({ cell, election })),
+  );
+  const context: Context = {
+    drawn: new Map(
+      unfolded(blocks)
+        .filter(isChart)
+        .map((chart) => [chart, draw(chart)]),
+    ),
+    numbers: new Map(detailed.map(({ election }, number) => [election, number])),
+  };
+  const data: PageData = {
+    charts: [...context.drawn.values()].map(({ points, drawings }) => ({
+      points: points.map(({ text, election }) => [text, (election && context.numbers.get(election)) ?? null]),
+      places: drawings.map(({ places }) => places),
+    })),
+    elections: detailed.map(({ cell, election }) => {
+      return { title: electionTitle(cell, election), body: explanationMarkup(election, cell) };
+    }),
+  };
+  const body = sectionsOf(blocks).map(
+    (section) => markup`<section>${section.map((block) => blockMarkup(block, context))}</section>`,
+  );
+  return shell(title, body, data, await readScripts(scripts));
+}
+
+/** Renders the step-by-step explanation of an election as HTML for the dialog. */
+export function explanationMarkup(election: Election, measured: Pick<CellResult, 'costs'>): string {
+  const nothingDrawn: Context = { drawn: new Map(), numbers: new Map() };
+  return markup`${explanationBlocks(election, measured).map((block) => blockMarkup(block, nothingDrawn))}`
+    .text;
+}
+
+/** Reads browser scripts and concatenates them in the given order. */
+export async function readScripts(files: readonly string[], base: string = import.meta.url): Promise<string> {
+  return (await Promise.all(files.map((file) => readScript(file, base)))).join('\n');
+}
+
+/** Reads a script and strips its imports and exports, because a single-file page has no modules to import. */
+async function readScript(file: string, base: string): Promise<string> {
+  const text = await readFile(new URL(`./browser/${file}`, base), 'utf8');
+  return text.replaceAll(/^import .*$|^export (?=\w)/gmu, '').replaceAll(/^export \{\};$/gmu, '');
+}
+
+/** Splits the blocks into sections, starting a new section at each heading. */
+function sectionsOf(blocks: readonly Block[]): Block[][] {
+  const sections: Block[][] = [[]];
+  for (const block of blocks) {
+    if (block.type === 'heading') sections.push([]);
+    sections.at(-1)?.push(block);
+  }
+  return sections;
+}
+
+interface Context {
+  readonly drawn: ReadonlyMap<Chart, Drawn>;
+  readonly numbers: ReadonlyMap<Election, number>;
+}
+
+function blockMarkup(block: Block, { drawn, numbers }: Context): Markup {
+  switch (block.type) {
+    case 'heading':
+      return markup`<h2>${block.text}</h2>`;
+    case 'sentence':
+      return block.tone === 'answer'
+        ? markup`<h1>${textMarkup(block.text)}</h1>`
+        : markup`<p class="${block.tone}">${textMarkup(block.text)}</p>`;
+    case 'table':
+      return tableMarkup(block, numbers);
+    case 'facts': {
+      const isLong = block.facts.some(([, value]) => value.length > 40);
+      return markup`<dl class="facts ${isLong ? 'long' : ''}">${block.facts.map(([name, value]) => markup`<div><dt>${name}</dt><dd>${textMarkup(value)}</dd></div>`)}</dl>`;
+    }
+    case 'paste':
+      return markup`<pre tabindex="0">${block.text}</pre>`;
+    case 'fold':
+      return markup`<details><summary>${textMarkup(block.label)}</summary><section>${block.blocks.map((part) => blockMarkup(part, { drawn, numbers }))}</section></details>`;
+    case 'course':
+      return markup`${drawTimeline(block.election).map(
+        ({ svg, height, legend }) =>
+          markup`<div>${trusted(`<svg class="course" height="${height}" aria-hidden="true">${svg}</svg>`)}${legendMarkup(legend)}</div>`,
+      )}`;
+    default:
+      return chartMarkup(block, drawn.get(block) as Drawn);
+  }
+}
+
+/**
+ * Renders text in backticks as code, and allows line breaks between the parts of long contention names such
+ * as `hog:400/1000@leader`.
+ */
+function textMarkup(text: string): Markup[] {
+  return withUnits(text)
+    .split(/(`[^`]*`)/u)
+    .map((part) =>
+      part.startsWith('`')
+        ? markup`<code>${part.slice(1, -1)}</code>`
+        : markup`${part.split(/(?=[+@]\w)|(?<=\w:)(?=[\w/~]{5})/u).map((piece, at) => (at === 0 ? markup`${piece}` : markup`<wbr />${piece}`))}`,
+    );
+}
+
+/** Renders a table that scrolls horizontally on narrow screens. */
+function tableMarkup(
+  { head, rows, note = '', opens }: Extract<Block, { readonly type: 'table' }>,
+  numbers: ReadonlyMap<Election, number>,
+): Markup {
+  const classes = head.map((_, column) => (holdsFigures(rows, column) ? 'figure' : 'text'));
+  const cells = (row: readonly string[], at: number): Markup[] =>
+    row.map((cell, column) => {
+      const number = column === 0 && opens?.[at] !== undefined ? numbers.get(opens[at]) : undefined;
+      if (column > 0) return markup`<td class="${classes[column] ?? ''}">${textMarkup(cell)}</td>`;
+      return number === undefined
+        ? markup`<th scope="row" class="${classes[0] ?? ''}">${textMarkup(cell)}</th>`
+        : markup`<th scope="row" class="${classes[0] ?? ''}"><button data-opens="${number}" disabled>${cell}</button></th>`;
+    });
+  return markup`<div class="${rows.some((row) => row.some((cell) => cell.length > 60)) ? 'scroll whole' : 'scroll'}" tabindex="0" role="region" aria-label="${head[0] ?? 'table'}"><table>
+    <thead><tr>${head.map((cell, column) => markup`<th scope="col" class="${classes[column] ?? ''}">${cell}</th>`)}</tr></thead>
+    <tbody>${rows.map((row, at) => markup`<tr>${cells(row, at)}</tr>`)}</tbody>
+  </table><p class="quiet">${textMarkup(note)}</p></div>`;
+}
+
+function legendMarkup(legend: Drawn['legend']): Markup {
+  if (legend.length < 2) return markup``;
+  const items = legend.map(
+    ({ label, swatch }) =>
+      markup`<li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true">${trusted(swatch)}</svg> ${label}</li>`,
+  );
+  return markup`<ul class="legend">${items}</ul>`;
+}
+
+function chartMarkup({ title, note }: Chart, { legend, drawings }: Drawn): Markup {
+  return markup`<figure>
+    <figcaption><h3>${title}</h3><p class="quiet">${note}</p>
+      ${legendMarkup(legend)}</figcaption>
+    <div class="plot-area" role="img" aria-label="${title}. ${note}">${drawings.map(({ svg }) => trusted(svg.replace(/^<svg /u, '<svg aria-hidden="true" ')))}<p class="tip" hidden></p></div>
+  </figure>`;
+}
+
+/**
+ * Renders the start of an HTML page: the head with the style sheet, and the SVG symbols and patterns that
+ * charts refer to.
+ */
+export function pageHead(title: string, style: string, sources: string): Markup {
+  return markup`<!doctype html>
+<html lang="en">
+  <head>
+    <meta charset="utf-8" />
+    <meta name="viewport" content="width=device-width, initial-scale=1" />
+    <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'${sources}" />
+    <title>${title} – electorate</title>
+    <style>${trusted(style)}</style>
+  </head>
+  <body>
+    <svg width="0" height="0" style="position:absolute" aria-hidden="true"><defs>${trusted(patternDefs + signDefs)}</defs></svg>`;
+}
+
+/** The empty dialog for the details of one election. `browser/dialog.ts` fills it in. */
+export const electionDialog: Markup = markup`<dialog aria-labelledby="dialog-title">
+      <header>
+        <h2 id="dialog-title"></h2>
+        <button class="previous" aria-label="Previous election">←</button>
+        <button class="next" aria-label="Next election">→</button>
+        <button class="close">Close</button>
+      </header>
+      <div class="body"></div>
+    </dialog>`;
+
+function shell(title: string, body: readonly Markup[], data: PageData, script: string): string {
+  return markup`${pageHead(title, pageStyle, '')}
+    <main><p class="question">${title}</p>${body}</main>
+    ${electionDialog}
+    <p id="unreadable" hidden>This browser cannot decompress the per-election details. The charts and tables are complete.</p>
+    <noscript><p>Enable JavaScript to open individual elections. The charts and tables are complete without it.</p></noscript>
+    <script type="application/octet-stream" id="data">${trusted(deflateSync(JSON.stringify(data)).toString('base64'))}</script>
+    <script type="module">${trusted(script)}</script>
+  </body>
+</html>`.text;
+}

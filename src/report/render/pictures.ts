@@ -1,0 +1,100 @@
+/** Exports charts as standalone SVG files, each with its title, legend, and light and dark colours. */
+import { isChart, unfolded, type Report } from '../blocks.js';
+import { drawTimeline, signDefs } from '../draw/timeline.js';
+import type { Drawn } from '../draw/draw.js';
+import { paletteCss, patternDefs } from '../draw/palette.js';
+import { escapeMarkup } from '../browser/escape.js';
+
+const margin = 16;
+const legendHeight = 24;
+const width = 640;
+const maxNameLength = 120;
+
+/** A drawing with its legend, and with a heading if it shares a document with other charts. */
+type Part = Pick<Drawn, 'legend'> & {
+  readonly svg: string;
+  readonly height: number;
+  readonly heading?: string;
+};
+
+async function drawCharts({ title, blocks }: Report): Promise<(readonly [string, readonly Part[]])[]> {
+  const { draw } = await import('../draw/draw.js');
+  return unfolded(blocks).flatMap((block): (readonly [string, readonly Part[]])[] => {
+    if (isChart(block)) {
+      const { legend, drawings } = draw(block);
+      const [{ svg, height }] = drawings as [Drawn['drawings'][number]];
+      return [[block.title, [{ legend, svg, height }]]];
+    }
+    return block.type === 'course' ? [[title, drawTimeline(block.election)]] : [];
+  });
+}
+
+/** Returns one SVG document with all charts, one below the other. */
+export async function renderSheet(report: Report): Promise<string> {
+  const parts = (await drawCharts(report)).flatMap(([heading, own]) =>
+    own.map((part, at) => (at === 0 ? { ...part, heading } : part)),
+  );
+  return pictureOf(report.title, parts);
+}
+
+/**
+ * Returns one SVG document per chart, keyed by the title in kebab case, e.g. `election-latency-distribution`.
+ */
+export async function renderPictures(report: Report): Promise<Map<string, string>> {
+  const files = new Map<string, string>();
+  for (const [heading, parts] of await drawCharts(report)) {
+    const name =
+      heading
+        .toLowerCase()
+        .match(/[a-z0-9]+/gu)
+        ?.join('-')
+        .slice(0, maxNameLength) ?? '';
+    // Titles contain the names of cases, which may differ only in signs that a file name drops.
+    let free = name;
+    for (let count = 2; files.has(free); count += 1) free = `${name}-${count}`;
+    files.set(free, pictureOf(heading, parts));
+  }
+  return files;
+}
+
+/** Stacks the parts into one SVG document, each below its own legend. */
+function pictureOf(title: string, parts: readonly Part[]): string {
+  let top = 40;
+  const content = parts.map(({ legend, svg, height, heading }) => {
+    if (heading !== undefined) top += 44;
+    const caption =
+      heading === undefined
+        ? ''
+        : `<text y="${top - 14}" font-size="15" font-weight="600">${escapeMarkup(heading)}</text>`;
+    const head = layLegend(legend);
+    const part = `<g transform="translate(0 ${top})">${head.content}</g><svg y="${top + head.height}" width="${width}" height="${height}" overflow="visible">${svg}</svg>`;
+    top += head.height + height + 10;
+    return caption + part;
+  });
+  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${-margin} 0 ${width + 2 * margin} ${top}" width="${width + 2 * margin}" height="${top}" role="img" aria-labelledby="title" font-family="system-ui, sans-serif" font-size="13">
+<title id="title">${escapeMarkup(title)}</title>
+<style>${paletteCss}
+text { fill: var(--ink); white-space: pre; }
+svg { color: var(--ink); }</style>
+<defs>${patternDefs}${signDefs}</defs>
+<rect x="${-margin}" width="${width + 2 * margin}" height="${top}" style="fill:var(--paper)"/>
+<text y="26" font-size="17" font-weight="600">${escapeMarkup(title)}</text>
+${content.join('\n')}
+</svg>
+`;
+}
+
+/** Lays out legend items from left to right, wrapping into rows as needed. */
+function layLegend(legend: Drawn['legend']): { readonly content: string; readonly height: number } {
+  let [left, row] = [0, 0];
+  const items = legend.map(({ label, swatch }) => {
+    // Text cannot be measured without a browser, so assume 7.6 pixels per character, the width of a wide
+    // letter.
+    const itemWidth = 54 + label.length * 7.6;
+    if (left > 0 && left + itemWidth > width) [left, row] = [0, row + 1];
+    const place = `translate(${Math.round(left)} ${row * legendHeight})`;
+    left += itemWidth;
+    return `<g transform="${place}">${swatch}<text x="36" y="10.5">${escapeMarkup(label)}</text></g>`;
+  });
+  return { content: items.join(''), height: (row + 1) * legendHeight };
+}

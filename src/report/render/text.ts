@@ -1,0 +1,146 @@
+/**
+ * Renders a report for a terminal. Lines fit the terminal width, and colour never carries information on its
+ * own.
+ */
+import { styleText } from 'node:util';
+import type { Block, Report } from '../blocks.js';
+import { plotLines, plotRanges } from './text-plot.js';
+
+type Format = Parameters<typeof styleText>[0];
+
+const formats: Readonly<Record<Extract<Block, { type: 'sentence' }>['tone'], Format | null>> = {
+  answer: 'bold',
+  plain: null,
+  quiet: 'dim',
+  warning: 'yellow',
+  good: 'green',
+  bad: ['bold', 'red'],
+};
+
+/**
+ * Returns the report as text, without a trailing newline.
+ *
+ * @param options.columns the terminal width; 80 if undefined or 0
+ * @param options.colour whether to use ANSI colours; default false
+ */
+export function renderText(
+  { blocks }: Pick<Report, 'blocks'>,
+  { columns, colour = false }: { readonly columns?: number | undefined; readonly colour?: boolean } = {},
+): string {
+  const paint = (format: Format | null, line: string): string =>
+    colour && format !== null ? styleText(format, line, { validateStream: false }) : line;
+  let text = '';
+  let before: Block | null = null;
+  for (const block of blocks) {
+    if (block.pageOnly === true) continue;
+    const lines = linesOf(block, columns || 80, paint);
+    if (lines.length === 0) continue;
+    if (before !== null) text += before.type === 'heading' ? '\n' : '\n\n';
+    text += lines.map((line) => line.trimEnd()).join('\n');
+    before = block;
+  }
+  return text;
+}
+
+function linesOf(
+  block: Block,
+  columns: number,
+  paint: (format: Format | null, line: string) => string,
+): string[] {
+  switch (block.type) {
+    case 'heading':
+      return wrap(block.text, columns).map((line) => paint('bold', line));
+    case 'sentence':
+      return wrap(block.text, columns).map((line) => paint(formats[block.tone], line));
+    case 'table': {
+      const [head = [], ...rows] = layTable([block.head, ...block.rows], columns);
+      const rule = (head[0] ?? '').replaceAll(/./gu, '─');
+      const note = block.note === undefined ? [] : wrap(block.note, columns);
+      const quiet = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
+      return [...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
+    }
+    case 'grid': {
+      const { title, note, x, y, columns: heads, rows } = block;
+      const cells = rows.map(({ label, tiles }) => [label, ...tiles.map(({ text }) => text)]);
+      return [
+        ...wrap(`${title}, by ${x}`, columns).map((line) => paint('bold', line)),
+        ...linesOf({ type: 'table', head: [y, ...heads], rows: cells, note }, columns, paint),
+      ];
+    }
+    case 'run':
+    case 'course':
+    case 'fold':
+    case 'trend':
+    case 'marks':
+    case 'bars':
+      return [];
+    case 'lines':
+    case 'ranges': {
+      const drawn = block.type === 'lines' ? plotLines(block, columns) : plotRanges(block, columns);
+      return [...wrap(block.title, columns).map((line) => paint('bold', line)), ...drawn];
+    }
+    case 'facts':
+      return layTable([['', ''], ...block.facts], columns)
+        .slice(1)
+        .flat();
+    case 'paste':
+      return block.text.split('\n');
+  }
+}
+
+/**
+ * Wraps text between words, keeping each number with its unit. A word longer than a line is split, before a
+ * `+` if it has one.
+ */
+export function wrap(text: string, width: number): string[] {
+  const line = new RegExp(`.{1,${width}}(?: |$)|.{1,${width}}(?=\\+)|.{1,${width}}`, 'gu');
+  return (withUnits(text).match(line) ?? ['']).map((part) => part.trimEnd().replaceAll('\u00A0', ' '));
+}
+
+/** Joins each number to its unit with a non-breaking space. */
+export function withUnits(text: string): string {
+  return text.replaceAll(/(\d) (ms|s|%)(?!\w)/gu, '$1\u00A0$2');
+}
+
+/** Whether a column is numeric and should be right-aligned. */
+export function holdsFigures(rows: readonly (readonly string[])[], column: number): boolean {
+  return rows.every((row) => /^(?:–|∞|[-+−<]?\d[\d.,]*(?: %| \(.*\)|\*)?)?$/u.test(row[column] ?? ''));
+}
+
+/** Lays out a table and returns the lines of each row. If the table is too wide, the widest columns wrap. */
+function layTable(rows: readonly (readonly string[])[], columns: number): string[][] {
+  const [head = [], ...body] = rows;
+  const cellsOf = (column: number): string[] => body.map((row) => row[column] ?? '');
+  const widths = head.map((name, column) => longest([name, ...cellsOf(column)]));
+  const availableWidth = columns - 2 * (widths.length - 1);
+  // Shrink in three passes: wrap the headers, then wrap the cells between words, and finally split words.
+  const limits = [
+    head.map((name, column) => longest([...name.split(' '), ...cellsOf(column)])),
+    head.map((name, column) => longest([name, ...cellsOf(column)].flatMap((cell) => cell.split(' ')))),
+    head.map(() => 1),
+  ];
+  for (const limit of limits) {
+    const isFree = (width: number, column: number): boolean => width > (limit[column] ?? 1);
+    while (widths.reduce((sum, width) => sum + width, 0) > availableWidth && widths.some(isFree)) {
+      const widest = Math.max(...widths.filter(isFree));
+      const column = widths.findIndex((width, at) => width === widest && isFree(width, at));
+      widths[column] = widest - 1;
+    }
+  }
+  const toRight = widths.map((_, column) => holdsFigures(body, column));
+  return rows.map((row) => {
+    const cells = widths.map((width, column) => wrap(row[column] ?? '', width));
+    return Array.from({ length: Math.max(...cells.map((lines) => lines.length)) }, (_, at) =>
+      cells
+        .map((lines, column) => {
+          const [line = '', width = 0] = [lines[at], widths[column]];
+          return toRight[column] === true ? line.padStart(width) : line.padEnd(width);
+        })
+        .join('  '),
+    );
+  });
+}
+
+function longest(texts: readonly string[]): number {
+  return texts.reduce((most, { length }) => Math.max(most, length), 1);
+}

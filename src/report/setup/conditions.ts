@@ -1,0 +1,317 @@
+/**
+ * Describes how a result was measured: the options, the machine, and whether machine stalls make it
+ * unreliable.
+ */
+import type { Delay } from '../../options/delay.js';
+import { whyNoLeader } from '../../lab/analysis/no-leader.js';
+import { isFaultInduced } from '../../lab/result/election.js';
+import { faults } from '../../lab/faults/faults.js';
+import type { FaultName } from '../../lab/faults/names.js';
+import { listed } from '../../text/format.js';
+import { raisedNiceness, type Machine } from '../../lab/result/machine.js';
+import type { Cell } from '../../lab/result/cell.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+import { onPage, say, type Block } from '../blocks.js';
+import { areExternal, describeExternalMethod } from './external.js';
+import { describeMachine, notableShare, quotaWarnings } from './machine.js';
+import { describeNetwork } from './network.js';
+import { describeProtocol } from './protocol-options.js';
+import { describeLogs, flushWarnings, preparedDataNotes } from './storage.js';
+import { counted, percent } from '../words.js';
+
+/**
+ * If machine stalls affect more than this share of the elections, the report warns that the result is
+ * unreliable.
+ */
+export const maxStalledShare = 0.1;
+
+/** A machine counts as busy when other programs use more than this share of its CPU. */
+export const busyShare = 0.2;
+
+/**
+ * This share of steal time explains an unreliable result on an otherwise idle machine: it amounts to a stall of 6 ms
+ * on one of two CPUs in every tenth election of 150 ms.
+ */
+const stallingStealShare = 0.002;
+
+/** Returns a warning that says how far an interrupted experiment got, or nothing for a complete one. */
+export function endedEarly({ complete, cells }: Result): Block[] {
+  if (complete) return [];
+  const held = cells
+    .filter(({ cell }) => cell.runs === null)
+    .flatMap(({ elections }) => elections.filter(isFaultInduced));
+  const ran = cells.flatMap(({ runs, throughput }) => [...runs, ...throughput]);
+  const found = [
+    ...(held.length === 0 ? [] : [counted(held.length, 'election')]),
+    ...(ran.length === 0 ? [] : [counted(ran.length, 'run')]),
+  ];
+  const missing = cells
+    .filter((each) => !isMeasured(each) && each.failure === undefined)
+    .map(({ cell }) => cell.name);
+  const rest = missing.length === 0 ? '' : ` Not measured: ${listed(missing)}.`;
+  return [say(`Ended early, after ${listed(found)}.${cells.map(shortenedRun).join('')}${rest}`, 'warning')];
+}
+
+/** Returns a sentence about the case's run that the interruption cut short, or nothing. */
+function shortenedRun({ cell, runs, throughput }: CellResult): string {
+  const run = runs.find(({ missing, durationMs }) => missing === null && durationMs < (cell.durationMs ?? 0));
+  const subject = ` The last run${cell.name === '' ? '' : ` (${cell.name})`}`;
+  const [ranS, plannedS] = [run?.durationMs, cell.durationMs].map((ms) =>
+    Number(((ms ?? 0) / 1000).toFixed(1)),
+  );
+  if (run !== undefined) return `${subject} lasted ${ranS} s of ${plannedS} s.`;
+  return throughput.some(({ interrupted }) => interrupted === true) ? `${subject} was cut short.` : '';
+}
+
+/** Names each case that failed, with the reason and how far it got. */
+export function failedCases({ cells }: Result): Block[] {
+  return cells.flatMap(({ cell, failure, elections, runs, throughput }, at) => {
+    if (failure === undefined) return [];
+    const done =
+      cell.runs === null ? elections.filter(isFaultInduced).length : runs.length + throughput.length;
+    const after = done === 0 ? '' : ` after ${counted(done, cell.runs === null ? 'election' : 'run')}`;
+    const subject = cells.length === 1 ? 'The benchmark' : `The case "${cell.name || at + 1}"`;
+    return [say(`${subject} failed${after}. ${failure.message}`, 'bad')];
+  });
+}
+
+/** Whether a benchmark case has any data. The record of a failed run counts as data. */
+export function isMeasured({ elections, runs, throughput }: CellResult): boolean {
+  return elections.length + runs.length + throughput.length > 0;
+}
+
+/** Returns the warnings that go above the headline, because they say how far to trust it. */
+export function warnings(result: Result): Block[] {
+  const { cells, machine } = result;
+  const unelected = cells.reduce((sum, { summary }) => sum + summary.unelected, 0);
+  const exposed = cells.filter(expectsIdleMachine);
+  const stalled = exposed.reduce((sum, { summary }) => sum + summary.stalled, 0);
+  const measured = countFaults(exposed);
+  const isUnreliable = stalled > maxStalledShare * measured;
+  const isOutside = areExternal(cells);
+  const isBusy = machine.busy > busyShare;
+  const { stolen = 0 } = machine;
+  const isStolen = stolen > (isUnreliable && !isBusy ? stallingStealShare : notableShare);
+  const priority = canRaisePriority(result)
+    ? ` or raise the priority of the cluster (\`--niceness ${raisedNiceness}\`)`
+    : '';
+  // Nothing inside a virtual machine wins back the time that its hypervisor withholds.
+  const remedy = isStolen
+    ? 'Measure again later, or on a machine with dedicated CPUs.'
+    : `Close ${isUnreliable ? 'other programs' : 'them'}${priority}, and measure again.`;
+  const found: [applies: boolean, text: string, tone: 'warning' | 'bad'][] = [
+    [
+      isStolen,
+      `The hypervisor withheld ${percent(stolen)} of the CPU time during this measurement.`,
+      'warning',
+    ],
+    [
+      isUnreliable,
+      `The machine was too busy for reliable results: in ${stalled} of ${counted(measured, 'election')} (${percent(stalled / measured)}) ` +
+        (isOutside
+          ? 'the polling timer was more than 5 ms late. '
+          : 'a thread or timer was more than 5 ms late, or a disk write took more than 20 ms. ') +
+        remedy,
+      'warning',
+    ],
+    [
+      !isUnreliable && isBusy,
+      `This machine is busy: other programs used ${percent(machine.busy)} of its CPU. ${remedy}`,
+      'warning',
+    ],
+    [
+      unelected > 0,
+      `After ${unelected} of ${counted(countFaults(cells), 'injected fault')}, no leader was elected before the measurement ended.`,
+      'bad',
+    ],
+  ];
+  return [
+    ...preparedDataNotes(result),
+    ...flushWarnings(result),
+    ...quotaWarnings(machine),
+    ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),
+    ...cells.flatMap(({ cell, summary, failure }) => {
+      // The message of a failure has the reason already.
+      const why = summary.unelected === 0 || failure !== undefined ? null : whyNoLeader(cell);
+      return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
+    }),
+  ];
+}
+
+/** Simulations do not depend on the machine's load, and cases with contention load the machine on purpose. */
+export function expectsIdleMachine({ cell }: CellResult): boolean {
+  return cell.engine === 'threads' && (cell.contention ?? 'none') === 'none';
+}
+
+/** Whether the command has the flag `--niceness`, would accept it from this user, and could gain from it. */
+function canRaisePriority({ experiment, machine, cells }: Result): boolean {
+  return (
+    machine.mayRaisePriority === true &&
+    ['bench', 'stress', 'ablate'].includes(experiment) &&
+    !areExternal(cells) &&
+    cells.every(({ cell: { cluster } }) => cluster.hosts === null && cluster.niceness > raisedNiceness)
+  );
+}
+
+/** Counts the elections that followed an injected fault. */
+function countFaults(cells: readonly CellResult[]): number {
+  return cells.reduce((sum, { elections }) => sum + elections.filter(isFaultInduced).length, 0);
+}
+
+/** Returns the report title for a benchmark with this fault. */
+export function titleOf(fault: FaultName | null): string {
+  if (fault !== null && faults[fault].leader === 'none') return 'Election latency at cold start';
+  return `Election latency${fault === null ? '' : ` when the leader ${faults[fault].verb}`}`;
+}
+
+/** Describes each injected fault and how followers learn of it. Both determine the failure detection time. */
+export function describeFault(cells: readonly CellResult[]): string {
+  const { fault } = (cells[0] as CellResult).cell;
+  const kinds = [...new Set(cells.map(({ cell }) => cell.fault))];
+  if (kinds.length > 1)
+    return kinds.map((kind) => describeFault(cells.filter(({ cell }) => cell.fault === kind))).join(' ');
+  const held = countFaults(cells);
+  if (fault === null) return 'No fault was injected.';
+  const { leader, verb } = faults[fault];
+  if (leader === 'none') return `Cold start of ${counted(held, 'new cluster')}.`;
+  const done = `Fault: the leader ${verb} (${counted(held, 'time')}).`;
+  if (areExternal(cells)) return done;
+  if (leader === 'givesWay') return `${done} It tells its successor to campaign immediately.`;
+  if (leader === 'heard') return `${done} Followers keep receiving its heartbeats for a while.`;
+  if (leader === 'silent') return `${done} Followers detect the failure by timeout.`;
+  return `${done} ${describeExitNotice(cells)}`;
+}
+
+/**
+ * Says whether followers get an exit notice when the leader thread ends, which saves a whole election
+ * timeout. Returns an empty string if no fault ends a thread.
+ */
+export function describeExitNotice(cells: readonly CellResult[]): string {
+  const ended = cells.filter(({ cell }) => cell.fault !== null && faults[cell.fault].leader === 'ended');
+  if (ended.length === 0 || areExternal(cells)) return '';
+  const notified = ended.filter(({ cell }) => cell.cluster.rules.exitNotice).map(({ cell }) => cell.name);
+  if (notified.length === 0) return 'Followers detect the failure by timeout (no exit notice).';
+  return notified.length === ended.length
+    ? 'Followers get an exit notice as soon as the leader thread ends. A failed machine would send no such notice.'
+    : `Followers detect the failure by timeout, except where they get an exit notice (${listed(notified)}).`;
+}
+
+/**
+ * Explains that, over slow links, a crash is detected sooner on threads. Returns nothing for a simulation.
+ */
+export function lostHeartbeats({ cells }: Result): Block[] {
+  const text =
+    'On threads, a crash also drops the heartbeats in flight, so it is detected one link delay sooner than in ' +
+    'virtual time or over a real network.';
+  return cells.some(({ cell }) => cell.engine === 'threads') ? [say(text)] : [];
+}
+
+/**
+ * Returns the footer of every report: the options and machine details needed to reproduce the measurement.
+ */
+export function conditions({ machine, cells, version }: Result): Block[] {
+  // Simulation results do not depend on the machine, so it is not named.
+  const isReal = cells.some(({ cell }) => cell.engine === 'threads');
+  const where = isReal ? ` ${describeMachine(machine)}` : '';
+  const [first = [], ...others] = cells.map(({ cell }) =>
+    flatten(
+      cell.system === undefined
+        ? { ...cell, varied: {} }
+        : { system: cell.system.name, fault: cell.fault, ...cell.cluster },
+    ),
+  );
+  // Skip empty values: the only case of an experiment has an empty name.
+  const shared = first.filter(
+    (fact) => fact[1] !== '' && others.every((facts) => facts.some((each) => each.join() === fact.join())),
+  );
+  return [
+    ...onPage({ type: 'heading', text: 'Setup' }),
+    ...describeExternalMethod(cells),
+    ...coarseTimers(machine),
+    say(`${settingOf(cells, machine)}${where}`, 'quiet'),
+    {
+      type: 'fold',
+      label: 'Options and machine',
+      blocks: [{ type: 'facts', facts: [...shared, ...flatten({ electorate: version, ...machine })] }],
+    },
+  ];
+}
+
+/** Says what coarse timers mean for the figures. Returns nothing if timers are fine. */
+function coarseTimers({ timerResolutionMs: ms = 1 }: Machine): Block[] {
+  const text = `Timers on this machine tick every ${ms} ms. Heartbeats can be that much late, and shorter stalls are not detected.`;
+  return ms > 1 ? [say(text, 'quiet')] : [];
+}
+
+/** Lists the main settings that all benchmark cases share. */
+function settingOf(cells: readonly CellResult[], machine: Machine): string {
+  const [first = [], ...others] = cells.map(({ cell }) => settingsOf(cell, machine));
+  const shared = first.filter((setting) => others.every((settings) => settings.includes(setting)));
+  return `${cells.length === 1 ? 'Setup' : 'Common setup'}: ${shared.join(', ')}.`;
+}
+
+function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
+  const { cluster, engine, writes, clients, linkDelay, storeDelay, system } = cell;
+  const logs = describeLogs(cell, fileSystem);
+  if (system !== undefined)
+    return [counted(cluster.voters.length, 'member'), 'one process each', logs, `seed ${cluster.seed}`];
+  const { voters, learners, rules, adaptiveTimeout } = cluster;
+  return [
+    counted(voters.length, 'node'),
+    ...(learners.length === 0 ? [] : [counted(learners.length, 'learner')]),
+    adaptiveTimeout === null
+      ? `election timeout ${cluster.electionTimeoutMs} ms`
+      : `adaptive election timeout between ${adaptiveTimeout.minMs} and ${adaptiveTimeout.maxMs} ms`,
+    rules.rankedSuccessors
+      ? `ranked successors ${cluster.successorSlotMs} ms apart`
+      : `jitter up to ${cluster.electionJitterMs} ms`,
+    `heartbeat every ${cluster.heartbeatMs} ms`,
+    ...describeProtocol(cluster),
+    ...(cell.logs === 'different' ? ['logs that differ'] : []),
+    ...(writes === null
+      ? []
+      : [
+          counted(writes.clients, 'client'),
+          ...(writes.perSecond === undefined ? [] : [`${counted(writes.perSecond, 'request')} per second`]),
+          `values of ${counted(writes.valueBytes, 'byte')}`,
+        ]),
+    ...(clients === null
+      ? []
+      : [`${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`]),
+    ...(linkDelay === null
+      ? []
+      : [`messages ${cell.regions === undefined ? '' : 'within a region '}${delayOf(linkDelay, engine)}`]),
+    ...describeNetwork(cell),
+    ...(storeDelay === null ? [] : [`writes ${delayOf(storeDelay, engine)}`]),
+    engine === 'simulation' ? 'virtual time' : logs,
+    ...(cluster.placement === 'processes' ? ['one process per node'] : []),
+    ...(cluster.routing === 'supervisor' ? ['messages routed by the supervisor'] : []),
+    `seed ${cluster.seed}`,
+  ];
+}
+
+function delayOf(delay: Delay, engine: Cell['engine']): string {
+  const verb = engine === 'simulation' ? 'taking' : 'delayed by';
+  switch (delay.type) {
+    case 'fixed':
+      return `${verb} ${delay.ms} ms`;
+    case 'uniform':
+      return `${verb} ${delay.minMs} to ${delay.maxMs} ms`;
+    case 'lognormal':
+      return `${verb} a median of ${delay.medianMs} ms (lognormal, sigma ${delay.sigma})`;
+    case 'longTailed':
+      return `${verb} ${delay.minMs} to ${delay.maxMs} ms (long-tailed)`;
+    case 'sampled':
+      return `${verb} times sampled from earlier measurements`;
+  }
+}
+
+/** Flattens nested options into name-value pairs, e.g. `['rules.preVote', 'true']`. */
+function flatten(options: object, prefix = ''): [name: string, value: string][] {
+  return Object.entries(options).flatMap(([key, value]: [string, unknown]): [string, string][] => {
+    const name = `${prefix}${key}`;
+    if (Array.isArray(value)) return [[name, listed(value.map(String)) || 'none']];
+    if (typeof value !== 'object' || value === null) return [[name, value === null ? 'none' : String(value)]];
+    return flatten(value, key === 'cluster' ? '' : `${name}.`);
+  });
+}

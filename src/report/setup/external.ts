@@ -1,0 +1,43 @@
+/**
+ * Describes how `bench --system` measured external systems: the method, its precision and each system's
+ * configuration.
+ */
+import type { CellResult } from '../../lab/result/result.js';
+import { summarize } from '../../lab/result/statistics.js';
+import { inMs, listed } from '../../text/format.js';
+import { say, type Block } from '../blocks.js';
+
+/** Whether these cases come from `bench --system`. An experiment never mixes external and internal cases. */
+export function areExternal(cells: readonly CellResult[]): boolean {
+  return cells.some(({ cell }) => cell.system !== undefined);
+}
+
+/** Describes the polling method and its error. Returns nothing if no external system was measured. */
+export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
+  const systems = cells.flatMap(({ cell }) => cell.system ?? []);
+  if (systems[0] === undefined) return [];
+  const method = [
+    `Measured externally: every ${systems[0].askEveryMs} ms, a surviving member is polled for leadership and a new write is sent.`,
+  ];
+  if (cells.some(({ cell }) => cell.fault === 'transfer'))
+    method.push('After a transfer, writes start once the new leader is observed.');
+  const descriptions = new Set(systems.map(({ name, about }) => `${name}: ${about}.`));
+  const resolutions = mediansOf(cells, 'resolutionMs');
+  if (resolutions.length > 0) method.push(`The median polling error is at most ${listed(resolutions)}.`);
+  const costs = mediansOf(cells, 'observerCpuMs');
+  if (costs.length > 0) method.push(`The observer's median CPU time per election is ${listed(costs)}.`);
+  return [...descriptions, `${method.join(' ')} Phases and votes are not observable.`].map((text) =>
+    say(text),
+  );
+}
+
+/** Returns the median and maximum of a figure for each system that has it. */
+function mediansOf(cells: readonly CellResult[], figure: 'resolutionMs' | 'observerCpuMs'): string[] {
+  return [...new Set(cells.flatMap(({ cell }) => cell.system?.name ?? []))].flatMap((name) => {
+    const elections = cells.flatMap((each) => (each.cell.system?.name === name ? each.elections : []));
+    const values = elections.flatMap((election) => election[figure] ?? []);
+    if (values.length === 0) return [];
+    const { p50, max } = summarize(values);
+    return [`${inMs(p50)} for ${name} (max ${inMs(max)})`];
+  });
+}

@@ -1,0 +1,189 @@
+/**
+ * Finds the differences in options and machine between two results, which alone could explain different
+ * figures.
+ */
+import { pairCases } from '../../lab/comparison/pair-cases.js';
+import { isFalseElection, isFaultInduced, isStalled } from '../../lab/result/election.js';
+import type { Cell } from '../../lab/result/cell.js';
+import type { CellResult, Result } from '../../lab/result/result.js';
+import { median } from '../../lab/result/statistics.js';
+import { inMs } from '../../text/format.js';
+import { plainText } from '../../text/plain-text.js';
+import { busyShare, maxStalledShare } from './conditions.js';
+import { inCpus, inGigabytes, notableShare } from './machine.js';
+import { optionWords, percent } from '../words.js';
+
+export interface SetupDifference {
+  readonly name: string;
+  readonly first: string;
+  readonly second: string;
+}
+
+type Facts = Readonly<Record<string, unknown>>;
+
+/**
+ * Lists every setup difference between two results, turn by turn. A value that only one result records is skipped, because
+ * the other result may predate that option.
+ */
+export function setupDifferences(a: readonly Result[], b: readonly Result[]): SetupDifference[] {
+  const found = a.flatMap((first, turn) => differencesOfPair(first, b[turn] ?? first));
+  // Remove duplicates, because most options are the same in every benchmark case and every turn.
+  return [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
+}
+
+function differencesOfPair(a: Result, b: Result): SetupDifference[] {
+  const isReal = [a, b].every(({ cells }) => cells.some(({ cell }) => cell.engine !== 'simulation'));
+  return [
+    ...differing(originOf(a), originOf(b)),
+    ...(isReal ? [...differing(machineOf(a), machineOf(b)), ...backgroundLoad(a, b)] : []),
+    ...pairCases(a, b).flatMap(([first, second]) =>
+      first === null || second === null
+        ? []
+        : [
+            ...differing(conditionsOf(first.cell), conditionsOf(second.cell)),
+            ...(isReal ? speedDifferences(first, second) : []),
+            ...incidents(first, second),
+          ],
+    ),
+  ];
+}
+
+function differing(a: Facts, b: Facts): SetupDifference[] {
+  return Object.entries(a).flatMap(([name, value]) => {
+    const [first, second] = [formatValue(name, value), formatValue(name, b[name])];
+    const isKnown = value !== undefined && b[name] !== undefined;
+    return isKnown && first !== second ? [{ name: labelOf(name), first, second }] : [];
+  });
+}
+
+function originOf({ experiment, version, complete }: Result): Facts {
+  const end = complete === undefined ? undefined : complete ? 'no' : 'yes';
+  return { experiment, 'electorate version': version, 'ended early': end };
+}
+
+function machineOf({ machine }: Result): Facts {
+  const { cpu, cores, memoryBytes, node, platform, timerResolutionMs, fileSystem } = machine;
+  const memory = memoryBytes === undefined ? undefined : `${Math.round(memoryBytes / 2 ** 30)} GB`;
+  const logs = fileSystem && `${fileSystem.type}${fileSystem.inMemory ? ' (in memory)' : ''}`;
+  // The measured resolution varies a little from run to run.
+  const timers = timerResolutionMs === undefined ? undefined : timerResolutionMs > 1 ? 'coarse' : 'fine';
+  const { cpuQuota, memoryLimitBytes, niceness } = machine;
+  const limits = {
+    'CPU quota': cpuQuota && inCpus(cpuQuota.cpus),
+    'memory limit': memoryLimitBytes && inGigabytes(memoryLimitBytes),
+    'process niceness': niceness,
+  };
+  return { CPU: cpu, cores, memory, ...limits, 'Node.js': node, platform, 'file system': logs, timers };
+}
+
+/**
+ * These options do not affect timing, are derived from other options, or are already shown with the figures.
+ */
+const ignoredOptions =
+  'name,varied,seed,elections,runs,dataDir,keep,voteLog,certificate,unsafeCombination,profile,isSnapshotAfterGiven'.split(
+    ',',
+  );
+
+function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
+  const { voters, learners, rules, ...options } = { ...cluster };
+  const seen = {
+    system: system?.name ?? 'electorate, instrumented',
+    'described as': system?.about.split(',')[0],
+  };
+  // A case that does not describe its network has a perfect one.
+  const network = { linkLoss: 0, regions: null, regionDelay: null };
+  const all = {
+    ...seen,
+    ...network,
+    ...cell,
+    nodes: voters?.length,
+    learners: learners?.length,
+    ...options,
+    ...rules,
+  };
+  return Object.fromEntries(Object.entries(all).filter(([name]) => !ignoredOptions.includes(name)));
+}
+
+/** Reports the CPU time that the measurement did not get, if it was notable on either side. */
+function backgroundLoad({ machine: a }: Result, { machine: b }: Result): SetupDifference[] {
+  const rows = [
+    ['CPU used by other programs', a.busy, b.busy, busyShare],
+    ['CPU time withheld by the hypervisor', a.stolen, b.stolen, notableShare],
+    ['periods throttled by the CPU quota', a.cpuQuota?.throttled, b.cpuQuota?.throttled, 0],
+  ] as const;
+  return rows.flatMap(([name, first = 0, second = 0, notable]) =>
+    Math.max(first, second) <= notable || percent(first) === percent(second)
+      ? []
+      : [{ name, first: percent(first), second: percent(second) }],
+  );
+}
+
+/** Counts what went wrong on either side of a case, whether or not the difference is significant. */
+function incidents(a: CellResult, b: CellResult): SetupDifference[] {
+  return Object.entries(incidentCounts).flatMap(([what, count]) => {
+    const name = a.cell.name === '' ? what : `${what} (${a.cell.name})`;
+    const [first, second] = [count(a), count(b)];
+    return first + second === 0 ? [] : [{ name, first: String(first), second: String(second) }];
+  });
+}
+
+const incidentCounts: Readonly<Record<string, (measured: CellResult) => number>> = {
+  'faults without a leader': ({ elections }) =>
+    elections.filter((each) => isFaultInduced(each) && each.electedMs === null).length,
+  // A stress test has a figure for them.
+  'false elections': ({ elections, runs }) =>
+    runs.length > 0 ? 0 : elections.filter(isFalseElection).length,
+  'new terms without a fault': ({ cell, throughput }) =>
+    throughput.reduce(
+      (sum, { newTerms = 0 }) => sum + Math.max(0, newTerms - (cell.fault === null ? 0 : 1)),
+      0,
+    ),
+  'runs whose contention had no effect': ({ cell, runs }) =>
+    cell.contention === 'none'
+      ? 0
+      : runs.filter(({ missing, exerted }) => missing === null && !exerted).length,
+};
+
+/** Message or write latencies that differ by more than this factor indicate a different or a busy machine. */
+const notableRatio = 1.5;
+
+/** Compares the message latency, the disk write latency and the share of stalled elections of two cases. */
+function speedDifferences(a: CellResult, b: CellResult): SetupDifference[] {
+  const costs = (['message', 'voterWrite'] as const).flatMap((cost): SetupDifference[] => {
+    const [first, second] = [a.costs[cost], b.costs[cost]];
+    if (first.length === 0 || second.length === 0) return [];
+    const [less = 0, more = 0] = [median(first), median(second)].toSorted((x, y) => x - y);
+    const name = cost === 'message' ? 'message latency' : 'disk write latency';
+    return more <= notableRatio * less
+      ? []
+      : [{ name, first: inMs(median(first)), second: inMs(median(second)) }];
+  });
+  const shares = [a, b].map(({ elections }) => elections.filter(isStalled).length / (elections.length || 1));
+  const [first = '', second = ''] = shares.map(percent);
+  if (Math.max(...shares) <= maxStalledShare || first === second) return costs;
+  return [...costs, { name: 'elections affected by machine stalls', first, second }];
+}
+
+/** Facts about the machine are named by their labels already. */
+function labelOf(name: string): string {
+  return /^[a-z]\w*$/u.test(name) ? optionWords(name).words : name;
+}
+
+/** Values are truncated to this many characters, because some are lists of thousands of samples. */
+const maxValueLength = 60;
+
+/** Formats an option value. Strings are sanitized, because result files are untrusted input. */
+function formatValue(name: string, value: unknown): string {
+  if (value === null || value === undefined) return 'none';
+  if (typeof value === 'boolean') return value ? 'on' : 'off';
+  if (typeof value === 'number') {
+    const { unit, factor } = optionWords(name);
+    return `${Number((factor * value).toPrecision(12))} ${unit}`.trimEnd();
+  }
+  if (typeof value !== 'object') return plainText(String(value)).slice(0, maxValueLength);
+  const parts = Object.entries(value).map(([part, each]) => {
+    const words = part === 'ms' ? `${each} ms` : formatValue(part, each);
+    return /^(?:type|ms|\d+)$/u.test(part) ? words : `${optionWords(part).words} ${words}`;
+  });
+  return parts.join(', ').slice(0, maxValueLength) || 'none';
+}
