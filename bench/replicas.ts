@@ -7,7 +7,7 @@
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
-import { sharedNowMs } from '../src/base/clock.js';
+import { sharedNowMs } from '../src/base/time/clock.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
 import { makeAuthority, makeCredentials } from '../src/network/certificates.js';

@@ -62,7 +62,7 @@ const threadBundles = await bundle({
   mainFields: ['module', 'main'],
   // This erases the calls of identity functions, such as those of `raft/brands.ts`.
   minifySyntax: true,
-  inject: ['dist/src/base/linked-coverage.js'],
+  inject: ['dist/src/base/process/linked-coverage.js'],
   sourcemap: true,
   sourcesContent: false,
 });
@@ -78,7 +78,7 @@ const main = await bundle({
   outfile: 'dist/src/bundled/index.js',
   format: 'esm',
   // The other entry points import these two modules too, and must get the same instances.
-  external: ['./dist/src/base/errors.js', './dist/src/base/linked-coverage.js'],
+  external: ['./dist/src/base/errors.js', './dist/src/base/process/linked-coverage.js'],
   mainFields: ['module', 'main'],
   sourcemap: true,
   sourcesContent: false,

@@ -1,6 +1,6 @@
 /** Entry point of a worker thread that runs a busy loop to create CPU contention. */
 import { workerData } from 'node:worker_threads';
-import '../src/base/linked-coverage.js';
+import '../src/base/process/linked-coverage.js';
 import { burn } from '../src/contention/burn.js';
 import type { HelperInit } from '../src/contention/helper-thread.js';
 

@@ -1,6 +1,6 @@
 /** Entry point of a noisy-neighbour process, which generates load until its standard input closes. */
-import '../src/base/linked-coverage.js';
-import { ignoreInterruptions, leaveTerminalAlone } from '../src/base/child-process.js';
+import '../src/base/process/linked-coverage.js';
+import { ignoreInterruptions, leaveTerminalAlone } from '../src/base/process/child-process.js';
 import { disturb, type NeighbourLoad } from '../src/contention/neighbour.js';
 
 leaveTerminalAlone();

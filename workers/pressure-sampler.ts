@@ -1,6 +1,6 @@
 /** Entry point of the thread that samples the other threads of its process during a stress run. */
 import { workerData } from 'node:worker_threads';
-import '../src/base/linked-coverage.js';
+import '../src/base/process/linked-coverage.js';
 import { runSampler } from '../src/contention/pressure-sampler.js';
 import type { HelperInit } from '../src/contention/helper-thread.js';
 

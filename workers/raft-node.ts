@@ -2,8 +2,8 @@
 import { workerData } from 'node:worker_threads';
 import { runActor } from '../src/actor/actor.js';
 import type { NodeInit } from '../src/actor/protocol.js';
-import { runThread } from '../src/base/launch.js';
-import { runEach } from '../src/base/thread-reuse.js';
+import { runThread } from '../src/base/process/launch.js';
+import { runEach } from '../src/base/process/thread-reuse.js';
 import { runNode } from '../src/supervision/run-node.js';
 
 // A thread that is reused for a later incarnation has already warmed up.

@@ -1,6 +1,6 @@
 /** Entry point of the thread that runs a user's state machine. `workerData` is a `MachineInit`. */
 import { workerData } from 'node:worker_threads';
-import { runThread } from '../src/base/launch.js';
+import { runThread } from '../src/base/process/launch.js';
 import { userFramesOf } from '../src/base/stack-text.js';
 import { loadClass } from '../src/machine/load-class.js';
 import type { ExitCall, MachineInit } from '../src/machine/machine-worker.js';

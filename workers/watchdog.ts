@@ -1,7 +1,7 @@
 /**
  * Entry point of the watchdog process, which cleans up the resources that its parent process leaves behind.
  */
-import { ignoreInterruptions } from '../src/base/child-process.js';
+import { ignoreInterruptions } from '../src/base/process/child-process.js';
 import { guard } from '../src/contention/guard.js';
 
 ignoreInterruptions();

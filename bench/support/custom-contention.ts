@@ -9,7 +9,7 @@ import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import type { LinkPolicy } from '../../src/supervision/routing/link.js';
 import type { NeighbourLoad } from '../../src/contention/neighbour.js';

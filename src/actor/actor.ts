@@ -2,11 +2,11 @@
  * The actor is one node on its thread. This file connects the node's ports, timers, store and state machine to its
  * mailbox, and closes them at the end. `mailbox-loop.ts` processes the mailbox; read that file first.
  */
-import { NodeClock, nodeEventLoop, idleTickMsFor, tickMsFor } from '../base/clock.js';
+import { NodeClock, nodeEventLoop, idleTickMsFor, tickMsFor } from '../base/time/clock.js';
 import { ElectorateError } from '../base/errors.js';
 import { failureOf } from '../base/failure.js';
 import { maxApplyLag } from '../base/limits.js';
-import { learnTimerResolution } from '../base/timer-resolution.js';
+import { learnTimerResolution } from '../base/time/timer-resolution.js';
 import { Outcomes, type Difference } from '../machine/outcomes.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';

@@ -22,7 +22,7 @@ import type { Time } from '../raft/time.js';
 import type { Store } from '../storage/store.js';
 import { waits } from '../text/waits.js';
 import { ApplyLag } from './apply-lag.js';
-import type { Cancel } from '../base/event-loop.js';
+import type { Cancel } from '../base/time/event-loop.js';
 import type { Reply } from './protocol.js';
 import { Snapshotter, type SnapshotDeps } from './snapshotter.js';
 

@@ -9,7 +9,7 @@ import { asLogIndex, type LogIndex } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import type { ProposalRequest } from '../raft/inputs.js';
 import { bytesOf, maxBatchBytes } from '../raft/log.js';
-import type { EventLoop } from '../base/event-loop.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 import type { FinalComparison } from './final-comparison.js';
 import { bufferOf, HeldResults } from './held-results.js';
 import type { Mail } from './mail.js';

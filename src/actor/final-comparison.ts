@@ -2,7 +2,7 @@
  * Lets a leader compare the latest results with its followers before the cluster stops. Checksums travel on
  * heartbeats, and a script that stops right after a proposal would not live to see the next one.
  */
-import type { EventLoop } from '../base/event-loop.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 import type { NodeId } from '../raft/brands.js';
 import type { Message } from '../raft/messages.js';
 

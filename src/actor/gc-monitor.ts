@@ -1,6 +1,6 @@
 /** Records garbage collection pauses of this thread, so that stalls can be attributed to them. */
 import { performance, PerformanceObserver, type PerformanceEntry } from 'node:perf_hooks';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { Spans } from './spans.js';
 
 export interface GcMonitor {

@@ -1,5 +1,5 @@
 /** Keeps large results until their clients have fetched them, one slice at a time. */
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { sliceBytes, type HeldResult } from './protocol.js';
 
 /**

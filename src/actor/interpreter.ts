@@ -16,7 +16,7 @@ import {
 import type { Message } from '../raft/messages.js';
 import type { Store } from '../storage/store.js';
 import type { Applier } from './applier.js';
-import type { EventLoop } from '../base/event-loop.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 import type { Cause } from './cause.js';
 import type { ActorEvent } from './protocol.js';
 import type { Reporter } from './reporter.js';

@@ -8,8 +8,8 @@
  * and status calls are served. Only heartbeats and their replies may overtake a write of entries, through
  * `stepWhileWriting`, so that a slow disk causes no election.
  */
-import type { NodeClock } from '../base/clock.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { NodeClock } from '../base/time/clock.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { failureOf, type Failure } from '../base/failure.js';
 import { turnsPerSlice } from '../base/limits.js';
 import type { Effect } from '../raft/effects.js';

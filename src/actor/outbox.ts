@@ -2,7 +2,7 @@
  * Batches values for a port and posts them once per event loop iteration, because one `postMessage` costs as
  * much as many rows.
  */
-import type { EventLoop } from '../base/event-loop.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 
 export class Outbox {
   readonly #loop: Pick<EventLoop, 'soon'>;

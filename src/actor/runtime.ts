@@ -1,6 +1,6 @@
 /** What an actor needs from its environment. */
-import { nodeEventLoop } from '../base/clock.js';
-import type { EventLoop } from '../base/event-loop.js';
+import { nodeEventLoop } from '../base/time/clock.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 import { workerPlatform, type Platform } from '../base/platform.js';
 import { step } from '../raft/step.js';
 import type { Store } from '../storage/store.js';

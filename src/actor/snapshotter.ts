@@ -15,7 +15,7 @@ import { mayTakeSnapshot } from '../raft/snapshots.js';
 import type { RaftState } from '../raft/state.js';
 import type { Time } from '../raft/time.js';
 import type { Store } from '../storage/store.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import type { ActorEvent } from './protocol.js';
 
 export interface SnapshotDeps {

@@ -1,7 +1,7 @@
 /** Emits `stalled` events, with the share of each stall that garbage collection and injected load explain. */
 import { stallsPerSecond } from '../base/limits.js';
 import type { Burdens } from './burdens/burdens.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import type { GcMonitor } from './gc-monitor.js';
 import type { ActorEvent } from './protocol.js';
 

@@ -6,8 +6,8 @@
 import type { SetTimerEffect } from '../raft/effects.js';
 import { timerNames, type TimerName } from '../raft/inputs.js';
 import type { Time } from '../raft/time.js';
-import type { NodeClock } from '../base/clock.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { NodeClock } from '../base/time/clock.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { expiryOf, type Expiry } from './mail.js';
 
 /**

@@ -2,9 +2,9 @@
  * Adds the caller's line to the error of a public call. Most errors are created when a message or a timer arrives, so
  * their own stack shows only this package.
  */
-import { sharedNowMs } from './clock.js';
+import { sharedNowMs } from './time/clock.js';
 import { ElectorateError, isError } from './errors.js';
-import { retryPause } from './retry-pause.js';
+import { retryPause } from './time/retry-pause.js';
 import { framesOf } from './stack-text.js';
 
 /** One call of a public function. */

@@ -4,8 +4,8 @@
  */
 import type { ElectorateError } from './errors.js';
 import { maxDurationMs } from './limits.js';
-import { callerEventLoop } from './clock.js';
-import type { EventLoop } from './event-loop.js';
+import { callerEventLoop } from './time/clock.js';
+import type { EventLoop } from './time/event-loop.js';
 
 export interface RaceOptions {
   /** Aborting the signal rejects the call with the signal's reason. */

@@ -10,9 +10,9 @@ import {
   type MessagePort,
   type WorkerOptions,
 } from 'node:worker_threads';
-import { callerEventLoop, nodeEventLoop } from './clock.js';
-import type { EventLoop } from './event-loop.js';
-import { osThreadId } from './os-thread.js';
+import { callerEventLoop, nodeEventLoop } from './time/clock.js';
+import type { EventLoop } from './time/event-loop.js';
+import { osThreadId } from './process/os-thread.js';
 import { packageFiles } from './package-files.js';
 
 /** The entry points of a cluster's threads. A `cachedNode` shares compiled code with the other nodes. */

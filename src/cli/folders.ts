@@ -1,6 +1,6 @@
 /** The data folders that a command takes as its arguments. */
 import { basename, resolve } from 'node:path';
-import { isSystemFile } from '../base/system-files.js';
+import { isSystemFile } from '../base/files/system-files.js';
 import { holdsIdentity } from '../data-dir/identity.js';
 import { refuseOption } from '../options/option-table.js';
 

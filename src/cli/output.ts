@@ -16,8 +16,8 @@ import {
   type Stats,
 } from 'node:fs';
 import { dirname, join, parse, resolve, sep } from 'node:path';
-import { makeFolder, putFile } from '../base/files.js';
-import { isSystemFile } from '../base/system-files.js';
+import { makeFolder, putFile } from '../base/files/files.js';
+import { isSystemFile } from '../base/files/system-files.js';
 import { warn } from '../base/warn.js';
 import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
 import { isResultCsv } from '../report/render/csv.js';

@@ -1,5 +1,5 @@
 /** Saves the JSON result of an experiment, and its partial results meanwhile, in case the process is killed. */
-import { removePath } from '../base/files.js';
+import { removePath } from '../base/files/files.js';
 import { textOf } from '../lab/result/long-result.js';
 import type { Result } from '../lab/result/result.js';
 import { isMeasured } from '../report/setup/conditions.js';

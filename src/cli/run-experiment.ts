@@ -4,7 +4,7 @@ import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { tmpdirVariable } from '../base/files.js';
+import { tmpdirVariable } from '../base/files/files.js';
 import type { Result } from '../lab/result/result.js';
 import type { ExperimentRun } from '../lab/run/experiment.js';
 import { showExperiment } from '../live/experiment-page.js';

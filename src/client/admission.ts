@@ -3,9 +3,9 @@
  * into the leader's mailbox. Further calls wait here in order, and the excess is refused before it is copied to any
  * other thread.
  */
-import { callerEventLoop } from '../base/clock.js';
+import { callerEventLoop } from '../base/time/clock.js';
 import type { ElectorateError } from '../base/errors.js';
-import type { EventLoop } from '../base/event-loop.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 import { maxLaneBytes } from '../base/limits.js';
 import { onAbort } from '../base/pending-calls.js';
 import type { ResultWindow } from './result-window.js';

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { ElectorateError } from '../base/errors.js';
 import { checkNotBundled } from '../base/installation.js';
 import { packageFiles } from '../base/package-files.js';

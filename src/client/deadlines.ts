@@ -2,7 +2,7 @@
  * The deadlines of calls in the caller's thread. Thousands of calls a second may have the same timeout, so they share
  * one timer. Their deadlines are then in the order of the calls.
  */
-import type { EventLoop } from '../base/event-loop.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 import { maxDurationMs } from '../base/limits.js';
 
 interface Deadline {

@@ -1,7 +1,7 @@
 /** Runs a public call within its `timeoutMs` and `signal`, and adds a diagnosis to the error of either. */
 import { inspect } from 'node:util';
 import { ElectorateError, isError } from '../base/errors.js';
-import type { EventLoop } from '../base/event-loop.js';
+import type { EventLoop } from '../base/time/event-loop.js';
 import { callerPlatform } from '../base/platform.js';
 import { onAbort } from '../base/pending-calls.js';
 import { isSignal, isTimeoutMs } from '../options/arguments.js';

@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Remote } from 'comlink';
 import { callsTo } from '../actor/remote-calls.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { ownThreadOptions } from '../base/launch.js';
+import { ownThreadOptions } from '../base/process/launch.js';
 import { supervisorStopMs } from '../base/limits.js';
 import { OutputRelay } from '../machine/output.js';
 import { callerPlatform, type Platform, type Thread } from '../base/platform.js';

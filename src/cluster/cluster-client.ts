@@ -4,7 +4,7 @@
  */
 import type { NodeStatus } from '../actor/protocol.js';
 import { ElectorateError } from '../base/errors.js';
-import type { Cancel } from '../base/event-loop.js';
+import type { Cancel } from '../base/time/event-loop.js';
 import { PendingCalls } from '../base/pending-calls.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';

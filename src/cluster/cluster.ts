@@ -1,6 +1,6 @@
 /** The public `Cluster` class. Its fault methods are in `fault-methods.ts`. */
 import { recognizeCopies } from '../base/errors.js';
-import { setRetryPause } from '../base/retry-pause.js';
+import { setRetryPause } from '../base/time/retry-pause.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import { checkMethods, isSignal, isTimeoutMs } from '../options/arguments.js';
 import type { ClusterOptions, ResolvedClusterOptions } from '../options/cluster-options.js';

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import type { NodeStatus } from '../actor/protocol.js';
 import { checkNotBundled } from '../base/installation.js';
-import type { Cancel } from '../base/event-loop.js';
+import type { Cancel } from '../base/time/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
 import { packageFiles } from '../base/package-files.js';
 import type { Audit } from './virtual/audit/audit.js';

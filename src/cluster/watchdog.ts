@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { basename, isAbsolute } from 'node:path';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { ownProcessEnvironment } from '../base/launch.js';
+import { ownProcessEnvironment } from '../base/process/launch.js';
 import { ElectorateError } from '../base/errors.js';
 import { packageFiles } from '../base/package-files.js';
 import { invariant } from '../raft/invariant.js';

@@ -3,7 +3,7 @@
  * between loads that run together, or `none`.
  */
 import { availableParallelism, tmpdir } from 'node:os';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs, maxFill, maxMegabytesPerSecond } from '../base/limits.js';
 import { clientOf } from '../cluster/cluster.js';

@@ -6,7 +6,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
-import { isAlive, killTree, sendSignal, usersOfFolder } from '../base/process-tree.js';
+import { isAlive, killTree, sendSignal, usersOfFolder } from '../base/process/process-tree.js';
 import { nothingHeld, type Held, type ToGuard } from '../cluster/watchdog.js';
 import { systemFolders } from './cgroup-folders.js';
 import { membersOf, removeGroup } from './temporary-cgroup.js';

@@ -1,7 +1,7 @@
 /** Starts a thread that generates or observes contention. */
 import { once } from 'node:events';
 import { MessageChannel, type MessagePort, type Worker, type WorkerOptions } from 'node:worker_threads';
-import { ownThreadOptions } from '../base/launch.js';
+import { ownThreadOptions } from '../base/process/launch.js';
 
 /** The `workerData` of such a thread. */
 export interface HelperInit {

@@ -1,5 +1,5 @@
 /** Helpers for loads that run until they are stopped, continuously or periodically. */
-import { heldTimeout } from '../base/held-timers.js';
+import { heldTimeout } from '../base/time/held-timers.js';
 import { drawGapMs } from '../options/delay.js';
 import { createRandom } from '../raft/random.js';
 import type { DutyCycle } from './level.js';

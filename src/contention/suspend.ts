@@ -2,8 +2,8 @@
  * The `stop` and `freeze` contentions, which periodically pause the cluster's process with SIGSTOP or the
  * cgroup freezer.
  */
-import { sharedNowMs } from '../base/clock.js';
-import { sendSignal, stopTree } from '../base/process-tree.js';
+import { sharedNowMs } from '../base/time/clock.js';
+import { sendSignal, stopTree } from '../base/process/process-tree.js';
 import { inMs } from '../text/format.js';
 import { minShare, minBusyMs } from './evidence.js';
 import type { LoadGenerator, HeldProcess } from './load-generator.js';

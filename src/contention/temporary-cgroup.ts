@@ -3,7 +3,7 @@
  * does.
  */
 import { dirname, join } from 'node:path';
-import { heldSleep } from '../base/held-timers.js';
+import { heldSleep } from '../base/time/held-timers.js';
 import type { Cgroup } from './cgroup.js';
 import { codeOf, systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { restoreCpu } from './cgroup-v2.js';

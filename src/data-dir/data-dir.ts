@@ -6,7 +6,7 @@ import { accessSync, chmodSync, constants, existsSync, rmSync, statSync } from '
 import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { ElectorateError, isError, messageOf } from '../base/errors.js';
-import { makeFolder } from '../base/files.js';
+import { makeFolder } from '../base/files/files.js';
 import { noOlderCopy } from '../storage/store.js';
 import { logFolderName } from '../storage/wal/segment.js';
 import {

@@ -2,7 +2,7 @@
 import { lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { isSystemFile } from '../base/system-files.js';
+import { isSystemFile } from '../base/files/system-files.js';
 
 /**
  * Gives root's files in the store at `path`, and the files `others`, to the store's owner. Does nothing unless the

@@ -7,8 +7,8 @@ import { lstat, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { tmpdirVariable } from '../base/files.js';
-import { isSystemFile } from '../base/system-files.js';
+import { tmpdirVariable } from '../base/files/files.js';
+import { isSystemFile } from '../base/files/system-files.js';
 
 /**
  * The purpose of a folder. `data` holds a cluster's stores. `cell` belongs to a stress test's child process,

@@ -1,7 +1,7 @@
 /**
  * The read-only live page of `bench --page`. It shows the benchmark's successive clusters on one timeline.
  */
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { livePage } from './page.js';
 import { openBrowser } from './open-browser.js';

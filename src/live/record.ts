@@ -1,5 +1,5 @@
 /** `record(cluster)`: the elections, the log and the replayable page of a script's own run. */
-import { setRetryPause } from '../base/retry-pause.js';
+import { setRetryPause } from '../base/time/retry-pause.js';
 import { clientOf, type Cluster } from '../cluster/cluster.js';
 import { ElectionHistory, type RecordedElection } from '../lab/analysis/election-history.js';
 import { checkMethods } from '../options/arguments.js';

@@ -1,6 +1,6 @@
 /** Puts log lines in time order. The events of different threads arrive in any order. */
-import type { Cancel, EventLoop } from '../base/event-loop.js';
-import { realTimeout } from '../base/real-timers.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
+import { realTimeout } from '../base/time/real-timers.js';
 import { timeWidth } from './event-text.js';
 
 /** A line first waits this long on the cluster's clock, in ms, because nodes hold their events back for up to 3 ms. */

@@ -1,5 +1,5 @@
 /** Reports the elections of a running cluster as they happen. */
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { clientOf, type Cluster } from '../cluster/cluster.js';
 import { ElectionHistory, type WatchedElection } from '../lab/analysis/election-history.js';
 

@@ -3,7 +3,7 @@
  * can read even while that thread is in an endless loop. The timeout applies to one call, so a long queue of
  * quick calls does not reach it.
  */
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import type { Method, StuckListener } from './state-machine.js';
 
 const methods = [null, 'apply', 'query', 'snapshot', 'restore'] as const;

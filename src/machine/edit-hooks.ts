@@ -1,5 +1,5 @@
 /** The module hook of `edited-module.ts`. `module.register` runs it on a thread of its own. */
-import '../base/linked-coverage.js';
+import '../base/process/linked-coverage.js';
 
 /** The query parameter that gives an edited module a URL which Node.js has not cached. */
 export const editParameter = 'electorate-edit';

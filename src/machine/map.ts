@@ -13,7 +13,7 @@
  * ```
  */
 import { isDeepStrictEqual } from 'node:util';
-import '../base/linked-coverage.js';
+import '../base/process/linked-coverage.js';
 import type { JsonValue } from '../base/json-value.js';
 import { checkNames, refuseOption } from '../options/option-table.js';
 import type { StateMachine } from './state-machine.js';

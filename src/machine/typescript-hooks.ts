@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import type { LoadFnOutput, LoadHook } from 'node:module';
-import '../base/linked-coverage.js';
+import '../base/process/linked-coverage.js';
 import { compile } from './compile.js';
 
 /** The result of a `resolve` hook. */

@@ -7,7 +7,7 @@
  * their leases (a vote for another node, or TimeoutNow) is held back until the service confirms that it was
  * told to stop, or until the lease expires.
  */
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import { quorumValue } from '../raft/ballot.js';
 import type { NodeId, Term } from '../raft/brands.js';

@@ -1,7 +1,7 @@
 /**
  * The service thread's view of the leader lease. The replica gets one `Mandate` for each term that it leads.
  */
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { ElectorateError } from '../base/errors.js';
 import type { Term } from '../raft/brands.js';
 import { offsetsIfAwake, type ClockOffsets, type MachineClocks } from './suspension.js';

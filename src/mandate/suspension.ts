@@ -3,7 +3,7 @@
  * suspended.
  */
 import { uptime } from 'node:os';
-import { realDateNow } from '../base/real-timers.js';
+import { realDateNow } from '../base/time/real-timers.js';
 
 /** The clocks that keep running while the machine is suspended, in ms. */
 export interface MachineClocks {

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import type { PeerCertificate } from 'node:tls';
 import { checkAddress, isAddress } from '../options/address.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { realDateNow } from '../base/real-timers.js';
-import { readSmallText } from '../base/text-file.js';
+import { realDateNow } from '../base/time/real-timers.js';
+import { readSmallText } from '../base/files/text-file.js';
 import { refuseOption } from '../options/option-table.js';
 import type { CertifiedName } from './refusal.js';
 

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Socket } from 'node:net';
 import type { Delivery } from '../actor/protocol.js';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { Throttle } from '../actor/throttle.js';
 import { formatAddress, type Address } from '../options/address.js';
 import { maxNodes } from '../base/limits.js';

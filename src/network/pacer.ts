@@ -5,7 +5,7 @@
  * promptly, and shrinks when they are delayed.
  */
 import type { WebSocket } from 'ws';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 
 /** The window shrinks when a round trip exceeds the shortest one by more than this. */
 const maxQueuedMs = 40;

@@ -6,7 +6,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import type { Address } from '../options/address.js';
 import { maxControlFrameBytes, maxFrameBytes, maxUnreadBytes } from '../base/limits.js';
 import { exitSocketPath, greetingHeader } from './exit-socket/protocol.js';

@@ -3,7 +3,7 @@
  * a heartbeat.
  */
 import { WebSocket } from 'ws';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import type { Delivery } from '../actor/protocol.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import { maxFrameBytes } from '../base/limits.js';

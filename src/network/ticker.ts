@@ -6,8 +6,8 @@
  * it has not read yet. A late tick counts even less: it shows a machine that is short of CPU time, where peers
  * reply slowly, and where reconnecting takes the CPU time that heartbeats need.
  */
-import { nodeEventLoop } from '../base/clock.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import { nodeEventLoop } from '../base/time/clock.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { tickMs } from '../base/limits.js';
 
 /** A tick is late after this delay, which exceeds the resolution of coarse system timers. */

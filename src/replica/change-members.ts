@@ -2,14 +2,14 @@
  * Implements `Replica.changeMembers`: turns a list of addresses into a target configuration, and sends it to
  * the leader.
  */
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { warn } from '../base/warn.js';
 import type { CallOptions } from '../client/call-options.js';
 import { followLeader } from '../client/follow-leader.js';
 import type { Nodes } from '../client/nodes.js';
 import type { RemoteNode } from '../client/remote-node.js';
 import { ElectorateError } from '../base/errors.js';
-import { realSleep } from '../base/real-timers.js';
+import { realSleep } from '../base/time/real-timers.js';
 import { belongsToGroup, type Applicant } from '../network/admission.js';
 import { refuseOption } from '../options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';

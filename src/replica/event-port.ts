@@ -1,6 +1,6 @@
 /** The supervisor thread's end of the port that carries events and warnings to a replica's main thread. */
 import type { MessagePort } from 'node:worker_threads';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import type { SupervisorEvent, SupervisorObservation } from '../supervision/events.js';
 import type { FromReplica } from './protocol.js';
 

@@ -2,7 +2,7 @@
  * Exit hooks for a process that ends without stopping its replicas: by `process.exit()`, an uncaught error or
  * an empty event loop. The service's event loop no longer runs then, but the supervisor thread still does.
  */
-import { realImmediate } from '../base/real-timers.js';
+import { realImmediate } from '../base/time/real-timers.js';
 
 const exitHooks = new Set<(isLast: boolean) => void>();
 

@@ -5,7 +5,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
-import { realImmediate } from '../base/real-timers.js';
+import { realImmediate } from '../base/time/real-timers.js';
 import type { Mandate, Mandates } from '../mandate/mandates.js';
 import type { Service } from '../raft/inputs.js';
 

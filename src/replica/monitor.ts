@@ -4,7 +4,7 @@
  */
 import type { Server } from 'node:http';
 import { Counter, Gauge, Histogram, Registry } from '../base/libraries/prom-client.cjs';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import type { NodeEvents } from '../actor/protocol.js';
 import type { Address } from '../options/address.js';
 import { messageOf } from '../base/errors.js';

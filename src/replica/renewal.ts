@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CertificateObservation } from '../supervision/events.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { realDateNow, realTimeout } from '../base/real-timers.js';
+import { realDateNow, realTimeout } from '../base/time/real-timers.js';
 import type { Credentials } from '../network/credentials.js';
 import {
   readCredentials,

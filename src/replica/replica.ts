@@ -1,7 +1,7 @@
 /**
  * The public `Replica` class: one of several processes of a service, which elect one leader among themselves.
  */
-import { callerEventLoop } from '../base/clock.js';
+import { callerEventLoop } from '../base/time/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import type { NodeStatus } from '../actor/protocol.js';
 import { warn } from '../base/warn.js';

@@ -3,7 +3,7 @@
  * service has its own handler.
  */
 import { constants } from 'node:os';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { signalExitCopies } from './exit.js';
 
 const signals = ['SIGTERM', 'SIGINT'] as const;

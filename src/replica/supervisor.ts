@@ -3,7 +3,7 @@
  * leader lease. It has its own thread, so that a busy service cannot delay heartbeats.
  */
 import { setImmediate } from 'node:timers/promises';
-import { nodeEventLoop, sharedNowMs } from '../base/clock.js';
+import { nodeEventLoop, sharedNowMs } from '../base/time/clock.js';
 import type { Delivery, NodeEvents } from '../actor/protocol.js';
 import { serveCalls } from '../actor/remote-calls.js';
 import { hasStore, recordReplica, storePathOf } from '../data-dir/data-dir.js';

@@ -15,7 +15,7 @@ import {
 import type { Message } from '../raft/messages.js';
 import type { RaftState } from '../raft/state.js';
 import type { Time } from '../raft/time.js';
-import type { Scheduled } from '../base/event-queue.js';
+import type { Scheduled } from '../base/time/event-queue.js';
 import { decodeMachine, newMachine, type Machine } from './machine.js';
 
 /** A node's disk: term and vote, the log, and a snapshot. */

@@ -1,7 +1,7 @@
 /** The virtual clock of a simulated world, and its queue of future events. */
 import type { TimerName } from '../raft/inputs.js';
 import type { Message } from '../raft/messages.js';
-import { EventQueue } from '../base/event-queue.js';
+import { EventQueue } from '../base/time/event-queue.js';
 import type { ExitNotice, WorldEvent, SimulatedNode } from './node.js';
 
 export class Timeline {

@@ -21,9 +21,9 @@ import {
   type BigIntStats,
 } from 'node:fs';
 import { join } from 'node:path';
-import { hasCode } from '../base/files.js';
+import { hasCode } from '../base/files/files.js';
 import { randomUint32 } from '../base/real-random.js';
-import { realSleep } from '../base/real-timers.js';
+import { realSleep } from '../base/time/real-timers.js';
 
 /** A thread waits about ten seconds for another thread's open to succeed or fail. */
 const maxAttempts = 1000;

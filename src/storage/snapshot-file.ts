@@ -17,7 +17,7 @@ import {
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { flushFolder, replaceFile, writeAllAt } from '../base/files.js';
+import { flushFolder, replaceFile, writeAllAt } from '../base/files/files.js';
 import { isRecord } from '../base/guards.js';
 import { snapshotPartBytes } from '../base/limits.js';
 import type { Snapshot } from '../raft/log.js';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { isSystemFile } from '../base/system-files.js';
+import { isSystemFile } from '../base/files/system-files.js';
 import type { Snapshot } from '../raft/log.js';
 import { checkContent } from './disk-store.js';
 import { readContent } from './format-1/level-records.js';

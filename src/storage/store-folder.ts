@@ -1,6 +1,6 @@
 /** The files that the folder of a store may contain. */
 import { readdirSync } from 'node:fs';
-import { isSystemFile } from '../base/system-files.js';
+import { isSystemFile } from '../base/files/system-files.js';
 import { openFailure } from './open-failure.js';
 import { draftFolderName, makeStoreFolder } from './wal/create-log.js';
 import { logFolderName } from './wal/segment.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { errnoOf } from '../base/errno.js';
-import { flushFolder, hasCode, removePath } from '../base/files.js';
+import { flushFolder, hasCode, removePath } from '../base/files/files.js';
 import { checkLevelFiles, hasNoRecords, isLevelDamage } from './format-1/level-files.js';
 import { loadLevel } from './load-level.js';
 import { openFailure } from './open-failure.js';

@@ -1,10 +1,10 @@
 /** The node's handle to its store's writer thread. */
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 import { failureOf, inContext, type Failure } from '../base/failure.js';
-import { ownThreadOptions } from '../base/launch.js';
+import { ownThreadOptions } from '../base/process/launch.js';
 import { packageFiles } from '../base/package-files.js';
 import type { Thread } from '../base/platform.js';
-import { reusingThreads, type StartThread } from '../base/thread-reuse.js';
+import { reusingThreads, type StartThread } from '../base/process/thread-reuse.js';
 import type { LossNotice, WriterReply, WriterRequest } from './writer.js';
 
 const startNew: StartThread = (options) =>

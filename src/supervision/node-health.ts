@@ -1,6 +1,6 @@
 /** Tracks the failure that a node's status shows, and decides when a crash loop begins and ends. */
 import type { ErrorCode } from '../base/errors.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import type { Failure, FailureSource } from '../base/failure.js';
 import { maxDurationMs } from '../base/limits.js';
 import { CrashLoop } from './crash-loop.js';

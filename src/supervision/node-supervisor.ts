@@ -3,9 +3,9 @@
  * exit. All time comes from its event loop, and all threads from `createIncarnation`.
  */
 import type { Burden, WriteDelay } from '../actor/burden.js';
-import { nodeEventLoop } from '../base/clock.js';
+import { nodeEventLoop } from '../base/time/clock.js';
 import { ElectorateError } from '../base/errors.js';
-import type { Cancel, EventLoop } from '../base/event-loop.js';
+import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';
 import { fullDiskRetryMs } from '../base/limits.js';
 import type { RestartLimits } from '../options/cluster-options.js';

@@ -5,7 +5,7 @@ import { SendWindow } from '../actor/send-window.js';
 import { SharedCounters } from '../actor/shared-counters.js';
 import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from '../actor/protocol.js';
 import type { ErrorCode } from '../base/errors.js';
-import type { Cancel } from '../base/event-loop.js';
+import type { Cancel } from '../base/time/event-loop.js';
 import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';
 import { oldGenerationMb, startTimeoutMs, stopGraceMs, youngGenerationMb } from '../base/limits.js';
 import { workerPlatform, type Platform, type Thread } from '../base/platform.js';

@@ -2,7 +2,7 @@
  * Sets thread priorities. Only Linux has per-thread priorities; other systems reject the `niceness` option.
  */
 import { constants, getPriority, setPriority } from 'node:os';
-import { osThreadId } from '../base/os-thread.js';
+import { osThreadId } from '../base/process/os-thread.js';
 import { messageOf } from '../base/errors.js';
 import { refuseOption } from '../options/option-table.js';
 

@@ -1,7 +1,7 @@
 /** Runs a node on its thread, and decides when the thread warms up. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { runActor } from '../actor/actor.js';
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { openStore } from '../actor/open-store.js';
 import type { NodeInit } from '../actor/protocol.js';
 import { warmUpElections } from '../base/limits.js';

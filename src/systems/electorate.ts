@@ -3,7 +3,7 @@
  * HTTP interface.
  */
 import { fileURLToPath } from 'node:url';
-import { resolverFlags } from '../base/launch.js';
+import { resolverFlags } from '../base/process/launch.js';
 import { coreOptions } from '../options/core-options.js';
 import type { ReplicaOptions } from '../replica/options.js';
 import { manifest } from '../base/version.js';

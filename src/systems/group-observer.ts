@@ -3,8 +3,8 @@
  * same way. Times are on the shared clock.
  */
 import { setMaxListeners } from 'node:events';
-import { sharedNowMs } from '../base/clock.js';
-import { timerSlackMs } from '../base/timer-resolution.js';
+import { sharedNowMs } from '../base/time/clock.js';
+import { timerSlackMs } from '../base/time/timer-resolution.js';
 import { PendingCalls, onAbort } from '../base/pending-calls.js';
 import { messageOf } from '../base/errors.js';
 import { pause } from '../lab/faults/waiting.js';

@@ -6,9 +6,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
-import { ignoreInterruptions } from '../base/child-process.js';
-import { killTree, sendSignal, stopTree, treeOf, usersOfFolder } from '../base/process-tree.js';
-import { sharedNowMs } from '../base/clock.js';
+import { ignoreInterruptions } from '../base/process/child-process.js';
+import { killTree, sendSignal, stopTree, treeOf, usersOfFolder } from '../base/process/process-tree.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import type { Signal } from '../cluster/hosts/node-process.js';
 import { messageOf } from '../base/errors.js';
 

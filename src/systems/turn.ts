@@ -2,7 +2,7 @@
  * One benchmark run of a system: starts a group, repeatedly injects a fault into its leader, and removes the
  * group.
  */
-import { sharedNowMs } from '../base/clock.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { noCosts } from '../lab/analysis/analyse.js';
 import type { Task } from '../lab/run/cell-log.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { sharedNowMs, nodeEventLoop } from '../../src/base/clock.js';
+import { sharedNowMs, nodeEventLoop } from '../../src/base/time/clock.js';
 import type { NodeInit } from '../../src/actor/protocol.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import { command } from '../storage/stores.js';
@@ -123,7 +123,7 @@ test.serial('a bug takes the thread down with its error', async (t) => {
 });
 
 test('the shared clock has one origin in every thread', async (t) => {
-  const clock = JSON.stringify(new URL('../../src/base/clock.js', import.meta.url));
+  const clock = JSON.stringify(new URL('../../src/base/time/clock.js', import.meta.url));
   const program = `import(${clock}).then(({ sharedNowMs }) => require('node:worker_threads').parentPort.postMessage(sharedNowMs()))`;
   const beforeMs = sharedNowMs();
   const worker = new Worker(program, { eval: true });

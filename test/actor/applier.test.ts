@@ -1,7 +1,7 @@
 /** How a node applies entries to its state machine and takes snapshots. */
 import test from 'ava';
 import { Applier } from '../../src/actor/applier.js';
-import { nodeEventLoop } from '../../src/base/clock.js';
+import { nodeEventLoop } from '../../src/base/time/clock.js';
 import { maxKeptBytes, snapshotBytes } from '../../src/base/limits.js';
 import type { Reply } from '../../src/actor/protocol.js';
 import { Outcomes } from '../../src/machine/outcomes.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import * as fc from 'fast-check';
-import { NodeClock, idleTickMsFor, tickMsFor } from '../../src/base/clock.js';
+import { NodeClock, idleTickMsFor, tickMsFor } from '../../src/base/time/clock.js';
 import { Timers } from '../../src/actor/timers.js';
 import { coreOptions } from '../../src/options/core-options.js';
 import { seeded } from '../support/seeded.js';

@@ -3,7 +3,7 @@ import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { Gate } from '../../src/actor/direct-channel.js';
 import { SharedCounters } from '../../src/actor/shared-counters.js';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { pack, unpack } from '../../src/actor/packed.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';

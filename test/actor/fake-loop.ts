@@ -3,7 +3,7 @@
  * timers are as imprecise as those of Node.js, so it tests the code that makes up for that. The simulation engine
  * cannot, because its timers are exact. A test of a whole cluster uses that engine instead.
  */
-import type { Cancel, EventLoop } from '../../src/base/event-loop.js';
+import type { Cancel, EventLoop } from '../../src/base/time/event-loop.js';
 
 interface Scheduled {
   readonly atMs: number;

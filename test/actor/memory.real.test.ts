@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import test from 'ava';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { allocate } from '../../src/actor/burdens/garbage.js';
 import { monitorGc } from '../../src/actor/gc-monitor.js';
 import { maxKeptMb } from '../../src/base/limits.js';

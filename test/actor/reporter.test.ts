@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import type { EventLoop } from '../../src/base/event-loop.js';
+import type { EventLoop } from '../../src/base/time/event-loop.js';
 import type { Cause } from '../../src/actor/cause.js';
 import type { NodeEvents } from '../../src/actor/protocol.js';
 import { Reporter } from '../../src/actor/reporter.js';

@@ -3,8 +3,8 @@
  * Its time passes only when the test says so, so that a stall of the machine changes nothing.
  */
 import { setImmediate } from 'node:timers/promises';
-import { nodeEventLoop } from '../../src/base/clock.js';
-import type { Cancel } from '../../src/base/event-loop.js';
+import { nodeEventLoop } from '../../src/base/time/clock.js';
+import type { Cancel } from '../../src/base/time/event-loop.js';
 import { callerPlatform, type Platform } from '../../src/base/platform.js';
 import { FakeLoop } from './fake-loop.js';
 

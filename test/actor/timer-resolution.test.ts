@@ -1,8 +1,8 @@
 /** Imitates the timers of Windows, which fire only every 15.6 ms, in virtual time. */
 import test from 'ava';
-import { alarmAt, NodeClock } from '../../src/base/clock.js';
-import type { EventLoop } from '../../src/base/event-loop.js';
-import { measureTimerResolution } from '../../src/base/timer-resolution.js';
+import { alarmAt, NodeClock } from '../../src/base/time/clock.js';
+import type { EventLoop } from '../../src/base/time/event-loop.js';
+import { measureTimerResolution } from '../../src/base/time/timer-resolution.js';
 import { Timers } from '../../src/actor/timers.js';
 import { FakeLoop } from './fake-loop.js';
 

@@ -1,6 +1,6 @@
 import test from 'ava';
 import * as fc from 'fast-check';
-import { NodeClock } from '../../src/base/clock.js';
+import { NodeClock } from '../../src/base/time/clock.js';
 import type { Expiry } from '../../src/actor/mail.js';
 import { Timers } from '../../src/actor/timers.js';
 import type { SetTimerEffect } from '../../src/raft/effects.js';

@@ -22,5 +22,5 @@ test('the lab uses no timer or clock that a test can fake', (t) => {
     // This module runs only in the child process of a stress test.
     .filter((name) => name.endsWith('.ts') && !name.endsWith('run-watch.ts'))
     .filter((name) => fakeable.test(readFileSync(`${root}src/lab/${name}`, 'utf8')));
-  t.deepEqual(files, [], 'Use base/held-timers.ts, `realImmediate` and `sharedNowMs`');
+  t.deepEqual(files, [], 'Use base/time/held-timers.ts, `realImmediate` and `sharedNowMs`');
 });

@@ -16,7 +16,7 @@ import { devNull } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { ElectorateError, Replica, type Mandate, type ReplicaOptions } from '../../src/index.js';
 import type InOrder from '../state-machines/in-order.js';
 

@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Replica, type ElectorateError, type Mandate, type ReplicaOptions } from '../../src/index.js';
 import type GrowingMap from '../state-machines/growing-map.js';
 

@@ -8,7 +8,7 @@ import { writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { Worker } from 'node:worker_threads';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Replica, type ReplicaOptions } from '../../src/index.js';
 
 const workMs = 1_500;
@@ -27,7 +27,7 @@ function work(): void {
 const thread = `
   require('node:worker_threads').parentPort.postMessage(0);
   require('node:child_process').execFileSync(process.execPath, ['-e', \`
-    import('${new URL('../../src/base/clock.js', import.meta.url).href}').then(({ sharedNowMs }) =>
+    import('${new URL('../../src/base/time/clock.js', import.meta.url).href}').then(({ sharedNowMs }) =>
       setTimeout(() => console.log('works', sharedNowMs()), ${workMs}))\`], { stdio: 'inherit' });`;
 
 async function end(what: string, how: string): Promise<void> {

@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { readdir } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
-import { tmpdirVariable } from '../../src/base/files.js';
+import { tmpdirVariable } from '../../src/base/files/files.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { main, type Ended } from './electorate.js';
 

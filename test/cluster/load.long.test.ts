@@ -1,6 +1,6 @@
 /** Big clusters and busy threads. */
 import test from 'ava';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { quick, Watch } from './support.js';
 

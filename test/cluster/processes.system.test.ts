@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { tmpdirVariable } from '../../src/base/files.js';
+import { tmpdirVariable } from '../../src/base/files/files.js';
 import { testRouting } from './routing.js';
 import { testFullDisk } from './small-disk.js';
 import { temporaryFolder } from './support.js';

@@ -21,7 +21,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { burnInProcesses, burnInThreads, startNeighbours } from '../../src/contention/burners.js';
 import { starve } from '../../src/contention/on-nodes.js';
 import { asNodeId } from '../../src/raft/brands.js';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 import { testRequiring, type Need } from '../support/requirements.js';
 import { isThere, processStates, stateOf } from './process-state.js';

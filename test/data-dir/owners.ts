@@ -2,7 +2,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
-import { tmpdirVariable } from '../../src/base/files.js';
+import { tmpdirVariable } from '../../src/base/files/files.js';
 
 export const library: string = new URL('../../src/data-dir/process-folder.js', import.meta.url).href;
 

@@ -1,6 +1,6 @@
 /** A stand-in for a cluster, for tests that make up its events. */
-import { sharedNowMs } from '../../src/base/clock.js';
-import type { EventLoop } from '../../src/base/event-loop.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
+import type { EventLoop } from '../../src/base/time/event-loop.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
 
 /** Completes these members to a cluster. By default it has no leader, and its clock is the real one. */

@@ -1,6 +1,6 @@
 /** Every way to lose a leader, on threads and processes. */
 import test from 'ava';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { record } from '../../src/lab/index.js';
 import type { LinkPolicyInput } from '../../src/supervision/routing/link.js';

@@ -1,7 +1,7 @@
 /** A state machine on its own thread: the snapshots and results that leave it, and the calls pending when it halts. */
 import test from 'ava';
 import { Applier } from '../../src/actor/applier.js';
-import { nodeEventLoop } from '../../src/base/clock.js';
+import { nodeEventLoop } from '../../src/base/time/clock.js';
 import { MachineThread } from '../../src/machine/machine-thread.js';
 import { digestOf } from '../../src/machine/outcomes.js';
 import { asLogIndex, asTerm } from '../../src/raft/brands.js';

@@ -3,7 +3,7 @@
  * control the clock.
  */
 import test from 'ava';
-import { nodeEventLoop } from '../../src/base/clock.js';
+import { nodeEventLoop } from '../../src/base/time/clock.js';
 import type { FlatMessage } from '../../src/base/flat-entries.js';
 import { LeaseManager } from '../../src/mandate/lease-manager.js';
 import { SharedLease, type EndReason } from '../../src/mandate/shared-lease.js';

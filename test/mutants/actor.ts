@@ -149,7 +149,7 @@ export const actor: MutantsByFile = {
       'effect.outcome',
     ],
   ],
-  'base/clock.ts': [
+  'base/time/clock.ts': [
     ['a short way: a clock rests right after a stall', 'nowMs + alertMs', '0'],
     ['a rest uses up the grace', 'longestMs, (electionTimeoutMs - heartbeatMs) / 3', '60'],
     ['an idle replica ticks between heartbeats', '? 1.25 * heartbeatMs', '? 40'],

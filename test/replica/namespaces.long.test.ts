@@ -1,7 +1,7 @@
 /** Tests replicas over slow and cut links. Cutting a real link needs hosts with their own network namespaces. */
 import { setTimeout } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import type { ReplicaStatus } from '../../src/replica/replica.js';
 import { eventually } from '../cluster/support.js';
 import { Hosts, networkNamespaces } from './hosts.js';

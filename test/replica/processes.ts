@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { ReplicaProcess, type Ending } from '../../bench/support/replica-process.js';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
 import type { Credentials } from '../../src/network/credentials.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';

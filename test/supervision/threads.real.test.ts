@@ -10,7 +10,7 @@ import type { Delivery } from '../../src/actor/protocol.js';
 import type { ToHosted } from '../../src/cluster/hosts/hosted-node.js';
 import { NodeProcess } from '../../src/cluster/hosts/node-process.js';
 import { lowerPriority } from '../../src/supervision/priority.js';
-import { acceptedByWorkers } from '../../src/base/node-flags.js';
+import { acceptedByWorkers } from '../../src/base/process/node-flags.js';
 import { Cluster } from '../../src/cluster/cluster.js';
 import { slow } from '../actor/harness.js';
 import { heartbeat } from '../actor/messages.js';

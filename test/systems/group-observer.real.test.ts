@@ -1,6 +1,6 @@
 /** Tests the group observer on stub groups, and the options that are rejected before anything starts. */
 import test from 'ava';
-import { sharedNowMs } from '../../src/base/clock.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
 import { measureSystems } from '../../src/systems/measure.js';
 import { GroupObserver } from '../../src/systems/group-observer.js';
 import { testRequiring } from '../support/requirements.js';

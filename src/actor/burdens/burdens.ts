@@ -9,7 +9,7 @@ import { drawBetween, type RandomState } from '../../raft/random.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Message } from '../../raft/messages.js';
 import type { Burden } from '../burden.js';
-import type { Cancel, EventLoop } from '../../base/event-loop.js';
+import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import { DiskStall } from './disk-stall.js';
 import { createFlood, type Flood } from './flood.js';
 import { allocate, megabytesOf } from './garbage.js';

@@ -6,8 +6,8 @@ import { drawDelayNs } from '../../options/delay.js';
 import { maxDurationMs } from '../../base/limits.js';
 import { createRandom, type RandomState } from '../../raft/random.js';
 import type { WriteDelay } from '../burden.js';
-import { alarmAt } from '../../base/clock.js';
-import type { EventLoop } from '../../base/event-loop.js';
+import { alarmAt } from '../../base/time/clock.js';
+import type { EventLoop } from '../../base/time/event-loop.js';
 
 export class DiskStall {
   readonly #loop: EventLoop;

@@ -1,7 +1,7 @@
 /** Spawns the process of a node, on the script's machine or on a host. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { failureOf, inContext } from '../../base/failure.js';
-import { ownProcessEnvironment } from '../../base/launch.js';
+import { ownProcessEnvironment } from '../../base/process/launch.js';
 import { packageFiles } from '../../base/package-files.js';
 import type { Watchdog } from '../watchdog.js';
 import type { ToHosted } from './hosted-node.js';

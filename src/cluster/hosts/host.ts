@@ -13,7 +13,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import type { Delivery } from '../../actor/protocol.js';
 import { failureOf } from '../../base/failure.js';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
-import { sharedNowMs } from '../../base/clock.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import { Throttle } from '../../actor/throttle.js';
 import { formatAddress, type Address } from '../../options/address.js';
 import {

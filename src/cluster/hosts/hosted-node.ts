@@ -6,7 +6,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Delivery } from '../../actor/protocol.js';
 import { SendWindow, windowedPipe } from '../../actor/send-window.js';
-import { ignoreInterruptions, leaveTerminalAlone } from '../../base/child-process.js';
+import { ignoreInterruptions, leaveTerminalAlone } from '../../base/process/child-process.js';
 import type { ErrorCode } from '../../base/errors.js';
 import type { Failure } from '../../base/failure.js';
 import { exitMessage } from './node-process.js';

@@ -3,9 +3,9 @@
  * thread, so that a busy main thread cannot stall the cluster.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { alarmAt } from '../../base/clock.js';
+import { alarmAt } from '../../base/time/clock.js';
 import { workerPlatform, type Platform } from '../../base/platform.js';
-import { reusingThreads } from '../../base/thread-reuse.js';
+import { reusingThreads } from '../../base/process/thread-reuse.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import { serveCalls } from '../../actor/remote-calls.js';
 import { Throttle } from '../../actor/throttle.js';

@@ -1,5 +1,5 @@
 /** Loads the state machine of a simulated cluster, before virtual time starts. */
-import { realTimeout } from '../../base/real-timers.js';
+import { realTimeout } from '../../base/time/real-timers.js';
 import { currentUrlOf } from '../../machine/edited-module.js';
 import { importClass, type MachineClass } from '../../machine/load-class.js';
 

@@ -1,5 +1,5 @@
 /** Ties virtual time to real time, for a cluster that a person watches. */
-import type { Cancel } from '../../base/event-loop.js';
+import type { Cancel } from '../../base/time/event-loop.js';
 import type { Owner, Scheduler } from './scheduler.js';
 
 /** The real time between two advances of virtual time, in ms. */

@@ -3,10 +3,10 @@
  * continuations of a task finish before the next task starts. The order of tasks therefore depends only on the seed.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { Cancel } from '../../base/event-loop.js';
-import { EventQueue, type Scheduled } from '../../base/event-queue.js';
+import type { Cancel } from '../../base/time/event-loop.js';
+import { EventQueue, type Scheduled } from '../../base/time/event-queue.js';
 import { streamOf } from '../../base/random-streams.js';
-import { realImmediate, realTimeout } from '../../base/real-timers.js';
+import { realImmediate, realTimeout } from '../../base/time/real-timers.js';
 import { drawBetween, type RandomState } from '../../raft/random.js';
 
 /** The virtual thread that a task belongs to. */

@@ -1,7 +1,7 @@
 /** A thread in virtual time: the `Platform` of the code that runs on it, and its parent's handle to it. */
 import { EventEmitter } from 'node:events';
 import type { MessageChannel, MessagePort, WorkerOptions } from 'node:worker_threads';
-import type { Cancel } from '../../base/event-loop.js';
+import type { Cancel } from '../../base/time/event-loop.js';
 import type { Platform, Thread, ThreadEntry } from '../../base/platform.js';
 import { invariant } from '../../raft/invariant.js';
 import { copyOf, transfer, VirtualPort, type PortHolder } from './port.js';

@@ -2,7 +2,7 @@
  * Diagnoses why a follower missed its leader's heartbeats: which thread was delayed, by what, and for how
  * much of the gap. No side effects.
  */
-import { tickMsFor } from '../../base/clock.js';
+import { tickMsFor } from '../../base/time/clock.js';
 import type { Resource } from '../../contention/load-generator.js';
 import type { NodeId } from '../../raft/brands.js';
 import { brokenLinkSpans } from './broken-links.js';

@@ -3,7 +3,7 @@
  * and then measures that latency. Each step is an experiment of one or two cells.
  */
 import { randomInt } from 'node:crypto';
-import { timerSlackMs } from '../../base/timer-resolution.js';
+import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { readContention } from '../../contention/contentions.js';
 import { fixedDelay, type Delay } from '../../options/delay.js';
 import { ElectorateError } from '../../base/errors.js';

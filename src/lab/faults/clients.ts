@@ -3,12 +3,12 @@
  * outage that an election causes.
  */
 import { EventEmitter } from 'node:events';
-import { heldInterval, heldTimeout } from '../../base/held-timers.js';
-import { sharedNowMs } from '../../base/clock.js';
+import { heldInterval, heldTimeout } from '../../base/time/held-timers.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { NodeHandle } from '../../cluster/node-handle.js';
 import { ElectorateError } from '../../base/errors.js';
-import type { Cancel } from '../../base/event-loop.js';
+import type { Cancel } from '../../base/time/event-loop.js';
 import type { NodeId } from '../../raft/brands.js';
 import { firstFound } from './waiting.js';
 

@@ -2,9 +2,9 @@
  * The faults that can be injected into a leader. Each entry has its description and its implementations for
  * threads and for the simulation.
  */
-import { heldSleep } from '../../base/held-timers.js';
-import { realImmediate } from '../../base/real-timers.js';
-import { sharedNowMs } from '../../base/clock.js';
+import { heldSleep } from '../../base/time/held-timers.js';
+import { realImmediate } from '../../base/time/real-timers.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Direction } from '../../supervision/events.js';

@@ -2,7 +2,7 @@
  * Tracks the link policies, slow disks and load that are injected into a cluster, whether by the case or by a
  * script's `onCluster`. A cluster has no method that returns them, so they are read from its events.
  */
-import { realImmediate } from '../../base/real-timers.js';
+import { realImmediate } from '../../base/time/real-timers.js';
 import type { Burden, WriteDelay } from '../../actor/burden.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../supervision/events.js';

@@ -6,7 +6,7 @@ import { drawDelayNs, type Delay } from '../../options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Outcome } from '../../raft/effects.js';
 import type { RandomState } from '../../raft/random.js';
-import { EventQueue, type Scheduled } from '../../base/event-queue.js';
+import { EventQueue, type Scheduled } from '../../base/time/event-queue.js';
 import type { World } from '../../simulation/world.js';
 import { LeaderGuess, type Acknowledged, type ClientLoad } from './clients.js';
 

@@ -1,8 +1,8 @@
 /** Cancellable waits and time limits, so that no step of a measurement can hang. */
 import { once, type EventEmitter } from 'node:events';
-import { realImmediate } from '../../base/real-timers.js';
-import { sharedNowMs } from '../../base/clock.js';
-import { timerSlackMs } from '../../base/timer-resolution.js';
+import { realImmediate } from '../../base/time/real-timers.js';
+import { sharedNowMs } from '../../base/time/clock.js';
+import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { passed } from '../../contention/running-load.js';

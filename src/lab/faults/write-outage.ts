@@ -1,5 +1,5 @@
 /** Measures the outage that a leader fault causes during a throughput run, apart from the run's other gaps. */
-import { sharedNowMs } from '../../base/clock.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 
 /** Watches writes, and keeps the gaps between their replies from a fault until a later leader has replied. */
 export class WriteOutage {

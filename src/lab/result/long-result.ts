@@ -4,8 +4,8 @@
  */
 import { createReadStream } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
-import { oldSpaceBytes } from '../../base/heap.js';
-import { encodingOf } from '../../base/text-file.js';
+import { oldSpaceBytes } from '../../base/process/heap.js';
+import { encodingOf } from '../../base/files/text-file.js';
 import { heapRemedy } from '../../text/exit-reasons.js';
 import type { Result } from './result.js';
 import { checkTextLength } from './shape.js';

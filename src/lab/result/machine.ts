@@ -1,8 +1,8 @@
 /** Describes the machine on which a measurement ran, so that its numbers can be interpreted. */
 import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } from 'node:os';
-import { heldEventLoop, heldSleep } from '../../base/held-timers.js';
-import { learnTimerResolution } from '../../base/timer-resolution.js';
+import { heldEventLoop, heldSleep } from '../../base/time/held-timers.js';
+import { learnTimerResolution } from '../../base/time/timer-resolution.js';
 import { priorityRefusal } from '../../supervision/priority.js';
 import { ownQuota } from '../../contention/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';

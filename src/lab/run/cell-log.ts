@@ -2,7 +2,7 @@
  * Collects the measurements of one cell. All elections are kept, but only the slowest keep their timelines,
  * so that result files stay small.
  */
-import { sharedNowMs } from '../../base/clock.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import type { ElectorateError } from '../../base/errors.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { isFaultInduced, type Election, type Timeline } from '../result/election.js';

@@ -3,7 +3,7 @@
  * happened.
  */
 import { cpus } from 'node:os';
-import { sharedNowMs } from '../../base/clock.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import { Cluster } from '../../cluster/cluster.js';
 import { readContention } from '../../contention/contentions.js';
 import { startContention } from '../../contention/start-contention.js';

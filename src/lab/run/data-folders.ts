@@ -6,7 +6,7 @@ import { constants, existsSync, lstatSync, mkdtempSync, rmdirSync } from 'node:f
 import { chmod, copyFile, mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
-import { isSystemFile } from '../../base/system-files.js';
+import { isSystemFile } from '../../base/files/system-files.js';
 import { stateFormOf } from '../../machine/state-machine-host.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { refuseOption } from '../../options/option-table.js';

@@ -1,5 +1,5 @@
 /** Tells a script what its experiment could not measure. The command line says that in its report instead. */
-import { realImmediate } from '../../base/real-timers.js';
+import { realImmediate } from '../../base/time/real-timers.js';
 import { warn } from '../../base/warn.js';
 import type { CellResult, Result } from '../result/result.js';
 

@@ -1,9 +1,9 @@
 /** Lets a throughput run that is interrupted end early with its measurements. */
 import { addAbortListener } from 'node:events';
-import { heldTimeout } from '../../base/held-timers.js';
-import { sharedNowMs } from '../../base/clock.js';
+import { heldTimeout } from '../../base/time/held-timers.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import { ElectorateError } from '../../base/errors.js';
-import type { Cancel } from '../../base/event-loop.js';
+import type { Cancel } from '../../base/time/event-loop.js';
 
 /** The minimum length of a shortened phase. A result needs both writes and reads. */
 const minPhaseMs = 1_000;

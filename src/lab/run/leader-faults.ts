@@ -1,5 +1,5 @@
 /** Injects the same fault into the current leader once a second, and undoes it each time. */
-import { sharedNowMs } from '../../base/clock.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { Leader } from '../../supervision/leader-view.js';
 import { invariant } from '../../raft/invariant.js';

@@ -2,9 +2,9 @@
  * The main function of a contention run's child process, and the messages that it exchanges with its parent.
  */
 import { on } from 'node:events';
-import { ignoreInterruptions } from '../../base/child-process.js';
+import { ignoreInterruptions } from '../../base/process/child-process.js';
 import { messageOf } from '../../base/errors.js';
-import { sendSignal, treeOf } from '../../base/process-tree.js';
+import { sendSignal, treeOf } from '../../base/process/process-tree.js';
 import { invariant } from '../../raft/invariant.js';
 import {
   runUnderContention,

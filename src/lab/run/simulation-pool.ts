@@ -5,9 +5,9 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Piscina } from 'piscina';
-import { realImmediate } from '../../base/real-timers.js';
-import { sharedNowMs } from '../../base/clock.js';
-import { ownThreadOptions } from '../../base/launch.js';
+import { realImmediate } from '../../base/time/real-timers.js';
+import { sharedNowMs } from '../../base/time/clock.js';
+import { ownThreadOptions } from '../../base/process/launch.js';
 
 /** A deterministic computation. Its setting, inputs and outputs are plain data, because they cross threads. */
 export interface Job<Setting, Input, Output> {

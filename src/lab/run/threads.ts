@@ -4,9 +4,9 @@
  */
 import { cpus } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { sharedNowMs } from '../../base/clock.js';
+import { sharedNowMs } from '../../base/time/clock.js';
 import type { NodeStatus } from '../../actor/protocol.js';
-import { timerSlackMs } from '../../base/timer-resolution.js';
+import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { startWith, type Cluster } from '../../cluster/cluster.js';
 import type { StartOptions } from '../../cluster/start.js';
 import type { Leader } from '../../supervision/leader-view.js';

@@ -2,10 +2,10 @@
  * Measures write and read throughput on a replicated map, with closed-loop clients or at a fixed request
  * rate.
  */
-import { heldSleep } from '../../base/held-timers.js';
-import { realImmediate } from '../../base/real-timers.js';
-import { sharedNowMs } from '../../base/clock.js';
-import { timerSlackMs } from '../../base/timer-resolution.js';
+import { heldSleep } from '../../base/time/held-timers.js';
+import { realImmediate } from '../../base/time/real-timers.js';
+import { sharedNowMs } from '../../base/time/clock.js';
+import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { Cluster } from '../../cluster/cluster.js';
 import { StallMonitor } from '../../contention/stall-monitor.js';
 import type ReplicatedMap from '../../machine/map.js';

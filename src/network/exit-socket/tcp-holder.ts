@@ -5,7 +5,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { introductionMs } from '../../base/limits.js';
-import { realTimeout } from '../../base/real-timers.js';
+import { realTimeout } from '../../base/time/real-timers.js';
 import { formatAddress, type Address } from '../../options/address.js';
 import type { Credentials } from '../credentials.js';
 import { Keyring } from '../keyring.js';

@@ -5,7 +5,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
-import { ownThreadOptions } from '../../base/launch.js';
+import { ownThreadOptions } from '../../base/process/launch.js';
 import { planHistory, runHistory, type HistoryResult, type HistorySettings } from './history.js';
 import { describeFaults, shrinkHistory, traceHistory } from './shrink.js';
 

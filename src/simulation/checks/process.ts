@@ -2,7 +2,7 @@
  * One incarnation of a replica's process in virtual time. Its supervisor and service threads run the
  * production lease code.
  */
-import type { Cancel, EventLoop } from '../../base/event-loop.js';
+import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import { LeaseManager } from '../../mandate/lease-manager.js';
 import { Mandates, type Mandate } from '../../mandate/mandates.js';
 import { SharedLease } from '../../mandate/shared-lease.js';

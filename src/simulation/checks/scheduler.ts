@@ -1,5 +1,5 @@
 /** Schedules callbacks in virtual time, interleaved with the events of a simulated world. */
-import { EventQueue, type Scheduled } from '../../base/event-queue.js';
+import { EventQueue, type Scheduled } from '../../base/time/event-queue.js';
 import type { World } from '../world.js';
 
 interface ScheduledCall extends Scheduled {

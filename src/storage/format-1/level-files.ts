@@ -2,7 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../base/errors.js';
-import { hasCode } from '../../base/files.js';
+import { hasCode } from '../../base/files/files.js';
 import { openFailure } from '../open-failure.js';
 import { findDamage } from './journal.js';
 

@@ -5,7 +5,7 @@
 import { crc32 } from 'node:zlib';
 import type { ClassicLevel } from 'classic-level';
 import { messageOf } from '../../base/errors.js';
-import { hasCode } from '../../base/files.js';
+import { hasCode } from '../../base/files/files.js';
 import { flattenEntries, unflattenEntries } from '../../base/flat-entries.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import { segmentBytes } from '../../base/limits.js';

@@ -1,7 +1,7 @@
 /** Creates or removes a whole write-ahead log in one atomic step. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { flushFolder, removePath, replaceFile } from '../../base/files.js';
+import { flushFolder, removePath, replaceFile } from '../../base/files/files.js';
 import { segmentBytes } from '../../base/limits.js';
 import { bytesOf, maxBatchBytes, type Entry } from '../../raft/log.js';
 import type { StoreContent } from '../store.js';

@@ -11,7 +11,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { hasCode, writeAllAt } from '../../base/files.js';
+import { hasCode, writeAllAt } from '../../base/files/files.js';
 
 export const endFileName = 'end';
 const endBytes = 20;

@@ -4,7 +4,7 @@
  */
 import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { flushFolder, removePath, replaceFile, writeAllAt } from '../../base/files.js';
+import { flushFolder, removePath, replaceFile, writeAllAt } from '../../base/files/files.js';
 import { endFileName, writeEnd } from './end-file.js';
 import { closedJson, continuedJson, summaryAfter, type LogRecord, type Summary } from './records.js';
 import { lossCheckOf } from './segment-loss.js';

@@ -1,7 +1,7 @@
 /** Reads, verifies and parses one segment of a write-ahead log. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasCode } from '../../base/files.js';
+import { hasCode } from '../../base/files/files.js';
 import { unflattenEntries } from '../../base/flat-entries.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import type { Entry } from '../../raft/log.js';

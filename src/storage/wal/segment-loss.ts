@@ -1,6 +1,6 @@
 /** Notices that an open segment is no longer at its path. Writes to it still succeed, but no start will read them. */
 import { fstatSync, statSync } from 'node:fs';
-import { hasCode } from '../../base/files.js';
+import { hasCode } from '../../base/files/files.js';
 import { noOlderCopy } from '../store.js';
 
 /**

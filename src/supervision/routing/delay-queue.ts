@@ -1,8 +1,8 @@
 /**
  * A queue that releases each item at its due time. Items with the same due time keep their insertion order.
  */
-import { alarmAt, nodeEventLoop } from '../../base/clock.js';
-import type { Cancel } from '../../base/event-loop.js';
+import { alarmAt, nodeEventLoop } from '../../base/time/clock.js';
+import type { Cancel } from '../../base/time/event-loop.js';
 
 /** Calls `callback` once, at or just after `dueMs`. */
 export type SetAlarm = (dueMs: number, callback: () => void) => Cancel;

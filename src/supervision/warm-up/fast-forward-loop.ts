@@ -1,6 +1,6 @@
 /** The event loop of the warm-up's temporary nodes. */
-import { nodeEventLoop, sharedNowMs } from '../../base/clock.js';
-import type { Cancel, EventLoop } from '../../base/event-loop.js';
+import { nodeEventLoop, sharedNowMs } from '../../base/time/clock.js';
+import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 
 /**
  * Lets the thread rest between two slices of work. Resolves with false if the work must end.

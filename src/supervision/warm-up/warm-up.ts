@@ -5,7 +5,7 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { runActor } from '../../actor/actor.js';
-import type { EventLoop } from '../../base/event-loop.js';
+import type { EventLoop } from '../../base/time/event-loop.js';
 import { SharedCounters } from '../../actor/shared-counters.js';
 import type {
   FromNode,

@@ -1,6 +1,6 @@
 /** Clients at every node that concurrently write, read and compare-and-set, and record the results. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sharedNowMs } from '../../../src/base/clock.js';
+import { sharedNowMs } from '../../../src/base/time/clock.js';
 import type { RandomState } from '../../../src/raft/random.js';
 import { drawInt } from '../../../src/simulation/checks/faults.js';
 import type { Operation } from '../../../src/simulation/checks/linearizability.js';

@@ -1,7 +1,7 @@
 /** One history of real processes. The seed determines the options and the faults, but not the timing. */
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sharedNowMs } from '../../../src/base/clock.js';
+import { sharedNowMs } from '../../../src/base/time/clock.js';
 import { ElectorateError, messageOf } from '../../../src/base/errors.js';
 import { createRandom } from '../../../src/raft/random.js';
 import { streamOf } from '../../../src/base/random-streams.js';

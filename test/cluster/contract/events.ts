@@ -1,6 +1,6 @@
 /** What a script sees is what happened. `virtual/reactions.test.ts` has what only the simulation guarantees. */
 import test from 'ava';
-import { realImmediate } from '../../../src/base/real-timers.js';
+import { realImmediate } from '../../../src/base/time/real-timers.js';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
 
 export function testEvents(options: ClusterOptions): void {

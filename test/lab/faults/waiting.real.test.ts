@@ -1,7 +1,7 @@
 /** Tests the code that paces a measurement with real timers: pauses, time limits and open-loop clients. */
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
-import { sharedNowMs } from '../../../src/base/clock.js';
+import { sharedNowMs } from '../../../src/base/time/clock.js';
 import { spin } from '../../../src/contention/burn.js';
 import { Clients, type ClientLoad } from '../../../src/lab/faults/clients.js';
 import { pause, pausePrecisely, within } from '../../../src/lab/faults/waiting.js';

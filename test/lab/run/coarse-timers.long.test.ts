@@ -18,8 +18,8 @@ test('one measurement of coarse timers serves the result and every later thread'
     script,
     `import { once } from 'node:events';
     import { isMainThread, parentPort, Worker } from 'node:worker_threads';
-    import { nodeEventLoop } from ${moduleUrl('base/clock.js')};
-    import { learnTimerResolution } from ${moduleUrl('base/timer-resolution.js')};
+    import { nodeEventLoop } from ${moduleUrl('base/time/clock.js')};
+    import { learnTimerResolution } from ${moduleUrl('base/time/timer-resolution.js')};
     if (isMainThread) {
       let nowMs = 0;
       await learnTimerResolution({ nowMs: () => nowMs, after: (_, run) => ((nowMs += 15.625), run()) });

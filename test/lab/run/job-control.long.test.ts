@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
-import { treeOf } from '../../../src/base/process-tree.js';
+import { treeOf } from '../../../src/base/process/process-tree.js';
 import { readResult, runExperiment } from '../../../src/lab/index.js';
 import { reportOf } from '../../../src/report/report.js';
 import { main } from '../../cli/electorate.js';

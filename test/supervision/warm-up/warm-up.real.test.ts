@@ -11,7 +11,7 @@ import { coreOptions } from '../../../src/options/core-options.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { standardRules, vanillaRules, type Rules } from '../../../src/raft/options.js';
 import { createCodeCache, type CodeCache } from '../../../src/supervision/warm-up/code-cache.js';
-import { nodeEventLoop } from '../../../src/base/clock.js';
+import { nodeEventLoop } from '../../../src/base/time/clock.js';
 import { slow, startLocal } from '../../actor/harness.js';
 import { temporaryFolder } from '../../cluster/support.js';
 

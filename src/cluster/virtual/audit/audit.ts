@@ -4,7 +4,7 @@
  */
 import type { ElectorateError } from '../../../base/errors.js';
 import { unflattenEntries } from '../../../base/flat-entries.js';
-import { realSleep } from '../../../base/real-timers.js';
+import { realSleep } from '../../../base/time/real-timers.js';
 import { warn } from '../../../base/warn.js';
 import type { ResolvedClusterOptions } from '../../../options/cluster-options.js';
 import type { Entry } from '../../../raft/log.js';

@@ -4,7 +4,7 @@
  */
 import { promiseHooks } from 'node:v8';
 import { streamOf } from '../../../base/random-streams.js';
-import { realTimeout } from '../../../base/real-timers.js';
+import { realTimeout } from '../../../base/time/real-timers.js';
 import { drawBetween, type RandomState } from '../../../raft/random.js';
 
 /** What a call reads from outside its instance. Equal surroundings give equal readings. */

@@ -1,6 +1,6 @@
 /** Runs commands and queries on several instances of a state machine, and infers a cause from which of them disagree. */
 import { seedOf } from '../../../base/random-streams.js';
-import { realDateNow, realSleep } from '../../../base/real-timers.js';
+import { realDateNow, realSleep } from '../../../base/time/real-timers.js';
 import type { MachineClass } from '../../../machine/load-class.js';
 import { differenceOf, type Difference } from './difference.js';
 import { promiseAt, type Finding, type Step } from './finding.js';

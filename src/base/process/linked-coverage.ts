@@ -29,7 +29,7 @@ function findLinkedDist(): string | null {
   if (!process.versions.node.startsWith('20.') || !coverage) return null;
   if (runner === undefined && !process.execArgv.includes('--experimental-test-coverage')) return null;
   // In an application's bundle, the URL is another one, or missing.
-  const [, url] = /^(.*\/dist)\/src\/base\/[\w-]+\.js$/u.exec(import.meta.url) ?? [];
+  const [, url] = /^(.*\/dist)\/src\/base\/[\w/-]+\.js$/u.exec(import.meta.url) ?? [];
   return url === undefined || url.includes('/node_modules/') ? null : fileURLToPath(url);
 }
 

@@ -1,8 +1,8 @@
 /** Writes a file on a thread of its own, so that neither a slow disk nor a busy thread pool blocks the caller. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { ownThreadOptions } from './launch.js';
-import { packageFiles } from './package-files.js';
+import { ownThreadOptions } from '../process/launch.js';
+import { packageFiles } from '../package-files.js';
 
 /** The `workerData` of the thread. */
 export interface FileWrite {

@@ -1,8 +1,8 @@
 /** The clocks and the event loop of a node's thread. */
-import { maxDurationMs } from './limits.js';
+import { maxDurationMs } from '../limits.js';
 import { realHrtime, realImmediate, realTimeout } from './real-timers.js';
-import type { CoreOptions } from '../raft/options.js';
-import type { Time } from '../raft/time.js';
+import type { CoreOptions } from '../../raft/options.js';
+import type { Time } from '../../raft/time.js';
 import type { Cancel, EventLoop } from './event-loop.js';
 import { timerSlackMs } from './timer-resolution.js';
 

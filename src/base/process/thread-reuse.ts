@@ -4,7 +4,7 @@
  */
 import { EventEmitter, once } from 'node:events';
 import { MessageChannel, type MessagePort, type WorkerOptions } from 'node:worker_threads';
-import type { Thread } from './platform.js';
+import type { Thread } from '../platform.js';
 
 export type StartThread = (options: WorkerOptions) => Thread;
 

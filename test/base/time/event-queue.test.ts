@@ -1,7 +1,7 @@
 import test from 'ava';
 import { array, assert, constant, integer, oneof, property } from 'fast-check';
-import { EventQueue } from '../../src/base/event-queue.js';
-import { seeded } from '../support/seeded.js';
+import { EventQueue } from '../../../src/base/time/event-queue.js';
+import { seeded } from '../../support/seeded.js';
 
 test('events are popped in time order, first in first out on ties, for any mix of pushes and pops', (t) => {
   const operation = oneof(constant('pop' as const), integer({ min: 0, max: 5 }));

@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import test from 'ava';
-import { reusingThreads, type StartThread } from '../../src/base/thread-reuse.js';
+import { reusingThreads, type StartThread } from '../../../src/base/process/thread-reuse.js';
 
 const script = `const { workerData, threadId } = require('node:worker_threads');
-  import(${JSON.stringify(new URL('../../src/base/thread-reuse.js', import.meta.url))}).then(({ runEach }) =>
+  import(${JSON.stringify(new URL('../../../src/base/process/thread-reuse.js', import.meta.url))}).then(({ runEach }) =>
     runEach(workerData, async ({ port }) => {
       port.postMessage(threadId);
       const [order] = await require('node:events').once(port, 'message');

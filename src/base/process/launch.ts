@@ -5,7 +5,7 @@
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { checkCanStartProcesses } from './installation.js';
+import { checkCanStartProcesses } from '../installation.js';
 import './linked-coverage.js';
 import {
   acceptedByWorkers,

@@ -6,7 +6,7 @@ import {
   isPnp,
   joinValues,
   parseNodeOptions,
-} from '../../src/base/node-flags.js';
+} from '../../../src/base/process/node-flags.js';
 
 test('NODE_OPTIONS is split at spaces outside quotes, and survives formatting', (t) => {
   const flags = parseNodeOptions(

@@ -15,7 +15,7 @@ import {
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { randomId } from './real-random.js';
+import { randomId } from '../real-random.js';
 
 /** The environment variable that selects the temporary folder on this system. */
 export const tmpdirVariable: string = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';

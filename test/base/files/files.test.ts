@@ -2,10 +2,10 @@
 import fs, { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { flushFolder, makeFolder, putFile, putFileAsync, removePath } from '../../src/base/files.js';
-import { testRequiring } from '../support/requirements.js';
-import { freshFolder } from '../storage/folders.js';
-import { replace, skipSleeps } from '../support/replace.js';
+import { flushFolder, makeFolder, putFile, putFileAsync, removePath } from '../../../src/base/files/files.js';
+import { testRequiring } from '../../support/requirements.js';
+import { freshFolder } from '../../storage/folders.js';
+import { replace, skipSleeps } from '../../support/replace.js';
 
 /** Makes the next calls of a function fail with these codes, one each. */
 function refuse(t: ExecutionContext, api: object, name: string, codes: string[]): void {

@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { loadModule } from '../../src/base/load-module.js';
-import { temporaryFolder } from '../cluster/support.js';
+import { loadModule } from '../../../src/base/process/load-module.js';
+import { temporaryFolder } from '../../cluster/support.js';
 
 /** Writes the modules and loads the first. */
 async function load(files: Readonly<Record<string, string>>, query = ''): Promise<unknown> {

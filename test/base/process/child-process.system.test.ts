@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { temporaryFolder } from '../cluster/support.js';
-import { testRequiring } from '../support/requirements.js';
+import { temporaryFolder } from '../../cluster/support.js';
+import { testRequiring } from '../../support/requirements.js';
 
-const urlOf = (path: string): string => new URL(`../../${path}`, import.meta.url).href;
+const urlOf = (path: string): string => new URL(`../../../${path}`, import.meta.url).href;
 
 testRequiring('linux', { program: 'script' })(
   'a node process and a load process leave the terminal as it is, however they end',

@@ -1,6 +1,6 @@
 /** Parses and classifies the command-line flags of Node.js. */
 import { Worker } from 'node:worker_threads';
-import { messageOf } from './errors.js';
+import { messageOf } from '../errors.js';
 
 const longNames: Readonly<Record<string, string>> = { '-r': '--require', '-C': '--conditions' };
 
