@@ -10,8 +10,8 @@ import { unreachable } from '../raft/invariant.js';
 import type { ProposalRequest } from '../raft/inputs.js';
 import { bytesOf, maxBatchBytes } from '../raft/log.js';
 import type { EventLoop } from '../base/time/event-loop.js';
-import type { FinalComparison } from './final-comparison.js';
-import { bufferOf, HeldResults } from './held-results.js';
+import type { FinalComparison } from './apply/final-comparison.js';
+import { bufferOf, HeldResults } from './apply/held-results.js';
 import type { Mail } from './mail.js';
 import { Outbox } from './outbox.js';
 import {

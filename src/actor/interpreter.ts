@@ -15,13 +15,13 @@ import {
 } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
 import type { Store } from '../storage/store.js';
-import type { Applier } from './applier.js';
+import type { Applier } from './apply/applier.js';
 import type { EventLoop } from '../base/time/event-loop.js';
 import type { Cause } from './cause.js';
 import type { ActorEvent } from './protocol.js';
 import type { Reporter } from './reporter.js';
 import type { Timers } from './timers.js';
-import type { Transport } from './transport.js';
+import type { Transport } from './transport/transport.js';
 import type { VoteLog } from './vote-log.js';
 
 interface InterpreterDeps {

@@ -5,7 +5,7 @@ import { workerPlatform, type Platform } from '../base/platform.js';
 import { step } from '../raft/step.js';
 import type { Store } from '../storage/store.js';
 import type { BurdenDeps, Burdens } from './burdens/burdens.js';
-import { monitorGc, type GcMonitor } from './gc-monitor.js';
+import { monitorGc, type GcMonitor } from './stalls/gc-monitor.js';
 import { openStore } from './open-store.js';
 import type { NodeInit, NodeStatus } from './protocol.js';
 import { openVoteLog, type VoteLog } from './vote-log.js';

@@ -4,7 +4,7 @@
  */
 import { asTerm, type Term } from '../raft/brands.js';
 import type { Message } from '../raft/messages.js';
-import { Gate } from './direct-channel.js';
+import { Gate } from './transport/direct-channel.js';
 
 const countersBytes = 2 * BigInt64Array.BYTES_PER_ELEMENT;
 const gateBytes = Int32Array.BYTES_PER_ELEMENT;

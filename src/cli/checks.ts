@@ -33,9 +33,9 @@ import { isRecord } from '../base/guards.js';
 import { counted } from '../text/format.js';
 import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';
-import { reserveStreams } from './destination.js';
-import { outputTable, resolveOutputs, writeResult } from './output.js';
-import { print, showProgress } from './terminal.js';
+import { reserveStreams } from './output/destination.js';
+import { outputTable, resolveOutputs, writeResult } from './output/output.js';
+import { print, showProgress } from './output/terminal.js';
 
 const count = (flag: string, [least, most]: readonly [number, number], defaultValue: number, about: string) =>
   ({

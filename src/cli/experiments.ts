@@ -15,7 +15,7 @@ import { clusterOptionTable } from '../options/cluster-options.js';
 import { measureSystems } from '../systems/measure.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
-import { csvOption, outputTable } from './output.js';
+import { csvOption, outputTable } from './output/output.js';
 import { runAndReport } from './run-experiment.js';
 
 interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { checkAddress } from '../options/address.js';
 import { openHost } from '../cluster/hosts/host.js';
-import { readCertificate } from '../network/credentials.js';
+import { readCertificate } from '../network/tls/credentials.js';
 import { resolveOptions } from '../options/option-table.js';
 import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';

@@ -14,7 +14,7 @@ import { flushWarnings, preparedDataNotes } from '../report/setup/storage.js';
 import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
 import { replay } from './replay.js';
-import { print, repeatHeadline } from './terminal.js';
+import { print, repeatHeadline } from './output/terminal.js';
 
 const explainTable = {
   election: {

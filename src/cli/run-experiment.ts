@@ -18,7 +18,7 @@ import { renderPictures, renderSheet } from '../report/render/pictures.js';
 import { reportOf } from '../report/report.js';
 import { describeElection } from '../report/words.js';
 import type { Options } from './command.js';
-import { reserveStreams } from './destination.js';
+import { reserveStreams } from './output/destination.js';
 import { Interrupted, stderrLine, untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
 import {
@@ -29,9 +29,9 @@ import {
   writePage,
   writePictures,
   type OutputFlags,
-} from './output.js';
-import { ResultFile } from './result-file.js';
-import { print, repeatHeadline, showProgress } from './terminal.js';
+} from './output/output.js';
+import { ResultFile } from './output/result-file.js';
+import { print, repeatHeadline, showProgress } from './output/terminal.js';
 
 /**
  * Runs an experiment, writes its output files and prints the report. The report goes to stderr if a

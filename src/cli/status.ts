@@ -1,9 +1,9 @@
 /** `electorate status`: shows the leader and the health of a running replica group. */
 import { checkAddress } from '../options/address.js';
-import { readCertificate } from '../network/credentials.js';
+import { readCertificate } from '../network/tls/credentials.js';
 import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { warningDays } from '../replica/renewal.js';
-import { survey, type Member, type Survey } from '../replica/survey.js';
+import { survey, type Member, type Survey } from '../replica/health/group-status.js';
 import { say, type Block } from '../report/blocks.js';
 import { renderText } from '../report/render/text.js';
 import type { CommandSpec } from './command.js';

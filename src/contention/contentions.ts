@@ -29,7 +29,7 @@ import {
 } from './level.js';
 import { burden, slowDisks, stallDisks, starve } from './on-nodes.js';
 import { floodWithProposals } from './proposals.js';
-import { quota } from './quota.js';
+import { quota } from './cgroup/quota.js';
 import { suspend } from './suspend.js';
 import { fillThreadPool, type PoolLoad } from './thread-pool.js';
 import { repeat, type RunningLoad } from './running-load.js';

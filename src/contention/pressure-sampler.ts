@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../base/time/clock.js';
 import { osThreadId } from '../base/process/os-thread.js';
-import { ownCgroup, throttlingFiles } from './cgroup.js';
+import { ownCgroup, throttlingFiles } from './cgroup/cgroup.js';
 import { samplesPerSteal, type Pressure, type PressureSample, type ThreadPressure } from './pressure.js';
 import { parseSchedstat, parseStealMs, parseThrottledMs, Reading, type ThreadTimes } from './readings.js';
 

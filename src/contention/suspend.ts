@@ -7,7 +7,7 @@ import { sendSignal, stopTree } from '../base/process/process-tree.js';
 import { inMs } from '../text/format.js';
 import { minShare, minBusyMs } from './evidence.js';
 import type { LoadGenerator, HeldProcess } from './load-generator.js';
-import { holdInCgroup, refusalOf } from './hold-in-cgroup.js';
+import { holdInCgroup, refusalOf } from './cgroup/hold-in-cgroup.js';
 import { dutyCycleOf, dutyCycleText, untargeted, type Level } from './level.js';
 import { passed, repeat, type RunningLoad } from './running-load.js';
 

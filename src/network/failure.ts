@@ -1,6 +1,6 @@
 /** Explains why a connection to another process could not be made: the cause, a colon, and the remedy. */
 import { messageOf } from '../base/errors.js';
-import { isUntrusted, otherName, remedyFor } from './tls.js';
+import { isUntrusted, otherName, remedyFor } from './tls/tls.js';
 
 export const timedOut: string =
   'the connection timed out: check that the process is running, and check the network and firewall';

@@ -15,7 +15,7 @@ import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { isStoreExcluded, storeOf } from '../raft/configuration.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { isSuperseded, refuseDuplicate } from './admission.js';
-import { callbackAddress } from './callback.js';
+import { callbackAddress } from './addresses/callback.js';
 import type { PeerHistory } from './peer-history.js';
 import { PeerServer, type GroupHealth, type InboundConnection } from './peer-server.js';
 import type { ExitSocketRequest, ExitSocketSupport } from './exit-socket/protocol.js';
@@ -23,7 +23,7 @@ import type { Frame } from './frames.js';
 import type { Hello } from './hello.js';
 import { Peer, type LinkStatus } from './peer.js';
 import { refuse, type CertifiedName, type Refusal } from './refusal.js';
-import type { Credentials } from './credentials.js';
+import type { Credentials } from './tls/credentials.js';
 import { versions as allVersions, type Version } from './versions.js';
 
 /** How long the connection to a removed member stays open so that it can learn of its removal, in ms. */

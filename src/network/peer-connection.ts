@@ -24,7 +24,7 @@ import { helloHeader, pingsWith, readHello, type Hello } from './hello.js';
 import { Pacer } from './pacer.js';
 import type { Refusal } from './refusal.js';
 import { threadTicker } from './ticker.js';
-import { isUntrusted } from './tls.js';
+import { isUntrusted } from './tls/tls.js';
 import type { Version } from './versions.js';
 
 export interface ConnectionListener {

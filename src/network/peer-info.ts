@@ -5,10 +5,10 @@ import { handshakeMs, maxIntroductionBytes } from '../base/limits.js';
 import { readBody } from './body.js';
 import { parseUntrustedJson } from './frames.js';
 import { readRefusal } from './peer-connection.js';
-import { lookup } from './lookup.js';
-import type { Credentials } from './credentials.js';
+import { lookup } from './addresses/lookup.js';
+import type { Credentials } from './tls/credentials.js';
 import { threadTicker } from './ticker.js';
-import { clientOptions } from './tls.js';
+import { clientOptions } from './tls/tls.js';
 
 /**
  * Fetches the JSON at `path`, by default the process's introduction. Rejects if the process is unreachable or

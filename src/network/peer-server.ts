@@ -15,8 +15,8 @@ import { receiveFrames } from './receive-frames.js';
 import { helloHeader, pingsWith, readHello, writeHello, type Hello } from './hello.js';
 import type { CertifiedName, Refusal } from './refusal.js';
 import { listen, makeServer, refuseBrowser } from './server.js';
-import type { Credentials } from './credentials.js';
-import { certifiedName, comesFromHostOf } from './tls.js';
+import type { Credentials } from './tls/credentials.js';
+import { certifiedName, comesFromHostOf } from './tls/tls.js';
 import type { Version } from './versions.js';
 
 /** A connection opened by another process. */

@@ -13,11 +13,11 @@ import { isControlMessage } from '../raft/messages.js';
 import type { Frame } from './frames.js';
 import { helloHeader, writeHello, type Hello } from './hello.js';
 import { PeerConnection } from './peer-connection.js';
-import { lookup } from './lookup.js';
-import { AddressSearch } from './address-search.js';
+import { lookup } from './addresses/lookup.js';
+import { AddressSearch } from './addresses/address-search.js';
 import type { Refusal } from './refusal.js';
-import type { Credentials } from './credentials.js';
-import { clientOptions } from './tls.js';
+import type { Credentials } from './tls/credentials.js';
+import { clientOptions } from './tls/tls.js';
 import type { Version } from './versions.js';
 
 /**

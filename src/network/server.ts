@@ -9,10 +9,10 @@ import type { Duplex } from 'node:stream';
 import { formatAddress, type Address } from '../options/address.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { introductionMs, maxPendingHandshakes } from '../base/limits.js';
-import type { Credentials } from './credentials.js';
-import { currentOf } from './keyring.js';
+import type { Credentials } from './tls/credentials.js';
+import { currentOf } from './tls/keyring.js';
 import type { Refusal } from './refusal.js';
-import { serverOptions, isUntrusted, remedyFor } from './tls.js';
+import { serverOptions, isUntrusted, remedyFor } from './tls/tls.js';
 
 /** The first byte of a TLS handshake. */
 const tlsHandshake = 0x16;

@@ -6,12 +6,12 @@ import { hasVoted, isLost, isWon, recordVote } from './ballot.js';
 import type { NodeId } from './brands.js';
 import { isSameStore, isSoleVoter, matchesStore, otherVoters } from './configuration.js';
 import type { RoundLossReason } from './events.js';
-import { recordHeartbeatGap } from './follower.js';
+import { recordHeartbeatGap } from './replication/follower.js';
 import type { Input } from './inputs.js';
 import { dropFollowerLease, extendFollowerLease, followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { configurationInForce, lastPositionOf } from './log.js';
 import type { PreVoteReply, VoteReply } from './messages.js';
-import { findPeer } from './progress.js';
+import { findPeer } from './replication/progress.js';
 import { restartLeaseMs } from './extensions/stored-lease.js';
 import { drawBetween } from './random.js';
 import {
@@ -27,7 +27,7 @@ import {
 } from './roles.js';
 import { resetElectionTimer, deferAfterOwnStall } from './extensions/failure-detection.js';
 import type { OpenRound, RaftState } from './state.js';
-import { resumeFromSnapshot } from './snapshots.js';
+import { resumeFromSnapshot } from './replication/snapshots.js';
 import { firstTimeout } from './extensions/slots.js';
 import { laterOf, type Time } from './time.js';
 import {

@@ -8,7 +8,7 @@
 import { asLogIndex } from './brands.js';
 import type { Input } from './inputs.js';
 import { quorumContactMs } from './extensions/follower-lease.js';
-import { sendHeartbeat } from './replicator.js';
+import { sendHeartbeat } from './replication/replicator.js';
 import type { Leadership } from './state.js';
 import { reply, type Turn } from './turn.js';
 

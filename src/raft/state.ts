@@ -21,7 +21,7 @@ import type { Round, TimeoutNow, TransferToken } from './messages.js';
 import type { RoundTrips } from './extensions/round-trips.js';
 import type { CoreOptions } from './options.js';
 import { noPeak, type Peak } from './extensions/peak.js';
-import type { Progress, Receipt } from './progress.js';
+import type { Progress, Receipt } from './replication/progress.js';
 import { createRandom, type RandomState } from './random.js';
 import type { Time } from './time.js';
 

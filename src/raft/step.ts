@@ -10,7 +10,7 @@
  * | … 2. the log contains the previous entry | `checkLog` | `follower.ts` |
  * | … 3 and 4. delete conflicts, append | `appendEntries` | `follower.ts` |
  * | … 5. set the commit index | `followLeaderCommit` | `follower.ts` |
- * | All servers: apply committed entries | the driver, `Applier` | `actor/applier.ts` |
+ * | All servers: apply committed entries | the driver, `Applier` | `actor/apply/applier.ts` |
  * | All servers: adopt a higher term | `adoptTerm` | `roles.ts` |
  * | Followers: the election timeout elapses | `handleElectionTimeout` | `election.ts` |
  * | Candidates: start an election | `becomeCandidate` | `roles.ts` |
@@ -44,7 +44,7 @@ import {
   handleVoteReply,
   handleVoteTimeout,
 } from './election.js';
-import { handleHeartbeatWhileWriting, handleAppendEntries } from './follower.js';
+import { handleHeartbeatWhileWriting, handleAppendEntries } from './replication/follower.js';
 import { transferIfHalted } from './extensions/halt.js';
 import type { Input } from './inputs.js';
 import { invariant, unreachable } from './invariant.js';
@@ -55,7 +55,7 @@ import {
   handlePropose,
   handleQuorumCheck,
   handleHeartbeatReplyWhileWriting,
-} from './leader.js';
+} from './replication/leader.js';
 import { advanceChange, handleChangeMembers } from './membership.js';
 import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-lease.js';
 import { handleResendTimeout, stopResending } from './extensions/resend.js';
@@ -69,7 +69,7 @@ import {
   handleSnapshotPart,
   handleSnapshotPartReply,
   handleSnapshotTaken,
-} from './snapshots.js';
+} from './replication/snapshots.js';
 import { resolveReads, handleRead } from './reads.js';
 import type { RaftState } from './state.js';
 import type { Time } from './time.js';

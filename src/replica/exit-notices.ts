@@ -9,7 +9,7 @@ import {
 } from '../network/exit-socket/protocol.js';
 import { ExitWatcher } from '../network/exit-socket/watcher.js';
 import type { Hello } from '../network/hello.js';
-import type { Keyring } from '../network/keyring.js';
+import type { Keyring } from '../network/tls/keyring.js';
 import type { Network } from '../network/network.js';
 import { parseAddress } from '../options/address.js';
 import type { NodeId, Term } from '../raft/brands.js';

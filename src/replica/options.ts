@@ -4,7 +4,7 @@
  */
 import { types } from 'node:util';
 import { warnOfIdleOptions } from '../options/idle-options.js';
-import { certifiesHost, checkCredentials, tidyPem, type Credentials } from '../network/credentials.js';
+import { certifiesHost, checkCredentials, tidyPem, type Credentials } from '../network/tls/credentials.js';
 import { describeCertificate, wildcardHint } from '../network/refusal.js';
 import { checkAddress, isLoopback, type Address } from '../options/address.js';
 import {

@@ -22,7 +22,7 @@ import { openDiskStore } from '../storage/disk-store.js';
 import { downgradeStore } from '../storage/downgrade.js';
 import { openFailure } from '../storage/open-failure.js';
 import { ownerOf, type Store } from '../storage/store.js';
-import { firstTermAt } from './first-term.js';
+import { firstTermAt } from './joining/first-term.js';
 import { outlineOf, type StoppedFolder } from './stopped-folder.js';
 
 /**

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CertificateObservation } from '../supervision/events.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import { realDateNow, realTimeout } from '../base/time/real-timers.js';
-import type { Credentials } from '../network/credentials.js';
+import type { Credentials } from '../network/tls/credentials.js';
 import {
   readCredentials,
   type ReplicaOptions,
@@ -128,7 +128,7 @@ export async function withFirstCertificate(given: ReplicaOptions): Promise<Repli
  */
 export async function checkCertificate(credentials: Credentials): Promise<Certificate> {
   // Imported lazily, so that replicas without TLS do not load it.
-  const { verifyCertificate: rehearse } = await import('../network/verify-certificate.js');
+  const { verifyCertificate: rehearse } = await import('../network/tls/verify-certificate.js');
   return { credentials, endMs: await rehearse(credentials) };
 }
 

@@ -20,7 +20,7 @@ import type { FlatMessage } from '../base/flat-entries.js';
 import type { Applicant } from '../network/admission.js';
 import type { ExitSocketSupport } from '../network/exit-socket/protocol.js';
 import type { Hello } from '../network/hello.js';
-import { Keyring, trustingHost } from '../network/keyring.js';
+import { Keyring, trustingHost } from '../network/tls/keyring.js';
 import { Network, type RemoteIncarnation } from '../network/network.js';
 import { PeerHistory } from '../network/peer-history.js';
 import { fetchPeerInfo } from '../network/peer-info.js';
@@ -31,21 +31,21 @@ import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
 import { LeaseManager } from '../mandate/lease-manager.js';
 import { machineClocks } from '../mandate/suspension.js';
-import { beforeAllEntries, Bootstrap } from './bootstrap.js';
-import { introductionOf } from './discovery.js';
+import { beforeAllEntries, Bootstrap } from './joining/bootstrap.js';
+import { introductionOf } from './joining/discovery.js';
 import { EventPort } from './event-port.js';
 import { ExitNotices, exitSocketSupport } from './exit-notices.js';
-import { Generations } from './generations.js';
-import type { Monitor } from './monitor.js';
+import { Generations } from './joining/generations.js';
+import type { Monitor } from './health/monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
-import { OldCopyGuard } from './old-copy.js';
-import { PeerFailures } from './peer-failures.js';
+import { OldCopyGuard } from './joining/old-copy.js';
+import { PeerFailures } from './health/peer-failures.js';
 import { Ports } from './ports.js';
-import { awaitPredecessor, type WaitOutcome } from './predecessor.js';
+import { awaitPredecessor, type WaitOutcome } from './joining/predecessor.js';
 import type { ProcessStatus, ReplicaInit } from './protocol.js';
-import { waitsForGroup } from './reachability.js';
+import { waitsForGroup } from './health/reachability.js';
 import { certificateStatus, type Certificate } from './renewal.js';
-import { gatherHealth, type ReplicaHealth } from './health.js';
+import { gatherHealth, type ReplicaHealth } from './health/health.js';
 import { manifest } from '../base/version.js';
 import { SharedLease } from '../mandate/shared-lease.js';
 import { waits } from '../text/waits.js';
@@ -159,7 +159,7 @@ export class ReplicaSupervisor {
     const { monitorAt, hostPatienceMs } = this.#init.options;
     if (monitorAt === null) return;
     // Imported lazily, so that replicas without `monitorAt` do not load it.
-    const { Monitor } = await import('./monitor.js');
+    const { Monitor } = await import('./health/monitor.js');
     const lease = new SharedLease(this.#init.lease);
     this.#monitor = new Monitor({
       status: () => this.status(),

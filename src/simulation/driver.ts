@@ -16,7 +16,7 @@ import {
 import { invariant, unreachable } from '../raft/invariant.js';
 import { baseAt, entryAt, type Snapshot } from '../raft/log.js';
 import type { SnapshotPart } from '../raft/messages.js';
-import { mayTakeSnapshot } from '../raft/snapshots.js';
+import { mayTakeSnapshot } from '../raft/replication/snapshots.js';
 import { step, stepWhileWriting } from '../raft/step.js';
 import type { Time } from '../raft/time.js';
 import { happens } from './links.js';

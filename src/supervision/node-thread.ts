@@ -1,7 +1,7 @@
 /** The supervisor's handle to the worker thread of one incarnation of a node, and to its ports. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Burden, WriteDelay } from '../actor/burden.js';
-import { SendWindow } from '../actor/send-window.js';
+import { SendWindow } from '../actor/transport/send-window.js';
 import { SharedCounters } from '../actor/shared-counters.js';
 import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from '../actor/protocol.js';
 import type { ErrorCode } from '../base/errors.js';

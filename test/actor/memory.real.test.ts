@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { allocate } from '../../src/actor/burdens/garbage.js';
-import { monitorGc } from '../../src/actor/gc-monitor.js';
+import { monitorGc } from '../../src/actor/stalls/gc-monitor.js';
 import { maxKeptMb } from '../../src/base/limits.js';
 import { Burdens } from '../../src/actor/burdens/burdens.js';
 import { FakeLoop } from './fake-loop.js';

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
-import { checkOutput, resolveOutputs, writePage } from '../../src/cli/output.js';
+import { checkOutput, resolveOutputs, writePage } from '../../src/cli/output/output.js';
 import { isFaultInduced } from '../../src/lab/result/election.js';
 import { readResult } from '../../src/lab/result/read.js';
 import type { HistoriesResult } from '../../src/simulation/checks/histories.js';

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import test from 'ava';
 import { Interrupted } from '../../src/cli/exit.js';
-import { showProgress } from '../../src/cli/terminal.js';
+import { showProgress } from '../../src/cli/output/terminal.js';
 import { showLive, type Terminal } from '../../src/cli/terminal-view.js';
 import type { Cluster } from '../../src/cluster/cluster.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';

@@ -1,6 +1,6 @@
 /** A fake cgroup file system, with the rules that `vm/run.sh` exercises on a real kernel. */
 import { basename, dirname, join } from 'node:path';
-import type { CgroupFolders } from '../../src/contention/cgroup-folders.js';
+import type { CgroupFolders } from '../../src/contention/cgroup/cgroup-folders.js';
 
 interface Group {
   readonly pids: Set<number>;

@@ -1,6 +1,6 @@
 /** A state machine on its own thread: the snapshots and results that leave it, and the calls pending when it halts. */
 import test from 'ava';
-import { Applier } from '../../src/actor/applier.js';
+import { Applier } from '../../src/actor/apply/applier.js';
 import { nodeEventLoop } from '../../src/base/time/clock.js';
 import { MachineThread } from '../../src/machine/machine-thread.js';
 import { digestOf } from '../../src/machine/outcomes.js';

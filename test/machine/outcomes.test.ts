@@ -1,6 +1,6 @@
 /** Two nodes compare the outcomes of their commands. */
 import test from 'ava';
-import { parseMessage } from '../../src/actor/parse-message.js';
+import { parseMessage } from '../../src/actor/transport/parse-message.js';
 import { Outcomes, type Difference } from '../../src/machine/outcomes.js';
 import { writeResult } from '../../src/machine/results.js';
 import type { MachineResult } from '../../src/machine/state-machine.js';

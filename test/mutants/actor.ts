@@ -2,7 +2,7 @@
 import type { MutantsByFile } from './mutant.js';
 
 export const actor: MutantsByFile = {
-  'actor/snapshotter.ts': [
+  'actor/apply/snapshotter.ts': [
     ['a slow peer takes all memory of its leader', 'logBytes >= maxKeptBytes || ', ''],
     ['a large state is written down again and again', 'Math.max(snapshotBytes, stateBytes)', 'snapshotBytes'],
     ['small writes pay for the whole state', 'Math.min(stateBytes / 2, maxDeferredBytes)', '0'],
@@ -14,7 +14,7 @@ export const actor: MutantsByFile = {
       'await this.#store(snapshot, parts);\n    saved',
     ],
   ],
-  'actor/applier.ts': [
+  'actor/apply/applier.ts': [
     ['a replay does not count as lag', 'if (toReplay > 0)', 'if (false)'],
     [
       '§6.4: a node serves a read before it has caught up',
@@ -169,9 +169,11 @@ export const actor: MutantsByFile = {
     ['timers of the loop pile up', '    this.#cancel();\n    this.#cancel = ', '    this.#cancel = '],
     ['a node spins for as long as it has stood still', 'deadlineMs + this.#clock.lostMs', 'deadlineMs'],
   ],
-  'actor/parse-message.ts': [['the envelope is not checked', 'checkEnvelope(message) ?? ', '']],
-  'actor/packed.ts': [['a short way: optional fields are lost', 'isHalted: list[19]', 'isHalted: undefined']],
-  'actor/send-window.ts': [
+  'actor/transport/parse-message.ts': [['the envelope is not checked', 'checkEnvelope(message) ?? ', '']],
+  'actor/transport/packed.ts': [
+    ['a short way: optional fields are lost', 'isHalted: list[19]', 'isHalted: undefined'],
+  ],
+  'actor/transport/send-window.ts': [
     ['backpressure: a window has no limit', 'quota.used < this.#limits[lane]', 'true'],
     ['backpressure: a data window grows with its lane', 'Math.min(maxUnreadData, ', 'Math.max(0, '],
     ['backpressure: a lone unread message uses no quota', 'this.#single = first;', ''],
@@ -194,11 +196,11 @@ export const actor: MutantsByFile = {
       'window.admit(deliveries, 0)',
     ],
   ],
-  'actor/direct-channel.ts': [
+  'actor/transport/direct-channel.ts': [
     ['backpressure: a direct channel is always empty', 'messages, this.#outgoing.inFlight', 'messages, 0'],
     ['backpressure: a batch leaves the gate as one message', 'leave(messages.length)', 'leave()'],
   ],
-  'actor/transport.ts': [
+  'actor/transport/transport.ts': [
     ['backpressure: the port to the supervisor is always empty', 'gate.enter(messages.length);', ''],
     [
       'backpressure: a node never confirms a delivery',

@@ -65,6 +65,8 @@ export const raftNetworks: MutantsByFile = {
   ],
   'raft/extensions/gaps.ts': [['a slow vote leaves the timeout short', 'voteMs > state.timeoutMs', 'false']],
   'raft/votes.ts': [['a stalled voter grants pre-votes', 'rules.lease && followsAnother', 'false']],
-  'raft/leader.ts': [['a writing leader keeps its ranks', 'rankSuccessors(turn.state, turn.time);', '']],
+  'raft/replication/leader.ts': [
+    ['a writing leader keeps its ranks', 'rankSuccessors(turn.state, turn.time);', ''],
+  ],
   'raft/transfer.ts': [['successors overtake a distant target', '  holdBackSuccessors(turn, target);\n', '']],
 };

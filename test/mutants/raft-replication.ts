@@ -40,7 +40,7 @@ export const raftReplication: MutantsByFile = {
       'true',
     ],
   ],
-  'raft/progress.ts': [
+  'raft/replication/progress.ts': [
     ['match goes back', 'Math.max(progress.matchIndex, matched)', 'matched'],
     [
       'next goes back on a success',
@@ -57,7 +57,7 @@ export const raftReplication: MutantsByFile = {
     ['what follows a mismatch stays on its way', '  progress.inFlight = [];\n', ''],
     ['identity rule 2: progress is kept by name', ' && isSameStore(peer.store, store)', ''],
   ],
-  'raft/follower.ts': [
+  'raft/replication/follower.ts': [
     [
       'a node that has lost what it acknowledged goes on voting',
       'message.entries.length === 0 && (hint',
@@ -237,7 +237,7 @@ export const raftReplication: MutantsByFile = {
       'reads[0].index',
     ],
   ],
-  'raft/snapshots.ts': [
+  'raft/replication/snapshots.ts': [
     ['an older snapshot replaces a newer one', '  if (index < earlierIndex) return;\n', ''],
     ['a snapshot moves the log base back', '  if (keptIndex <= log.base.index) return;\n', ''],
     [
@@ -315,7 +315,7 @@ export const raftReplication: MutantsByFile = {
       'true ?',
     ],
   ],
-  'raft/leader.ts': [
+  'raft/replication/leader.ts': [
     [
       'a heartbeat tells a commit that is being written',
       'sendHeartbeats(turn, asLogIndex(0))',
@@ -461,7 +461,7 @@ export const raftReplication: MutantsByFile = {
       '?.peers, message.from)',
     ],
   ],
-  'raft/replicator.ts': [
+  'raft/replication/replicator.ts': [
     ['a settled sole voter commits nothing', ' || voters.length === 1', ''],
     ['a proposal gets no reply', '    pending.push({ index, requestId });\n', ''],
     [

@@ -15,7 +15,7 @@ export const replica: MutantsByFile = {
       'if (false) {',
     ],
   ],
-  'replica/bootstrap.ts': [
+  'replica/joining/bootstrap.ts': [
     [
       'identity rule 8: a replica introduces itself before it has read its log',
       'this.#logRead.then(() => this.#introduction)',
@@ -31,7 +31,7 @@ export const replica: MutantsByFile = {
       '',
     ],
   ],
-  'replica/discovery.ts': [
+  'replica/joining/discovery.ts': [
     ['identity rule 7: an emptied founder forms a second group', 'if (wasCalled())', 'if (false)'],
     ['identity rule 1: a sole voter believes another group', 'if (isOtherGroup(theirs, own))', 'if (false)'],
     [

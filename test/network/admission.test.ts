@@ -4,7 +4,7 @@
  */
 import test from 'ava';
 import { belongsToGroup, isOtherGroup } from '../../src/network/admission.js';
-import { callbackAddress } from '../../src/network/callback.js';
+import { callbackAddress } from '../../src/network/addresses/callback.js';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerHistory } from '../../src/network/peer-history.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';

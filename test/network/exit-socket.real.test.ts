@@ -7,8 +7,8 @@ import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
-import type { Credentials } from '../../src/network/credentials.js';
+import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import type { Credentials } from '../../src/network/tls/credentials.js';
 import { ExitSocketHolder } from '../../src/network/exit-socket/holder.js';
 import {
   exitSocketPath,
@@ -20,7 +20,7 @@ import {
 import { ExitWatcher } from '../../src/network/exit-socket/watcher.js';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerServer } from '../../src/network/peer-server.js';
-import { clientOptions } from '../../src/network/tls.js';
+import { clientOptions } from '../../src/network/tls/tls.js';
 import { versions } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { eventually } from '../cluster/support.js';

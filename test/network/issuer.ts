@@ -1,8 +1,8 @@
 /** Issues certificates as third-party CAs do: for hosts, for other purposes, and with other validity periods. */
 import { isIP } from 'node:net';
 import { generate } from 'selfsigned';
-import type { Authority } from '../../src/network/certificates.js';
-import type { Credentials } from '../../src/network/credentials.js';
+import type { Authority } from '../../src/network/tls/certificates.js';
+import type { Credentials } from '../../src/network/tls/credentials.js';
 
 interface Order {
   readonly name?: string;

@@ -8,14 +8,14 @@ import { mock } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import test from 'ava';
 import { maxPendingHandshakes } from '../../src/base/limits.js';
-import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
-import type { Credentials } from '../../src/network/credentials.js';
+import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import type { Credentials } from '../../src/network/tls/credentials.js';
 import { explainFailure } from '../../src/network/failure.js';
-import { Keyring } from '../../src/network/keyring.js';
+import { Keyring } from '../../src/network/tls/keyring.js';
 import { fetchPeerInfo } from '../../src/network/peer-info.js';
 import type { Refusal } from '../../src/network/refusal.js';
 import { listen, makeServer } from '../../src/network/server.js';
-import { clientOptions, certifiedName } from '../../src/network/tls.js';
+import { clientOptions, certifiedName } from '../../src/network/tls/tls.js';
 
 const own = await makeCredentials(await makeAuthority('g', 1), { group: 'g', id: 'a', days: 1 });
 
@@ -184,7 +184,7 @@ test('after the CA changes, an open connection stays up and new connections need
 
 test('a process that has checked a certificate before it loads `node:tls` can still use TLS', (t) => {
   const input = `
-    import { checkCredentials } from '${import.meta.resolve('../../src/network/credentials.js')}';
+    import { checkCredentials } from '${import.meta.resolve('../../src/network/tls/credentials.js')}';
     checkCredentials(${JSON.stringify(own)}, String);
     (await import('node:tls')).createSecureContext();`;
   t.notThrows(() => execFileSync(process.execPath, ['--input-type=module'], { input }));

@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { join } from 'node:path';
 import type { ClusterEvent } from '../../src/index.js';
-import { makeCredentials, type Authority } from '../../src/network/certificates.js';
+import { makeCredentials, type Authority } from '../../src/network/tls/certificates.js';
 import { freePorts } from '../network/support.js';
 import { History } from './history.js';
 import { Host } from './host.js';

@@ -96,7 +96,7 @@ test('the runtime that the simulation runs gets its clock, timers, channels and 
       .toSorted(),
     // The simulation replaces these files, or does not reach that code.
     [
-      'src/actor/gc-monitor.ts',
+      'src/actor/stalls/gc-monitor.ts',
       'src/client/check-runtime.ts',
       'src/cluster/supervisor/start-records.ts',
       'src/machine/output.ts',

@@ -4,7 +4,7 @@ import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { storeOf } from '../../src/raft/configuration.js';
 import { baseAt, configurationInForce, createLog, emptyBase, lastIndexOf } from '../../src/raft/log.js';
 import type { Message, VoteRequest } from '../../src/raft/messages.js';
-import { storedConfiguration } from '../../src/raft/snapshots.js';
+import { storedConfiguration } from '../../src/raft/replication/snapshots.js';
 import { stepWhileWriting } from '../../src/raft/step.js';
 import { at, configurationEntry, members, stateOf, T } from './harness.js';
 import { configurationOf, Stores, unaddressed } from './stores.js';

@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import test from 'ava';
-import { parseMessage } from '../../src/actor/parse-message.js';
+import { parseMessage } from '../../src/actor/transport/parse-message.js';
 import { StateMachineHost } from '../../src/machine/state-machine-host.js';
 import ReplicatedMap from '../../src/machine/map.js';
 import { parseUntrustedJson, readFrame } from '../../src/network/frames.js';
@@ -15,7 +15,7 @@ import type { NodeId } from '../../src/raft/brands.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import { checkReply, checkRequest } from '../../src/replica/foreign-data.js';
-import { readIntroduction } from '../../src/replica/founding.js';
+import { readIntroduction } from '../../src/replica/joining/founding.js';
 import { follower } from '../raft/harness.js';
 
 interface Heard {

@@ -1,6 +1,6 @@
 /** Tests that a service and its probes learn of a state machine that dies. */
 import test from 'ava';
-import { survey } from '../../src/replica/survey.js';
+import { survey } from '../../src/replica/health/group-status.js';
 import { eventually } from '../cluster/support.js';
 import { collectWarnings } from '../cluster/warnings.js';
 import { freePorts } from '../network/support.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { recordReplica } from '../../src/data-dir/data-dir.js';
 import { eventually } from '../cluster/support.js';

@@ -2,8 +2,8 @@
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
-import type { Credentials } from '../../src/network/credentials.js';
+import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import type { Credentials } from '../../src/network/tls/credentials.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
 import { electorate } from '../cli/electorate.js';
 import { eventually, Watch } from '../cluster/support.js';

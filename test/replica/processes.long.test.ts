@@ -7,7 +7,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import { WebSocket } from 'ws';
 import { helloHeader, writeHello } from '../../src/network/hello.js';
-import { clientOptions } from '../../src/network/tls.js';
+import { clientOptions } from '../../src/network/tls/tls.js';
 import { versions } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';

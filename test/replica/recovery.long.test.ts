@@ -2,7 +2,7 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { electorate } from '../cli/electorate.js';

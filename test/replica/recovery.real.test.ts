@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { asLogIndex, asTerm } from '../../src/raft/brands.js';
 import { configurationInForce, lastPositionOf } from '../../src/raft/log.js';
-import { firstTermAt } from '../../src/replica/first-term.js';
+import { firstTermAt } from '../../src/replica/joining/first-term.js';
 import { planRecovery, writeRecovery, type Recovery } from '../../src/replica/recovery.js';
 import { openStoppedFolder, type StoppedFolder } from '../../src/replica/stopped-folder.js';
 import { openDiskStore } from '../../src/storage/disk-store.js';

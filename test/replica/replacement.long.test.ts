@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
-import { firstTermAt } from '../../src/replica/first-term.js';
+import { firstTermAt } from '../../src/replica/joining/first-term.js';
 import { eventually } from '../cluster/support.js';
 import { Caller, helloOf } from '../network/support.js';
 import { Group, follows, timeout } from './group.js';

@@ -10,7 +10,7 @@ import { ElectorateError } from '../../src/base/errors.js';
 import { fetchPeerInfo } from '../../src/network/peer-info.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { changeMembers } from '../../src/replica/change-members.js';
-import type { Introduction } from '../../src/replica/founding.js';
+import type { Introduction } from '../../src/replica/joining/founding.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { heartbeat } from '../actor/messages.js';
 import { eventually } from '../cluster/support.js';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { inspect, promisify } from 'node:util';
 import test from 'ava';
 import { ElectorateError } from '../../src/base/errors.js';
-import { firstTermAt } from '../../src/replica/first-term.js';
+import { firstTermAt } from '../../src/replica/joining/first-term.js';
 import type { Replica } from '../../src/replica/replica.js';
 import { eventually } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';

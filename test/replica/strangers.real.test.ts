@@ -5,7 +5,7 @@ import { asyncProperty, assert, constantFrom, tuple } from 'fast-check';
 import { fetchPeerInfo } from '../../src/network/peer-info.js';
 import { listen } from '../../src/network/server.js';
 import { asNodeId } from '../../src/raft/brands.js';
-import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/founding.js';
+import { decideFounding, readIntroduction, type Introduction } from '../../src/replica/joining/founding.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
 import { Replica } from '../../src/replica/replica.js';
 import { heartbeat, voteRequest } from '../actor/messages.js';

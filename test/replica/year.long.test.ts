@@ -6,7 +6,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
-import { makeAuthority, makeCredentials } from '../../src/network/certificates.js';
+import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
 import { electorate } from '../cli/electorate.js';
 import { freePorts } from '../network/support.js';
 import { Chronicle } from './chronicle.js';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { parseMessage } from '../../src/actor/parse-message.js';
+import { parseMessage } from '../../src/actor/transport/parse-message.js';
 import { flattenMessage } from '../../src/base/flat-entries.js';
 import { planHistory, runHistory, type HistorySettings } from '../../src/simulation/checks/history.js';
 import { seedCount } from '../support/seeded.js';

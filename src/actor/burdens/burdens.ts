@@ -14,7 +14,7 @@ import { DiskStall } from './disk-stall.js';
 import { createFlood, type Flood } from './flood.js';
 import { allocate, megabytesOf } from './garbage.js';
 import type { NodeInit, Strain } from '../protocol.js';
-import { Spans } from '../spans.js';
+import { Spans } from '../stalls/spans.js';
 
 const allocationMs = 10;
 /** One in every `retainEvery` allocations is retained for `retainMs`. */

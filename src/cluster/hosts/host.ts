@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { WebSocketServer, type WebSocket } from 'ws';
 import type { Delivery } from '../../actor/protocol.js';
 import { failureOf } from '../../base/failure.js';
-import { SendWindow, windowedPipe } from '../../actor/send-window.js';
+import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { Throttle } from '../../actor/throttle.js';
 import { formatAddress, type Address } from '../../options/address.js';
@@ -23,11 +23,11 @@ import {
   maxUnreadBytes,
   hostPings,
 } from '../../base/limits.js';
-import { checkCredentials, type Credentials } from '../../network/credentials.js';
+import { checkCredentials, type Credentials } from '../../network/tls/credentials.js';
 import type { Refusal } from '../../network/refusal.js';
 import { receiveFrames } from '../../network/receive-frames.js';
 import { listen, makeServer, refuseBrowser } from '../../network/server.js';
-import { certifiedName } from '../../network/tls.js';
+import { certifiedName } from '../../network/tls/tls.js';
 import { resolveNodeOptions } from '../../options/node-options.js';
 import { plainText } from '../../text/plain-text.js';
 import { hostProtocol, readToHost, writeHostFrame, type FromHost, type ToHost } from './host-frames.js';

@@ -5,14 +5,14 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { Delivery } from '../../actor/protocol.js';
-import { SendWindow, windowedPipe } from '../../actor/send-window.js';
+import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { ignoreInterruptions, leaveTerminalAlone } from '../../base/process/child-process.js';
 import type { ErrorCode } from '../../base/errors.js';
 import type { Failure } from '../../base/failure.js';
 import { exitMessage } from './node-process.js';
 import type { FlatMessage } from '../../base/flat-entries.js';
 import { OutputRelay, type Printed } from '../../machine/output.js';
-import type { Credentials } from '../../network/credentials.js';
+import type { Credentials } from '../../network/tls/credentials.js';
 import type { PortName } from '../../network/frames.js';
 import { Network, type RemoteIncarnation } from '../../network/network.js';
 import { asLogIndex, asTerm, type NodeId, type Term } from '../../raft/brands.js';

@@ -11,13 +11,13 @@ import { checkAddress } from '../../options/address.js';
 import { ElectorateError } from '../../base/errors.js';
 import { failureOf } from '../../base/failure.js';
 import { handshakeMs, maxFrameBytes, hostPings } from '../../base/limits.js';
-import type { Authority } from '../../network/certificates.js';
+import type { Authority } from '../../network/tls/certificates.js';
 import { ClockOffset } from '../../network/clock-offset.js';
 import { explainFailure } from '../../network/failure.js';
-import { checkCredentials, readCertificate, type Credentials } from '../../network/credentials.js';
+import { checkCredentials, readCertificate, type Credentials } from '../../network/tls/credentials.js';
 import { receiveFrames } from '../../network/receive-frames.js';
 import { readRefusal } from '../../network/peer-connection.js';
-import { clientOptions, isUntrusted } from '../../network/tls.js';
+import { clientOptions, isUntrusted } from '../../network/tls/tls.js';
 import { plainText } from '../../text/plain-text.js';
 import type { NodeId } from '../../raft/brands.js';
 import {
@@ -72,7 +72,7 @@ export class Hosts implements Hosting {
       if (!this.#nodes.includes(id)) this.#nodes.push(id);
       if (certificate === null || this.#credentials.has(id)) continue;
       // Imported lazily, because the certificate library is larger than the rest of this thread's code.
-      const { makeAuthority, makeCredentials } = await import('../../network/certificates.js');
+      const { makeAuthority, makeCredentials } = await import('../../network/tls/certificates.js');
       this.#authority ??= makeAuthority(group, 1);
       this.#credentials.set(id, await makeCredentials(await this.#authority, { group, id, days: 1 }));
     }

@@ -3,7 +3,7 @@
  * with sockets instead of ports.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { SendWindow, windowedPipe } from '../../actor/send-window.js';
+import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { failureOf, type Failure, type FailureError } from '../../base/failure.js';
 import { isRecord } from '../../base/guards.js';
 import { startTimeoutMs, stopGraceMs } from '../../base/limits.js';

@@ -7,9 +7,9 @@ import { connect as connectTls } from 'node:tls';
 import { introductionMs } from '../../base/limits.js';
 import { realTimeout } from '../../base/time/real-timers.js';
 import { formatAddress, type Address } from '../../options/address.js';
-import type { Credentials } from '../credentials.js';
-import { Keyring } from '../keyring.js';
-import { clientOptions } from '../tls.js';
+import type { Credentials } from '../tls/credentials.js';
+import { Keyring } from '../tls/keyring.js';
+import { clientOptions } from '../tls/tls.js';
 import { exitSocketPath, greetingHeader, keepAliveMs, tcpGreeting } from './protocol.js';
 
 /** Where a watcher listens, and how to authenticate it. */

@@ -28,7 +28,7 @@ import { decayedGapMs, mergeQuorumGap, timeoutFor } from './gaps.js';
 import { configurationInForce } from '../log.js';
 import type { AppendEntries, AppendEntriesReply } from '../messages.js';
 import { heightOf } from './peak.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import { armTimer, observe, type Turn } from '../turn.js';
 

@@ -7,7 +7,7 @@ import { quorumValue } from '../ballot.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
 import { priorityOf, usesRoundTrips, type CoreOptions } from '../options.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
 import { samplesOf } from './round-trips.js';

@@ -3,7 +3,7 @@
  * with a higher priority. In a `Cluster`, all nodes are willing.
  */
 import { priorityOf } from '../options.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import { beginTransfer } from '../transfer.js';
 import type { Turn } from '../turn.js';

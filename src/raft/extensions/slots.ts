@@ -1,6 +1,6 @@
 /** When each ranked successor campaigns. `succession.ts` decides their order. */
 import { configurationInForce } from '../log.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../replication/progress.js';
 import { drawBetween } from '../random.js';
 import type { RaftState } from '../state.js';
 import { drawElectionTimeout } from '../turn.js';

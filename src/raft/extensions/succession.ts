@@ -11,7 +11,7 @@ import { isQuorum } from '../ballot.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
 import { longestTimeout, priorityOf } from '../options.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
 import { writeMsOf, quorumWriteTimeoutMs } from './disks.js';

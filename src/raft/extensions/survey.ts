@@ -8,7 +8,7 @@ import type { NodeId } from '../brands.js';
 import { isVoter, storeOf } from '../configuration.js';
 import { configurationInForce } from '../log.js';
 import type { AppendEntriesReply, Probe } from '../messages.js';
-import type { Progress } from '../progress.js';
+import type { Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import { send, type Turn } from '../turn.js';
 import { sampleRoundTrip } from './round-trips.js';

@@ -2,7 +2,7 @@
  * Opens a direct MessagePort channel between two node threads, and can revoke it instantly through shared
  * memory.
  */
-import { Gate } from '../../actor/direct-channel.js';
+import { Gate } from '../../actor/transport/direct-channel.js';
 import { workerPlatform, type Platform } from '../../base/platform.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { NodeThread } from '../node-thread.js';

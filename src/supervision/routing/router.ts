@@ -3,10 +3,10 @@
  * and whether its term is stale.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { TermWatch } from '../../actor/send-window.js';
+import { TermWatch } from '../../actor/transport/send-window.js';
 import type { SharedCounters } from '../../actor/shared-counters.js';
 import type { Delivery } from '../../actor/protocol.js';
-import { describeValue, notAnObject, wrongField } from '../../actor/wrong-field.js';
+import { describeValue, notAnObject, wrongField } from '../../actor/transport/wrong-field.js';
 import type { FlatMessage } from '../../base/flat-entries.js';
 import { maxDelayedMessages, maxDelayedStale } from '../../base/limits.js';
 import type { NodeId } from '../../raft/brands.js';

@@ -5,8 +5,8 @@ import test from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
 import { findProcessFolders } from '../../../src/data-dir/process-folder.js';
-import { makeAuthority, makeCredentials } from '../../../src/network/certificates.js';
-import { readCertificate } from '../../../src/network/credentials.js';
+import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
+import { readCertificate } from '../../../src/network/tls/credentials.js';
 import { eventually, temporaryFolder, valuesAt } from '../support.js';
 
 const anywhere = { host: '127.0.0.1', port: 0 };

@@ -1,6 +1,6 @@
 /** Tests direct channels: which pairs get one, that they close at once, and that no message bypasses a fault. */
 import test from 'ava';
-import { Gate } from '../../../src/actor/direct-channel.js';
+import { Gate } from '../../../src/actor/transport/direct-channel.js';
 import type { ChannelEnd } from '../../../src/actor/protocol.js';
 import { SharedCounters } from '../../../src/actor/shared-counters.js';
 import { resolveLinkPolicy } from '../../../src/supervision/routing/link.js';

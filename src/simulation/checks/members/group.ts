@@ -8,7 +8,7 @@ import { invariant } from '../../../raft/invariant.js';
 import { configurationInForce, type ConfigurationInForce } from '../../../raft/log.js';
 import type { Message } from '../../../raft/messages.js';
 import { drawBetween } from '../../../raft/random.js';
-import { storedConfiguration } from '../../../raft/snapshots.js';
+import { storedConfiguration } from '../../../raft/replication/snapshots.js';
 import { drawInt } from '../faults.js';
 import type { SimulatedNode } from '../../node.js';
 import { Services } from '../services.js';

@@ -1,0 +1,87 @@
+/** Prints reports and progress bars to the terminal. */
+import { styleText } from 'node:util';
+import type { Report } from '../../report/blocks.js';
+import { renderText } from '../../report/render/text.js';
+
+/** Prints a report at the terminal's width, in color if supported. Respects `NO_COLOR` and `FORCE_COLOR`. */
+export function print(report: Report, stream: NodeJS.WriteStream = process.stdout): void {
+  const colour = styleText('bold', '-', { stream }) !== '-';
+  stream.write(`${renderText(report, { columns: stream.columns, colour })}\n`);
+}
+
+/**
+ * Repeats the report's headline at the end if the report is taller than the terminal, so that it has scrolled
+ * out of view.
+ */
+export function repeatHeadline(report: Report, stream: NodeJS.WriteStream = process.stdout): void {
+  const { isTTY, rows, columns } = stream;
+  if (!isTTY || renderText(report, { columns }).split('\n').length < rows) return;
+  const sentences = report.blocks.filter((block) => block.type === 'sentence');
+  const answer = sentences.find(({ tone }) => tone === 'answer') ?? sentences[0];
+  if (answer !== undefined) print({ ...report, blocks: [answer] }, stream);
+}
+
+/** Erases the terminal's line from the cursor on. */
+const eraseRest = '\u001B[K';
+
+interface ProgressLine {
+  /**
+   * Sets the progress, from 0 to 1. `latest` returns the status text, and is called only when that text is
+   * displayed.
+   */
+  readonly update: (share: number, latest: () => string) => void;
+  readonly stop: () => void;
+}
+
+/**
+ * Shows a progress bar with the estimated time left. Without a terminal, prints a line for every 10% instead,
+ * except during the first second.
+ */
+export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
+  const startMs = performance.now();
+  const endOf = (share: number): number => startMs + (performance.now() - startMs) / share;
+  if (!stream.isTTY) {
+    let tenths = 0;
+    return {
+      update: (share, latest) => {
+        if (Math.floor(10 * share) <= tenths || performance.now() < startMs + 1000) return;
+        tenths = Math.floor(10 * share);
+        stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} left: ${latest()}\n`);
+      },
+      stop: () => {},
+    };
+  }
+  let share = 0;
+  let status: (() => string) | undefined;
+  let drawn = '';
+  // The bar changes no mode of the terminal and returns to no saved position. Otherwise Ctrl-Z or a kill would
+  // leave the shell in that mode, and after `fg` the report would overwrite what the shell has printed.
+  const draw = (): void => {
+    const done = '█'.repeat(Math.round(20 * share)).padEnd(20, '░');
+    const line = `${done} ${Math.floor(100 * share)} %${status?.() ?? ''}`;
+    if (line === drawn) return;
+    drawn = line;
+    // The last columns stay empty, so that an echoed `^C` does not wrap the line.
+    stream.write(`\r${line.slice(0, (stream.columns || 80) - 3)}${eraseRest}`);
+  };
+  draw();
+  const timer = setInterval(draw, 200).unref();
+  return {
+    update: (newShare, latest) => {
+      share = Math.min(1, newShare);
+      const endMs = endOf(share);
+      // Hide the estimate below 5%, where it is unreliable: a one-minute run could start by showing an hour.
+      status = () => `${share < 0.05 ? '' : `, ${timeUntil(endMs)} left`}: ${latest()}`;
+    },
+    stop: () => {
+      clearInterval(timer);
+      stream.write(`\r${eraseRest}`);
+    },
+  };
+}
+
+/** Formats the time left in seconds, or in minutes from 100 seconds up. */
+function timeUntil(endMs: number): string {
+  const seconds = Math.max(0, Math.ceil((endMs - performance.now()) / 1000));
+  return seconds < 100 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+}

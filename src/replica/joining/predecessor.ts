@@ -1,0 +1,94 @@
+/**
+ * Waits for the process that a starting replica replaces. Process managers such as PM2 start the new process
+ * before they stop the old one, which holds the ports and the store until then. The wait only probes them, so
+ * the predecessor's files stay as they are.
+ */
+import { createServer } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
+import { ElectorateError } from '../../base/errors.js';
+import { hasStore, storePathOf } from '../../data-dir/data-dir.js';
+import { listen } from '../../network/server.js';
+import { formatAddress, type Address } from '../../options/address.js';
+import type { ResolvedReplicaOptions } from '../options.js';
+
+/** The interval between two probes, in ms. */
+const probeMs = 50;
+/**
+ * How long a predecessor may take apart from its graceful shutdown, in ms. PM2 lets 3 s pass before it sends the
+ * signal, and the transfer of leadership and the exit follow.
+ */
+const handOverMs = 5_000;
+
+/** How a wait ended. An error means that the time ran out. */
+export type WaitOutcome = 'free' | 'cancelled' | ElectorateError;
+
+interface Listener {
+  isCancelled(): boolean;
+  /** Called at most once, with a message for the operator. */
+  onSlow(message: string): void;
+}
+
+/** A port or a store that is in use. */
+interface Obstacle {
+  readonly name: string;
+  readonly error: ElectorateError;
+}
+
+/** Resolves when the replica's ports and store are free, or after `predecessorTimeoutMs`. */
+export async function awaitPredecessor(
+  options: ResolvedReplicaOptions,
+  listener: Listener,
+): Promise<WaitOutcome> {
+  const { id, predecessorTimeoutMs, windUpMs } = options;
+  // Report a longer wait than that of a normal deployment, so that a wrong port does not look like a hang.
+  const reportAfterMs = windUpMs + handOverMs;
+  const fromMs = performance.now();
+  const limit = `\`predecessorTimeoutMs\` (${predecessorTimeoutMs} ms)`;
+  for (let isReported = false; ; await setTimeout(probeMs)) {
+    const obstacle = await findObstacle(options);
+    if (obstacle === null) return 'free';
+    if (listener.isCancelled()) return 'cancelled';
+    const waitedMs = performance.now() - fromMs;
+    if (waitedMs >= predecessorTimeoutMs) {
+      const { code, message, details } = obstacle.error;
+      return new ElectorateError(code, `${message}. It was still in use after ${limit}`, { details });
+    }
+    if (isReported || waitedMs < reportAfterMs) continue;
+    isReported = true;
+    listener.onSlow(`Replica ${id} waits for ${obstacle.name}, which is in use, for up to ${limit}`);
+  }
+}
+
+async function findObstacle(options: ResolvedReplicaOptions): Promise<Obstacle | null> {
+  return (
+    (options.monitorAt && (await probePort(options.monitorAt, 'monitorAt'))) ??
+    (await probePort(options.listen, 'listen')) ??
+    (await probeStore(storePathOf(options.dataDir, options.id)))
+  );
+}
+
+async function probePort(address: Address, option: string): Promise<Obstacle | null> {
+  const server = createServer((socket) => socket.destroy());
+  try {
+    await listen(server, address, option);
+    await new Promise((resolve) => server.close(resolve));
+    return null;
+  } catch (error) {
+    // Waiting cures no other error, and the real start reports it.
+    const isInUse = error instanceof ElectorateError && Object(error.cause).code === 'EADDRINUSE';
+    return isInUse ? { name: `the address ${formatAddress(address)}`, error } : null;
+  }
+}
+
+async function probeStore(path: string): Promise<Obstacle | null> {
+  if (!hasStore(path)) return null;
+  // Imported lazily, because the module loads LevelDB.
+  const { isStoreLocked } = await import('../../storage/lock-probe.js');
+  // The real start reports a folder that cannot be probed.
+  if (!(await isStoreLocked(path).catch(() => false))) return null;
+  const why = `Cannot open the store at ${path}: another process or thread has it open`;
+  return {
+    name: `the store at ${path}`,
+    error: new ElectorateError('storeLocked', why, { details: { path } }),
+  };
+}
