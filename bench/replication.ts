@@ -3,7 +3,7 @@
  * run is followed by a baseline run of bare threads that only forward and write the same values, which shows
  * the limit of this machine.
  */
-import type { NodeStatus } from '../src/actor/protocol.js';
+import type { NodeStatus } from '../src/actor/node-ports.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { fixedDelay } from '../src/options/delay.js';
 import { median } from '../src/lab/result/statistics.js';

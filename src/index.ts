@@ -27,7 +27,7 @@
  * reported as an `ElectorateError` with a stable `code`.
  */
 export type { Burden, BurdenInput, WriteDelay } from './actor/burden.js';
-export type { NodeEvent, NodeStatus } from './actor/protocol.js';
+export type { NodeEvent, NodeStatus } from './actor/node-ports.js';
 export { Cluster, type ProposeOptions } from './cluster/cluster.js';
 export type { LogOptions, NodeHandle, ReadOptions } from './cluster/node-handle.js';
 export type { CampaignResult } from './cluster/campaign.js';
@@ -40,7 +40,7 @@ export type { Fault } from './cluster/fault-methods.js';
 export type { LinkPolicy, LinkPolicyInput } from './supervision/routing/link.js';
 export type { MessageKind } from './supervision/routing/message-kind.js';
 export type { RouterMetrics } from './supervision/routing/router-metrics.js';
-export type { ClusterNode, ClusterStatus } from './cluster/protocol.js';
+export type { ClusterNode, ClusterStatus } from './cluster/supervisor-api.js';
 export type { SupervisedNode } from './supervision/supervised.js';
 export type { Answered, Applied, Committed, LogEntry } from './client/remote-node.js';
 export type { Delay } from './options/delay.js';

@@ -29,7 +29,7 @@ import { Mailbox } from './mailbox.js';
 import { openNode, type Opened } from './open-node.js';
 import type { Sent } from './transport/packed.js';
 import { parseMessage } from './transport/parse-message.js';
-import type { ActorEvent, Delivery, NodeInit, NodeStatus, Reply, Strain, ToNode } from './protocol.js';
+import type { ActorEvent, Delivery, NodeInit, NodeStatus, Reply, Strain, ToNode } from './node-ports.js';
 import { Reporter } from './reporter.js';
 import { nodeRuntime, type Runtime } from './runtime.js';
 import { droppedBefore } from './transport/send-window.js';

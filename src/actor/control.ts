@@ -23,7 +23,7 @@ import {
   type NodeInit,
   type Reply,
   type Requests,
-} from './protocol.js';
+} from './node-ports.js';
 import { serveCalls } from './remote-calls.js';
 
 /** A client request as it enters the mailbox, without its arrival time. */

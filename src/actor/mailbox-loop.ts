@@ -22,7 +22,7 @@ import type { HeartbeatGaps } from './stalls/heartbeat-gaps.js';
 import type { Interpreter } from './interpreter.js';
 import type { Expiry, Mail } from './mail.js';
 import type { Mailbox } from './mailbox.js';
-import type { ActorEvent } from './protocol.js';
+import type { ActorEvent } from './node-ports.js';
 import { isPrecise } from './timers.js';
 
 interface MailboxLoopDeps {

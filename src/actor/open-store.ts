@@ -1,7 +1,7 @@
 /** Opens the store of a node on the node's own thread. */
 import { openMemoryStore } from '../storage/memory-store.js';
 import { ownerOf, type Store } from '../storage/store.js';
-import type { NodeInit } from './protocol.js';
+import type { NodeInit } from './node-ports.js';
 
 export async function openStore({ store, group, id, reusesThreads = false }: NodeInit): Promise<Store> {
   const owner = ownerOf(group, id);

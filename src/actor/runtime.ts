@@ -7,7 +7,7 @@ import type { Store } from '../storage/store.js';
 import type { BurdenDeps, Burdens } from './burdens/burdens.js';
 import { monitorGc, type GcMonitor } from './stalls/gc-monitor.js';
 import { openStore } from './open-store.js';
-import type { NodeInit, NodeStatus } from './protocol.js';
+import type { NodeInit, NodeStatus } from './node-ports.js';
 import { openVoteLog, type VoteLog } from './vote-log.js';
 
 /** The actor's dependencies, which the simulation, the warm-up and tests replace. */

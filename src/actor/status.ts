@@ -14,7 +14,7 @@ import {
 import type { RaftState } from '../raft/state.js';
 import { mayTakeOver } from '../raft/extensions/succession.js';
 import type { Time } from '../raft/time.js';
-import type { NodeStatus } from './protocol.js';
+import type { NodeStatus } from './node-ports.js';
 
 type OfActor =
   | 'appliedIndex'

@@ -6,7 +6,7 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { HardState } from '../raft/effects.js';
 import type { Message } from '../raft/messages.js';
-import type { NodeInit } from './protocol.js';
+import type { NodeInit } from './node-ports.js';
 
 export interface VoteLog {
   /** Called after a vote is flushed, and before the messages that depend on it are sent. */

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { styleText } from 'node:util';
 import { createLogUpdate } from '../base/libraries/log-update.cjs';
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
 import { messageOf } from '../base/errors.js';

@@ -1,5 +1,5 @@
 /** Tracks the injected faults and the lifecycle of each node from the supervisor's events, and puts them in words. */
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import type { NodeId } from '../raft/brands.js';
 import { counted, listed, named } from '../text/format.js';
 import type { SupervisorEvent } from '../supervision/events.js';

@@ -2,7 +2,7 @@
  * Tracks the nodes that have failed by themselves, and decides when so many have that calls must not wait for a
  * leader. Injected faults never count, because the script that caused them can also end them.
  */
-import type { NodeEvent } from '../actor/protocol.js';
+import type { NodeEvent } from '../actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import { quorumValue } from '../raft/ballot.js';
 import type { NodeId } from '../raft/brands.js';

@@ -3,7 +3,7 @@
  * leader. A call to the leader waits until there is one, and is retried at the next leader as long as it had
  * no effect.
  */
-import type { NodeEvent, NodeStatus } from '../actor/protocol.js';
+import type { NodeEvent, NodeStatus } from '../actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs, maxProposalsAtOnce, maxWaitingCalls } from '../base/limits.js';
 import { callerPlatform, type Platform } from '../base/platform.js';

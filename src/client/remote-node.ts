@@ -1,7 +1,7 @@
 /** The client side of one incarnation of a node: sends calls to it and receives its events. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Remote } from 'comlink';
-import type { Halted, HeldResult, NodeControl, NodeEvent, NodeStatus, Strain } from '../actor/protocol.js';
+import type { Halted, HeldResult, NodeControl, NodeEvent, NodeStatus, Strain } from '../actor/node-ports.js';
 import { callsTo } from '../actor/remote-calls.js';
 import { ElectorateError } from '../base/errors.js';
 import type { JsonValue } from '../base/json-value.js';

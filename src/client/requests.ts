@@ -12,7 +12,7 @@ import {
   type HeldResult,
   type Requests as Batch,
   type Stuck,
-} from '../actor/protocol.js';
+} from '../actor/node-ports.js';
 import { Outbox } from '../actor/outbox.js';
 import { pushPayload } from '../base/flat-entries.js';
 import { maxLaneBytes } from '../base/limits.js';

@@ -3,7 +3,7 @@
  * arrive.
  */
 import type { Platform } from '../base/platform.js';
-import type { NodeEvent } from '../actor/protocol.js';
+import type { NodeEvent } from '../actor/node-ports.js';
 import type { ClusterEvent, SupervisorEvent } from '../supervision/events.js';
 import type { KeepAlive } from './keep-alive.js';
 

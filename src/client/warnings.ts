@@ -1,5 +1,5 @@
 /** Turns the faults of nodes into process warnings, which a program without a listener also sees. */
-import type { NodeEvent } from '../actor/protocol.js';
+import type { NodeEvent } from '../actor/node-ports.js';
 import { warn } from '../base/warn.js';
 import type { NodeId } from '../raft/brands.js';
 import { briefText } from '../text/plain-text.js';

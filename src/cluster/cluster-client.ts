@@ -2,7 +2,7 @@
  * What a `Cluster` keeps in the caller's thread: its supervisor thread, and its view of the nodes, the members and
  * the injected faults.
  */
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { PendingCalls } from '../base/pending-calls.js';
@@ -23,7 +23,7 @@ import { measuresWarmNodes } from '../supervision/warm-up/measured.js';
 import type { FromSupervisor } from '../supervision/supervised.js';
 import type { Engine } from './engine.js';
 import { Membership } from './membership.js';
-import type { ClusterNode, ClusterStatus, SupervisorInit } from './protocol.js';
+import type { ClusterNode, ClusterStatus, SupervisorInit } from './supervisor-api.js';
 import type { Supervisor } from './supervisor/supervisor.js';
 
 /** The settings that are not part of the public API. */

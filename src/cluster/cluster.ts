@@ -14,7 +14,7 @@ import { campaign, type CampaignResult } from './campaign.js';
 import type { ClusterClient, Internals } from './cluster-client.js';
 import { FaultMethods } from './fault-methods.js';
 import { createNodeHandle, type NodeHandle } from './node-handle.js';
-import type { ClusterStatus } from './protocol.js';
+import type { ClusterStatus } from './supervisor-api.js';
 import { clusterSignatures } from './signatures.js';
 import { startClient, type StartOptions } from './start.js';
 import { transfer } from './transfer.js';

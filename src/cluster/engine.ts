@@ -1,7 +1,7 @@
 /** What runs a cluster: real threads, or the simulation in `virtual/`. */
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';

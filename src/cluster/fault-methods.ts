@@ -10,7 +10,7 @@ import { listed } from '../text/format.js';
 import type { Direction } from '../supervision/events.js';
 import { resolveLinkPolicy, type LinkPolicyInput } from '../supervision/routing/link.js';
 import type { ClusterClient } from './cluster-client.js';
-import type { Injection } from './protocol.js';
+import type { Injection } from './supervisor-api.js';
 import type { LinkEnd } from './supervisor/link-faults.js';
 import { tryTransfer } from './transfer.js';
 

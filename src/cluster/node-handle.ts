@@ -1,5 +1,5 @@
 /** The public handle to one node of a cluster. */
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import { maxLogPage } from '../base/limits.js';
 import type { AnswerOf, CommandOf, QueryOf, ResultOf } from '../machine/state-machine.js';
 import { checkMethods } from '../options/arguments.js';

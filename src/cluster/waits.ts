@@ -1,5 +1,5 @@
 /** The waits of a script for a time and for a settled cluster. */
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';

@@ -1,5 +1,5 @@
 /** Turns a cluster's events and polled statuses into the changes and messages that the page draws. It sets no timer. */
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import type { EventLoop } from '../base/time/event-loop.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { breaksLink, isLinkEvent } from '../lab/blame/broken-links.js';

@@ -1,10 +1,10 @@
 /** The frames that processes exchange. Each is one JSON object in one WebSocket message. */
-import type { Delivery } from '../actor/protocol.js';
+import type { Delivery } from '../actor/node-ports.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import { safeFrameBytes, maxFrameBytes, maxFrameDepth } from '../base/limits.js';
 import type { Term } from '../raft/brands.js';
 import { isCount, isRecord } from '../base/guards.js';
-import { isExitSocketRequest, type ExitSocketRequest } from './exit-socket/protocol.js';
+import { isExitSocketRequest, type ExitSocketRequest } from './exit-socket/handshake.js';
 import { fillIn, type Version } from './versions.js';
 
 export type Frame =

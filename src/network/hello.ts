@@ -10,7 +10,7 @@ import type { Generation } from '../raft/configuration.js';
 import type { LogPosition } from '../raft/log.js';
 import { isCount, isRecord } from '../base/guards.js';
 import { isGeneration, isPosition } from '../storage/parse-stored.js';
-import { isExitSocketSupport, type ExitSocketSupport } from './exit-socket/protocol.js';
+import { isExitSocketSupport, type ExitSocketSupport } from './exit-socket/handshake.js';
 
 export interface Hello {
   readonly group: string;

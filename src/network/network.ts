@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Socket } from 'node:net';
-import type { Delivery } from '../actor/protocol.js';
+import type { Delivery } from '../actor/node-ports.js';
 import { sharedNowMs } from '../base/time/clock.js';
 import { Throttle } from '../actor/throttle.js';
 import { formatAddress, type Address } from '../options/address.js';
@@ -18,7 +18,7 @@ import { isSuperseded, refuseDuplicate } from './admission.js';
 import { callbackAddress } from './addresses/callback.js';
 import type { PeerHistory } from './peer-history.js';
 import { PeerServer, type GroupHealth, type InboundConnection } from './peer-server.js';
-import type { ExitSocketRequest, ExitSocketSupport } from './exit-socket/protocol.js';
+import type { ExitSocketRequest, ExitSocketSupport } from './exit-socket/handshake.js';
 import type { Frame } from './frames.js';
 import type { Hello } from './hello.js';
 import { Peer, type LinkStatus } from './peer.js';

@@ -3,7 +3,7 @@
  * that a peer wrote to disk before sending them, so lower values later prove that the store was rolled back
  * (see "Old copies" in docs/replica-protocol.md).
  */
-import type { Delivery } from '../actor/protocol.js';
+import type { Delivery } from '../actor/node-ports.js';
 import { isAddress } from '../options/address.js';
 import { maxNodes } from '../base/limits.js';
 import { isNodeId } from '../options/members.js';

@@ -9,7 +9,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import { sharedNowMs } from '../base/time/clock.js';
 import type { Address } from '../options/address.js';
 import { maxControlFrameBytes, maxFrameBytes, maxUnreadBytes } from '../base/limits.js';
-import { exitSocketPath, greetingHeader } from './exit-socket/protocol.js';
+import { exitSocketPath, greetingHeader } from './exit-socket/handshake.js';
 import { readFrame, writeFrame, type Frame } from './frames.js';
 import { receiveFrames } from './receive-frames.js';
 import { helloHeader, pingsWith, readHello, writeHello, type Hello } from './hello.js';

@@ -4,7 +4,7 @@
  */
 import { WebSocket } from 'ws';
 import { sharedNowMs } from '../base/time/clock.js';
-import type { Delivery } from '../actor/protocol.js';
+import type { Delivery } from '../actor/node-ports.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import { maxFrameBytes } from '../base/limits.js';
 import type { NodeId } from '../raft/brands.js';

@@ -2,7 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../base/time/clock.js';
 import type { SupervisorEvent, SupervisorObservation } from '../supervision/events.js';
-import type { FromReplica } from './protocol.js';
+import type { FromReplica } from './supervisor-messages.js';
 
 export class EventPort {
   readonly #port: MessagePort;

@@ -6,7 +6,7 @@ import {
   machineId,
   type ExitSocketRequest,
   type ExitSocketSupport,
-} from '../network/exit-socket/protocol.js';
+} from '../network/exit-socket/handshake.js';
 import { ExitWatcher } from '../network/exit-socket/watcher.js';
 import type { Hello } from '../network/hello.js';
 import type { Keyring } from '../network/tls/keyring.js';

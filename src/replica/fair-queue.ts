@@ -2,7 +2,7 @@
  * Divides the room in a leader's mailbox among its clients: the local service and the service of each peer. A client
  * that sends more than its share waits behind its own requests, and delays no other client's.
  */
-import type { Requests } from '../actor/protocol.js';
+import type { Requests } from '../actor/node-ports.js';
 import { maxLaneBytes, maxWaitingCalls } from '../base/limits.js';
 import { requestWidths } from './foreign-data.js';
 

@@ -9,7 +9,7 @@ import {
   sliceWidth,
   type Reply,
   type Requests,
-} from '../actor/protocol.js';
+} from '../actor/node-ports.js';
 import { isNodeEvent, leaderEvents } from '../supervision/leader-view.js';
 import { payloadAt } from '../base/flat-entries.js';
 import type { PortName } from '../network/frames.js';

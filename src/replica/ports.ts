@@ -3,7 +3,7 @@
  * local or remote, and the services of other replicas use the ports of the local node.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { NodeEvents, NodeStatus } from '../actor/protocol.js';
+import type { NodeEvents, NodeStatus } from '../actor/node-ports.js';
 import { drain } from '../supervision/drain.js';
 import { leaderEvents } from '../supervision/leader-view.js';
 import type { NodeIncarnation } from '../supervision/node-thread.js';
@@ -11,7 +11,7 @@ import type { InboundConnection } from '../network/peer-server.js';
 import type { Frame, PortName } from '../network/frames.js';
 import type { NodeId } from '../raft/brands.js';
 import { checkReply, checkRequest } from './foreign-data.js';
-import type { FromReplica } from './protocol.js';
+import type { FromReplica } from './supervisor-messages.js';
 import { RequestMultiplexer, type Client } from './request-multiplexer.js';
 
 type PortFrame = Extract<Frame, { type: 'port' }>;

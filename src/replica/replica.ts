@@ -3,7 +3,7 @@
  */
 import { callerEventLoop } from '../base/time/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
-import type { NodeStatus } from '../actor/protocol.js';
+import type { NodeStatus } from '../actor/node-ports.js';
 import { warn } from '../base/warn.js';
 import { checkMethods } from '../options/arguments.js';
 import { limits, type CallOptions } from '../client/call-options.js';
@@ -39,7 +39,7 @@ import {
   type ReplicaOptions,
   type ResolvedReplicaOptions,
 } from './options.js';
-import type { FromReplica, ReplicaInit } from './protocol.js';
+import type { FromReplica, ReplicaInit } from './supervisor-messages.js';
 import { stopOnSignal } from './signals.js';
 import {
   checkCertificate,

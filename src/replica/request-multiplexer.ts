@@ -4,7 +4,7 @@
  * node cannot refuse anything, so requests first pass through a bounded {@link FairQueue}.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { replyWidth, type Replies, type NodeStatus, type Reply, type Requests } from '../actor/protocol.js';
+import { replyWidth, type Replies, type NodeStatus, type Reply, type Requests } from '../actor/node-ports.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
 import type { PortName } from '../network/frames.js';
 import { bytesAt, FairQueue } from './fair-queue.js';

@@ -4,7 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import { nodeEventLoop, sharedNowMs } from '../base/time/clock.js';
-import type { Delivery, NodeEvents } from '../actor/protocol.js';
+import type { Delivery, NodeEvents } from '../actor/node-ports.js';
 import { serveCalls } from '../actor/remote-calls.js';
 import { hasStore, recordReplica, storePathOf } from '../data-dir/data-dir.js';
 import { measuresWarmNodes } from '../supervision/warm-up/measured.js';
@@ -18,7 +18,7 @@ import { deriveSeed } from '../supervision/seeds.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
 import type { FlatMessage } from '../base/flat-entries.js';
 import type { Applicant } from '../network/admission.js';
-import type { ExitSocketSupport } from '../network/exit-socket/protocol.js';
+import type { ExitSocketSupport } from '../network/exit-socket/handshake.js';
 import type { Hello } from '../network/hello.js';
 import { Keyring, trustingHost } from '../network/tls/keyring.js';
 import { Network, type RemoteIncarnation } from '../network/network.js';
@@ -42,7 +42,7 @@ import { OldCopyGuard } from './joining/old-copy.js';
 import { PeerFailures } from './health/peer-failures.js';
 import { Ports } from './ports.js';
 import { awaitPredecessor, type WaitOutcome } from './joining/predecessor.js';
-import type { ProcessStatus, ReplicaInit } from './protocol.js';
+import type { ProcessStatus, ReplicaInit } from './supervisor-messages.js';
 import { waitsForGroup } from './health/reachability.js';
 import { certificateStatus, type Certificate } from './renewal.js';
 import { gatherHealth, type ReplicaHealth } from './health/health.js';

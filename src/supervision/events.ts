@@ -1,9 +1,9 @@
 /**
  * The events that subscribers receive. The supervisor's events are defined here, and those of nodes in
- * `actor/protocol.ts`.
+ * `actor/node-ports.ts`.
  */
 import type { Burden, WriteDelay } from '../actor/burden.js';
-import type { NodeEvent } from '../actor/protocol.js';
+import type { NodeEvent } from '../actor/node-ports.js';
 import type { ErrorCode } from '../base/errors.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedLinkPolicy } from './routing/link.js';

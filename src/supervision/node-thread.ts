@@ -3,7 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Burden, WriteDelay } from '../actor/burden.js';
 import { SendWindow } from '../actor/transport/send-window.js';
 import { SharedCounters } from '../actor/shared-counters.js';
-import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from '../actor/protocol.js';
+import type { Delivery, FromNode, ChannelEnd, NodeInit, ToNode } from '../actor/node-ports.js';
 import type { ErrorCode } from '../base/errors.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { FailureError, failureOf, inContext, type Failure } from '../base/failure.js';

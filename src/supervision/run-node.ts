@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { runActor } from '../actor/actor.js';
 import { sharedNowMs } from '../base/time/clock.js';
 import { openStore } from '../actor/open-store.js';
-import type { NodeInit } from '../actor/protocol.js';
+import type { NodeInit } from '../actor/node-ports.js';
 import { warmUpElections } from '../base/limits.js';
 import type { RaftState } from '../raft/state.js';
 import { step } from '../raft/step.js';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { sharedNowMs, nodeEventLoop } from '../../src/base/time/clock.js';
-import type { NodeInit } from '../../src/actor/protocol.js';
+import type { NodeInit } from '../../src/actor/node-ports.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import { command } from '../storage/stores.js';
 import { testRequiring } from '../support/requirements.js';

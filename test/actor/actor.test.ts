@@ -7,7 +7,7 @@ import test from 'ava';
 import type { Runtime } from '../../src/actor/runtime.js';
 import { nodeEventLoop } from '../../src/base/time/clock.js';
 import type { EventLoop } from '../../src/base/time/event-loop.js';
-import type { NodeEvent } from '../../src/actor/protocol.js';
+import type { NodeEvent } from '../../src/actor/node-ports.js';
 import { ElectorateError } from '../../src/base/errors.js';
 import type { FlatMessage } from '../../src/base/flat-entries.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';

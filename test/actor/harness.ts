@@ -17,7 +17,7 @@ import type {
   NodeEvents,
   NodeInit,
   ToNode,
-} from '../../src/actor/protocol.js';
+} from '../../src/actor/node-ports.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import type { Message } from '../../src/raft/messages.js';
 import { standardRules, type CoreOptions } from '../../src/raft/options.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { Interpreter } from '../../src/actor/interpreter.js';
 import type { Cause } from '../../src/actor/cause.js';
-import type { ActorEvent } from '../../src/actor/protocol.js';
+import type { ActorEvent } from '../../src/actor/node-ports.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { Effect } from '../../src/raft/effects.js';
 import type { Message } from '../../src/raft/messages.js';

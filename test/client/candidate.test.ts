@@ -5,7 +5,7 @@ import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { Control } from '../../src/actor/control.js';
 import type { Mail } from '../../src/actor/mail.js';
-import type { NodeEvent, Reply } from '../../src/actor/protocol.js';
+import type { NodeEvent, Reply } from '../../src/actor/node-ports.js';
 import { KeepAlive } from '../../src/client/keep-alive.js';
 import { Nodes } from '../../src/client/nodes.js';
 import { resolveClusterOptions, type ClusterOptions } from '../../src/options/cluster-options.js';

@@ -3,7 +3,7 @@ import { EventEmitter, on } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { Control } from '../../src/actor/control.js';
-import type { NodeEvent, Reply } from '../../src/actor/protocol.js';
+import type { NodeEvent, Reply } from '../../src/actor/node-ports.js';
 import { Membership } from '../../src/cluster/membership.js';
 import { transfer } from '../../src/cluster/transfer.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import type { NodeEvent } from '../../src/actor/protocol.js';
+import type { NodeEvent } from '../../src/actor/node-ports.js';
 import { Warnings } from '../../src/client/warnings.js';
 import { collectWarnings } from '../cluster/warnings.js';
 

@@ -1,7 +1,7 @@
 /** Tests the event feed of a cluster with synthetic events. */
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
-import type { NodeStatus } from '../../src/actor/protocol.js';
+import type { NodeStatus } from '../../src/actor/node-ports.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
 import { startFeed } from '../../src/live/feed.js';
 import { asNodeId } from '../../src/raft/brands.js';

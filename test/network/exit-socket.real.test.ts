@@ -16,7 +16,7 @@ import {
   localAddress,
   tcpGreeting,
   type ExitSocketRequest,
-} from '../../src/network/exit-socket/protocol.js';
+} from '../../src/network/exit-socket/handshake.js';
 import { ExitWatcher } from '../../src/network/exit-socket/watcher.js';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerServer } from '../../src/network/peer-server.js';

@@ -4,7 +4,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { WebSocket } from 'ws';
-import type { Delivery } from '../../src/actor/protocol.js';
+import type { Delivery } from '../../src/actor/node-ports.js';
 import { helloHeader, writeHello, type Hello } from '../../src/network/hello.js';
 import { readRefusal } from '../../src/network/peer-connection.js';
 import { Network, type NetworkInit, type RemoteIncarnation } from '../../src/network/network.js';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import { replyWidth, type Requests } from '../../src/actor/protocol.js';
+import { replyWidth, type Requests } from '../../src/actor/node-ports.js';
 import { maxLaneBytes, maxWaitingCalls } from '../../src/base/limits.js';
 import { drain } from '../../src/supervision/drain.js';
 import { checkReply, requestWidths } from '../../src/replica/foreign-data.js';

@@ -6,7 +6,7 @@ import test from 'ava';
 import { NodeThread, type NodeSettings, type NodeThreadListener } from '../../src/supervision/node-thread.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { createJournal } from '../../src/storage/memory-store.js';
-import type { Delivery } from '../../src/actor/protocol.js';
+import type { Delivery } from '../../src/actor/node-ports.js';
 import type { ToHosted } from '../../src/cluster/hosts/hosted-node.js';
 import { NodeProcess } from '../../src/cluster/hosts/node-process.js';
 import { lowerPriority } from '../../src/supervision/priority.js';

@@ -23,7 +23,7 @@ import type { Store } from '../../storage/store.js';
 import { waits } from '../../text/waits.js';
 import { ApplyLag } from './apply-lag.js';
 import type { Cancel } from '../../base/time/event-loop.js';
-import type { Reply } from '../protocol.js';
+import type { Reply } from '../node-ports.js';
 import { Snapshotter, type SnapshotDeps } from './snapshotter.js';
 
 type Committed = Extract<Outcome, { type: 'committed' }>;

@@ -13,7 +13,7 @@ import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import { DiskStall } from './disk-stall.js';
 import { createFlood, type Flood } from './flood.js';
 import { allocate, megabytesOf } from './garbage.js';
-import type { NodeInit, Strain } from '../protocol.js';
+import type { NodeInit, Strain } from '../node-ports.js';
 import { Spans } from '../stalls/spans.js';
 
 const allocationMs = 10;

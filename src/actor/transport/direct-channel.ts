@@ -8,7 +8,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { workerPlatform, type Platform } from '../../base/platform.js';
 import type { Envelope } from '../../raft/messages.js';
 import { pack, unpack, type Sent } from './packed.js';
-import type { ChannelEnd, NodeInit } from '../protocol.js';
+import type { ChannelEnd, NodeInit } from '../node-ports.js';
 import { SendWindow } from './send-window.js';
 
 export class DirectChannel {

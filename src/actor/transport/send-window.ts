@@ -9,7 +9,7 @@ import { maxUnreadData, shareOfLane } from '../../base/limits.js';
 import type { NodeId } from '../../raft/brands.js';
 import { isControlMessage, type Message } from '../../raft/messages.js';
 import type { LaneName } from '../mail.js';
-import type { Delivery, NodeInit } from '../protocol.js';
+import type { Delivery, NodeInit } from '../node-ports.js';
 
 /** The settings from which a window derives the quotas of the receiver's mailbox. */
 export type WindowSettings = Pick<NodeInit, 'mailbox' | 'roster'>;

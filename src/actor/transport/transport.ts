@@ -13,7 +13,7 @@ import type { Message } from '../../raft/messages.js';
 import { SharedCounters } from '../shared-counters.js';
 import { DirectChannel } from './direct-channel.js';
 import type { Sent } from './packed.js';
-import type { FromNode, ChannelEnd, NodeInit, ToNode } from '../protocol.js';
+import type { FromNode, ChannelEnd, NodeInit, ToNode } from '../node-ports.js';
 import { SendWindow } from './send-window.js';
 
 interface Listener {

@@ -4,7 +4,7 @@
  */
 import { resolveBurden, type Burden, type WriteDelay } from '../../actor/burden.js';
 import { isFailureSource, type Failure } from '../../base/failure.js';
-import type { Delivery } from '../../actor/protocol.js';
+import type { Delivery } from '../../actor/node-ports.js';
 import { isAddress } from '../../options/address.js';
 import { resolveDelay } from '../../options/delay.js';
 import { isDelivery, isTime, packed, parseUntrustedJson, unpacked } from '../../network/frames.js';

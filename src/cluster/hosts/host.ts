@@ -10,7 +10,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { isIPv6, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { WebSocketServer, type WebSocket } from 'ws';
-import type { Delivery } from '../../actor/protocol.js';
+import type { Delivery } from '../../actor/node-ports.js';
 import { failureOf } from '../../base/failure.js';
 import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { sharedNowMs } from '../../base/time/clock.js';

@@ -4,7 +4,7 @@
  * injects link faults.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { Delivery } from '../../actor/protocol.js';
+import type { Delivery } from '../../actor/node-ports.js';
 import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { ignoreInterruptions, leaveTerminalAlone } from '../../base/process/child-process.js';
 import type { ErrorCode } from '../../base/errors.js';

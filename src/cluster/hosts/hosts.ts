@@ -6,7 +6,7 @@ import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { NodeEvent } from '../../actor/protocol.js';
+import type { NodeEvent } from '../../actor/node-ports.js';
 import { checkAddress } from '../../options/address.js';
 import { ElectorateError } from '../../base/errors.js';
 import { failureOf } from '../../base/failure.js';

@@ -8,7 +8,7 @@ import type { NodeId } from '../../raft/brands.js';
 import type { StartMarks } from '../../storage/store.js';
 import { markFounded, recordNodes, recordStarts } from '../../data-dir/data-dir.js';
 import type { Starts } from '../../data-dir/identity.js';
-import type { SupervisorInit } from '../protocol.js';
+import type { SupervisorInit } from '../supervisor-api.js';
 
 /**
  * The supervisor's record of start marks in the data folder. Its methods fail with the ElectorateError

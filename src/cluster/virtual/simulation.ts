@@ -4,7 +4,7 @@
  */
 import { runActor } from '../../actor/actor.js';
 import { createBurdens } from '../../actor/burdens/burdens.js';
-import type { NodeInit, NodeStatus } from '../../actor/protocol.js';
+import type { NodeInit, NodeStatus } from '../../actor/node-ports.js';
 import { openVoteLog } from '../../actor/vote-log.js';
 import { startTimeoutMs } from '../../base/limits.js';
 import type { MachineClass } from '../../machine/load-class.js';
@@ -18,7 +18,7 @@ import { longestTimeout } from '../../raft/options.js';
 import { openMemoryStore } from '../../storage/memory-store.js';
 import { ownerOf, type Store } from '../../storage/store.js';
 import type { Engine } from '../engine.js';
-import type { SupervisorInit } from '../protocol.js';
+import type { SupervisorInit } from '../supervisor-api.js';
 import { runSupervisor } from '../supervisor/supervisor.js';
 import { Audit } from './audit/audit.js';
 import { importMachine } from './import-machine.js';

@@ -3,7 +3,7 @@
  * incidents, not with time.
  */
 import { EventEmitter } from 'node:events';
-import type { NodeEvent } from '../../actor/protocol.js';
+import type { NodeEvent } from '../../actor/node-ports.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';

@@ -1,5 +1,5 @@
 /** Waits until a cluster is in a steady state, so that the next fault can be injected. */
-import type { NodeStatus } from '../../actor/protocol.js';
+import type { NodeStatus } from '../../actor/node-ports.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { ElectorateError, fromWire } from '../../base/errors.js';
 import type { NodeId, Term } from '../../raft/brands.js';

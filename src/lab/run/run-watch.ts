@@ -1,6 +1,6 @@
 /** Counts a cluster's events during a contention run, and polls the status of its nodes twice a second. */
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { LateHeartbeat, NodeStatus } from '../../actor/protocol.js';
+import type { LateHeartbeat, NodeStatus } from '../../actor/node-ports.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../supervision/events.js';
 import type { Pressure } from '../../contention/pressure.js';

@@ -3,7 +3,7 @@
  * few that need a timeline are simulated again with full recording.
  */
 import { causeOf, type Cause } from '../../actor/cause.js';
-import type { ActorEvent, EventStamp } from '../../actor/protocol.js';
+import type { ActorEvent, EventStamp } from '../../actor/node-ports.js';
 import { fixedDelay } from '../../options/delay.js';
 import { asTerm } from '../../raft/brands.js';
 import type { PersistEffect } from '../../raft/effects.js';

@@ -5,12 +5,12 @@
 import { cpus } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { NodeStatus } from '../../actor/protocol.js';
+import type { NodeStatus } from '../../actor/node-ports.js';
 import { timerSlackMs } from '../../base/time/timer-resolution.js';
 import { startWith, type Cluster } from '../../cluster/cluster.js';
 import type { StartOptions } from '../../cluster/start.js';
 import type { Leader } from '../../supervision/leader-view.js';
-import type { ClusterStatus } from '../../cluster/protocol.js';
+import type { ClusterStatus } from '../../cluster/supervisor-api.js';
 import { deriveSeed } from '../../supervision/seeds.js';
 import { StallMonitor } from '../../contention/stall-monitor.js';
 import {

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { NodeId } from '../../raft/brands.js';
-import { localAddress, type ExitSocketRequest } from './protocol.js';
+import { localAddress, type ExitSocketRequest } from './handshake.js';
 import type { TcpTarget } from './tcp-holder.js';
 
 /** A request that the supervisor has accepted, with what the service's thread needs in order to connect. */

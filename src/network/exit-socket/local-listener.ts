@@ -1,7 +1,7 @@
 /** Accepts one local exit socket. The listener exists only until then, so there is little to interfere with. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
-import { localAddress } from './protocol.js';
+import { localAddress } from './handshake.js';
 
 /** On Linux any user can connect. Closing the oldest silent connection keeps them from using up descriptors. */
 const maxSilent = 16;

@@ -10,7 +10,7 @@ import { formatAddress, type Address } from '../../options/address.js';
 import type { Credentials } from '../tls/credentials.js';
 import { Keyring } from '../tls/keyring.js';
 import { clientOptions } from '../tls/tls.js';
-import { exitSocketPath, greetingHeader, keepAliveMs, tcpGreeting } from './protocol.js';
+import { exitSocketPath, greetingHeader, keepAliveMs, tcpGreeting } from './handshake.js';
 
 /** Where a watcher listens, and how to authenticate it. */
 export interface TcpTarget {

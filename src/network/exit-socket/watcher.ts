@@ -13,7 +13,7 @@ import {
   type ExitSocketKind,
   type ExitSocketRequest,
   type ExitSocketSupport,
-} from './protocol.js';
+} from './handshake.js';
 
 /** The delay before a failed socket is requested again, in ms. It doubles with each failure in a row. */
 const firstRetryMs = 250;

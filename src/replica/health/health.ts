@@ -3,7 +3,7 @@
  * versions may add fields.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeStatus } from '../../actor/protocol.js';
+import type { NodeStatus } from '../../actor/node-ports.js';
 import type { NodeFailure } from '../../supervision/node-health.js';
 import { isAddress } from '../../options/address.js';
 import { maxNodes } from '../../base/limits.js';
@@ -11,7 +11,7 @@ import { isNodeId } from '../../options/members.js';
 import type { Configuration } from '../../raft/configuration.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import type { ResolvedReplicaOptions } from '../options.js';
-import type { ProcessStatus } from '../protocol.js';
+import type { ProcessStatus } from '../supervisor-messages.js';
 import { linksDown } from './reachability.js';
 import type { CertificateStatus } from '../renewal.js';
 

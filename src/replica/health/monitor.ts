@@ -5,11 +5,11 @@
 import type { Server } from 'node:http';
 import { Counter, Gauge, Histogram, Registry } from '../../base/libraries/prom-client.cjs';
 import { sharedNowMs } from '../../base/time/clock.js';
-import type { NodeEvents } from '../../actor/protocol.js';
+import type { NodeEvents } from '../../actor/node-ports.js';
 import type { Address } from '../../options/address.js';
 import { messageOf } from '../../base/errors.js';
 import { listen, makeServer } from '../../network/server.js';
-import type { ProcessStatus } from '../protocol.js';
+import type { ProcessStatus } from '../supervisor-messages.js';
 import { linksDown, type LinkDown } from './reachability.js';
 import type { ReplicaHealth } from './health.js';
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { onAbort } from '../../base/pending-calls.js';
-import type { NodeStatus } from '../../actor/protocol.js';
+import type { NodeStatus } from '../../actor/node-ports.js';
 import { maxRedialMs } from '../../base/limits.js';
 import { isOtherGroup } from '../../network/admission.js';
 import { fetchPeerInfo } from '../../network/peer-info.js';

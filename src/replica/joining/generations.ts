@@ -3,7 +3,7 @@
  * second leader. Each member of the recovered group announces its generation to them, and a replica that
  * learns of a later generation stops.
  */
-import type { NodeStatus } from '../../actor/protocol.js';
+import type { NodeStatus } from '../../actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { refusedRedialMs } from '../../base/limits.js';
 import type { Hello } from '../../network/hello.js';

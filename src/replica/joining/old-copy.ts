@@ -2,7 +2,7 @@
  * Keeps a replica out of its group once its data folder has proved to be an old copy: a restored backup, or the
  * folder of a member that a recovery excluded. Such a store has forgotten votes and entries that it acknowledged.
  */
-import type { NodeStatus } from '../../actor/protocol.js';
+import type { NodeStatus } from '../../actor/node-ports.js';
 import { ElectorateError } from '../../base/errors.js';
 import { isSoleVoter } from '../../raft/configuration.js';
 import { recordReplica } from '../../data-dir/data-dir.js';

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { TermWatch } from '../../actor/transport/send-window.js';
 import type { SharedCounters } from '../../actor/shared-counters.js';
-import type { Delivery } from '../../actor/protocol.js';
+import type { Delivery } from '../../actor/node-ports.js';
 import { describeValue, notAnObject, wrongField } from '../../actor/transport/wrong-field.js';
 import type { FlatMessage } from '../../base/flat-entries.js';
 import { maxDelayedMessages, maxDelayedStale } from '../../base/limits.js';

@@ -16,7 +16,7 @@ import type {
   Requests,
   StoreInit,
   ToNode,
-} from '../../actor/protocol.js';
+} from '../../actor/node-ports.js';
 import { openVoteLog } from '../../actor/vote-log.js';
 import { callsTo } from '../../actor/remote-calls.js';
 import { pushPayload } from '../../base/flat-entries.js';

@@ -3,7 +3,7 @@ import test from 'ava';
 import { Applier } from '../../../src/actor/apply/applier.js';
 import { nodeEventLoop } from '../../../src/base/time/clock.js';
 import { maxKeptBytes, snapshotBytes } from '../../../src/base/limits.js';
-import type { Reply } from '../../../src/actor/protocol.js';
+import type { Reply } from '../../../src/actor/node-ports.js';
 import { Outcomes } from '../../../src/machine/outcomes.js';
 import type { Machine } from '../../../src/machine/state-machine.js';
 import { baseAt, emptyBase, lastPositionOf, type Snapshot } from '../../../src/raft/log.js';

@@ -1,7 +1,7 @@
 /** A large result travels from the state machine's thread to its client in bounded slices. */
 import test from 'ava';
 import { HeldResults } from '../../../src/actor/apply/held-results.js';
-import { sliceBytes } from '../../../src/actor/protocol.js';
+import { sliceBytes } from '../../../src/actor/node-ports.js';
 import { SliceFetcher } from '../../../src/client/slice-fetcher.js';
 import { ResultPacker } from '../../../src/machine/large-result.js';
 import { digestOf, Outcomes } from '../../../src/machine/outcomes.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { ActorEvent } from '../../../src/actor/protocol.js';
+import type { ActorEvent } from '../../../src/actor/node-ports.js';
 import { StallReporter } from '../../../src/actor/stalls/stall-reporter.js';
 import { stallsPerSecond } from '../../../src/base/limits.js';
 import { FakeLoop } from '../fake-loop.js';

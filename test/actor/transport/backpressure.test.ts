@@ -3,7 +3,7 @@ import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
 import { staleReply } from '../../../src/actor/burdens/flood.js';
 import { DirectChannel, Gate } from '../../../src/actor/transport/direct-channel.js';
-import type { FromNode, NodeInit } from '../../../src/actor/protocol.js';
+import type { FromNode, NodeInit } from '../../../src/actor/node-ports.js';
 import { droppedBefore } from '../../../src/actor/transport/send-window.js';
 import { SharedCounters } from '../../../src/actor/shared-counters.js';
 import { Transport } from '../../../src/actor/transport/transport.js';

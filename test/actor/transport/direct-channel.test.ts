@@ -2,7 +2,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import test from 'ava';
 import { DirectChannel, Gate } from '../../../src/actor/transport/direct-channel.js';
-import type { ChannelEnd, NodeInit } from '../../../src/actor/protocol.js';
+import type { ChannelEnd, NodeInit } from '../../../src/actor/node-ports.js';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
 import { heartbeat } from '../messages.js';
 

@@ -1,7 +1,7 @@
 /** Which messages a send window admits, and how it reports the others. */
 import test from 'ava';
 import { staleReply } from '../../../src/actor/burdens/flood.js';
-import type { Delivery } from '../../../src/actor/protocol.js';
+import type { Delivery } from '../../../src/actor/node-ports.js';
 import { droppedBefore, SendWindow, windowedPipe } from '../../../src/actor/transport/send-window.js';
 import { flattenMessage, type FlatMessage } from '../../../src/base/flat-entries.js';
 import { maxUnreadData } from '../../../src/base/limits.js';

@@ -2,7 +2,7 @@
 import { workerData } from 'node:worker_threads';
 import { runActor } from '../../../src/actor/actor.js';
 import { openStore } from '../../../src/actor/open-store.js';
-import type { NodeInit } from '../../../src/actor/protocol.js';
+import type { NodeInit } from '../../../src/actor/node-ports.js';
 import { ElectorateError } from '../../../src/base/errors.js';
 
 await runActor(workerData as NodeInit, {

@@ -1,7 +1,7 @@
 /** A node whose store fails when it writes a value whose `poison` field names this node or all nodes. */
 import { workerData } from 'node:worker_threads';
 import { runActor } from '../../../src/actor/actor.js';
-import type { NodeInit } from '../../../src/actor/protocol.js';
+import type { NodeInit } from '../../../src/actor/node-ports.js';
 import { openMemoryStore } from '../../../src/storage/memory-store.js';
 import { ownerOf } from '../../../src/storage/store.js';
 

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { NodeStatus } from '../../../src/actor/protocol.js';
+import type { NodeStatus } from '../../../src/actor/node-ports.js';
 import type { Cluster } from '../../../src/cluster/cluster.js';
 import { ElectorateError, toWire } from '../../../src/base/errors.js';
 import { settle } from '../../../src/lab/faults/settle.js';

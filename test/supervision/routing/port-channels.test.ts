@@ -1,7 +1,7 @@
 /** Tests direct channels: which pairs get one, that they close at once, and that no message bypasses a fault. */
 import test from 'ava';
 import { Gate } from '../../../src/actor/transport/direct-channel.js';
-import type { ChannelEnd } from '../../../src/actor/protocol.js';
+import type { ChannelEnd } from '../../../src/actor/node-ports.js';
 import { SharedCounters } from '../../../src/actor/shared-counters.js';
 import { resolveLinkPolicy } from '../../../src/supervision/routing/link.js';
 import { Router } from '../../../src/supervision/routing/router.js';

@@ -4,7 +4,7 @@ import { utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import test, { type ExecutionContext } from 'ava';
-import type { NodeInit } from '../../../src/actor/protocol.js';
+import type { NodeInit } from '../../../src/actor/node-ports.js';
 import { runNode } from '../../../src/supervision/run-node.js';
 import { warmUp } from '../../../src/supervision/warm-up/warm-up.js';
 import { coreOptions } from '../../../src/options/core-options.js';

@@ -4,7 +4,7 @@ import type { NodeFailure } from '../supervision/node-health.js';
 import type { FromSupervisor } from '../supervision/supervised.js';
 import type { SupervisedNode } from '../supervision/supervised.js';
 import type { ExitSocketOrder } from '../network/exit-socket/holder.js';
-import type { ExitSocketKind } from '../network/exit-socket/protocol.js';
+import type { ExitSocketKind } from '../network/exit-socket/handshake.js';
 import type { LinkStatus } from '../network/peer.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
