@@ -9,7 +9,7 @@ import { resolveClusterOptions } from '../src/options/cluster-options.js';
 import { coreOptions } from '../src/options/core-options.js';
 import { standardRules, type CoreOptions } from '../src/raft/options.js';
 import { renderText } from '../src/report/render/text.js';
-import { LostLeader } from '../src/simulation/lost-leader.js';
+import { LostLeader } from '../src/core-simulator/lost-leader.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 printHeader(

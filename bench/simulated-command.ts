@@ -14,8 +14,8 @@ import { fileURLToPath } from 'node:url';
 import { resolveCell } from '../src/lab/run/cell.js';
 import { median } from '../src/lab/result/statistics.js';
 import { invariant } from '../src/raft/invariant.js';
-import { SafetyChecker } from '../src/simulation/checks/safety.js';
-import { LostLeader } from '../src/simulation/lost-leader.js';
+import { SafetyChecker } from '../src/core-simulator/checks/safety.js';
+import { LostLeader } from '../src/core-simulator/lost-leader.js';
 import { checkTarget, printHeader, figure, size } from './support/harness.js';
 
 const own = fileURLToPath(new URL('../..', import.meta.url));

@@ -13,8 +13,8 @@ import { parseArgs } from 'node:util';
 import { seedOf } from '../src/base/random-streams.js';
 import type { NodeId } from '../src/raft/brands.js';
 import { standardRules, vanillaRules, type Rules } from '../src/raft/options.js';
-import type { WorldObserver } from '../src/simulation/observer.js';
-import type { World } from '../src/simulation/world.js';
+import type { WorldObserver } from '../src/core-simulator/observer.js';
+import type { World } from '../src/core-simulator/world.js';
 import { describeCase, drawCase, type Case } from './support/election-cases.js';
 import { Trial } from './support/election-trial.js';
 import { checkTarget, figure, ownBuild, printHeader, size } from './support/harness.js';
@@ -33,7 +33,7 @@ const [firstSeed = 0, count = 0] = (['seed', 'cases'] as const).map((name) => {
   console.error(`Expected --${name} to be a whole number from 1, got ${values[name]}`);
   return process.exit(2);
 });
-const engine = pathToFileURL(resolve(positionals[0] ?? ownBuild, 'dist/src/simulation/world.js')).href;
+const engine = pathToFileURL(resolve(positionals[0] ?? ownBuild, 'dist/src/core-simulator/world.js')).href;
 const { World: Engine } = (await import(engine)) as { World: typeof World };
 
 const sides: readonly Rules[] = [standardRules, { ...standardRules, rankedSuccessors: false }, vanillaRules];

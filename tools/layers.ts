@@ -22,13 +22,13 @@ export const layers: Readonly<Record<string, Layer>> = {
   report: { contents: 'results as text and HTML reports', imports: ['lab'] },
   lab: {
     contents: 'experiments: fault injection, measurement, statistics and analysis of elections',
-    imports: ['contention', 'simulation'],
+    imports: ['contention', 'core-simulator'],
   },
   contention: {
     contents: 'CPU, memory and disk contention, and monitoring of the machine',
     imports: ['cluster'],
   },
-  simulation: {
+  'core-simulator': {
     contents:
       '`World`: the core and mailbox in virtual time; `checks/` adds random faults, safety checks and the model checker',
     imports: ['mandate', 'network'],
@@ -40,7 +40,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   cluster: {
     contents:
-      '`Cluster`, its supervisor, node processes and remote hosts; `virtual/` runs a cluster in virtual time',
+      '`Cluster`, its supervisor, node processes and remote hosts; `simulator/` runs a cluster in virtual time',
     imports: ['client', 'data-dir'],
   },
   client: { contents: 'calls to the nodes from the main thread', imports: ['supervision'] },

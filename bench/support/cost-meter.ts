@@ -19,7 +19,7 @@ const sourceFolder = new URL('../../src/', import.meta.url).href;
 /** The functions whose names start with one of these do not count. */
 const uncounted = [
   // The simulator, with its task queue and random delays, stands in for Node.js, whose calls do not count either.
-  'cluster/virtual/',
+  'cluster/simulator/',
   'base/event-queue ',
   'base/real-timers ',
   'raft/random ',
@@ -38,7 +38,7 @@ export async function startMeter(): Promise<Meter> {
   await session.post('Profiler.enable');
   // With `detailed`, the counter is at the start of a function's body, so resuming after `await` is no call.
   await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true });
-  const { VirtualPort } = await import('../../src/cluster/virtual/port.js');
+  const { VirtualPort } = await import('../../src/cluster/simulator/port.js');
   const { postMessage } = VirtualPort.prototype;
   const names = new Map<string, string>();
 

@@ -6,10 +6,10 @@ import type { NodeId } from '../../src/raft/brands.js';
 import type { Outcome } from '../../src/raft/effects.js';
 import type { Rules } from '../../src/raft/options.js';
 import { drawBetween, type RandomState } from '../../src/raft/random.js';
-import { drawInt } from '../../src/simulation/checks/faults.js';
-import { internId } from '../../src/simulation/intern.js';
-import type { WorldObserver } from '../../src/simulation/observer.js';
-import type { World } from '../../src/simulation/world.js';
+import { drawInt } from '../../src/core-simulator/checks/faults.js';
+import { internId } from '../../src/core-simulator/intern.js';
+import type { WorldObserver } from '../../src/core-simulator/observer.js';
+import type { World } from '../../src/core-simulator/world.js';
 import type { Case } from './election-cases.js';
 
 /** A wait that takes this many of the case's timeouts has failed. */

@@ -41,7 +41,7 @@ export const packageFiles = {
     return new URL('../../workers/watchdog.js', import.meta.url);
   },
   simulation(): URL {
-    return new URL('../cluster/virtual/simulation.js', import.meta.url);
+    return new URL('../cluster/simulator/simulation.js', import.meta.url);
   },
   editHooks(): URL {
     return new URL('../machine/edit-hooks.js', import.meta.url);

@@ -18,17 +18,17 @@ import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { standardRules, vanillaRules } from '../raft/options.js';
 import { say } from '../report/blocks.js';
 import { explorationReport, failureBlocks, historiesReport, partitionsReport } from '../report/histories.js';
-import { defaultBounds, exploreInParts } from '../simulation/checks/exploration/explore.js';
-import { traceHistory } from '../simulation/checks/shrink.js';
+import { defaultBounds, exploreInParts } from '../core-simulator/checks/exploration/explore.js';
+import { traceHistory } from '../core-simulator/checks/shrink.js';
 import {
   mergeHistories,
   runHistories,
   shardOf,
   reportFailure,
   type HistoriesResult,
-} from '../simulation/checks/histories.js';
-import { planHistory, type HistorySettings } from '../simulation/checks/history.js';
-import { judgeInParts, type JudgedPartition } from '../simulation/verdicts.js';
+} from '../core-simulator/checks/histories.js';
+import { planHistory, type HistorySettings } from '../core-simulator/checks/history.js';
+import { judgeInParts, type JudgedPartition } from '../core-simulator/verdicts.js';
 import { isRecord } from '../base/guards.js';
 import { counted } from '../text/format.js';
 import type { CommandSpec } from './command.js';

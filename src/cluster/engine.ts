@@ -1,4 +1,4 @@
-/** What runs a cluster: real threads, or the simulation in `virtual/`. */
+/** What runs a cluster: real threads, or the simulation in `simulator/`. */
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import type { NodeStatus } from '../actor/node-ports.js';
@@ -6,7 +6,7 @@ import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
 import { packageFiles } from '../base/package-files.js';
-import type { Audit } from './virtual/audit/audit.js';
+import type { Audit } from './simulator/audit/audit.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 
@@ -59,7 +59,7 @@ export async function simulationEngine(options: ResolvedClusterOptions): Promise
   const loaded: unknown = isSandboxed
     ? requireOutsideSandbox(url)
     : await import(/* webpackIgnore: true */ url.href);
-  return await (loaded as typeof import('./virtual/simulation.js')).createSimulation(options);
+  return await (loaded as typeof import('./simulator/simulation.js')).createSimulation(options);
 }
 
 /**

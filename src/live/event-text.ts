@@ -3,7 +3,7 @@ import type { Burden } from '../actor/burden.js';
 import type { WatchedElection } from '../lab/analysis/election-history.js';
 import { losses } from '../lab/faults/losses.js';
 import { counted } from '../report/words.js';
-import { describeConfiguration, describeEvent } from '../simulation/describe.js';
+import { describeConfiguration, describeEvent } from '../core-simulator/describe.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { inMs, listed } from '../text/format.js';
 import { briefText } from '../text/plain-text.js';

@@ -1,4 +1,4 @@
-/** Copies and canonical forms of a node's state, for the model checker in `src/simulation/checks/exploration`. */
+/** Copies and canonical forms of a node's state, for the model checker in `src/core-simulator/checks/exploration`. */
 import type { RaftLog } from './log.js';
 import type { NodeId } from './brands.js';
 import { decayedGapMs } from './extensions/gaps.js';

@@ -4,10 +4,10 @@
  */
 import { median } from '../lab/result/statistics.js';
 import { counted, listed } from '../text/format.js';
-import type { ExplorationResult } from '../simulation/checks/exploration/explore.js';
-import { situations } from '../simulation/situations.js';
-import type { BrokenHistory, HistoriesResult } from '../simulation/checks/histories.js';
-import { comparedProfiles, type JudgedPartition } from '../simulation/verdicts.js';
+import type { ExplorationResult } from '../core-simulator/checks/exploration/explore.js';
+import { situations } from '../core-simulator/situations.js';
+import type { BrokenHistory, HistoriesResult } from '../core-simulator/checks/histories.js';
+import { comparedProfiles, type JudgedPartition } from '../core-simulator/verdicts.js';
 import { say, type Block, type Report } from './blocks.js';
 import { digits } from './words.js';
 

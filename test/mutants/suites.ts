@@ -8,10 +8,10 @@ import { tierOf } from '../runner/tiers.js';
  * tiers `quick`, `deep` and `real`.
  */
 const suites: Readonly<Record<string, readonly string[]>> = {
-  raft: ['raft/', 'scenarios/', 'cluster/virtual/slow-elections.', 'simulation/'],
+  raft: ['raft/', 'scenarios/', 'cluster/simulator/slow-elections.', 'core-simulator/'],
   actor: ['actor/', 'replica/replacement.'],
   base: ['actor/'],
-  mandate: ['mandate/', 'simulation/replicas.'],
+  mandate: ['mandate/', 'core-simulator/replicas.'],
   machine: ['machine/', 'machine/stuck.'],
   network: ['network/'],
   replica: ['replica/replacement.'],

@@ -32,7 +32,7 @@ test('src/raft is deterministic: it imports nothing outside itself, and uses no 
 });
 
 test('code shared by the simulation and real threads uses no Node.js module, timer or promise', (t) => {
-  const shared = reachedFrom(sources.filter(({ path }) => path.startsWith('src/simulation/')));
+  const shared = reachedFrom(sources.filter(({ path }) => path.startsWith('src/core-simulator/')));
   t.true(shared.some(({ path }) => path === 'src/actor/mailbox.ts'));
   for (const { path, text } of shared) {
     t.deepEqual(
@@ -51,8 +51,8 @@ test('code shared by the simulation and real threads uses no Node.js module, tim
 });
 
 test("the simulation's engine imports none of its checks, and neither does a benchmark's", (t) => {
-  const engine = sources.filter(({ path }) => /^src\/(?:simulation\/[^/]+|lab\/.+)$/u.test(path));
-  t.true(engine.some(({ path }) => path === 'src/simulation/world.ts'));
+  const engine = sources.filter(({ path }) => /^src\/(?:core-simulator\/[^/]+|lab\/.+)$/u.test(path));
+  t.true(engine.some(({ path }) => path === 'src/core-simulator/world.ts'));
   t.deepEqual(
     engine
       .filter(({ text }) => importsOf(text).some((specifier) => specifier.includes('checks/')))
@@ -72,9 +72,9 @@ test('no random stream is seeded by an offset, because two offsets can be equal 
 });
 
 test('embedding a cluster loads comlink and no other package', (t) => {
-  const loaded = loadedWith('src/index.ts', (code) => importsOf(code.replace("import('./virtual/", '')));
+  const loaded = loadedWith('src/index.ts', (code) => importsOf(code.replace("import('./simulator/", '')));
   t.false(
-    [...loaded].some((file) => file.startsWith('src/cluster/virtual/')),
+    [...loaded].some((file) => file.startsWith('src/cluster/simulator/')),
     'the simulation loads lazily',
   );
   t.true(loaded.has('src/cluster/cluster.ts'));
@@ -85,7 +85,7 @@ test('embedding a cluster loads comlink and no other package', (t) => {
 });
 
 test('the runtime that the simulation runs gets its clock, timers, channels and threads from its platform', (t) => {
-  const runtime = /^src\/(?:actor|machine|cluster(?!\/(?:hosts|virtual)\/)|client|supervision)\//u;
+  const runtime = /^src\/(?:actor|machine|cluster(?!\/(?:hosts|simulator)\/)|client|supervision)\//u;
   const real =
     /\b(?:set(?:Timeout|Interval|Immediate)|real(?:Timeout|Sleep|Immediate)|sharedNowMs|Date\.now|Math\.random|receiveMessageOnPort|new (?:Worker|MessageChannel))\(|\btimeLimit\(\w+\)/u;
   const comments = /\/\*[^]*?\*\/|\/\/.*/gu;
@@ -142,7 +142,7 @@ test('an import that violates the layers is detected in each of its forms', (t) 
   t.is(broken('src/raft/step.ts', `import type { Worker } from 'node:worker_threads';`), 1);
   t.is(broken('src/raft/step.ts', `const shuffle = await import('lodash');`), 1);
   t.is(broken('src/storage/store.ts', `export { thing } from '../cluster/supervisor/supervisor.js';`), 1);
-  t.is(broken('src/simulation/world.ts', `import '../cluster/cluster.js';`), 1);
+  t.is(broken('src/core-simulator/world.ts', `import '../cluster/cluster.js';`), 1);
   t.is(broken('src/options/cluster-options.ts', `import { Cluster } from '../cluster/cluster.js';`), 1);
   t.is(broken('src/cluster/cluster.ts', `import { run } from '../../bench/startup.js';`), 1);
   t.is(broken('src/lab/trial.ts', `import { table } from '../report/table.js';`), 1);

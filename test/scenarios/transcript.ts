@@ -20,11 +20,11 @@ import {
   describeMessage,
   describeNode,
   describeOutcome,
-} from '../../src/simulation/describe.js';
+} from '../../src/core-simulator/describe.js';
 import { fixedDelay } from '../../src/options/delay.js';
-import type { WorldObserver } from '../../src/simulation/observer.js';
-import { World } from '../../src/simulation/world.js';
-import type { InitialDisk } from '../../src/simulation/world-options.js';
+import type { WorldObserver } from '../../src/core-simulator/observer.js';
+import { World } from '../../src/core-simulator/world.js';
+import type { InitialDisk } from '../../src/core-simulator/world-options.js';
 
 /** Reruns a transcript, and returns its commands with their current output. */
 export function rerun(transcript: string): string {

@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto';
 import { refuseOption } from '../../options/option-table.js';
 import type { ClusterOptions } from '../../options/cluster-options.js';
 import type { Rules } from '../../raft/options.js';
-import { situations } from '../../simulation/situations.js';
+import { situations } from '../../core-simulator/situations.js';
 import { resolveCell, type CellOptions } from '../run/cell.js';
 import { warnOfIdleOptions } from '../../options/idle-options.js';
 import { partOf, resolveCells, runWithPool, type ExperimentRun } from '../run/experiment.js';

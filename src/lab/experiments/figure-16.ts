@@ -10,7 +10,7 @@ import {
   type OptionTable,
 } from '../../options/option-table.js';
 import { clusterTable } from '../../options/cluster-table.js';
-import { figure16, figure16RetryMs, figure16Write } from '../../simulation/figure-16.js';
+import { figure16, figure16RetryMs, figure16Write } from '../../core-simulator/figure-16.js';
 import type { CellOptions } from '../run/cell.js';
 import { runExperiment, type ExperimentRun } from '../run/experiment.js';
 import type { Result } from '../result/result.js';

@@ -12,7 +12,7 @@ import { ElectorateError } from '../../base/errors.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { configurationInForce } from '../../raft/log.js';
-import type { World } from '../../simulation/world.js';
+import type { World } from '../../core-simulator/world.js';
 import type { InjectedSettings } from './injected-settings.js';
 import type { FaultName } from './names.js';
 import { electionLimitMs } from './waiting.js';

@@ -7,7 +7,7 @@ import type { NodeId } from '../../raft/brands.js';
 import type { Outcome } from '../../raft/effects.js';
 import type { RandomState } from '../../raft/random.js';
 import { EventQueue, type Scheduled } from '../../base/time/event-queue.js';
-import type { World } from '../../simulation/world.js';
+import type { World } from '../../core-simulator/world.js';
 import { LeaderGuess, type Acknowledged, type ClientLoad } from './clients.js';
 
 /**

@@ -5,12 +5,12 @@ import { coreOptions } from '../../../src/options/core-options.js';
 import { lastIndexOf } from '../../../src/raft/log.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import { createRandom } from '../../../src/raft/random.js';
-import { Scheduler } from '../../../src/simulation/checks/scheduler.js';
-import { planHistory, runHistory } from '../../../src/simulation/checks/history.js';
-import type { SimulatedNode } from '../../../src/simulation/node.js';
-import { RegisterClients } from '../../../src/simulation/checks/register-clients.js';
+import { Scheduler } from '../../../src/core-simulator/checks/scheduler.js';
+import { planHistory, runHistory } from '../../../src/core-simulator/checks/history.js';
+import type { SimulatedNode } from '../../../src/core-simulator/node.js';
+import { RegisterClients } from '../../../src/core-simulator/checks/register-clients.js';
 import { streamOf } from '../../../src/base/random-streams.js';
-import { World } from '../../../src/simulation/world.js';
+import { World } from '../../../src/core-simulator/world.js';
 import type { History } from './history.js';
 
 /** The faults and checks of `electorate simulate`, with clients that also compare-and-set. */

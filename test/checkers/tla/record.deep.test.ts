@@ -1,5 +1,5 @@
 import test from 'ava';
-import { foundPlan } from '../../simulation/found.js';
+import { foundPlan } from '../../core-simulator/found.js';
 import { record } from './record.js';
 import type { Fields } from './values.js';
 

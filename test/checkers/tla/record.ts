@@ -19,9 +19,9 @@ import {
   runHistory,
   type HistoryPlan,
   type HistoryResult,
-} from '../../../src/simulation/checks/history.js';
-import type { SimulatedNode } from '../../../src/simulation/node.js';
-import type { WorldObserver } from '../../../src/simulation/observer.js';
+} from '../../../src/core-simulator/checks/history.js';
+import type { SimulatedNode } from '../../../src/core-simulator/node.js';
+import type { WorldObserver } from '../../../src/core-simulator/observer.js';
 import { Abstraction, configOf, diskOf, stateOf } from './abstraction.js';
 import { encode, type Fields, type Value } from './values.js';
 

@@ -8,7 +8,7 @@ import { idealElection } from '../../../src/lab/result/ideal.js';
 import { summarize } from '../../../src/lab/result/statistics.js';
 import { standardRules, vanillaRules } from '../../../src/raft/options.js';
 import { fixedDelay } from '../../../src/options/delay.js';
-import { LostLeader } from '../../../src/simulation/lost-leader.js';
+import { LostLeader } from '../../../src/core-simulator/lost-leader.js';
 
 const profiles = {
   standard: { ...standardRules, exitNotice: false, rankedSuccessors: false },

@@ -3,10 +3,13 @@
  * whenever the generator does.
  */
 import { readFileSync } from 'node:fs';
-import type { HistoryPlan } from '../../src/simulation/checks/history.js';
+import type { HistoryPlan } from '../../src/core-simulator/checks/history.js';
 
 export function foundPlan(name: string): HistoryPlan {
-  const text = readFileSync(new URL(`../../../test/simulation/found/${name}.json`, import.meta.url), 'utf8');
+  const text = readFileSync(
+    new URL(`../../../test/core-simulator/found/${name}.json`, import.meta.url),
+    'utf8',
+  );
   return JSON.parse(text, (key, value: unknown) => {
     if (key === 'clockRates') return new Map(value as [string, number][]);
     return value === 'Infinity' ? Infinity : value;

@@ -5,8 +5,11 @@ import { standardRules, vanillaRules } from '../../src/raft/options.js';
 import type { RaftState } from '../../src/raft/state.js';
 import { step } from '../../src/raft/step.js';
 import type { Time } from '../../src/raft/time.js';
-import { exploreInParts, type ExplorationResult } from '../../src/simulation/checks/exploration/explore.js';
-import { TupleSet } from '../../src/simulation/checks/exploration/tuple-set.js';
+import {
+  exploreInParts,
+  type ExplorationResult,
+} from '../../src/core-simulator/checks/exploration/explore.js';
+import { TupleSet } from '../../src/core-simulator/checks/exploration/tuple-set.js';
 
 function explore(...given: Parameters<typeof exploreInParts>): ExplorationResult {
   const parts = exploreInParts(...given);

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { parseMessage } from '../../src/actor/transport/parse-message.js';
 import { flattenMessage } from '../../src/base/flat-entries.js';
-import { planHistory, runHistory, type HistorySettings } from '../../src/simulation/checks/history.js';
+import { planHistory, runHistory, type HistorySettings } from '../../src/core-simulator/checks/history.js';
 import { seedCount } from '../support/seeded.js';
 import { foundPlan } from './found.js';
 
@@ -34,7 +34,7 @@ test('seeded histories under all faults break no rule, are non-trivial, replay i
   t.true(kinds.has('snapshotPart'));
   // The hashes were written by a different engine than most that check them. After an intended change to the
   // core, regenerate them with UPDATE_SCENARIOS=1.
-  const file = fileURLToPath(new URL('../../../test/simulation/trace-hashes.txt', import.meta.url));
+  const file = fileURLToPath(new URL('../../../test/core-simulator/trace-hashes.txt', import.meta.url));
   if (isUpdate) writeFileSync(file, `${hashes.join('\n')}\n`);
   t.deepEqual(hashes, readFileSync(file, 'utf8').trimEnd().split('\n').slice(0, seeds));
   t.is(new Set(hashes).size, seeds);

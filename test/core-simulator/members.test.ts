@@ -3,9 +3,9 @@
  * checks.
  */
 import test from 'ava';
-import { planHistory, runHistory, type HistorySettings } from '../../src/simulation/checks/history.js';
-import { situations, type Situation } from '../../src/simulation/checks/members/situations.js';
-import { traceHistory } from '../../src/simulation/checks/shrink.js';
+import { planHistory, runHistory, type HistorySettings } from '../../src/core-simulator/checks/history.js';
+import { situations, type Situation } from '../../src/core-simulator/checks/members/situations.js';
+import { traceHistory } from '../../src/core-simulator/checks/shrink.js';
 import { foundPlan } from './found.js';
 
 const settings: HistorySettings = { profile: 'members', nodes: [1, 2, 3, 4, 5] };

@@ -16,7 +16,7 @@ export async function digestOf(
 ): Promise<string> {
   const hash = createHash('sha256');
   const add = (value: unknown): void => void hash.update(JSON.stringify(value));
-  const stateMachine = new URL('machine.js', import.meta.url);
+  const stateMachine = new URL('./machine.js', import.meta.url);
   await using cluster = await Cluster.start<Machine>(
     { engine: 'simulation', seed, stateMachine, snapshotAfter: 3, nodes: 3 + 2 * (seed % 2) },
     { onEvent: add },

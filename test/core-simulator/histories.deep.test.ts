@@ -1,15 +1,15 @@
 /** Tests that need many histories: what the `members` profile reaches, and the shrinking of a failure. */
 import test from 'ava';
 import { fixedDelay } from '../../src/options/delay.js';
-import type { ScheduledFault } from '../../src/simulation/checks/faults.js';
+import type { ScheduledFault } from '../../src/core-simulator/checks/faults.js';
 import {
   planHistory,
   runHistory,
   type HistoryPlan,
   type HistorySettings,
-} from '../../src/simulation/checks/history.js';
-import { situations, type Situation } from '../../src/simulation/checks/members/situations.js';
-import { describeFaults, shrinkHistory, traceHistory } from '../../src/simulation/checks/shrink.js';
+} from '../../src/core-simulator/checks/history.js';
+import { situations, type Situation } from '../../src/core-simulator/checks/members/situations.js';
+import { describeFaults, shrinkHistory, traceHistory } from '../../src/core-simulator/checks/shrink.js';
 
 const members: HistorySettings = { profile: 'members', nodes: [1, 2, 3, 4, 5] };
 const quiet: HistorySettings = { profile: 'standard', nodes: [3] };

@@ -2,8 +2,8 @@
 import test from 'ava';
 import { coreOptions } from '../../src/options/core-options.js';
 import { vanillaRules } from '../../src/raft/options.js';
-import type { SimulatedNode } from '../../src/simulation/node.js';
-import type { World } from '../../src/simulation/world.js';
+import type { SimulatedNode } from '../../src/core-simulator/node.js';
+import type { World } from '../../src/core-simulator/world.js';
 import { createWorld, followersOf, leaderOf } from './worlds.js';
 
 const T = 150;

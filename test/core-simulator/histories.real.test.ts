@@ -1,7 +1,7 @@
 /** Runs histories on worker threads. Those of the `members` profile are the shortest. */
 import test from 'ava';
-import { runChunk, runHistories } from '../../src/simulation/checks/histories.js';
-import type { HistorySettings } from '../../src/simulation/checks/history.js';
+import { runChunk, runHistories } from '../../src/core-simulator/checks/histories.js';
+import type { HistorySettings } from '../../src/core-simulator/checks/history.js';
 
 const settings: HistorySettings = { profile: 'members', nodes: [3] };
 

@@ -7,7 +7,7 @@ import { fakeRealLimits } from '../fake-limits.js';
 import { collectWarnings } from '../warnings.js';
 import { seen, type default as Machine } from './machine.js';
 
-const stateMachine = new URL('machine.js', import.meta.url);
+const stateMachine = new URL('./machine.js', import.meta.url);
 
 async function start(t: ExecutionContext, options: ClusterOptions = {}): Promise<Cluster<Machine>> {
   if (options.stateMachine !== undefined) fakeRealLimits(t);

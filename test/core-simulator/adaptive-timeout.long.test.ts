@@ -7,9 +7,9 @@ import { coreOptions } from '../../src/options/core-options.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import { standardRules } from '../../src/raft/options.js';
 import { createRandom, drawBetween } from '../../src/raft/random.js';
-import type { SimulatedNode } from '../../src/simulation/node.js';
-import { SafetyChecker } from '../../src/simulation/checks/safety.js';
-import type { World } from '../../src/simulation/world.js';
+import type { SimulatedNode } from '../../src/core-simulator/node.js';
+import { SafetyChecker } from '../../src/core-simulator/checks/safety.js';
+import type { World } from '../../src/core-simulator/world.js';
 import { createWorld, idsOf } from './worlds.js';
 
 const floorMs = 15;

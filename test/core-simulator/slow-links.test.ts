@@ -1,8 +1,8 @@
 /** Links of 1 Mbit/s, on which a large value takes 8 s: more than fifty election timeouts of 150 ms. */
 import test from 'ava';
 import { asNodeId } from '../../src/raft/brands.js';
-import type { SimulatedNode } from '../../src/simulation/node.js';
-import type { World } from '../../src/simulation/world.js';
+import type { SimulatedNode } from '../../src/core-simulator/node.js';
+import type { World } from '../../src/core-simulator/world.js';
 import { createWorld, followersOf, idsOf, leaderOf } from './worlds.js';
 
 const bytesPerMs = 125;

@@ -14,7 +14,7 @@ import {
   checkLinearizability,
   drawHistory,
   type Operation,
-} from '../../src/simulation/checks/linearizability.js';
+} from '../../src/core-simulator/checks/linearizability.js';
 import { seeded } from '../support/seeded.js';
 
 function write(client: string, value: string, calledAt: number, returnedAt: number | null): Operation {

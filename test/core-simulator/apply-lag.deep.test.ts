@@ -3,7 +3,7 @@ import test from 'ava';
 import { coreOptions } from '../../src/options/core-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { configurationInForce } from '../../src/raft/log.js';
-import type { World } from '../../src/simulation/world.js';
+import type { World } from '../../src/core-simulator/world.js';
 import { createWorld, leaderOf } from './worlds.js';
 
 const T = 150;

@@ -10,7 +10,7 @@ import { raftFigure16 } from '../../src/lab/result/published.js';
 import { kolmogorovSmirnov } from '../../src/lab/result/statistics.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import type { ClusterOptions } from '../../src/options/cluster-options.js';
-import { figure16, figure16RetryMs, figure16Write } from '../../src/simulation/figure-16.js';
+import { figure16, figure16RetryMs, figure16Write } from '../../src/core-simulator/figure-16.js';
 import { oracleSamples, type Assumptions } from './figure-16-oracle.js';
 
 /** The reference model, which has the means in the table below. */

@@ -1,6 +1,10 @@
 /** Every pair of features occurs together in some history, unless the pair is impossible. */
 import test from 'ava';
-import { planHistory, type HistoryPlan, type HistorySettings } from '../../src/simulation/checks/history.js';
+import {
+  planHistory,
+  type HistoryPlan,
+  type HistorySettings,
+} from '../../src/core-simulator/checks/history.js';
 
 type Features = Readonly<Record<string, (plan: HistoryPlan) => boolean>>;
 

@@ -2,10 +2,10 @@
 import { fixedDelay } from '../../src/options/delay.js';
 import { coreOptions } from '../../src/options/core-options.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
-import type { SimulatedNode } from '../../src/simulation/node.js';
-import type { WorldObserver } from '../../src/simulation/observer.js';
-import { World } from '../../src/simulation/world.js';
-import type { WorldOptions } from '../../src/simulation/world-options.js';
+import type { SimulatedNode } from '../../src/core-simulator/node.js';
+import type { WorldObserver } from '../../src/core-simulator/observer.js';
+import { World } from '../../src/core-simulator/world.js';
+import type { WorldOptions } from '../../src/core-simulator/world-options.js';
 
 export function idsOf(count: number): NodeId[] {
   return Array.from({ length: count }, (_, at) => asNodeId(`n${at + 1}`));

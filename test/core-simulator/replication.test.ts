@@ -3,7 +3,7 @@ import test from 'ava';
 import { fixedDelay } from '../../src/options/delay.js';
 import { coreOptions } from '../../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
-import type { World } from '../../src/simulation/world.js';
+import type { World } from '../../src/core-simulator/world.js';
 import { commands } from '../raft/harness.js';
 import { createWorld, followersOf, leaderOf } from './worlds.js';
 

@@ -3,7 +3,7 @@ import test from 'ava';
 import { asNodeId } from '../../src/raft/brands.js';
 import { recordWriteLatency, quorumWriteTimeoutMs } from '../../src/raft/extensions/disks.js';
 import { fixedDelay, type Delay } from '../../src/options/delay.js';
-import type { World } from '../../src/simulation/world.js';
+import type { World } from '../../src/core-simulator/world.js';
 import { seedCount } from '../support/seeded.js';
 import { createWorld, followersOf, idsOf, leaderOf } from './worlds.js';
 

@@ -1,5 +1,5 @@
 /**
- * Prints how many histories reach each rare state: `node dist/test/simulation/coverage.js [HISTORIES] [FIRST_SEED]`.
+ * Prints how many histories reach each rare state: `node dist/test/core-simulator/coverage.js [HISTORIES] [FIRST_SEED]`.
  * Under a coverage tool, it also shows the branches of `src/raft` that they never reach.
  */
 import { countRareStates } from './rare-states.js';

@@ -1,9 +1,9 @@
 /** Counts the rare states that simulated histories reach, in which several mechanisms of the protocol meet. */
 import type { CoreEvent } from '../../src/raft/events.js';
 import { configurationInForce } from '../../src/raft/log.js';
-import { planHistory, runHistory, type HistorySettings } from '../../src/simulation/checks/history.js';
-import type { SimulatedNode } from '../../src/simulation/node.js';
-import type { WorldObserver } from '../../src/simulation/observer.js';
+import { planHistory, runHistory, type HistorySettings } from '../../src/core-simulator/checks/history.js';
+import type { SimulatedNode } from '../../src/core-simulator/node.js';
+import type { WorldObserver } from '../../src/core-simulator/observer.js';
 
 const isJoint = ({ state }: SimulatedNode): boolean =>
   configurationInForce(state.log).configuration.oldVoters !== null;

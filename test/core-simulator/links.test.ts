@@ -1,7 +1,7 @@
 import test from 'ava';
 import { createRandom } from '../../src/raft/random.js';
 import { fixedDelay } from '../../src/options/delay.js';
-import { createLink, drawArrivalNs, goodQuality, type LinkQuality } from '../../src/simulation/links.js';
+import { createLink, drawArrivalNs, goodQuality, type LinkQuality } from '../../src/core-simulator/links.js';
 
 test('a link preserves message order unless reordering is enabled', (t) => {
   const inOrder = arrivals({ delay: { type: 'uniform', minMs: 1, maxMs: 50 } });

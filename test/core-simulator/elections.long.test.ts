@@ -4,9 +4,9 @@ import { fixedDelay } from '../../src/options/delay.js';
 import { coreOptions } from '../../src/options/core-options.js';
 import { wideAreaPercentiles } from '../../src/lab/result/published.js';
 import { standardRules, vanillaRules } from '../../src/raft/options.js';
-import { LostLeader } from '../../src/simulation/lost-leader.js';
-import { SafetyChecker } from '../../src/simulation/checks/safety.js';
-import type { WorldObserver } from '../../src/simulation/observer.js';
+import { LostLeader } from '../../src/core-simulator/lost-leader.js';
+import { SafetyChecker } from '../../src/core-simulator/checks/safety.js';
+import type { WorldObserver } from '../../src/core-simulator/observer.js';
 import { createWorld, idsOf, leaderOf } from './worlds.js';
 
 const quiet = {

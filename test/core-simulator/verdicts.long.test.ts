@@ -1,5 +1,5 @@
 import test from 'ava';
-import { judgeInParts, type JudgedPartition } from '../../src/simulation/verdicts.js';
+import { judgeInParts, type JudgedPartition } from '../../src/core-simulator/verdicts.js';
 
 function judgeAll(seed: number, seeds: number): JudgedPartition[] {
   return [...judgeInParts({ seed, seeds })].filter((judged) => judged !== null);

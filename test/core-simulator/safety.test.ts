@@ -6,10 +6,10 @@ import type { Effect } from '../../src/raft/effects.js';
 import type { Message } from '../../src/raft/messages.js';
 import type { CoreOptions } from '../../src/raft/options.js';
 import { fixedDelay } from '../../src/options/delay.js';
-import { timeAt, type SimulatedNode } from '../../src/simulation/node.js';
-import { SafetyChecker } from '../../src/simulation/checks/safety.js';
-import { SafetyViolation } from '../../src/simulation/checks/violation.js';
-import type { World } from '../../src/simulation/world.js';
+import { timeAt, type SimulatedNode } from '../../src/core-simulator/node.js';
+import { SafetyChecker } from '../../src/core-simulator/checks/safety.js';
+import { SafetyViolation } from '../../src/core-simulator/checks/violation.js';
+import type { World } from '../../src/core-simulator/world.js';
 import { createWorld, followersOf, leaderOf } from './worlds.js';
 
 interface Bed {

@@ -12,7 +12,7 @@ const seeds = Array.from({ length: Number(process.env['REPEATED_SEEDS'] ?? 12) }
 
 test.serial('each seed repeats in a second process, and differs from the others', async (t) => {
   t.timeout(30 * 60_000);
-  const program = fileURLToPath(new URL('scenario.js', import.meta.url));
+  const program = fileURLToPath(new URL('./scenario.js', import.meta.url));
   const there = promisify(execFile)(process.execPath, [program, '1', String(seeds.length)]);
   const here: string[] = [];
   // The order differs, so that no run can depend on the runs before it.
@@ -49,7 +49,7 @@ test('a real AbortSignal.timeout ends a call without a time limit', async (t) =>
 
 test.serial('virtual time goes on after a real wait for a method that never returns', async (t) => {
   collectWarnings(t);
-  const stateMachine = new URL('machine.js', import.meta.url);
+  const stateMachine = new URL('./machine.js', import.meta.url);
   await using cluster = await Cluster.start({
     engine: 'simulation',
     seed: 7,
