@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { segmentBytes } from '../../src/base/limits.js';
 import { Cluster } from '../../src/index.js';
 import { readLog } from '../../src/storage/wal/read-log.js';
-import { segmentsOf } from '../cluster/log-files.js';
+import { segmentsOf } from '../cluster/failures/log-files.js';
 import { eventually, Watch } from '../cluster/support.js';
 
 const [step, folder = ''] = process.argv.slice(2);

@@ -6,7 +6,7 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import type ReplicatedMap from '../../src/machine/map.js';
 import type LargeResults from '../state-machines/large-results.js';
 import { Group } from '../replica/group.js';
-import { segmentsOf } from './log-files.js';
+import { segmentsOf } from './failures/log-files.js';
 import { eventually, followersOf, quick, temporaryFolder, valuesAt, Watch } from './support.js';
 import { collectWarnings } from './warnings.js';
 

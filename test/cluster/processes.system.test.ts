@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import test from 'ava';
 import { tmpdirVariable } from '../../src/base/files/files.js';
 import { testRouting } from './routing.js';
-import { testFullDisk } from './small-disk.js';
+import { testFullDisk } from './failures/small-disk.js';
 import { temporaryFolder } from './support.js';
 
 const entry = (path: string): string => JSON.stringify(new URL(`../../src/${path}`, import.meta.url).href);

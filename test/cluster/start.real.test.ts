@@ -14,7 +14,7 @@ import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import { priorityRefusal } from '../../src/supervision/priority.js';
 import type { ClusterEvent } from '../../src/supervision/events.js';
 import { testRequiring } from '../support/requirements.js';
-import { damageRecord, segmentsOf } from './log-files.js';
+import { damageRecord, segmentsOf } from './failures/log-files.js';
 import { quick, temporaryFolder } from './support.js';
 
 const run = promisify(execFile);

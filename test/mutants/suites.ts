@@ -9,12 +9,12 @@ import { tierOf } from '../runner/tiers.js';
  */
 const suites: Readonly<Record<string, readonly string[]>> = {
   raft: ['raft/', 'scenarios/', 'cluster/simulator/slow-elections.', 'core-simulator/'],
-  actor: ['actor/', 'replica/replacement.'],
+  actor: ['actor/', 'replica/joining/replacement.'],
   base: ['actor/'],
   mandate: ['mandate/', 'core-simulator/replicas.'],
   machine: ['machine/', 'machine/stuck.'],
   network: ['network/'],
-  replica: ['replica/replacement.'],
+  replica: ['replica/joining/replacement.'],
   client: ['cluster/random-calls/'],
   storage: ['storage/'],
 };

@@ -1,9 +1,9 @@
 /** Replicas in processes of their own, over mutual TLS: one test for each feature. The `long` tier has the others. */
 import test from 'ava';
 import { testRequiring } from '../support/requirements.js';
-import { growPastCopy, startWithCopy } from './old-copy.js';
+import { growPastCopy, startWithCopy } from './joining/old-copy.js';
 import { endlessLeases, Processes } from './processes.js';
-import { inContainer, interrupt, startService } from './signalled.js';
+import { inContainer, interrupt, startService } from './shutdown/signalled.js';
 
 testRequiring('posix').serial(
   'after SIGKILL the next replica leads without a timeout, and so again after a restart',

@@ -13,7 +13,7 @@ import { eventually, temporaryFolder } from '../cluster/support.js';
 import { spoilt, textOf } from '../network/spoilt.js';
 import { Caller, freePorts, helloOf } from '../network/support.js';
 import { seeded } from '../support/seeded.js';
-import { addresses, introduce } from './introductions.js';
+import { addresses, introduce } from './joining/introductions.js';
 
 const configuration = { voters: ['a'], oldVoters: null, learners: [] };
 const places = { a: { address: '127.0.0.1:1', store: 's' } };

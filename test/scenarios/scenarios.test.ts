@@ -8,7 +8,9 @@ import test from 'ava';
 import { rerun } from './transcript.js';
 
 const folder = fileURLToPath(new URL('../../../test/scenarios/', import.meta.url));
-const files = readdirSync(folder).filter((file) => file.endsWith('.txt'));
+const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
+  file.endsWith('.txt'),
+);
 
 test('there are transcripts', (t) => {
   t.true(files.length >= 12);

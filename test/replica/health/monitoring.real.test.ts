@@ -11,7 +11,7 @@ import { eventually, temporaryFolder } from '../../cluster/support.js';
 import { freePorts } from '../../network/support.js';
 import { testRequiring } from '../../support/requirements.js';
 import { Group, nextMandate, settledMandate, steady } from '../group.js';
-import { inputSeries, promtool, seriesIn, startPrometheus, type Scrape } from '../prometheus.js';
+import { inputSeries, promtool, seriesIn, startPrometheus, type Scrape } from './prometheus.js';
 
 const inDocs = (name: string): string => fileURLToPath(new URL(`../../../../docs/${name}`, import.meta.url));
 const withPrometheus = testRequiring('prometheus').serial;

@@ -6,7 +6,7 @@ import {
   readIntroduction,
   type Introduction,
 } from '../../../src/replica/joining/founding.js';
-import { addresses, introduce, members } from '../introductions.js';
+import { addresses, introduce, members } from './introductions.js';
 
 function replies(...given: (Introduction | readonly [string, string])[]): Map<NodeId, Introduction | string> {
   return new Map<NodeId, Introduction | string>(

@@ -1,0 +1,72 @@
+/** Tests what a script without a listener is told of a faulty state machine. */
+import test from 'ava';
+import { Cluster } from '../../../src/cluster/cluster.js';
+import { Group } from '../../replica/group.js';
+import { eventually, quick } from '../support.js';
+import { collectWarnings } from '../warnings.js';
+
+const stateMachine = new URL('../entries/erratic.js', import.meta.url);
+const kindsOf = (warnings: readonly string[]): string[] =>
+  warnings.flatMap((text) => /diverged|halted/u.exec(text)?.[0] ?? []);
+
+for (const placement of ['threads', 'processes'] as const) {
+  const options = { ...quick, store: 'disk', placement, stateMachine } as const;
+  const run = async (command: string): Promise<void> => {
+    await using cluster = await Cluster.start({ ...options, electionTimeoutMs: 1_000, heartbeatMs: 300 });
+    await cluster.settle();
+    await cluster.propose(command);
+  };
+
+  test.serial(`${placement}: a divergence and a halt cause one warning each`, async (t) => {
+    const warnings = collectWarnings(t);
+    await using cluster = await Cluster.start(options);
+    await cluster.propose('diverge');
+    await eventually(async () => kindsOf(warnings).includes('diverged'));
+    await t.throwsAsync(cluster.propose('halt'));
+    await cluster.stop();
+    t.deepEqual(kindsOf(warnings), ['diverged', 'halted']);
+  });
+
+  test.serial(
+    `${placement}: a script that stops right after its proposal learns of a divergence`,
+    async (t) => {
+      const warnings = collectWarnings(t);
+      await run('agree');
+      t.deepEqual(kindsOf(warnings), []);
+      // On a busy machine, the comparison can miss its time limit.
+      for (let attempt = 0; attempt < 3 && kindsOf(warnings).length === 0; attempt += 1) await run('diverge');
+      t.deepEqual(kindsOf(warnings), ['diverged']);
+    },
+  );
+
+  for (const error of [
+    { message: 'API quota exceeded' },
+    { message: 'ENOSPC: cache is full', code: 'ENOSPC' },
+  ]) {
+    test.serial(`regression, ${placement}: the store is not blamed for "${error.message}"`, async (t) => {
+      collectWarnings(t);
+      await using cluster = await Cluster.start({ ...options, nodes: 1, snapshotAfter: 1 });
+      let snapshotIndex = 0;
+      cluster.subscribe((event) => {
+        if (event.type === 'snapshotTaken') snapshotIndex = event.index;
+      });
+      const { index } = await cluster.propose(error);
+      await eventually(async () => (await cluster.propose(error), snapshotIndex >= index));
+      const failed = cluster.waitFor('failed');
+      await t.throwsAsync(cluster.restart('n1'), { code: 'stateMachineFailed' });
+      t.like(await failed, { source: 'stateMachine', code: 'stateMachineFailed', errno: error.code });
+      t.regex((await failed).stack ?? '', /^ +at Erratic\.restore/u);
+    });
+  }
+}
+
+test.serial('each replica warns once of a divergence and of a halt', async (t) => {
+  const warnings = collectWarnings(t);
+  await using group = await Group.create();
+  const [replica] = await Promise.all(['a', 'b', 'c'].map((id) => group.start(id, { stateMachine })));
+  await replica?.propose('diverge');
+  await eventually(async () => kindsOf(warnings).length >= 3);
+  await replica?.propose('halt').catch(() => {});
+  await eventually(async () => kindsOf(warnings).length >= 6);
+  t.deepEqual(kindsOf(warnings), ['diverged', 'diverged', 'diverged', 'halted', 'halted', 'halted']);
+});
