@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isSmoke } from './support/harness.js';
 
@@ -37,8 +38,10 @@ const alone = new Set([
   'threads-command.js',
 ]);
 const folder = fileURLToPath(new URL('.', import.meta.url));
-const benches = readdirSync(folder).filter((file) => file.endsWith('.js') && !notBenchmarks.has(file));
-const sideBySide = isSmoke ? benches.filter((file) => !alone.has(file)) : [];
+const benches = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+  (file) => file.endsWith('.js') && !file.startsWith('support') && !notBenchmarks.has(file),
+);
+const sideBySide = isSmoke ? benches.filter((file) => !alone.has(basename(file))) : [];
 const queue = sideBySide.values();
 await Promise.all([runEach(queue), runEach(queue)]);
 await runEach(benches.filter((file) => !sideBySide.includes(file)));
@@ -48,7 +51,7 @@ async function runEach(files: Iterable<string>): Promise<void> {
     const beganMs = performance.now();
     const bench = spawn(process.execPath, [folder + file, ...process.argv.slice(2)], {
       stdio: isSmoke ? 'pipe' : 'inherit',
-      timeout: slow.has(file) ? 4 * 3_600_000 : 600_000,
+      timeout: slow.has(basename(file)) ? 4 * 3_600_000 : 600_000,
     });
     // In a smoke run, buffer the output until the benchmark ends, so that concurrent benchmarks do not
     // interleave their lines.

@@ -1,5 +1,5 @@
 /**
- * What a large state costs three nodes on disk with the default election timeout: `node dist/bench/large-state.js [--gigabyte]
+ * What a large state costs three nodes on disk with the default election timeout: `node dist/bench/writes/large-state.js [--gigabyte]
  * [FOLDER]`. FOLDER is another built checkout. Each step runs in a new process, so that its peak memory is its own.
  * `--gigabyte` needs about 10 GB of memory. Disk bytes are counted on Linux only.
  */
@@ -10,8 +10,8 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { Cluster } from '../src/cluster/cluster.js';
-import { checkTarget, figure, isSmoke, ownBuild, printHeader, size } from './support/harness.js';
+import type { Cluster } from '../../src/cluster/cluster.js';
+import { checkTarget, figure, isSmoke, ownBuild, printHeader, size } from '../support/harness.js';
 
 interface Case {
   readonly folder: string;
@@ -98,7 +98,7 @@ async function runStep(step: keyof typeof steps, task: Case): Promise<Figures> {
   const stateMachine =
     task.machine === 'map'
       ? built('machine/map.js')
-      : new URL('./support/large-state-machine.js', import.meta.url);
+      : new URL('../support/large-state-machine.js', import.meta.url);
   const startMs = performance.now();
   // Three nodes that restore a gigabyte each on two cores can exceed the default limit of a start.
   const options = { nodes: 3, dataDir: 'data', stateMachine, stateMachineTimeoutMs: 60_000 };

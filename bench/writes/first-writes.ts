@@ -2,10 +2,10 @@
  * Counts the writes of one client in the first three seconds of a cluster, in which V8 has optimized little. Three
  * nodes keep their logs in memory, and each turn has a new process.
  *
- * `node dist/bench/first-writes.js [FOLDER]` runs FOLDER, a built checkout, in turns with this build.
+ * `node dist/bench/writes/first-writes.js [FOLDER]` runs FOLDER, a built checkout, in turns with this build.
  */
 import { execFileSync } from 'node:child_process';
-import { median } from '../src/lab/result/statistics.js';
+import { median } from '../../src/lab/result/statistics.js';
 import {
   checkTarget,
   figure,
@@ -15,7 +15,7 @@ import {
   ownBuild,
   printHeader,
   size,
-} from './support/harness.js';
+} from '../support/harness.js';
 
 const script = `
   const { Cluster } = await import(process.argv[1]);

@@ -3,14 +3,14 @@
  * run is followed by a baseline run of bare threads that only forward and write the same values, which shows
  * the limit of this machine.
  */
-import type { NodeStatus } from '../src/actor/node-ports.js';
-import { Cluster } from '../src/cluster/cluster.js';
-import { fixedDelay } from '../src/options/delay.js';
-import { median } from '../src/lab/result/statistics.js';
-import { after, callAgain } from '../src/lab/run/throughput.js';
-import type ReplicatedMap from '../src/machine/map.js';
-import { BareReplication } from './support/bare-replication.js';
-import { checkTarget, printHeader, figure, size } from './support/harness.js';
+import type { NodeStatus } from '../../src/actor/node-ports.js';
+import { Cluster } from '../../src/cluster/cluster.js';
+import { fixedDelay } from '../../src/options/delay.js';
+import { median } from '../../src/lab/result/statistics.js';
+import { after, callAgain } from '../../src/lab/run/throughput.js';
+import type ReplicatedMap from '../../src/machine/map.js';
+import { BareReplication } from '../support/bare-replication.js';
+import { checkTarget, printHeader, figure, size } from '../support/harness.js';
 
 type Client = (client: number) => Promise<unknown>;
 
@@ -62,7 +62,7 @@ async function inCluster(store: 'memory' | 'disk', clients: number): Promise<num
 async function read(): Promise<void> {
   const rates: number[] = [];
   for (let run = 0; run < runs; run += 1) {
-    const stateMachine = new URL('../src/machine/map.js', import.meta.url);
+    const stateMachine = new URL('../../src/machine/map.js', import.meta.url);
     await using cluster = await Cluster.start<ReplicatedMap>({ nodes: 3, store: 'memory', stateMachine });
     await cluster.propose({ set: 'a', to: value });
     rates.push(await rateOf(64, () => cluster.read({ get: 'a' })));

@@ -4,10 +4,10 @@
  */
 import { existsSync } from 'node:fs';
 import { chromium } from 'playwright-core';
-import { showExperiment } from '../src/live/experiment-page.js';
-import { runExperiment, type ExperimentRun } from '../src/lab/run/experiment.js';
-import { summarize } from '../src/lab/result/statistics.js';
-import { checkTarget, printHeader, figure, size } from './support/harness.js';
+import { showExperiment } from '../../src/live/experiment-page.js';
+import { runExperiment, type ExperimentRun } from '../../src/lab/run/experiment.js';
+import { summarize } from '../../src/lab/result/statistics.js';
+import { checkTarget, printHeader, figure, size } from '../support/harness.js';
 
 printHeader('Election latency with and without the live page: five nodes, disk store');
 

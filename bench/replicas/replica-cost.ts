@@ -1,18 +1,18 @@
 /**
  * Measures what a replica costs its process: the CPU time until it knows its group's leader, the CPU usage while
- * idle, and the resident memory. `node dist/bench/replica-cost.js [FOLDER]` also measures FOLDER, a built checkout,
+ * idle, and the resident memory. `node dist/bench/replicas/replica-cost.js [FOLDER]` also measures FOLDER, a built checkout,
  * in turns with this build. An empty Node.js process is the floor. `--rounds` and `--seconds` set the sample.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { median } from '../src/lab/result/statistics.js';
-import { renderText } from '../src/report/render/text.js';
-import { checkTarget, figure, ownBuild, printHeader, size, libraryOf } from './support/harness.js';
-import type { Calls } from './support/replica-cost-service.js';
-import { ReplicaGroup, type JobReport } from './support/replica-group.js';
-import { ForkedReplica } from './support/replica-process.js';
+import { median } from '../../src/lab/result/statistics.js';
+import { renderText } from '../../src/report/render/text.js';
+import { checkTarget, figure, ownBuild, printHeader, size, libraryOf } from '../support/harness.js';
+import type { Calls } from '../support/replica-cost-service.js';
+import { ReplicaGroup, type JobReport } from '../support/replica-group.js';
+import { ForkedReplica } from '../support/replica-process.js';
 
 const labels = {
   first: 'First start, ms of CPU',
@@ -111,5 +111,5 @@ async function measureFloor(): Promise<Samples> {
 function fork(...args: string[]): Service {
   // With this variable, any Node.js process spends tens of milliseconds on parsing certificates.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  return new ForkedReplica(new URL('./support/replica-cost-service.js', import.meta.url), args, { env });
+  return new ForkedReplica(new URL('../support/replica-cost-service.js', import.meta.url), args, { env });
 }

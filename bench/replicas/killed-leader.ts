@@ -3,18 +3,18 @@
  * options. A group with exit sockets and a group without them take turns. Each leader appends its term to a
  * shared file every millisecond, so a term that goes down in that file shows two leaders at once.
  *
- *   node dist/bench/killed-leader.js [KILLS] [MEMBERS...]
+ *   node dist/bench/replicas/killed-leader.js [KILLS] [MEMBERS...]
  */
 import { openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
-import { sharedNowMs } from '../src/base/time/clock.js';
-import type { ReplicaOptions } from '../src/replica/options.js';
-import { checkTarget, figure, printHeader, size } from './support/harness.js';
-import { sendReport, serveCalls } from './support/replica-child.js';
-import { ReplicaGroup, type JobReport } from './support/replica-group.js';
-import { ForkedReplica } from './support/replica-process.js';
+import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
+import type { ReplicaOptions } from '../../src/replica/options.js';
+import { checkTarget, figure, printHeader, size } from '../support/harness.js';
+import { sendReport, serveCalls } from '../support/replica-child.js';
+import { ReplicaGroup, type JobReport } from '../support/replica-group.js';
+import { ForkedReplica } from '../support/replica-process.js';
 
 measureWarmNodes();
 
@@ -32,7 +32,7 @@ else {
 
 /** Runs one replica in a child process. */
 async function serve(options: ReplicaOptions, workFile: string): Promise<void> {
-  const { Replica } = await import('../src/replica/replica.js');
+  const { Replica } = await import('../../src/replica/replica.js');
   const work = openSync(workFile, 'a');
   const replica = await Replica.start(options);
   const leading = replica.lead(async ({ term, signal }) => {
@@ -48,7 +48,7 @@ async function serve(options: ReplicaOptions, workFile: string): Promise<void> {
 }
 
 async function measure(members: number, kills: number): Promise<void> {
-  const { summarize } = await import('../src/lab/result/statistics.js');
+  const { summarize } = await import('../../src/lab/result/statistics.js');
   await using fast = await startGroup(members, true);
   await using slow = await startGroup(members, false);
   for (const group of [fast, slow]) await group.firstJob();

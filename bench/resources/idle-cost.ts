@@ -4,13 +4,13 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
-import { idleTickMsFor } from '../src/base/time/clock.js';
-import { coreOptions } from '../src/options/core-options.js';
-import { summarize, type Summary } from '../src/lab/result/statistics.js';
-import { Cluster } from '../src/cluster/cluster.js';
-import type { NodeData } from './support/bare-idle-thread.js';
-import { checkTarget, printHeader, figure, size } from './support/harness.js';
+import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
+import { idleTickMsFor } from '../../src/base/time/clock.js';
+import { coreOptions } from '../../src/options/core-options.js';
+import { summarize, type Summary } from '../../src/lab/result/statistics.js';
+import { Cluster } from '../../src/cluster/cluster.js';
+import type { NodeData } from '../support/bare-idle-thread.js';
+import { checkTarget, printHeader, figure, size } from '../support/harness.js';
 
 measureWarmNodes();
 
@@ -42,7 +42,7 @@ async function costOfBareThreads(): Promise<Summary> {
   const lines = Array.from({ length: 4 }, () => new MessageChannel());
   const threads = [lines.map(({ port1 }) => port1), ...lines.map(({ port2 }) => [port2])].map((ports, at) => {
     const workerData: NodeData = { ports, leads: at === 0, periodMs: at === 0 ? heartbeatMs : tickMs };
-    return new Worker(new URL('./support/bare-idle-thread.js', import.meta.url), {
+    return new Worker(new URL('../support/bare-idle-thread.js', import.meta.url), {
       workerData,
       transferList: ports,
     });

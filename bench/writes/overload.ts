@@ -1,6 +1,6 @@
 /**
  * Offers writes at 2 and 10 times the throughput of 64 closed-loop clients, and lets one replica flood its group
- * beside a client that awaits each write: `node dist/bench/overload.js [FOLDER]`. FOLDER is another built checkout,
+ * beside a client that awaits each write: `node dist/bench/writes/overload.js [FOLDER]`. FOLDER is another built checkout,
  * which gets the same load. Each case runs in a new process, so that its peak memory is its own.
  */
 import { spawnSync } from 'node:child_process';
@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import type { Calls } from '../src/lab/result/result.js';
-import { after, callAgain, callSteadily } from '../src/lab/run/throughput.js';
-import type { Replica } from '../src/replica/replica.js';
-import { Loopback } from '../src/systems/loopback.js';
-import { checkTarget, figure, libraryOf, printHeader, size } from './support/harness.js';
+import type { Calls } from '../../src/lab/result/result.js';
+import { after, callAgain, callSteadily } from '../../src/lab/run/throughput.js';
+import type { Replica } from '../../src/replica/replica.js';
+import { Loopback } from '../../src/systems/loopback.js';
+import { checkTarget, figure, libraryOf, printHeader, size } from '../support/harness.js';
 
-type Library = typeof import('../src/cluster/cluster.js') & typeof import('../src/replica/replica.js');
+type Library = typeof import('../../src/cluster/cluster.js') & typeof import('../../src/replica/replica.js');
 
 interface Case {
   readonly folder: string;
@@ -34,7 +34,7 @@ interface Measured {
 
 const value = 'x'.repeat(100);
 const [warmUpMs, durationMs, limitMs] = [size(1500, 50), size(3000, 100), size(20_000, 120_000)];
-const own = fileURLToPath(new URL('../..', import.meta.url));
+const own = fileURLToPath(new URL('../../..', import.meta.url));
 const { values, positionals } = parseArgs({
   options: { smoke: { type: 'boolean' }, case: { type: 'string' } },
   allowPositionals: true,

@@ -2,7 +2,7 @@
  * Finds the CPU load at which five replicas, and five etcd members, stop committing writes. Both groups run
  * at the same time, with the same timeouts, beside a rising number of busy loops.
  *
- *     node dist/bench/starved-replicas.js [--only running|starting] [LOOPS...]
+ *     node dist/bench/replicas/starved-replicas.js [--only running|starting] [LOOPS...]
  *
  * Linux shares the CPU between sessions first if autogroups are on, and then between their threads. Every
  * member and every loop therefore gets a session of its own, from `setsid`. Loops in one session would count as one.
@@ -11,16 +11,16 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../src/base/errors.js';
-import { maxBurners } from '../src/base/limits.js';
-import { checkValue, refuseOption } from '../src/options/option-table.js';
-import { electorate } from '../src/systems/electorate.js';
-import { etcd } from '../src/systems/etcd.js';
-import { GroupObserver, scoped } from '../src/systems/group-observer.js';
-import { Loopback } from '../src/systems/loopback.js';
-import { Processes } from '../src/systems/processes.js';
-import type { System, SystemGroup } from '../src/systems/system.js';
-import { figure, isSmoke, printHeader, size } from './support/harness.js';
+import { messageOf } from '../../src/base/errors.js';
+import { maxBurners } from '../../src/base/limits.js';
+import { checkValue, refuseOption } from '../../src/options/option-table.js';
+import { electorate } from '../../src/systems/electorate.js';
+import { etcd } from '../../src/systems/etcd.js';
+import { GroupObserver, scoped } from '../../src/systems/group-observer.js';
+import { Loopback } from '../../src/systems/loopback.js';
+import { Processes } from '../../src/systems/processes.js';
+import type { System, SystemGroup } from '../../src/systems/system.js';
+import { figure, isSmoke, printHeader, size } from '../support/harness.js';
 
 const ids = Array.from({ length: size(5, 3) }, (_, at) => `n${at + 1}`);
 const settings = { ids, electionTimeoutMs: size(150, 500), heartbeatMs: size(30, 100) };

@@ -6,17 +6,17 @@
  */
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
-import { measureWarmNodes } from '../src/supervision/warm-up/measured.js';
-import { sharedNowMs } from '../src/base/time/clock.js';
-import { runExperiment } from '../src/lab/run/experiment.js';
-import { median, summarize } from '../src/lab/result/statistics.js';
-import { makeAuthority, makeCredentials } from '../src/network/tls/certificates.js';
-import type { ReplicaOptions } from '../src/replica/options.js';
-import { Replica } from '../src/replica/replica.js';
-import { checkTarget, printHeader, figure, size, printReport } from './support/harness.js';
-import { sendReport, serveCalls } from './support/replica-child.js';
-import { ReplicaGroup, type JobReport } from './support/replica-group.js';
-import { ForkedReplica } from './support/replica-process.js';
+import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
+import { sharedNowMs } from '../../src/base/time/clock.js';
+import { runExperiment } from '../../src/lab/run/experiment.js';
+import { median, summarize } from '../../src/lab/result/statistics.js';
+import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
+import type { ReplicaOptions } from '../../src/replica/options.js';
+import { Replica } from '../../src/replica/replica.js';
+import { checkTarget, printHeader, figure, size, printReport } from '../support/harness.js';
+import { sendReport, serveCalls } from '../support/replica-child.js';
+import { ReplicaGroup, type JobReport } from '../support/replica-group.js';
+import { ForkedReplica } from '../support/replica-process.js';
 
 measureWarmNodes();
 
@@ -148,7 +148,7 @@ async function withGroup(
   const credentials = await Promise.all(
     ids.map((id) => makeCredentials(authority, { group: 'bench', id, days: 1 })),
   );
-  const stateMachine = new URL('../src/machine/map.js', import.meta.url).href;
+  const stateMachine = new URL('../../src/machine/map.js', import.meta.url).href;
   await using group = await ReplicaGroup.start<Calls>(ids, (options) => {
     const tls = credentials[ids.indexOf(options.id)];
     const args = [

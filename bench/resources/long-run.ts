@@ -6,11 +6,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Cluster } from '../src/cluster/cluster.js';
-import { settle } from '../src/lab/faults/settle.js';
-import { summarize } from '../src/lab/result/statistics.js';
-import type ReplicatedMap from '../src/machine/map.js';
-import { checkTarget, printHeader, figure, size } from './support/harness.js';
+import { Cluster } from '../../src/cluster/cluster.js';
+import { settle } from '../../src/lab/faults/settle.js';
+import { summarize } from '../../src/lab/result/statistics.js';
+import type ReplicatedMap from '../../src/machine/map.js';
+import { checkTarget, printHeader, figure, size } from '../support/harness.js';
 
 const clients = 64;
 const early = size(20_000, 500);
@@ -99,7 +99,7 @@ async function catchUp(electionTimeoutMs: number): Promise<void> {
   );
   let elections = 0;
   await using cluster = await Cluster.start<ReplicatedMap<string>>(
-    { nodes: 3, electionTimeoutMs, stateMachine: import.meta.resolve('../src/machine/map.js') },
+    { nodes: 3, electionTimeoutMs, stateMachine: import.meta.resolve('../../src/machine/map.js') },
     { onEvent: ({ type }) => void (elections += Number(type === 'elected')) },
   );
   const leader = await cluster.waitForLeader({ signal: timeout() });
