@@ -6,6 +6,7 @@
  * rules' slowest trial in each case, and FOLDER is another built checkout to measure instead. The exit code
  * is 1 if a case misses a target.
  */
+import { existsSync } from 'node:fs';
 import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -33,7 +34,10 @@ const [firstSeed = 0, count = 0] = (['seed', 'cases'] as const).map((name) => {
   console.error(`Expected --${name} to be a whole number from 1, got ${values[name]}`);
   return process.exit(2);
 });
-const engine = pathToFileURL(resolve(positionals[0] ?? ownBuild, 'dist/src/core-simulator/world.js')).href;
+const build = resolve(positionals[0] ?? ownBuild, 'dist/src');
+// Before 0.4.0, the core simulator's folder has another name.
+const simulator = existsSync(resolve(build, 'simulation')) ? 'simulation' : 'core-simulator';
+const engine = pathToFileURL(resolve(build, simulator, 'world.js')).href;
 const { World: Engine } = (await import(engine)) as { World: typeof World };
 
 const sides: readonly Rules[] = [standardRules, { ...standardRules, rankedSuccessors: false }, vanillaRules];

@@ -20,8 +20,8 @@ const sourceFolder = new URL('../../src/', import.meta.url).href;
 const uncounted = [
   // The simulator, with its task queue and random delays, stands in for Node.js, whose calls do not count either.
   'cluster/simulator/',
-  'base/event-queue ',
-  'base/real-timers ',
+  'base/time/event-queue ',
+  'base/time/real-timers ',
   'raft/random ',
   // The simulation loads the nodes unbundled, but the bundles of real threads have these calls erased.
   'raft/brands ',

@@ -41,7 +41,7 @@ function scriptFor(folder: string, [a, b, c]: readonly number[], [d, e]: readonl
     import { createServer } from 'node:net';
     import { Cluster, Replica } from ${moduleAt('index')};
     import { openHost } from ${moduleAt('cluster/hosts/host')};
-    import { makeAuthority, makeCredentials } from ${moduleAt('network/certificates')};
+    import { makeAuthority, makeCredentials } from ${moduleAt('network/tls/certificates')};
     console.log((await once(createServer().listen(0, '::1'), 'error'))[0].code);
 
     const authority = await makeAuthority('g', 1);

@@ -62,7 +62,10 @@ export function explanationMarkup(election: Election, measured: Pick<CellResult,
 }
 
 /** Reads browser scripts and concatenates them in the given order. */
-export async function readScripts(files: readonly string[], base: string = import.meta.url): Promise<string> {
+export async function readScripts(
+  files: readonly string[],
+  base: string = new URL('..', import.meta.url).href,
+): Promise<string> {
   return (await Promise.all(files.map((file) => readScript(file, base)))).join('\n');
 }
 
