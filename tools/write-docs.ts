@@ -15,9 +15,9 @@ import { renderPictures } from '../src/report/render/pictures.js';
 import { reportOf } from '../src/report/report.js';
 import { docs, pages, putTable, runSessions, tables } from './docs.js';
 
-/** The pictures, by file name. Each is redrawn together with the page that shows it. */
+/** The pictures, by their path in docs/. Each is redrawn together with the page that shows it. */
 const pictures: Readonly<Record<string, () => Promise<string>>> = {
-  'election.svg': async () => {
+  'images/election.svg': async () => {
     const { cells } = await runExperiment('bench', [
       {
         engine: 'simulation',
@@ -35,7 +35,7 @@ const pictures: Readonly<Record<string, () => Promise<string>>> = {
     const title = 'n1 crashes, two candidates split the vote, and one retries';
     return await lastPicture({ ...explanationReport(cell, election), title });
   },
-  'figure-16.svg': async () => {
+  'images/figure-16.svg': async () => {
     const ranges = ['150-300', '12-24', '25-50', '50-100', '100-200'];
     return await lastPicture(reportOf(await measureFigure16({ ranges, profiles: ['vanilla'], seed: 16 })));
   },
