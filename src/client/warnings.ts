@@ -43,7 +43,7 @@ export class Warnings {
               : `a command between index ${event.firstIndex} and ${event.lastIndex}`) +
             ' had different results. Make `apply` deterministic, keep all state in the instance, ' +
             'and check that `snapshot` and `restore` lose nothing. The option `audit` of a simulated cluster ' +
-            'names the cause. See "Diverging results" in docs/upgrades.md',
+            'names the cause. See "Diverging results" in docs/state-machines.md',
         );
       case 'invariantViolated':
         if (this.#isRepeated(event.type, event.atMs, event.rule)) return;

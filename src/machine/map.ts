@@ -51,7 +51,7 @@ export default class ReplicatedMap<Value = JsonValue> implements StateMachine<
 
   /**
    * Applies `{ set, to }` or `{ delete }`. Returns false, and changes nothing, if the command has an `if`
-   * that differs from the key's current value.
+   * that differs from the key's current value. Otherwise it returns true, even for a `delete` of a missing key.
    *
    * @throws {ElectorateError} if the command has any other shape.
    */
