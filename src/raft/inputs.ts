@@ -5,7 +5,7 @@ import type { Proposal, Snapshot } from './log.js';
 import type { Message } from './messages.js';
 import type { Time } from './time.js';
 
-/** The names of a node's timers. */
+/** A node's timers. `preVote` and `vote` limit a round, and `resend` repeats its unanswered requests. */
 export type TimerName = (typeof timerNames)[number];
 export const timerNames = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck', 'resend'] as const;
 

@@ -1,6 +1,6 @@
 /**
- * All mutants: one for each guard of each Raft handler, for each pitfall of the protocol, and for the rules of member
- * identity (`npm run mutations -- identity`). They are listed by source area in this folder.
+ * All mutants: one for each guard of each Raft handler, for each entry of test/raft/pitfalls.md, and for the rules of
+ * member identity (`npm run mutations -- identity`). They are listed by source area in this folder.
  */
 import { actor } from './actor.js';
 import { client } from './client.js';

@@ -40,7 +40,7 @@ function checkStillHeard(state: RaftState, generation: number, { runningMs }: Ti
 }
 
 /**
- * Whether the node has the timers armed that its role requires (`docs/protocol.md`). This is cheap enough to
+ * Whether the node has the timers armed that its role requires. This is cheap enough to
  * run after every step.
  */
 function holdsTimers(state: RaftState): boolean {

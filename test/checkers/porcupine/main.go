@@ -1,5 +1,7 @@
 // Checks the history on standard input with Porcupine, and prints Ok, Illegal or Unknown.
-// The format is described in docs/correctness.md.
+//
+// The history is a JSON object whose `operations` are calls. It omits reads without a reply. It also omits
+// writes whose error guarantees that nothing was replicated, so reading such a value is illegal.
 package main
 
 import (
@@ -14,7 +16,9 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Value and Expected are a string, or nil for none.
+// Kind is "read", "write" or "cas", and Done is the result of a "cas". Value and Expected are a string, or nil
+// for none, and written values are unique. Times are ms on one clock. A call without ReturnedAt may take
+// effect at any later time, or never.
 type call struct {
 	Client, Key, Kind string
 	Value, Expected   any

@@ -1,6 +1,11 @@
 /**
  * Writes a simulated history in the trace validation format of etcd-io/raft, one JSON event per line.
- * `docs/correctness.md` describes the translation and where the two protocols differ.
+ * Terms and indexes are one higher, a node's own vote and copy become messages to itself, and each step ends with
+ * `Ready`. Pre-votes, `timeoutNow` and requests refused by a follower lease are omitted.
+ *
+ * etcd's specification (commit `cdfbeed`) accepts only prefixes of these traces. It assumes a stored commit index,
+ * no joint consensus and no duplicate messages, and its followers reply to already committed entries with their
+ * commit index.
  */
 import type { NodeId } from '../../../src/raft/brands.js';
 import type { Effect } from '../../../src/raft/effects.js';
