@@ -13,7 +13,7 @@ import type GrowingMap from '../state-machines/growing-map.js';
 const { release, ...options } = JSON.parse(process.argv[2] ?? '') as ReplicaOptions & { release: number };
 const replica = await Replica.start<GrowingMap>({
   ...options,
-  stateMachine: new URL(`growing-map.js?${release}`, import.meta.url),
+  stateMachine: new URL(`../state-machines/growing-map.js?${release}`, import.meta.url),
 });
 let isStopping = false;
 
