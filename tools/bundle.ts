@@ -93,8 +93,10 @@ await bundleEntry('dist/src/index');
 await bundleEntry('dist/src/systems/system');
 await bundleEntry('dist/src/machine/map', { hasDefault: true });
 // A second copy of the lab would be larger than all other entry points together.
-writeFileSync('dist/src/lab/index.cjs', "module.exports = require('./index.js');\n");
-writeTypes('dist/src/lab/index', ['*']);
+writeFileSync('dist/src/lab.cjs', "module.exports = require('./lab.js');\n");
+writeTypes('dist/src/lab', ['*']);
+// Scripts beside a clone may import the lab by the path that it has in 0.3.0.
+writeFileSync('dist/src/lab/index.js', `export * from ${JSON.stringify('../lab.js')};\n`);
 
 for (const stem of classModules) {
   renameSync(`dist/src/${stem}.js`, `dist/src/${stem}.unbundled.js`);

@@ -10,7 +10,7 @@ interface Layer {
 /** The layers by folder, from the top down. */
 export const layers: Readonly<Record<string, Layer>> = {
   cli: { contents: 'the commands: one option table and one call each', imports: ['live', 'systems'] },
-  'lab/index.ts': { contents: 'the entry point `electorate/lab`', imports: ['live'] },
+  'lab.ts': { contents: 'the entry point `electorate/lab`', imports: ['live'] },
   live: {
     contents: 'the live page: event feed, HTTP server, recordings and browser modules',
     imports: ['report'],

@@ -1,7 +1,7 @@
 /** The error of every public call has the caller's line in its stack. */
 import test, { type ExecutionContext } from 'ava';
 import { Cluster, ElectorateError, Replica } from '../../src/index.js';
-import * as lab from '../../src/lab/index.js';
+import * as lab from '../../src/lab.js';
 import { patient } from '../cluster/support.js';
 import { collectWarnings } from '../cluster/warnings.js';
 import { Group, steady } from '../replica/group.js';

@@ -188,7 +188,7 @@ testRequiring('posix')('the process list does not reveal the address of the page
 test('a recording with a hung node does not keep the process alive', async (t) => {
   const script = `(async () => {
     const { Cluster } = await import(${JSON.stringify(new URL('../../src/index.js', import.meta.url))});
-    const { record } = await import(${JSON.stringify(new URL('../../src/lab/index.js', import.meta.url))});
+    const { record } = await import(${JSON.stringify(new URL('../../src/lab.js', import.meta.url))});
     const cluster = await Cluster.start(${JSON.stringify(quick)});
     const recording = record(cluster);
     await cluster.hang('n1');

@@ -15,7 +15,7 @@ test.serial(
   'a script that leaves load, faults and a wait behind exits, but an awaited wait holds it',
   async (t) => {
     const script = `import { Cluster } from ${entry('index.js')};
-    import { burn } from ${entry('lab/index.js')};
+    import { burn } from ${entry('lab.js')};
     for (const stops of [true, false]) {
       const cluster = await Cluster.start({ nodes: 1, store: 'memory' });
       await cluster.waitFor('healed', { timeoutMs: 50 }).catch(({ code }) => console.log(code));

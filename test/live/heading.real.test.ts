@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import test from 'ava';
 import { Cluster, type StateMachine } from '../../src/index.js';
-import { record } from '../../src/lab/index.js';
+import { record } from '../../src/lab.js';
 import { animateElection } from '../../src/live/animation.js';
 import { ClusterTimeline } from '../../src/live/browser/timeline.js';
 import { startFeed } from '../../src/live/feed.js';

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { record } from '../../src/lab/index.js';
+import { record } from '../../src/lab.js';
 import type { LinkPolicyInput } from '../../src/supervision/routing/link.js';
 import { quick } from '../cluster/support.js';
 

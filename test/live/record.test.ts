@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { record } from '../../src/lab/index.js';
+import { record } from '../../src/lab.js';
 import { ClusterTimeline } from '../../src/live/browser/timeline.js';
 import { readRecording } from '../../src/live/recording.js';
 import { simulated, temporaryFolder } from '../cluster/support.js';

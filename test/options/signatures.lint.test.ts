@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { Project, ts, type Symbol as Declared } from 'ts-morph';
 import * as electorate from '../../src/index.js';
-import * as lab from '../../src/lab/index.js';
+import * as lab from '../../src/lab.js';
 import { collectWarnings } from '../cluster/warnings.js';
 
 const { Cluster, Replica } = electorate;
@@ -23,7 +23,7 @@ test.serial('every public signature reports a surplus argument and an unknown op
   const source = project.createSourceFile(
     fileURLToPath(new URL('walked.ts', import.meta.url)),
     `import * as main from '../../src/index.js';
-    import * as functions from '../../src/lab/index.js';
+    import * as functions from '../../src/lab.js';
     declare const electorate: typeof main, lab: typeof functions, Cluster: typeof main.Cluster, cluster: main.Cluster,
       node: main.NodeHandle, Replica: typeof main.Replica, replica: main.Replica, recording: functions.Recording;`,
   );

@@ -107,7 +107,7 @@ test('the runtime that the simulation runs gets its clock, timers, channels and 
 });
 
 test('the lab loads the code of pages only when a recording is saved', (t) => {
-  const atOnce = loadedWith('src/lab/index.ts', (code) => importsOf(code.replaceAll('import(', '')));
+  const atOnce = loadedWith('src/lab.ts', (code) => importsOf(code.replaceAll('import(', '')));
   t.true(atOnce.has('src/live/record.ts'));
   t.deepEqual(
     [...atOnce].filter((file) => file.startsWith('src/report/')),
@@ -225,7 +225,6 @@ function reach(layer: string): Set<string> {
 
 function layerOf(path: string): string {
   const [folder = '', file = ''] = path.split('/');
-  if (path === 'src/lab/index.ts') return 'lab/index.ts';
   return folder === 'src' ? file : folder;
 }
 

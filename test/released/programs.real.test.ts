@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster, Replica, type ClusterOptions } from '../../src/index.js';
-import { runExperiment } from '../../src/lab/index.js';
+import { runExperiment } from '../../src/lab.js';
 import { whyUnfit } from '../../src/data-dir/benchmark-folders.js';
 import { findStoppedStores } from '../../src/data-dir/downgrade.js';
 import { requireIdentity } from '../../src/data-dir/identity.js';

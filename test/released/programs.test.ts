@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { Command } from 'commander';
 import { addCommand } from '../../src/cli/command.js';
-import { readResult, type Result } from '../../src/lab/index.js';
+import { readResult, type Result } from '../../src/lab.js';
 import { checked } from '../../src/options/arguments.js';
 import { csvOf } from '../../src/report/render/csv.js';
 import { collectWarnings } from '../cluster/warnings.js';

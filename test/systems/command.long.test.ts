@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
-import { compare, explain, readResult } from '../../src/lab/index.js';
+import { compare, explain, readResult } from '../../src/lab.js';
 import { main } from '../cli/electorate.js';
 import { testRequiring } from '../support/requirements.js';
 

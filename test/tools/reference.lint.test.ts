@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import * as electorate from '../../src/index.js';
-import * as lab from '../../src/lab/index.js';
+import * as lab from '../../src/lab.js';
 import { optionLines } from '../../src/options/option-table.js';
 import { clusterOptionTable } from '../../src/options/cluster-options.js';
 import { buildReference } from '../../tools/reference/pages.js';

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { Cluster, type ClusterOptions } from '../../../src/index.js';
-import { record } from '../../../src/lab/index.js';
+import { record } from '../../../src/lab.js';
 import { replace } from '../../support/replace.js';
 import { fakeRealLimits } from '../fake-limits.js';
 import { collectWarnings } from '../warnings.js';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { Cluster, ErrorCode, Fault } from '../../../src/index.js';
-import { record, type Recording } from '../../../src/lab/index.js';
+import { record, type Recording } from '../../../src/lab.js';
 import type { History } from './history.js';
 import { repair, shared, type Defect, type Kind, type default as List } from './machine.js';
 

@@ -1,7 +1,7 @@
 /** In the simulation, a script sees each step as it happens, and looking changes nothing. */
 import test from 'ava';
 import { Cluster, type ClusterEvent } from '../../../src/index.js';
-import { record } from '../../../src/lab/index.js';
+import { record } from '../../../src/lab.js';
 
 const simulation = { engine: 'simulation', seed: 1, nodes: 3 } as const;
 

@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { Cluster, type ClusterEvent, type ClusterOptions } from '../../../src/index.js';
-import { runExperiment } from '../../../src/lab/index.js';
+import { runExperiment } from '../../../src/lab.js';
 import { fakeRealLimits } from '../fake-limits.js';
 import { collectWarnings } from '../warnings.js';
 import { seen, type default as Machine } from './machine.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { measureDynatune, measureWideArea, type Result } from '../../../src/lab/index.js';
+import { measureDynatune, measureWideArea, type Result } from '../../../src/lab.js';
 import { reportOf } from '../../../src/report/report.js';
 import { renderText } from '../../../src/report/render/text.js';
 

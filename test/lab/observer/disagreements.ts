@@ -2,7 +2,7 @@
  * Compares the result, the CSV and the report of a command with what the observer saw. Both sides describe the same run,
  * so a busy machine changes the figures but not their agreement.
  */
-import type { CellResult } from '../../../src/lab/index.js';
+import type { CellResult } from '../../../src/lab.js';
 import {
   blockedLeaderMs,
   failoversOf,

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Result } from '../../../src/lab/index.js';
+import type { Result } from '../../../src/lab.js';
 import type { Log } from './probe.js';
 
 /** The options whose pairs the observer covers. `list` adds a second fault, and `pause` suspends the process. */

@@ -24,7 +24,7 @@ test('one measurement of coarse timers serves the result and every later thread'
       let nowMs = 0;
       await learnTimerResolution({ nowMs: () => nowMs, after: (_, run) => ((nowMs += 15.625), run()) });
       const [inThread] = await once(new Worker(new URL(import.meta.url)), 'message');
-      const { runExperiment } = await import(${moduleUrl('lab/index.js')});
+      const { runExperiment } = await import(${moduleUrl('lab.js')});
       const cluster = { nodes: 3, store: 'memory', electionTimeoutMs: 500 };
       const { machine, cells } = await runExperiment('bench', [{ elections: 1, cluster }]);
       console.log(JSON.stringify([inThread, machine.timerResolutionMs, cells[0].elections.length > 0]));

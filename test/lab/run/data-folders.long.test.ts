@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { reportOf } from '../../../src/report/report.js';
 import { Cluster } from '../../../src/cluster/cluster.js';
-import { runExperiment, type CellOptions } from '../../../src/lab/index.js';
+import { runExperiment, type CellOptions } from '../../../src/lab.js';
 import { nextDataDir } from '../../../src/lab/run/data-folders.js';
 import type ReplicatedMap from '../../../src/machine/map.js';
 import { resolveClusterOptions, type ClusterOptions } from '../../../src/options/cluster-options.js';

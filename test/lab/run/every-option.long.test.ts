@@ -9,7 +9,7 @@ import { faultNames } from '../../../src/lab/faults/names.js';
 import { isFaultInduced, isWon } from '../../../src/lab/result/election.js';
 import { resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
-import { stress } from '../../../src/lab/index.js';
+import { stress } from '../../../src/lab.js';
 import { fixedDelay } from '../../../src/options/delay.js';
 import { watchWarnings } from '../warnings.js';
 import { merged, optionsOf, rows, type Context } from './option-rows.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 import { treeOf } from '../../../src/base/process/process-tree.js';
-import { readResult, runExperiment } from '../../../src/lab/index.js';
+import { readResult, runExperiment } from '../../../src/lab.js';
 import { reportOf } from '../../../src/report/report.js';
 import { main } from '../../cli/electorate.js';
 import { eventually } from '../../cluster/support.js';

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import * as lab from '../../../src/lab/index.js';
+import * as lab from '../../../src/lab.js';
 import { warningOfFailures } from '../../../src/lab/run/failure-warnings.js';
 import { watchWarnings } from '../warnings.js';
 

@@ -14,26 +14,26 @@
  * for (const { cell, summary } of result.cells) console.log(cell.name, summary.electedMs?.p50);
  * ```
  */
-import { checked } from '../options/arguments.js';
-import * as burners from '../contention/burners.js';
-import * as recording from '../live/record.js';
-import * as comparison from './comparison/compare.js';
-import * as explanation from './analysis/explain.js';
-import * as ablation from './experiments/ablate.js';
-import * as advice from './experiments/advise.js';
-import * as figure16 from './experiments/figure-16.js';
-import * as longLinks from './experiments/long-links.js';
-import * as stressTest from './experiments/stress.js';
-import * as results from './result/read.js';
-import * as experiment from './run/experiment.js';
-import { warningOfFailures } from './run/failure-warnings.js';
+import { checked } from './options/arguments.js';
+import * as burners from './contention/burners.js';
+import * as recording from './live/record.js';
+import * as comparison from './lab/comparison/compare.js';
+import * as explanation from './lab/analysis/explain.js';
+import * as ablation from './lab/experiments/ablate.js';
+import * as advice from './lab/experiments/advise.js';
+import * as figure16 from './lab/experiments/figure-16.js';
+import * as longLinks from './lab/experiments/long-links.js';
+import * as stressTest from './lab/experiments/stress.js';
+import * as results from './lab/result/read.js';
+import * as experiment from './lab/run/experiment.js';
+import { warningOfFailures } from './lab/run/failure-warnings.js';
 
-export type { Recording } from '../live/record.js';
-export type { RecordedElection } from './analysis/election-history.js';
-export type { Election } from './result/election.js';
-export type { CellResult, Result } from './result/result.js';
-export type { CellOptions } from './run/cell.js';
-export type { ExperimentRun } from './run/experiment.js';
+export type { Recording } from './live/record.js';
+export type { RecordedElection } from './lab/analysis/election-history.js';
+export type { Election } from './lab/result/election.js';
+export type { CellResult, Result } from './lab/result/result.js';
+export type { CellOptions } from './lab/run/cell.js';
+export type { ExperimentRun } from './lab/run/experiment.js';
 
 // The arguments are checked here, because these functions also call each other.
 const run = ['onTurn', 'onElection', 'onCluster', 'onResult', 'signal'];
