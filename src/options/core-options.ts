@@ -1,7 +1,52 @@
 /** The timeouts and rules of the Raft core: their table, their defaults, and the checks between them. */
 import { maxDurationMs, minHeartbeatMs } from '../base/limits.js';
-import { longestTimeout, standardRules, type AdaptiveTimeout, type CoreOptions } from '../raft/options.js';
-import { checkOption, resolveOptions, type OptionsOf, type ResolvedOptions } from './option-table.js';
+import {
+  longestTimeout,
+  standardRules,
+  type AdaptiveTimeout,
+  type CoreOptions,
+  type Rules,
+} from '../raft/options.js';
+import {
+  checkOption,
+  resolveOptions,
+  type OptionsOf,
+  type OptionSpec,
+  type ResolvedOptions,
+} from './option-table.js';
+
+/** The mapped type gives each option the doc comment of its rule, in editors and in the reference. */
+type RuleTable = { readonly [K in keyof Rules]-?: OptionSpec & { readonly type: 'switch' } };
+
+const ruleTable: RuleTable = {
+  preVote: { type: 'switch', about: 'poll the voters before incrementing the term' },
+  lease: { type: 'switch', about: 'voters that recently heard from the leader refuse to replace it' },
+  quorumCheck: { type: 'switch', about: 'a leader steps down when no quorum replies' },
+  stepDownOnVoteTimeout: { type: 'switch', about: 'a candidate that loses a round becomes a follower' },
+  retryWait: { type: 'switch', about: 'retry a failed round after a short backoff' },
+  earlyLoss: { type: 'switch', about: 'end a round as soon as it cannot be won' },
+  askWhileWriting: { type: 'switch', about: 'a candidate requests votes while it persists its own vote' },
+  resendVoteRequests: { type: 'switch', about: 'repeat vote requests whose replies are overdue' },
+  exitNotice: {
+    type: 'switch',
+    flag: '--exit-notice <on|off>',
+    about: "notify the other nodes when a node's thread exits",
+  },
+  runningClock: { type: 'switch', about: "a node's own stalls do not count as missed heartbeats" },
+  restartWait: { type: 'switch', about: 'honor a granted follower lease across a restart' },
+  promptStart: { type: 'switch', about: 'a new cluster elects without waiting for the election timeout' },
+  rankedSuccessors: {
+    type: 'switch',
+    flag: '--ranked-successors <on|off>',
+    about: 'followers campaign in an order set by the leader, instead of at random',
+  },
+  fineTimers: { type: 'switch', about: 'election timers have sub-millisecond precision' },
+  drainBeforeSuspect: { type: 'switch', about: 'handle queued messages before an expired election timer' },
+  controlLane: {
+    type: 'switch',
+    about: 'votes and heartbeats overtake entries and proposals in the mailbox',
+  },
+};
 
 /**
  * The options of the Raft core (`src/raft`). Their defaults are defined only here and in {@link coreOptions}.
@@ -130,8 +175,7 @@ export const coreTable = {
   /**
    * Number of election timeouts that a leader waits without replies from a quorum before it steps down. At
    * least 1. After one timeout the follower leases have expired and it yields to any candidate, so a higher value
-   * delays
-   * failover only if no other node can campaign. It prevents false elections when a busy CPU or disk delays
+   * delays failover only if no other node can campaign. It prevents false elections when a busy CPU or disk delays
    * replies beyond a short timeout.
    *
    * @default 1; 3 if the election timeout is adaptive or below 75 ms
@@ -204,97 +248,7 @@ export const coreTable = {
     type: 'group',
     defaultText: "the profile's",
     about: 'protocol features that differ from the profile',
-    of: {
-      /**
-       * A node polls the voters before it increments its term, so a partitioned node cannot disrupt a healthy
-       * leader.
-       */
-      preVote: { type: 'switch', about: 'poll the voters before incrementing the term' },
-      /**
-       * A voter that has heard from the leader within the election timeout refuses to vote for another node.
-       */
-      lease: { type: 'switch', about: 'voters that recently heard from the leader refuse to replace it' },
-      /** A leader steps down when it gets no replies from a quorum (CheckQuorum). */
-      quorumCheck: { type: 'switch', about: 'a leader steps down when no quorum replies' },
-      /** A candidate that loses a round becomes a follower again. If off, it campaigns again at once. */
-      stepDownOnVoteTimeout: {
-        type: 'switch',
-        about: 'a candidate that loses a round becomes a follower',
-      },
-      /**
-       * A node retries a failed election round after a short random backoff. If off, it waits a full election
-       * timeout.
-       */
-      retryWait: {
-        type: 'switch',
-        about: 'retry a failed round after a short backoff',
-      },
-      /**
-       * A candidate ends a round as soon as it cannot win it. If off, the round lasts until its timer fires.
-       */
-      earlyLoss: {
-        type: 'switch',
-        about: 'end a round as soon as it cannot be won',
-      },
-      /**
-       * A candidate requests votes while it persists its own vote. If off, it requests them after the write.
-       */
-      askWhileWriting: {
-        type: 'switch',
-        about: 'a candidate requests votes while it persists its own vote',
-      },
-      /**
-       * A node repeats a pre-vote, vote or transfer request whose reply is overdue. If off, a lost message costs a timeout.
-       */
-      resendVoteRequests: { type: 'switch', about: 'repeat vote requests whose replies are overdue' },
-      /**
-       * The supervisor notifies the other nodes when a node's thread or a replica's process exits, so they
-       * need not wait for the election timeout.
-       */
-      exitNotice: {
-        type: 'switch',
-        flag: '--exit-notice <on|off>',
-        about: "notify the other nodes when a node's thread exits",
-      },
-      /**
-       * Time in which a node's own thread was stalled does not count as missed heartbeats. See
-       * `stallGraceMs`.
-       */
-      runningClock: { type: 'switch', about: "a node's own stalls do not count as missed heartbeats" },
-      /** A restarted node refuses to vote until any follower lease that it granted before the restart has expired. */
-      restartWait: { type: 'switch', about: 'honor a granted follower lease across a restart' },
-      /** A new cluster holds its first election without waiting for the election timeout. */
-      promptStart: { type: 'switch', about: 'a new cluster elects without waiting for the election timeout' },
-      /**
-       * The leader ranks its followers, and they campaign in that order when it fails. If off, random
-       * timeouts decide.
-       */
-      rankedSuccessors: {
-        type: 'switch',
-        flag: '--ranked-successors <on|off>',
-        about: 'followers campaign in an order set by the leader, instead of at random',
-      },
-      /**
-       * Election timers fire with sub-millisecond precision. If off, they have the 1 ms resolution of
-       * `setTimeout`.
-       */
-      fineTimers: {
-        type: 'switch',
-        about: 'election timers have sub-millisecond precision',
-      },
-      /**
-       * A node handles the messages that have already arrived before it acts on an expired election timer.
-       */
-      drainBeforeSuspect: {
-        type: 'switch',
-        about: 'handle queued messages before an expired election timer',
-      },
-      /** Votes and heartbeats overtake log entries and proposals in a node's mailbox. */
-      controlLane: {
-        type: 'switch',
-        about: 'votes and heartbeats overtake entries and proposals in the mailbox',
-      },
-    },
+    of: ruleTable as RuleTable,
   },
 } as const;
 

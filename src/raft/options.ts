@@ -11,11 +11,12 @@
  */
 export interface Rules {
   /**
-   * Pre-vote: a node checks that it could win an election before it increments its term (dissertation §9.6).
+   * Pre-vote: a node checks that it could win an election before it increments its term, so a partitioned node
+   * cannot disrupt a healthy leader (dissertation §9.6).
    */
   readonly preVote: boolean;
   /**
-   * Leader leases: a voter that has heard from the leader within the election timeout refuses to vote for
+   * Follower lease: a voter that has heard from the leader within the election timeout refuses to vote for
    * another node (dissertation §4.2.3).
    */
   readonly lease: boolean;
@@ -45,8 +46,8 @@ export interface Rules {
    */
   readonly askWhileWriting: boolean;
   /**
-   * A node repeats a pre-vote or vote request whose reply is overdue. If false, a lost message costs the whole round.
-   * Results of releases before 0.3.0 omit this rule, which means false.
+   * A node repeats a pre-vote, vote or transfer request whose reply is overdue. If false, a lost message costs a
+   * timeout. Results of releases before 0.3.0 omit this rule, which means false.
    */
   readonly resendVoteRequests?: boolean;
   /**
@@ -56,7 +57,7 @@ export interface Rules {
   readonly exitNotice: boolean;
   /**
    * Exclude the time in which a node was stalled from its timeouts, so that a pause of the whole process does
-   * not trigger an election.
+   * not trigger an election. See `stallGraceMs`.
    */
   readonly runningClock: boolean;
   /**
