@@ -3,6 +3,7 @@ import type { NodeStatus } from '../actor/node-ports.js';
 import { ElectorateError } from '../base/errors.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
+import { settlingOf } from '../raft/settled.js';
 import type { CallOptions } from '../client/call-options.js';
 import { setDeadline } from '../client/deadlines.js';
 import type { Leader } from '../supervision/leader-view.js';
@@ -40,14 +41,14 @@ export async function settle(client: ClusterClient, options: CallOptions): Promi
       if (leader !== null) {
         const ids = reachedBy(client, leader);
         const statuses = await client.nodes.race(() => client.nodes.peek(ids), limit);
-        const strays = ids.filter(
-          (id) => statuses.get(id)?.leaderId !== leader.id || statuses.get(id)?.term !== leader.term,
-        );
+        const those = (kind: 'stray' | 'behind', end: NodeStatus): NodeId[] =>
+          ids.filter((id) => settlingOf(end, statuses.get(id), statuses.get(id)?.appliedIndex ?? 0) === kind);
+        const strays = those('stray', leader);
         if (strays.length > 0 || target?.term !== leader.term) target = leader;
-        const index = target.lastLogIndex;
-        const behind = ids.filter((id) => (statuses.get(id)?.appliedIndex ?? 0) < index);
+        const behind = those('behind', target);
         if (strays.length > 0) missing = `${listed(strays)} did not follow ${leader.id}`;
-        else if (behind.length > 0) missing = `${listed(behind)} had not applied index ${index}`;
+        else if (behind.length > 0)
+          missing = `${listed(behind)} had not applied index ${target.lastLogIndex}`;
         else return { id: leader.id, term: leader.term };
       }
       await sleep(client, pauseMs, limit);

@@ -1,6 +1,7 @@
 /** Tests for whether a simulated cluster has converged. */
 import { configurationInForce, lastIndexOf } from '../raft/log.js';
 import { otherMembers } from '../raft/configuration.js';
+import { settlingOf } from '../raft/settled.js';
 import type { Write } from './machine.js';
 import type { SimulatedNode } from './node.js';
 import type { World } from './world.js';
@@ -16,17 +17,13 @@ export function membersOf(world: World): SimulatedNode[] {
   return [leader, ...others.map((id) => world.node(id))];
 }
 
-/** Whether all members follow the same leader in the same term and have committed its whole log. */
-export function isSettled(world: World): boolean {
+/** Whether all members run, follow the leader and have committed its whole log. */
+export function isSettled(world: World, members: readonly SimulatedNode[] = membersOf(world)): boolean {
   const leader = world.leader();
   if (leader === undefined) return false;
-  const { currentTerm, log } = leader.state;
-  return membersOf(world).every(
-    ({ up, state }) =>
-      up &&
-      state.leaderId === leader.id &&
-      state.currentTerm === currentTerm &&
-      lastIndexOf(state.log) === lastIndexOf(log) &&
-      state.commitIndex === lastIndexOf(log),
+  const end = { id: leader.id, term: leader.state.currentTerm, lastLogIndex: lastIndexOf(leader.state.log) };
+  return members.every(
+    ({ up, state: { leaderId, currentTerm: term, commitIndex } }) =>
+      up && settlingOf(end, { leaderId, term }, commitIndex) === 'settled',
   );
 }

@@ -72,7 +72,7 @@ export function handleChangeMembers(turn: Turn, request: Extract<Input, { type: 
     leadership.change = { requestId, catchUp: null, outcome };
     return;
   }
-  if (!isSettled(state)) return reply(turn, requestId, { type: 'changeInProgress' });
+  if (!mayStartChange(state)) return reply(turn, requestId, { type: 'changeInProgress' });
   if (!isSameSet(configuration.voters, known.voters))
     return reply(turn, requestId, { type: 'configurationChanged' });
 
@@ -127,7 +127,7 @@ export function advanceChange(turn: Turn): void {
 }
 
 /** Whether the current configuration is committed and not joint, so that the next change may start. */
-function isSettled({ log, commitIndex }: RaftState): boolean {
+function mayStartChange({ log, commitIndex }: RaftState): boolean {
   const { configuration, position } = configurationInForce(log);
   return configuration.oldVoters === null && position.index <= commitIndex;
 }

@@ -30,7 +30,7 @@ export const raftMembership: MutantsByFile = {
     ['§4.2.1: a new voter with a large state is given up', ' || isInstalling(state, time, peer)', ''],
     [
       '§4.1 a change begins before the last one has ended',
-      "  if (!isSettled(state)) return reply(turn, requestId, { type: 'changeInProgress' });\n",
+      "  if (!mayStartChange(state)) return reply(turn, requestId, { type: 'changeInProgress' });\n",
       '',
     ],
     ['§4.1 a leader changes a configuration that may be an old one', '!leadership.ready || ', ''],

@@ -9,6 +9,7 @@
  *
  * An empty line separates blocks. Several commands may share a block. Times are in milliseconds.
  */
+import { isSettled } from '../../src/core-simulator/settled.js';
 import { coreOptions } from '../../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
@@ -222,7 +223,11 @@ class Session {
     const holds = {
       leader: (): boolean => world.leader() !== undefined,
       ready: (): boolean => world.leader()?.state.leadership?.ready === true,
-      settled: (): boolean => isSettled(world),
+      settled: (): boolean =>
+        isSettled(
+          world,
+          world.nodes.filter(({ up }) => up),
+        ),
     }[what];
     if (holds === undefined) throw new Error(`Cannot run until ${what}`);
     if (!world.run(withinMs, holds)) this.#printed.push(`not ${what} within ${withinMs} ms`);
@@ -270,22 +275,6 @@ class Session {
     const isTaken = this.#running().propose(asNodeId(id), value, this.#requests);
     this.#printed.unshift(`proposal ${this.#requests}${isTaken ? '' : ' is lost'}`);
   }
-}
-
-/** Returns whether there is one leader, every running node follows it, and all logs are equal and committed. */
-function isSettled(world: World): boolean {
-  const leader = world.leader();
-  return (
-    leader !== undefined &&
-    world.nodes.every(
-      ({ up, state }) =>
-        !up ||
-        (state.leaderId === leader.id &&
-          state.currentTerm === leader.state.currentTerm &&
-          state.commitIndex === leader.state.log.entries.length &&
-          state.log.entries.length === leader.state.log.entries.length),
-    )
-  );
 }
 
 function parseRules(options: ReadonlyMap<string, string>): Rules {

@@ -3,6 +3,7 @@ import type { NodeStatus } from '../../actor/node-ports.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import { ElectorateError, fromWire } from '../../base/errors.js';
 import type { NodeId, Term } from '../../raft/brands.js';
+import { settlingOf } from '../../raft/settled.js';
 import { timedOut } from '../analysis/no-leader.js';
 import type { Cell } from '../result/cell.js';
 import { heartbeatsToLearnLinks, preferredLeader } from './network.js';
@@ -101,15 +102,11 @@ function findSteadyState(
 ): { readonly leader: NodeId; readonly term: Term; readonly heartbeatsAnswered: number } | null {
   const leader = statuses.find((status) => status.role === 'leader');
   if (leader === undefined || !voters.every((id) => statuses.some((status) => status.id === id))) return null;
-  const follows = (status: NodeStatus): boolean =>
-    status.leaderId === leader.id &&
-    status.term === leader.term &&
-    status.lastLogIndex === leader.lastLogIndex &&
-    status.lastLogTerm === leader.lastLogTerm &&
-    status.commitIndex === leader.lastLogIndex &&
+  const isReady = (status: NodeStatus): boolean =>
+    settlingOf(leader, status, status.commitIndex) === 'settled' &&
     status.restartWaitMs === 0 &&
     status.participating;
-  if (!statuses.every(follows)) return null;
+  if (!statuses.every(isReady)) return null;
   const answered = voters
     .filter((id) => id !== leader.id)
     .map((id) => leader.peers.find((peer) => peer.id === id)?.heartbeatsAnswered ?? 0);
