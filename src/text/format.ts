@@ -75,7 +75,7 @@ export function refusalClause(reason: RefusalReason): string {
     case 'leaderActive':
       return 'the leader is still active';
     case 'leaseLive':
-      return "the leader's lease has not expired";
+      return 'the follower lease has not expired';
     case 'staleLog':
       return 'stale log';
     case 'votedForAnother':

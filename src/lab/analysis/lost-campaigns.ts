@@ -171,8 +171,8 @@ function leaseHolders(leases: readonly Request[]): string {
   const names = named(leases.map(({ to }) => to));
   const longestMs = leases.reduce((most, { leaseMs }) => Math.max(most, leaseMs ?? 0), 0);
   return leases.length === 1
-    ? `${names}, whose leader lease had ${inMs(longestMs)} left`
-    : `${names}, whose leader leases had up to ${inMs(longestMs)} left`;
+    ? `${names}, whose follower lease had ${inMs(longestMs)} left`
+    : `${names}, whose follower leases had up to ${inMs(longestMs)} left`;
 }
 
 function describeTimeout({ openedMs, endedMs, requests }: TimelineRound): string {

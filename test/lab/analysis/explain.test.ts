@@ -197,7 +197,7 @@ const split = [
 
 /** The expected text for each kind of lost campaign. Each costs 10 ms. */
 const losses: Readonly<Record<string, readonly TimelineRound[]>> = {
-  "n3's first and second rounds were refused by n2 and n4, whose leader leases had up to 9.0 ms left": [
+  "n3's first and second rounds were refused by n2 and n4, whose follower leases had up to 9.0 ms left": [
     leases(160, 8),
     leases(164, 4),
   ],
