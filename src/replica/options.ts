@@ -7,13 +7,7 @@ import { warnOfIdleOptions } from '../options/idle-options.js';
 import { certifiesHost, checkCredentials, tidyPem, type Credentials } from '../network/tls/credentials.js';
 import { describeCertificate, wildcardHint } from '../network/refusal.js';
 import { checkAddress, isLoopback, type Address } from '../options/address.js';
-import {
-  checkNames,
-  refuseOption,
-  resolveOptions,
-  type OptionsOf,
-  type OptionTable,
-} from '../options/option-table.js';
+import { checkNames, refuseOption, resolveOptions, type OptionsOf } from '../options/option-table.js';
 import {
   clusterOptionTable,
   resolveClusterOptions,
@@ -186,9 +180,6 @@ const others = [
   'niceness',
   'audit',
 ] as const;
-
-/** The options that are specific to a replica, without those that it shares with a cluster. */
-export const replicaOptionTable: OptionTable = table;
 
 /** Credentials for mutual TLS between replicas, as PEM strings or buffers. */
 export interface TlsOptions {

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { coreOptions } from '../../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
-import { isVoter, otherVoters, type Configuration, type Members } from '../../src/raft/configuration.js';
+import { otherVoters, type Configuration, type Members } from '../../src/raft/configuration.js';
 import type {
   Effect,
   HardState,
@@ -708,10 +708,6 @@ export function exchange(
     if (receiver === undefined || isCut(from, to)) continue;
     onTheWay.push(...receiver.receive(message).sent);
   }
-}
-
-export function isVotingNode(node: TestNode): boolean {
-  return isVoter(configurationInForce(node.state.log).configuration, node.state.id);
 }
 
 export function deepFreeze<Value>(value: Value): Value {
