@@ -30,12 +30,8 @@ export const tables: Readonly<Record<string, string>> = {
     Object.entries(remedyTables).map(([name, [head = [], ...rows]]) => [name, markdownTable(head, rows)]),
   ),
   rooms: markdownTable(
-    ['Folder', 'Contents', 'Imports'],
-    Object.entries(layers).map(([name, { contents, imports }]) => [
-      code(name),
-      contents,
-      imports.map(code).join(', '),
-    ]),
+    ['Folder', 'Job', 'Imports'],
+    Object.entries(layers).map(([name, { job, imports }]) => [code(name), job, imports.map(code).join(', ')]),
   ),
 };
 
