@@ -230,7 +230,7 @@ function textOf(identity: Identity): string {
   return `${JSON.stringify(identity).slice(0, -1)},${checksumLine}${checksumOf(identity)}}\n`;
 }
 
-/** Leaves out the two lists that docs/scripts.md lets users edit. A start compares them with the stores. */
+/** Leaves out the two lists that docs/storage.md lets users edit. A start compares them with the stores. */
 function checksumOf(identity: object): number {
   return crc32(JSON.stringify({ ...identity, nodes: undefined, removed: undefined }));
 }

@@ -150,7 +150,7 @@ function oldCopyError(path: string, node: string): ElectorateError {
     `The store at ${path} is an older copy: ${node} has run since the copy was made, so the copy may lack ` +
     `votes and acknowledged writes. Put back the folder that ${node} last ran with, or restore the whole ` +
     `\`dataDir\` from one backup. Otherwise replace ${node} with a node that has a new id: see ` +
-    '"Restore a backup" in docs/scripts.md';
+    '"Restore a cluster" in docs/storage.md';
   return new ElectorateError('storeLost', message, { details: { path, node } });
 }
 

@@ -1,5 +1,5 @@
 /** The README and the pages of docs/: links lead somewhere, commands are accepted, tables are up to date. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import { pages, runSessions, tables } from '../../tools/docs.js';
 import { certificates } from '../../src/cli/certificates.js';
@@ -32,6 +32,15 @@ test('every link of a page leads to a file, or to a heading of one', (t) => {
       t.true(existsSync(target), `${page} links to ${link}`);
       if (heading !== '') t.true(headingsOf(readFileSync(target, 'utf8')).includes(heading), link);
     }
+  }
+});
+
+test('every heading that an error message or a comment in src cites is on its page', (t) => {
+  const files = readdirSync(new URL('src', root), { recursive: true, encoding: 'utf8' });
+  for (const file of files.filter((name) => name.endsWith('.ts'))) {
+    const source = readFileSync(new URL(`src/${file}`, root), 'utf8');
+    for (const [citation, heading, page = ''] of source.matchAll(/"([^"\n]+)" in (docs\/[\w-]+\.md)/gu))
+      t.true(texts.get(new URL(page, root).href)?.includes(`# ${heading}\n`), `${file}: ${citation}`);
   }
 });
 

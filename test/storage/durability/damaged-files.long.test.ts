@@ -17,7 +17,7 @@ import { damages, imageOf, restore, type Image } from './damages.js';
 const seed = Number(process.env['PROPERTY_SEED'] ?? 1);
 const stateMachine = new URL('../../../src/machine/map.js', import.meta.url);
 const [port] = await freePorts(1);
-const remedy = /"(?:Damaged files|Restore a backup)" in docs\//u;
+const remedy = /"(?:Damaged files|Restore a cluster)" in docs\//u;
 
 const owners = ['Cluster', 'Replica'] as const;
 type Owner = (typeof owners)[number];
