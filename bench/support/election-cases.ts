@@ -3,27 +3,12 @@ import { streamOf } from '../../src/base/random-streams.js';
 import { drawBetween, type RandomState } from '../../src/raft/random.js';
 import { drawInt, pick } from '../../src/core-simulator/checks/faults.js';
 import { faults, type Fault } from './election-faults.js';
+import type { Setup } from './election-trial.js';
 
-export interface Case {
-  readonly seed: number;
+/** A cluster with the fault to inject. */
+export interface Case extends Setup {
   readonly faultName: string;
   readonly fault: Fault;
-  readonly voters: number;
-  readonly learners: number;
-  readonly network: string;
-  /** The one-way delay between each pair of members, in ms. */
-  readonly delays: readonly (readonly number[])[];
-  /** The fraction by which a message can be faster or slower than its link's mean. */
-  readonly jitter: number;
-  readonly loss: number;
-  /** A fixed election timeout that suits the network. It is also the unit of the case's waits. */
-  readonly timeoutMs: number;
-  readonly isAdaptive: boolean;
-  readonly exitNotice: boolean;
-  /** The index of the voter with a higher priority, if any. */
-  readonly preferred: number | null;
-  /** Whether the messages that a failing node has already sent are lost. */
-  readonly losesInFlight: boolean;
   /** A known mean time to compare with, for a case in which the other rules are slow too. */
   readonly knownMs?: number;
 }

@@ -10,7 +10,27 @@ import { drawInt } from '../../src/core-simulator/checks/faults.js';
 import { internId } from '../../src/core-simulator/intern.js';
 import type { WorldObserver } from '../../src/core-simulator/observer.js';
 import type { World } from '../../src/core-simulator/world.js';
-import type { Case } from './election-cases.js';
+
+/** The cluster and the network of a case. */
+export interface Setup {
+  readonly seed: number;
+  readonly voters: number;
+  readonly learners: number;
+  readonly network: string;
+  /** The one-way delay between each pair of members, in ms. */
+  readonly delays: readonly (readonly number[])[];
+  /** The fraction by which a message can be faster or slower than its link's mean. */
+  readonly jitter: number;
+  readonly loss: number;
+  /** A fixed election timeout that suits the network. It is also the unit of the case's waits. */
+  readonly timeoutMs: number;
+  readonly isAdaptive: boolean;
+  readonly exitNotice: boolean;
+  /** The index of the voter with a higher priority, if any. */
+  readonly preferred: number | null;
+  /** Whether the messages that a failing node has already sent are lost. */
+  readonly losesInFlight: boolean;
+}
 
 /** A wait that takes this many of the case's timeouts has failed. */
 const maxTimeouts = 40;
@@ -18,7 +38,7 @@ const maxTimeouts = 40;
 const adaptiveTimeout = { minMs: 50, maxMs: 2000, holdMs: 3000, halfLifeMs: 500 };
 
 export class Trial {
-  readonly case: Case;
+  readonly case: Setup;
   readonly world: World;
   readonly members: readonly NodeId[];
   readonly voters: readonly NodeId[];
@@ -32,7 +52,7 @@ export class Trial {
   #lostTimeoutNow: 'next' | [from: NodeId, to: NodeId] | null = null;
 
   /** @param Engine the `World` of the build to measure */
-  constructor(Engine: typeof World, one: Case, rules: Rules, seed: number, log: WorldObserver['observed']) {
+  constructor(Engine: typeof World, one: Setup, rules: Rules, seed: number, log: WorldObserver['observed']) {
     this.case = one;
     this.members = one.delays.map((_, at) => internId(`n${at + 1}`));
     this.voters = this.members.slice(0, one.voters);
@@ -162,7 +182,7 @@ export class Trial {
     return [id, ...this.followersOf(id).toSorted((a, b) => msTo(a) - msTo(b))];
   }
 
-  setDelays(delays: Case['delays']): void {
+  setDelays(delays: Setup['delays']): void {
     const { jitter, loss } = this.case;
     for (const [a, from] of this.members.entries())
       for (const [b, to] of this.members.entries()) {

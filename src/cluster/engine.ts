@@ -1,13 +1,8 @@
 /** What runs a cluster: real threads, or the simulation in `simulator/`. */
-import { fileURLToPath } from 'node:url';
-import { runInThisContext } from 'node:vm';
 import type { NodeStatus } from '../actor/node-ports.js';
-import { checkNotBundled } from '../base/installation.js';
 import type { Cancel } from '../base/time/event-loop.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
-import { packageFiles } from '../base/package-files.js';
 import type { Audit } from './simulator/audit/audit.js';
-import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId } from '../raft/brands.js';
 
 export interface Engine {
@@ -45,28 +40,3 @@ export const threadsEngine: Engine = {
   during: (call) => call,
   freeze: (work) => work(),
 };
-
-/**
- * Loads the simulation, and creates the engine of one cluster.
- *
- * @throws {ElectorateError} `startFailed` if a bundler has packed the package.
- */
-export async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine> {
-  checkNotBundled();
-  // With a literal in `import`, bundlers would pack the nodes and the loaders of state machines, and some fail on those.
-  const url = packageFiles.simulation();
-  const isSandboxed = runInThisContext('Object') !== Object;
-  const loaded: unknown = isSandboxed
-    ? requireOutsideSandbox(url)
-    : await import(/* webpackIgnore: true */ url.href);
-  return await (loaded as typeof import('./simulator/simulation.js')).createSimulation(options);
-}
-
-/**
- * Jest runs tests in a context whose loader cannot import a state machine. The nodes therefore run in the main context
- * with the loader of Node.js, as they do on threads.
- */
-function requireOutsideSandbox(url: URL): unknown {
-  const { createRequire } = (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module');
-  return createRequire(url.href)(fileURLToPath(url));
-}

@@ -1,6 +1,10 @@
 /** Starts a cluster: checks the options and the machine, prepares the data folder, and starts the nodes. */
 import { closeSync, openSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { runInThisContext } from 'node:vm';
+import { checkNotBundled } from '../base/installation.js';
+import { packageFiles } from '../base/package-files.js';
 import { onAbort, PendingCalls } from '../base/pending-calls.js';
 import {
   raisedTimeoutWarning,
@@ -18,7 +22,7 @@ import type { ClusterEvent } from '../supervision/events.js';
 import { checkNiceness } from '../supervision/priority.js';
 import { ClusterClient, type Internals } from './cluster-client.js';
 import { warnOfIdleOptions } from '../options/idle-options.js';
-import { simulationEngine, threadsEngine, type Engine } from './engine.js';
+import { threadsEngine, type Engine } from './engine.js';
 import { overloadWarning } from './overload-warning.js';
 
 /** The second argument of {@link Cluster.start}. */
@@ -68,6 +72,31 @@ function loadSimulation(options: ResolvedClusterOptions, signal: AbortSignal | u
     (limit) => new PendingCalls().race(simulationEngine(options), limit),
     () => unfinished,
   );
+}
+
+/**
+ * Loads the simulation, and creates the engine of one cluster.
+ *
+ * @throws {ElectorateError} `startFailed` if a bundler has packed the package.
+ */
+async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine> {
+  checkNotBundled();
+  // With a literal in `import`, bundlers would pack the nodes and the loaders of state machines, and some fail on those.
+  const url = packageFiles.simulation();
+  const isSandboxed = runInThisContext('Object') !== Object;
+  const loaded: unknown = isSandboxed
+    ? requireOutsideSandbox(url)
+    : await import(/* webpackIgnore: true */ url.href);
+  return await (loaded as typeof import('./simulator/simulation.js')).createSimulation(options);
+}
+
+/**
+ * Jest runs tests in a context whose loader cannot import a state machine. The nodes therefore run in the main context
+ * with the loader of Node.js, as they do on threads.
+ */
+function requireOutsideSandbox(url: URL): unknown {
+  const { createRequire } = (runInThisContext('process') as NodeJS.Process).getBuiltinModule('node:module');
+  return createRequire(url.href)(fileURLToPath(url));
 }
 
 async function startOn(

@@ -18,12 +18,20 @@ import {
   type Snapshot,
 } from './log.js';
 import type { Round, TimeoutNow, TransferToken } from './messages.js';
-import type { RoundTrips } from './extensions/round-trips.js';
 import type { CoreOptions } from './options.js';
 import { noPeak, type Peak } from './extensions/peak.js';
 import type { Progress, Receipt } from './replication/progress.js';
 import { createRandom, type RandomState } from './random.js';
 import type { Time } from './time.js';
+
+/** The recent round trips to one peer. */
+interface RoundTrips {
+  readonly id: NodeId;
+  /** The newest comes last. The array is replaced, never mutated. */
+  samplesMs: readonly number[];
+  /** When the request of the newest sample was sent, on the `now` clock. */
+  sentMs: number;
+}
 
 /** The values from which a node's state is created at each start. */
 interface StateInit {

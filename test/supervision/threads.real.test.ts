@@ -7,7 +7,7 @@ import { NodeThread, type NodeSettings, type NodeThreadListener } from '../../sr
 import { asNodeId } from '../../src/raft/brands.js';
 import { createJournal } from '../../src/storage/memory-store.js';
 import type { Delivery } from '../../src/actor/node-ports.js';
-import type { ToHosted } from '../../src/cluster/hosts/hosted-node.js';
+import type { ToHosted } from '../../src/cluster/hosts/hosted-messages.js';
 import { NodeProcess } from '../../src/cluster/hosts/node-process.js';
 import { lowerPriority } from '../../src/supervision/priority.js';
 import { acceptedByWorkers } from '../../src/base/process/node-flags.js';

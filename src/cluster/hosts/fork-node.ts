@@ -4,8 +4,7 @@ import { failureOf, inContext } from '../../base/failure.js';
 import { ownProcessEnvironment } from '../../base/process/launch.js';
 import { packageFiles } from '../../base/package-files.js';
 import type { Watchdog } from '../watchdog.js';
-import type { ToHosted } from './hosted-node.js';
-import { exitMessage } from './node-process.js';
+import { exitMessage, type ToHosted } from './hosted-messages.js';
 
 /**
  * Spawns a node process, which then waits for a `start` message.

@@ -12,7 +12,7 @@ import { isNodeId } from '../../options/members.js';
 import { plainText } from '../../text/plain-text.js';
 import { isCount, isRecord } from '../../base/guards.js';
 import { isConfiguration } from '../../storage/parse-stored.js';
-import type { FromHosted, ToHosted, RemoteMethod } from './hosted-node.js';
+import type { FromHosted, ToHosted, RemoteMethod } from './hosted-messages.js';
 import { isNodeEvent } from '../../supervision/leader-view.js';
 import { signals, type Signal } from './node-process.js';
 

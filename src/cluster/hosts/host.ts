@@ -32,9 +32,8 @@ import { resolveNodeOptions } from '../../options/node-options.js';
 import { plainText } from '../../text/plain-text.js';
 import { hostProtocol, readToHost, writeHostFrame, type FromHost, type ToHost } from './host-frames.js';
 import { HostSecret, secretHeader } from './host-secret.js';
-import type { ToHosted } from './hosted-node.js';
+import { isFromHosted, type ToHosted } from './hosted-messages.js';
 import { forkNode } from './fork-node.js';
-import { isFromHosted } from './node-process.js';
 import { makeProcessFolder } from '../../data-dir/process-folder.js';
 import { Watchdog } from '../watchdog.js';
 

@@ -7,76 +7,13 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Delivery } from '../../actor/node-ports.js';
 import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { ignoreInterruptions, leaveTerminalAlone } from '../../base/process/child-process.js';
-import type { ErrorCode } from '../../base/errors.js';
-import type { Failure } from '../../base/failure.js';
-import { exitMessage } from './node-process.js';
+import { exitMessage, type FromHosted, type ListenSettings, type ToHosted } from './hosted-messages.js';
 import type { FlatMessage } from '../../base/flat-entries.js';
 import { OutputRelay, type Printed } from '../../machine/output.js';
-import type { Credentials } from '../../network/tls/credentials.js';
 import type { PortName } from '../../network/frames.js';
 import { Network, type RemoteIncarnation } from '../../network/network.js';
-import { asLogIndex, asTerm, type NodeId, type Term } from '../../raft/brands.js';
-import { NodeThread, type NodeIncarnation, type NodeSettings } from '../../supervision/node-thread.js';
-
-/** The methods of `NodeThread` that the supervisor can call remotely. */
-export type RemoteMethod =
-  | 'begin'
-  | 'deliver'
-  | 'tellRoster'
-  | 'peerExited'
-  | 'stallDisk'
-  | 'slowDisk'
-  | 'burden'
-  | 'hang'
-  | 'resume'
-  | 'stop';
-
-/** The settings that let other node processes connect to this one. */
-export interface ListenSettings {
-  /** The interface to listen on. `name` is the host name that peers connect to. */
-  readonly host: string;
-  readonly name: string;
-  /** The TLS credentials, or null if all nodes are on this machine. */
-  readonly credentials: Credentials | null;
-}
-
-export type ToHosted =
-  | { readonly type: 'start'; readonly settings: NodeSettings; readonly reach: ListenSettings }
-  | { readonly type: 'call'; readonly verb: RemoteMethod; readonly values: readonly unknown[] }
-  | { readonly type: 'port'; readonly port: PortName; readonly data: unknown }
-  /**
-   * Opens a socket channel to this incarnation of a peer. With `to: null`, messages go through the supervisor
-   * instead.
-   */
-  | {
-      readonly type: 'line';
-      readonly peer: NodeId;
-      readonly to: { readonly incarnation: number; readonly address: string } | null;
-    };
-
-export type FromHosted =
-  | ({ readonly type: 'opened'; readonly address: string } & Awaited<NodeIncarnation['opened']>)
-  | { readonly type: 'port'; readonly port: PortName; readonly data: unknown }
-  | { readonly type: 'outgoing'; readonly messages: readonly FlatMessage[]; readonly sentMs: number }
-  | {
-      readonly type: 'storeFailed';
-      readonly code: ErrorCode;
-      readonly error: string;
-      /** Earlier releases send and read only `code` and `error`. */
-      readonly failure?: Failure;
-    }
-  /** Reports the highest term and the total number of messages that were sent over sockets. */
-  | { readonly type: 'shown'; readonly term: Term; readonly sentDirect: number }
-  | {
-      readonly type: 'exited';
-      readonly reason: string;
-      readonly refused: {
-        readonly code: ErrorCode;
-        readonly message: string;
-      } | null;
-      /** Earlier releases send and read only `reason` and `refused`, whose texts include the stack. */
-      readonly failure?: Failure;
-    };
+import { asLogIndex, asTerm, type NodeId } from '../../raft/brands.js';
+import { NodeThread, type NodeSettings } from '../../supervision/node-thread.js';
 
 /** The entry point of a node process. The process exits when its node or its parent process does. */
 export function hostNode(): void {

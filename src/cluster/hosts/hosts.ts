@@ -29,7 +29,7 @@ import {
   type ToHost,
 } from './host-frames.js';
 import { findSecret, secretHeader } from './host-secret.js';
-import type { FromHosted, ToHosted } from './hosted-node.js';
+import type { FromHosted, ToHosted } from './hosted-messages.js';
 import { NodeProcess, SocketChannels, type Hosting, type Signal } from './node-process.js';
 import type { NodeSettings, NodeThreadListener } from '../../supervision/node-thread.js';
 

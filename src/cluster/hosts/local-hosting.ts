@@ -4,7 +4,7 @@ import { connectToRelay } from '../../machine/output.js';
 import { invariant } from '../../raft/invariant.js';
 import { Watchdog } from '../watchdog.js';
 import { forkNode } from './fork-node.js';
-import type { ListenSettings } from './hosted-node.js';
+import type { ListenSettings } from './hosted-messages.js';
 import { NodeProcess, SocketChannels, type Hosting } from './node-process.js';
 
 const loopback: ListenSettings = { host: '127.0.0.1', name: '127.0.0.1', credentials: null };

@@ -5,13 +5,18 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { failureOf, type Failure, type FailureError } from '../../base/failure.js';
-import { isRecord } from '../../base/guards.js';
 import { startTimeoutMs, stopGraceMs } from '../../base/limits.js';
 import type { PortName } from '../../network/frames.js';
 import { asTerm, type NodeId, type Term } from '../../raft/brands.js';
 import { unreachable } from '../../raft/invariant.js';
 import { slowStart } from '../../text/exit-reasons.js';
-import type { FromHosted, ListenSettings, ToHosted, RemoteMethod } from './hosted-node.js';
+import {
+  isFromHosted,
+  type FromHosted,
+  type ListenSettings,
+  type ToHosted,
+  type RemoteMethod,
+} from './hosted-messages.js';
 import { failureFromText } from '../../supervision/failure-text.js';
 import {
   startError,
@@ -49,26 +54,6 @@ export interface Hosting {
   /** The maximum error when comparing timestamps of two nodes, in ms. It is 0 if they share one clock. */
   readonly clockErrorMs: number;
   close(): Promise<void>;
-}
-
-const hostedTypes: Readonly<Record<FromHosted['type'], true>> = {
-  opened: true,
-  port: true,
-  outgoing: true,
-  storeFailed: true,
-  shown: true,
-  exited: true,
-};
-
-/** Tells a node process's own messages from those that Node.js or an injected agent sends on its channel. */
-export function isFromHosted(message: unknown): message is FromHosted {
-  return isRecord(message) && Object.hasOwn(hostedTypes, String(message['type']));
-}
-
-/** Creates the message that reports an exit. The parameters are those of `onExited`. */
-export function exitMessage(failure: Failure, refused: Failure | null = null): FromHosted {
-  const why = refused && { code: refused.code, message: refused.reason + refused.stack };
-  return { type: 'exited', reason: failure.reason + failure.stack, refused: why, failure };
 }
 
 export class NodeProcess implements NodeIncarnation {

@@ -7,19 +7,10 @@ import { quorumValue } from '../ballot.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
 import { priorityOf, usesRoundTrips, type CoreOptions } from '../options.js';
-import type { Progress } from '../replication/progress.js';
+import type { Distance, Progress } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
 import { samplesOf } from './round-trips.js';
-
-/** The position of one voter in the network. All times here are round trips, in ms. */
-export interface Distance {
-  readonly leaderMs: number;
-  /** How much longer than `leaderMs` a round trip often takes. */
-  readonly jitterMs: number;
-  /** The round trip to its nearest quorum without the leader, or infinity if it reaches none. */
-  quorumMs: number;
-}
 
 /** Fewer round trips may all have met the same stall. */
 const minSamples = 3;

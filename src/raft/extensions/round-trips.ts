@@ -7,15 +7,6 @@ import type { NodeId } from '../brands.js';
 import { longestTimeout } from '../options.js';
 import type { RaftState } from '../state.js';
 
-/** The recent round trips to one peer. */
-export interface RoundTrips {
-  readonly id: NodeId;
-  /** The newest comes last. The array is replaced, never mutated. */
-  samplesMs: readonly number[];
-  /** When the request of the newest sample was sent, on the `now` clock. */
-  sentMs: number;
-}
-
 /** The number of heartbeats whose round trips a leader remembers. */
 export const heartbeatSamples = 8;
 

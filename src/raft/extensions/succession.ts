@@ -11,11 +11,11 @@ import { isQuorum } from '../ballot.js';
 import { isVoter } from '../configuration.js';
 import { configurationInForce } from '../log.js';
 import { longestTimeout, priorityOf } from '../options.js';
-import type { Progress } from '../replication/progress.js';
+import type { Progress, Distance } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
 import { writeMsOf, quorumWriteTimeoutMs } from './disks.js';
-import { estimateDistances, roundTripBetween, type Distance } from './distances.js';
+import { estimateDistances, roundTripBetween } from './distances.js';
 import { assignSlots } from './slots.js';
 
 /** Recomputes the successors' ranks. Learners get no rank, and no peer does if `rankedSuccessors` is off. */

@@ -5,7 +5,6 @@
 import { asLogIndex, type LogIndex, type NodeId } from '../brands.js';
 import { isSameStore } from '../configuration.js';
 import { noPeak, type Peak } from '../extensions/peak.js';
-import type { Distance } from '../extensions/distances.js';
 import type { AppendEntriesReply } from '../messages.js';
 import type { Time } from '../time.js';
 
@@ -22,6 +21,15 @@ export interface Batch {
   readonly prevIndex: LogIndex;
   readonly lastIndex: LogIndex;
   readonly bytes: number;
+}
+
+/** The position of one voter in the network. All times here are round trips, in ms. */
+export interface Distance {
+  readonly leaderMs: number;
+  /** How much longer than `leaderMs` a round trip often takes. */
+  readonly jitterMs: number;
+  /** The round trip to its nearest quorum without the leader, or infinity if it reaches none. */
+  quorumMs: number;
 }
 
 /** Invariant: `0 <= matchIndex < nextIndex <= last index of the leader's log + 1`. */

@@ -1,0 +1,91 @@
+/** The messages between a supervisor (`node-process.ts`) and the process of a node (`hosted-node.ts`). */
+import type { ErrorCode } from '../../base/errors.js';
+import type { Failure } from '../../base/failure.js';
+import { isRecord } from '../../base/guards.js';
+import type { FlatMessage } from '../../base/flat-entries.js';
+import type { Credentials } from '../../network/tls/credentials.js';
+import type { PortName } from '../../network/frames.js';
+import type { NodeId, Term } from '../../raft/brands.js';
+import type { NodeIncarnation, NodeSettings } from '../../supervision/node-thread.js';
+
+/** The methods of `NodeThread` that the supervisor can call remotely. */
+export type RemoteMethod =
+  | 'begin'
+  | 'deliver'
+  | 'tellRoster'
+  | 'peerExited'
+  | 'stallDisk'
+  | 'slowDisk'
+  | 'burden'
+  | 'hang'
+  | 'resume'
+  | 'stop';
+
+/** The settings that let other node processes connect to this one. */
+export interface ListenSettings {
+  /** The interface to listen on. `name` is the host name that peers connect to. */
+  readonly host: string;
+  readonly name: string;
+  /** The TLS credentials, or null if all nodes are on this machine. */
+  readonly credentials: Credentials | null;
+}
+
+/** A message from the supervisor. */
+export type ToHosted =
+  | { readonly type: 'start'; readonly settings: NodeSettings; readonly reach: ListenSettings }
+  | { readonly type: 'call'; readonly verb: RemoteMethod; readonly values: readonly unknown[] }
+  | { readonly type: 'port'; readonly port: PortName; readonly data: unknown }
+  /**
+   * Opens a socket channel to this incarnation of a peer. With `to: null`, messages go through the supervisor
+   * instead.
+   */
+  | {
+      readonly type: 'line';
+      readonly peer: NodeId;
+      readonly to: { readonly incarnation: number; readonly address: string } | null;
+    };
+
+/** A message to the supervisor. */
+export type FromHosted =
+  | ({ readonly type: 'opened'; readonly address: string } & Awaited<NodeIncarnation['opened']>)
+  | { readonly type: 'port'; readonly port: PortName; readonly data: unknown }
+  | { readonly type: 'outgoing'; readonly messages: readonly FlatMessage[]; readonly sentMs: number }
+  | {
+      readonly type: 'storeFailed';
+      readonly code: ErrorCode;
+      readonly error: string;
+      /** Earlier releases send and read only `code` and `error`. */
+      readonly failure?: Failure;
+    }
+  /** Reports the highest term and the total number of messages that were sent over sockets. */
+  | { readonly type: 'shown'; readonly term: Term; readonly sentDirect: number }
+  | {
+      readonly type: 'exited';
+      readonly reason: string;
+      readonly refused: {
+        readonly code: ErrorCode;
+        readonly message: string;
+      } | null;
+      /** Earlier releases send and read only `reason` and `refused`, whose texts include the stack. */
+      readonly failure?: Failure;
+    };
+
+const hostedTypes: Readonly<Record<FromHosted['type'], true>> = {
+  opened: true,
+  port: true,
+  outgoing: true,
+  storeFailed: true,
+  shown: true,
+  exited: true,
+};
+
+/** Tells a node process's own messages from those that Node.js or an injected agent sends on its channel. */
+export function isFromHosted(message: unknown): message is FromHosted {
+  return isRecord(message) && Object.hasOwn(hostedTypes, String(message['type']));
+}
+
+/** Creates the message that reports an exit. The parameters are those of `onExited`. */
+export function exitMessage(failure: Failure, refused: Failure | null = null): FromHosted {
+  const why = refused && { code: refused.code, message: refused.reason + refused.stack };
+  return { type: 'exited', reason: failure.reason + failure.stack, refused: why, failure };
+}
