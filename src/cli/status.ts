@@ -3,7 +3,7 @@ import { checkAddress } from '../options/address.js';
 import { readCertificate } from '../network/tls/credentials.js';
 import { refuseOption, resolveOptions } from '../options/option-table.js';
 import { warningDays } from '../replica/renewal.js';
-import { survey, type Member, type Survey } from '../replica/health/group-status.js';
+import { fetchGroupStatus, type Member, type GroupStatus } from '../replica/health/group-status.js';
 import { say, type Block } from '../report/blocks.js';
 import { renderText } from '../report/render/text.js';
 import type { CommandSpec } from './command.js';
@@ -52,7 +52,7 @@ export const status: CommandSpec = {
     if (certificate === null && (key ?? ca) !== null)
       refuseOption(key === null ? 'ca' : 'key', key ?? ca, 'to be used with `certificate`');
     checkAddress('address', address, certificate === null ? '`certificate` to be set' : null);
-    const found = await survey(
+    const found = await fetchGroupStatus(
       address,
       certificate === null ? null : readCertificate(certificate, { key, ca }),
     );
@@ -66,7 +66,7 @@ export const status: CommandSpec = {
   },
 };
 
-function blocksOf(found: Survey): Block[] {
+function blocksOf(found: GroupStatus): Block[] {
   const { members, leader, outsider } = found;
   const rows = members.map(
     ({ id, answers, role, connectedTo, lastLogIndex, appliedIndex, isBehind, version, certificate }) =>
@@ -99,7 +99,7 @@ function blocksOf(found: Survey): Block[] {
   ];
 }
 
-function headlineOf({ group, leader, members }: Survey): string {
+function headlineOf({ group, leader, members }: GroupStatus): string {
   if (members.every(({ version }) => version === null))
     return `The leader of ${group} is unknown: no replica reported its status.`;
   if (leader === null) return `No leader of ${group} is known.`;

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
 import type { ReplicaHealth } from '../../src/replica/health/health.js';
-import { survey, type Survey } from '../../src/replica/health/group-status.js';
+import { fetchGroupStatus, type GroupStatus } from '../../src/replica/health/group-status.js';
 import { manifest } from '../../src/base/version.js';
 import { eventually } from '../cluster/support.js';
 import { issue } from '../network/issuer.js';
@@ -59,14 +59,14 @@ test.serial(
       heartbeatMs: 100,
     });
     const address = group.members['a'] ?? '';
-    const until = (holds: (found: Survey) => boolean): Promise<void> =>
-      eventually(async () => holds(await survey(address, null)));
+    const until = (holds: (found: GroupStatus) => boolean): Promise<void> =>
+      eventually(async () => holds(await fetchGroupStatus(address, null)));
     await a?.propose({ set: 'x', to: 1 });
     await until(({ members }) =>
       members.every(({ problems, appliedIndex }) => problems.length === 0 && Number(appliedIndex) >= 2),
     );
     const well = await inProcess(['status', address, '--json']);
-    const { leader, members } = JSON.parse(well.stdout) as Survey;
+    const { leader, members } = JSON.parse(well.stdout) as GroupStatus;
     t.is(well.code, 0);
     t.like(await a?.waitForLeader(), { ...leader });
     t.deepEqual(
@@ -86,12 +86,12 @@ test.serial(
     const lastAddress = group.members[last] ?? '';
     await { a, b }[follower]?.stop();
     await eventually(async () => {
-      const found = await survey(lastAddress, null);
+      const found = await fetchGroupStatus(lastAddress, null);
       // During a stall, a replica may report no role, although it still leads.
       return found.leader === null && found.members.some(({ role }) => role !== null);
     });
     t.like(await inProcess(['status', lastAddress]), { code: 1, stderr: '' });
-    await t.throwsAsync(survey(group.members[follower] ?? '', null), {
+    await t.throwsAsync(fetchGroupStatus(group.members[follower] ?? '', null), {
       code: 'nodeDown',
       message: /connection refused/u,
     });
@@ -125,9 +125,11 @@ test.serial(
       new RegExp(`${(await a.status()).certificate?.endsAt.slice(0, 10)}.*expires in 1.0 days`, 'su'),
     );
     const of = (name: string) => makeCredentials(authority, { group: name, id: 'operator', days: 1 });
-    t.like(await survey(address, await of('g')), { leader: { id: 'a' } });
-    await t.throwsAsync(survey(address, await of('h')), { message: /certificate of another group/u });
-    await t.throwsAsync(survey(address, null), { message: /need --certificate/u });
+    t.like(await fetchGroupStatus(address, await of('g')), { leader: { id: 'a' } });
+    await t.throwsAsync(fetchGroupStatus(address, await of('h')), {
+      message: /certificate of another group/u,
+    });
+    await t.throwsAsync(fetchGroupStatus(address, null), { message: /need --certificate/u });
   },
 );
 
@@ -167,7 +169,9 @@ test.serial(
     };
     a.told = cutOff('a', `\u001B[2J\n${'x'.repeat(5_000)}`);
     b.told = cutOff('b');
-    const [ofA, ofB] = (await survey(a.address, null)).members.map(({ problems }) => problems.join());
+    const [ofA, ofB] = (await fetchGroupStatus(a.address, null)).members.map(({ problems }) =>
+      problems.join(),
+    );
     t.regex(ofA ?? '', /^it is not connected to b: ␛\[2J x{1,2000}$/u);
     t.regex(ofB ?? '', /^it is not connected to a: see `links`/u);
   },
@@ -190,10 +194,10 @@ test.serial('a replaced process that still runs is not shown instead of its succ
   old.told = knowing('b', 'old', { address: old.address, store: 'old' }, 1);
   a.told = knowing('a', 'of a', { address: successor.address, store: 'new' }, 5);
   successor.told = knowing('b', 'new', { address: successor.address, store: 'new' }, 4);
-  const { members, outsider } = await survey(old.address, null);
+  const { members, outsider } = await fetchGroupStatus(old.address, null);
   t.like(members[1], { id: 'b', address: successor.address, commitIndex: 4 });
   t.like(outsider, { id: 'b', address: old.address });
-  t.is((await survey(successor.address, null)).outsider, null);
+  t.is((await fetchGroupStatus(successor.address, null)).outsider, null);
 });
 
 test.serial('a state machine that is behind is marked, but is no problem', async (t) => {
@@ -201,7 +205,7 @@ test.serial('a state machine that is behind is marked, but is no problem', async
   const health = followerOf('a', 'a', { a: a.address });
   a.told = { ...health, node: { ...health.node, role: 'leader', isBehind: true } };
   t.regex((await inProcess(['status', a.address])).stdout, /5 \(behind\)/u);
-  t.like((await survey(a.address, null)).members[0], { isBehind: true, problems: [] });
+  t.like((await fetchGroupStatus(a.address, null)).members[0], { isBehind: true, problems: [] });
 });
 
 test.serial('responses are validated, shown as plain text, and fit 80 columns', async (t) => {
@@ -223,7 +227,7 @@ test.serial('responses are validated, shown as plain text, and fit 80 columns', 
     { members: [{ ...good.members[0], address: `${other.address}/path` }] },
   ]) {
     other.told = { ...good, ...wrong };
-    await t.throwsAsync(survey(other.address, null), { message: /is not a replica/u });
+    await t.throwsAsync(fetchGroupStatus(other.address, null), { message: /is not a replica/u });
   }
 });
 

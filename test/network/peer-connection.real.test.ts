@@ -10,7 +10,7 @@ import { helloHeader } from '../../src/network/hello.js';
 import { PeerConnection } from '../../src/network/peer-connection.js';
 import { versions } from '../../src/network/versions.js';
 import { asNodeId } from '../../src/raft/brands.js';
-import { survey } from '../../src/replica/health/group-status.js';
+import { fetchGroupStatus } from '../../src/replica/health/group-status.js';
 import { eventually } from '../cluster/support.js';
 import { SlowLinks } from '../replica/slow-links.js';
 import { End, freePorts, membersOf, deliveryOf } from './support.js';
@@ -162,7 +162,9 @@ for (const [fault, onData, explanation] of [
       await eventually(async () => explanation.test(a.network.links[0]?.problem ?? ''));
       t.notRegex(a.network.links[0]?.problem ?? '', aboutTls);
       t.deepEqual(a.refusals, []);
-      const error = await t.throwsAsync(survey(`127.0.0.1:${server.port}`, tls), { message: explanation });
+      const error = await t.throwsAsync(fetchGroupStatus(`127.0.0.1:${server.port}`, tls), {
+        message: explanation,
+      });
       t.notRegex(error.message, aboutTls);
     });
   }

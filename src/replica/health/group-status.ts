@@ -23,7 +23,7 @@ const timeoutMs = 3_000;
 const maxTextLength = 2_000;
 
 /** The status of a group. Its strings are sanitized and safe to print. */
-export interface Survey {
+export interface GroupStatus {
   readonly group: string;
   /** Null if no responding member knows a leader. */
   readonly leader: { readonly id: string; readonly term: number } | null;
@@ -71,8 +71,11 @@ interface MemberResponse extends Listed {
   readonly health: ReplicaHealth | null;
 }
 
-/** @throws {ElectorateError} `nodeDown` if no replica responds at that address. */
-export async function survey(address: string, credentials: Credentials | null): Promise<Survey> {
+/** Asks each member for its status. Rejects with `nodeDown` if no replica responds at `address`. */
+export async function fetchGroupStatus(
+  address: string,
+  credentials: Credentials | null,
+): Promise<GroupStatus> {
   const certified = credentials === null ? '' : checkCredentials(credentials, () => 'certificate').group;
   const first = await askMember({ id: null, group: certified, address }, credentials).catch(
     (error: unknown) => {
@@ -176,7 +179,7 @@ function progressOf({ health }: MemberResponse): number {
 }
 
 /** Returns the leader of the latest term. A node that denies being the leader overrides its followers. */
-function leaderIn(responses: ReadonlyMap<string, MemberResponse>): Survey['leader'] {
+function leaderIn(responses: ReadonlyMap<string, MemberResponse>): GroupStatus['leader'] {
   const named = [...responses.values()].flatMap(({ health }) => {
     const { leaderId: id = null, term = 0 } = health?.node ?? {};
     if (id === null) return [];

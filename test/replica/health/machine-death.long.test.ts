@@ -1,6 +1,6 @@
 /** Tests that a service and its probes learn of a state machine that dies. */
 import test from 'ava';
-import { survey } from '../../../src/replica/health/group-status.js';
+import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { eventually } from '../../cluster/support.js';
 import { collectWarnings } from '../../cluster/warnings.js';
 import { freePorts } from '../../network/support.js';
@@ -108,7 +108,7 @@ test.serial(
     t.is<unknown, number>(await follower.read(null as never), 0);
     const dead = replicas.find(({ id }) => id === leader?.id);
     await eventually(async () => (await dead?.status())?.supervised.lifecycle === 'restarting');
-    const { members } = await survey(group.members[follower.id] ?? '', null);
+    const { members } = await fetchGroupStatus(group.members[follower.id] ?? '', null);
     const problems = members.find(({ id }) => id === leader?.id)?.problems ?? [];
     t.regex(
       problems.join('\n'),

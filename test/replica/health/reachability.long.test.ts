@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import test from 'ava';
 import type { Replica } from '../../../src/replica/replica.js';
-import { survey } from '../../../src/replica/health/group-status.js';
+import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { electorate } from '../../cli/electorate.js';
 import { eventually } from '../../cluster/support.js';
 import { freePorts } from '../../network/support.js';
@@ -41,7 +41,7 @@ test.serial('an emptied disk reports the refusal and the remedy until it is remo
   t.like(probed, { status: 503, takingPart: 0 });
   t.regex(probed.body, refusal);
   await eventually(async () => {
-    const { members, outsider } = await survey(addressOfC, null);
+    const { members, outsider } = await fetchGroupStatus(addressOfC, null);
     return outsider === null && members.every(({ problems }) => refusal.test(problems.join()));
   });
   const { code, stdout } = await electorate(['status', addressOfA]);

@@ -7,7 +7,7 @@ import { Cluster } from '../../../src/cluster/cluster.js';
 import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
 import type { ReplicaOptions } from '../../../src/replica/options.js';
 import type { Replica } from '../../../src/replica/replica.js';
-import { survey } from '../../../src/replica/health/group-status.js';
+import { fetchGroupStatus } from '../../../src/replica/health/group-status.js';
 import { electorate } from '../../cli/electorate.js';
 import { eventually, quick, temporaryFolder } from '../../cluster/support.js';
 import { collectWarnings } from '../../cluster/warnings.js';
@@ -149,7 +149,7 @@ test.serial('adding, moving and removing a member, and replacing a disk, are qui
   await all.replica('a').changeMembers(all.group.members);
   await all.stop('d');
   await all.settle();
-  const { members } = await survey(all.group.members['a'] ?? '', null);
+  const { members } = await fetchGroupStatus(all.group.members['a'] ?? '', null);
   t.deepEqual(
     members.flatMap(({ problems }) => problems),
     [],
