@@ -53,7 +53,7 @@ export type {
 } from './options/cluster-options.js';
 export type { LogIndex, NodeId, Term } from './raft/brands.js';
 export type { JsonData, JsonValue } from './base/json-value.js';
-export type { Mandate } from './mandate/mandates.js';
+export type { Mandate } from './lease/service-lease.js';
 export type { ReplicaOptions, TlsOptions, TlsSource } from './replica/options.js';
 export type { CertificateStatus } from './replica/renewal.js';
 export { Replica, type ReplicaStatus } from './replica/replica.js';

@@ -4,7 +4,7 @@
  */
 import type { ClusterEvent } from '../src/supervision/events.js';
 import type { ErrorCode } from '../src/base/errors.js';
-import { endReasons, type EndReason } from '../src/mandate/shared-lease.js';
+import { endReasons, type EndReason } from '../src/lease/shared-lease.js';
 import type { Refusal } from '../src/network/refusal.js';
 import { waits } from '../src/text/waits.js';
 

@@ -6,7 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import { realImmediate } from '../base/time/real-timers.js';
-import type { Mandate, Mandates } from '../mandate/mandates.js';
+import type { Mandate, Mandates } from '../lease/service-lease.js';
 import type { Service } from '../raft/inputs.js';
 
 /**

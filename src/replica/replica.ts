@@ -27,10 +27,10 @@ import type { LinkStatus } from '../network/peer.js';
 import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
-import { Mandates, type Mandate } from '../mandate/mandates.js';
+import { Mandates, type Mandate } from '../lease/service-lease.js';
 import { changeMembers } from './change-members.js';
 import { atExit } from './exit.js';
-import { machineClocks } from '../mandate/suspension.js';
+import { machineClocks } from '../lease/suspension.js';
 import { LeaderWork, type Work } from './leader-work.js';
 import { warnOfLoopback } from './loopback.js';
 import {
@@ -48,7 +48,7 @@ import {
   type CertificateStatus,
 } from './renewal.js';
 import type { ReplicaSupervisor } from './supervisor.js';
-import { SharedLease } from '../mandate/shared-lease.js';
+import { SharedLease } from '../lease/shared-lease.js';
 
 /** The maximum time that an exiting process waits for its supervisor thread to notify the peers, in ms. */
 const longestExitMs = 1_000;

@@ -9,8 +9,8 @@ import type { LinkStatus } from '../network/peer.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ResolvedReplicaOptions } from './options.js';
 import type { CertificateStatus } from './renewal.js';
-import type { ClockOffsets } from '../mandate/suspension.js';
-import type { EndReason } from '../mandate/shared-lease.js';
+import type { ClockOffsets } from '../lease/suspension.js';
+import type { EndReason } from '../lease/shared-lease.js';
 
 /** `workerData` of the supervisor's thread. */
 export interface ReplicaInit {

@@ -29,8 +29,8 @@ import type { NodeId, Term } from '../raft/brands.js';
 import type { Configuration } from '../raft/configuration.js';
 import type { Service } from '../raft/inputs.js';
 import type { ConfigurationInForce } from '../raft/log.js';
-import { LeaseManager } from '../mandate/lease-manager.js';
-import { machineClocks } from '../mandate/suspension.js';
+import { LeaseManager } from '../lease/lease-manager.js';
+import { machineClocks } from '../lease/suspension.js';
 import { beforeAllEntries, Bootstrap } from './joining/bootstrap.js';
 import { introductionOf } from './joining/discovery.js';
 import { EventPort } from './event-port.js';
@@ -47,7 +47,7 @@ import { waitsForGroup } from './health/reachability.js';
 import { certificateStatus, type Certificate } from './renewal.js';
 import { gatherHealth, type ReplicaHealth } from './health/health.js';
 import { manifest } from '../base/version.js';
-import { SharedLease } from '../mandate/shared-lease.js';
+import { SharedLease } from '../lease/shared-lease.js';
 import { waits } from '../text/waits.js';
 
 /** How long a peer may take for its health report, in ms. It waits up to a second for its own node. */

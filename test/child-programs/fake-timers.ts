@@ -51,7 +51,7 @@ const options = {
   windUpMs: 50,
 };
 const replica = await Replica.start<ReplicatedMap<number>>(options);
-const { machineClocks } = await import('../../src/mandate/suspension.js');
+const { machineClocks } = await import('../../src/lease/suspension.js');
 await replica.waitForLeader();
 await replica.propose({ set: 'c', to: 3 });
 say(`replica reads ${JSON.stringify(await replica.read({ get: 'c' }))}`);

@@ -5,7 +5,7 @@
 import { actor } from './actor.js';
 import { client } from './client.js';
 import { machine } from './machine.js';
-import { mandate } from './mandate.js';
+import { lease } from './lease.js';
 import type { Mutant, MutantsByFile } from './mutant.js';
 import { network } from './network.js';
 import { raftElections } from './raft-elections.js';
@@ -23,7 +23,7 @@ export const mutants: MutantsByFile = merge([
   actor,
   client,
   machine,
-  mandate,
+  lease,
   network,
   raftElections,
   raftLeases,

@@ -11,7 +11,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   raft: ['raft/', 'scenarios/', 'cluster/simulator/slow-elections.', 'core-simulator/'],
   actor: ['actor/', 'replica/joining/replacement.'],
   base: ['actor/'],
-  mandate: ['mandate/', 'core-simulator/replicas.'],
+  lease: ['lease/', 'core-simulator/replicas.'],
   machine: ['machine/', 'machine/stuck.'],
   network: ['network/'],
   replica: ['replica/joining/replacement.'],

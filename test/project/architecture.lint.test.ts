@@ -41,7 +41,7 @@ test('code shared by the simulation and real threads uses no Node.js module, tim
       path,
     );
     // Shared memory behaves the same in one thread as across two.
-    const known = path === 'src/mandate/shared-lease.ts' ? ['SharedArrayBuffer', 'Atomics'] : [];
+    const known = path === 'src/lease/shared-lease.ts' ? ['SharedArrayBuffer', 'Atomics'] : [];
     t.deepEqual(
       impuritiesOf(text).filter((found) => !known.includes(found)),
       [],

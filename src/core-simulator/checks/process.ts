@@ -3,9 +3,9 @@
  * production lease code.
  */
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
-import { LeaseManager } from '../../mandate/lease-manager.js';
-import { Mandates, type Mandate } from '../../mandate/mandates.js';
-import { SharedLease } from '../../mandate/shared-lease.js';
+import { LeaseManager } from '../../lease/lease-manager.js';
+import { Mandates, type Mandate } from '../../lease/service-lease.js';
+import { SharedLease } from '../../lease/shared-lease.js';
 import type { Service } from '../../raft/inputs.js';
 import { configurationInForce, type ConfigurationInForce } from '../../raft/log.js';
 import type { Message } from '../../raft/messages.js';

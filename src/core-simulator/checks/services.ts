@@ -2,7 +2,7 @@
  * Gives each node of a world its own simulated process, which runs the production lease code. Checks that two
  * services never act as leader at the same time, and that their terms only increase.
  */
-import type { Mandate } from '../../mandate/mandates.js';
+import type { Mandate } from '../../lease/service-lease.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { ObserveEffect } from '../../raft/effects.js';
 import type { Input } from '../../raft/inputs.js';

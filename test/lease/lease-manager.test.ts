@@ -5,9 +5,9 @@
 import test from 'ava';
 import { nodeEventLoop } from '../../src/base/time/clock.js';
 import type { FlatMessage } from '../../src/base/flat-entries.js';
-import { LeaseManager } from '../../src/mandate/lease-manager.js';
-import { SharedLease, type EndReason } from '../../src/mandate/shared-lease.js';
-import { machineClocks } from '../../src/mandate/suspension.js';
+import { LeaseManager } from '../../src/lease/lease-manager.js';
+import { SharedLease, type EndReason } from '../../src/lease/shared-lease.js';
+import { machineClocks } from '../../src/lease/suspension.js';
 import { asLogIndex, asNodeId, asTerm, type Term } from '../../src/raft/brands.js';
 import type { Service } from '../../src/raft/inputs.js';
 import { FakeLoop } from '../actor/fake-loop.js';

@@ -1,8 +1,8 @@
 /** Mutants of the leader lease of a replica. */
 import type { MutantsByFile } from './mutant.js';
 
-export const mandate: MutantsByFile = {
-  'mandate/lease-manager.ts': [
+export const lease: MutantsByFile = {
+  'lease/lease-manager.ts': [
     ['every lapse of an unused lease causes an election', 'led.lapsedMs = nowMs', 'led.lapsedMs = -Infinity'],
     [
       'replicas: all promise the own timeout',
@@ -32,7 +32,7 @@ export const mandate: MutantsByFile = {
       'true ?',
     ],
   ],
-  'mandate/suspension.ts': [
+  'lease/suspension.ts': [
     ['replicas: a clock that is set is a suspension', 'sleptMs > marginMs', 'gainedMs > marginMs'],
     ['replicas: a suspension is not seen', 'Math.abs(gainedMs) <= marginMs', 'true'],
   ],

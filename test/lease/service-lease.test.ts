@@ -1,8 +1,8 @@
 /** The leader lease (`Mandate`) as the service sees it. The tests control the clocks. */
 import test, { type ExecutionContext } from 'ava';
-import { Mandates } from '../../src/mandate/mandates.js';
-import { SharedLease } from '../../src/mandate/shared-lease.js';
-import { readOffsets } from '../../src/mandate/suspension.js';
+import { Mandates } from '../../src/lease/service-lease.js';
+import { SharedLease } from '../../src/lease/shared-lease.js';
+import { readOffsets } from '../../src/lease/suspension.js';
 import { asTerm } from '../../src/raft/brands.js';
 import { FakeLoop } from '../actor/fake-loop.js';
 
