@@ -1,11 +1,12 @@
 /**
  * Decides how long a replica's service may act as leader, and ensures that no other replica can lead before
  * it has stopped. The lease manager runs in the supervisor thread and sees every message to and from the
- * node, so neither the node nor a busy service can break the lease.
+ * node, so neither the node nor a busy service can break that rule.
  *
- * The service may act for as long as a quorum's leases last. A message that would release the followers from
- * their leases (a vote for another node, or TimeoutNow) is held back until the service confirms that it was
- * told to stop, or until the lease expires.
+ * Each reply of a follower grants a follower lease, during which that follower votes for no other node. The leader
+ * lease, which is the service's right to act, lasts as long as the follower leases of a quorum. A message that would
+ * release the followers (a vote for another node, or TimeoutNow) is held back until the service confirms that it was
+ * told to stop, or until the leader lease expires.
  */
 import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import type { FlatMessage } from '../base/flat-entries.js';
@@ -20,14 +21,14 @@ import { readOffsets, type ClockOffsets, type MachineClocks } from './suspension
 import type { EndReason, SharedLease } from './shared-lease.js';
 
 /**
- * The fraction of each lease that the leader relies on. The rest is a margin for clocks that run faster while
+ * The fraction of each follower lease that the leader relies on. The rest is a margin for clocks that run faster while
  * they are being corrected.
  */
 const trustedShare = 0.8;
 
 /**
- * After a lapse, an unused lease must be renewed without a gap for this many election timeouts before the node
- * campaigns for a new mandate.
+ * After a lapse, the follower leases must be renewed without a gap for this many election timeouts before the node
+ * campaigns for a leader lease that its service does not want.
  */
 const steadyTimeouts = 5;
 
@@ -38,14 +39,12 @@ interface LeaseManagerDeps<M extends AnyMessage> {
   readonly id: NodeId;
   /** The random ID of this replica's store. */
   readonly storeName?: string | undefined;
-  /**
-   * This replica's election timeout, which is also the lease length assumed for a voter that reports none.
-   */
+  /** This replica's election timeout, which is also assumed for a follower lease of unknown length. */
   readonly timeoutMs: number;
   readonly hostPatienceMs: number;
   readonly loop: EventLoop;
   readonly clocks: MachineClocks;
-  /** The lease record in memory shared with the service thread. */
+  /** The leader lease, in memory shared with the service thread. */
   readonly lease: SharedLease;
   /** Tells the service that it may now act as leader of this term. */
   begin(term: Term, offsets: ClockOffsets): void;
@@ -57,26 +56,29 @@ interface LeaseManagerDeps<M extends AnyMessage> {
   send(messages: readonly M[], sentMs: number): void;
 }
 
+interface FollowerLease {
+  /** The end of the part that the leader relies on. */
+  readonly untilMs: number;
+  /** The full length, which messages and stores call `promiseMs`. */
+  readonly lengthMs: number;
+  readonly store: string | undefined;
+}
+
 /** The latest term in which this node is or was the leader. */
 interface LedTerm {
   readonly term: Term;
   readonly offsets: ClockOffsets;
-  /**
-   * The latest-expiring lease from each peer. `untilMs` is the end of its trusted part, and `promiseMs` is
-   * its full length.
-   */
-  readonly promises: Map<
-    NodeId,
-    { readonly untilMs: number; readonly promiseMs: number; readonly store: string | undefined }
-  >;
+  /** The latest-expiring follower lease of each peer. */
+  readonly followerLeases: Map<NodeId, FollowerLease>;
   /** Whether the first entry of the term is committed. */
   isReady: boolean;
-  /** When the quorum's leases expire, as of the last evaluation. 0 until a quorum has granted leases. */
+  /** When the quorum's follower leases expire, as of the last evaluation. 0 until a quorum has granted them. */
   quorumUntilMs: number;
-  /** The last time at which the quorum's leases were found expired. */
+  /** The last time at which the quorum's follower leases were found expired. */
   lapsedMs: number;
 }
 
+/** Grants, extends and ends the leader lease of one replica. */
 export class LeaseManager<M extends AnyMessage = FlatMessage> {
   readonly #deps: LeaseManagerDeps<M>;
   /** The node's current configuration, or null while the node is not running. */
@@ -87,13 +89,11 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   /** The service no longer acts as leader in this term or any earlier one. */
   #endedTerm = 0;
   #will: Service['will'] = 'unwilling';
-  /**
-   * The service state last reported to the node, or null if nothing has been reported since the node started.
-   */
+  /** The service state last reported to the node, or null if there was none since the node started. */
   #reported: Service | null = null;
   /**
    * Set while the service has been told to stop but has not confirmed it. The wait ends at `untilMs`, when
-   * the lease expires anyway.
+   * the leader lease expires anyway.
    */
   #ending: { readonly term: Term; readonly untilMs: number } | null = null;
   /** Messages and exit notices that are held back until the service has stopped. */
@@ -110,10 +110,10 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
    */
   setConfiguration(configuration: Configuration): void {
     this.#configuration = configuration;
-    // A lease binds only the store that granted it, and not a later store with the same member name.
-    for (const [id, { store }] of this.#led?.promises ?? []) {
+    // A follower lease binds only the store that granted it, and not a later store with the same member name.
+    for (const [id, { store }] of this.#led?.followerLeases ?? []) {
       const isMember = isVoter(configuration, id) || configuration.learners.includes(id);
-      if (!isMember || !matchesStore(configuration, id, store)) this.#led?.promises.delete(id);
+      if (!isMember || !matchesStore(configuration, id, store)) this.#led?.followerLeases.delete(id);
     }
     this.#evaluate();
   }
@@ -123,22 +123,23 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     return messages.filter((message) => this.#maySend(message, sentMs));
   }
 
-  /** Inspects a peer's messages for lease grants, before the node receives them. */
+  /** Inspects a peer's messages for follower leases, before the node receives them. */
   observeIncoming(from: NodeId, messages: readonly { readonly message: M }[]): void {
     if (this.#led === null) return;
-    const { promises, term } = this.#led;
-    const before = promises.get(from);
+    const { followerLeases, term } = this.#led;
+    const before = followerLeases.get(from);
     for (const { message } of messages) {
       if (message.type !== 'appendEntriesReply' || message.requestTerm !== term || message.term !== term)
         continue;
-      const { promiseMs = this.#deps.timeoutMs, fromStore: store } = message;
+      const { promiseMs: lengthMs = this.#deps.timeoutMs, fromStore: store } = message;
       if (this.#configuration !== null && !matchesStore(this.#configuration, from, store)) continue;
-      if (!Number.isFinite(message.sent?.nowMs) || !isPromiseMs(promiseMs) || promiseMs === 0) continue;
+      if (!Number.isFinite(message.sent?.nowMs) || !isPromiseMs(lengthMs) || lengthMs === 0) continue;
       // The reply echoes this process's own send time, so a time in the future is invalid and is clamped.
-      const untilMs = Math.min(message.sent.nowMs, this.#deps.loop.nowMs()) + trustedShare * promiseMs;
-      if (untilMs > (promises.get(from)?.untilMs ?? 0)) promises.set(from, { untilMs, promiseMs, store });
+      const untilMs = Math.min(message.sent.nowMs, this.#deps.loop.nowMs()) + trustedShare * lengthMs;
+      if (untilMs > (followerLeases.get(from)?.untilMs ?? 0))
+        followerLeases.set(from, { untilMs, lengthMs, store });
     }
-    if (promises.get(from) !== before) this.#evaluate();
+    if (followerLeases.get(from) !== before) this.#evaluate();
   }
 
   /**
@@ -171,7 +172,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     return this.#acting !== null && this.#deps.lease.untilMs > this.#deps.loop.nowMs();
   }
 
-  /** Sets whether the service wants to lead. It gets no new mandate while it is shutting down. */
+  /** Sets whether the service wants to lead. It gets no new leader lease while it is shutting down. */
   setWill(will: Service['will']): void {
     this.#will = will;
     this.#evaluate();
@@ -211,7 +212,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     this.#led = {
       term,
       offsets: readOffsets(clocks, () => loop.nowMs()),
-      promises: new Map(),
+      followerLeases: new Map(),
       isReady: false,
       quorumUntilMs: 0,
       lapsedMs: Number.NEGATIVE_INFINITY,
@@ -219,7 +220,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   }
 
   /**
-   * Re-evaluates the lease: grants, extends or ends it, and reports the service state to the node. Called
+   * Re-evaluates the leader lease: grants, extends or ends it, and reports the service state to the node. Called
    * after every change and on a timer.
    */
   #evaluate(): void {
@@ -227,7 +228,7 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     const nowMs = loop.nowMs();
     const isHostSilent = nowMs - lease.hostHeardMs > hostPatienceMs;
     this.#trackQuorum(nowMs);
-    // Never extend the lease of a service whose event loop is blocked, whatever the peers reply.
+    // Never extend the leader lease of a service whose event loop is blocked, whatever the peers reply.
     if (!isHostSilent) this.#grant(nowMs);
     else if (this.#acting !== null) this.#end(this.#acting, 'hostSilent');
     if (this.#ending !== null && this.#ending.untilMs <= nowMs) this.#release();
@@ -249,14 +250,15 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     if (led.quorumUntilMs > 0 && led.quorumUntilMs <= nowMs) led.lapsedMs = nowMs;
     const ownMs = matchesStore(configuration, id, storeName) ? Number.POSITIVE_INFINITY : 0;
     led.quorumUntilMs = quorumValue(configuration, (voter) =>
-      voter === id ? ownMs : (led.promises.get(voter)?.untilMs ?? 0),
+      voter === id ? ownMs : (led.followerLeases.get(voter)?.untilMs ?? 0),
     );
   }
 
   /**
-   * The node steps down and campaigns when it learns that the mandate of its term has ended. On a starved
-   * machine that election stops all writes for seconds, and the next lease lapses again. If the service does
-   * not want to lead, the election therefore waits until leases are steady. The mandate stays ended meanwhile.
+   * The node steps down and campaigns when it learns that the leader lease of its term has ended. On a starved
+   * machine that election stops all writes for seconds, and the next leader lease lapses again. If the service
+   * does not want to lead, the election therefore waits until the follower leases are steady. The leader lease stays
+   * ended meanwhile.
    */
   #endedTermToReport(nowMs: number): number {
     const led = this.#led;
@@ -266,15 +268,15 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
   }
 
   /**
-   * Sets the service's lease to what a quorum of the current voters has granted, which may be longer or
+   * Sets the leader lease to what a quorum of the current voters has granted, which may be longer or
    * shorter than before.
    */
   #grant(nowMs: number): void {
     const { begin, id, storeName, lease, timeoutMs } = this.#deps;
     const configuration = this.#configuration;
     if (configuration === null || this.#led === null || this.#led.term <= this.#endedTerm) return;
-    const { isReady, offsets, promises, quorumUntilMs: untilMs, term } = this.#led;
-    // A sole voter needs no leases, but must wait until the configuration that makes it the sole voter is
+    const { isReady, offsets, followerLeases, quorumUntilMs: untilMs, term } = this.#led;
+    // A sole voter needs no follower leases, but must wait until the configuration that makes it the sole voter is
     // committed.
     if (isSoleVoter(configuration, id, storeName) && !isReady && this.#acting === null) return;
     if (untilMs <= nowMs) {
@@ -282,10 +284,10 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
       return;
     }
     if (this.#acting === null && this.#will === 'shuttingDown') return;
-    const counted = [...promises].filter(
-      ([voter, promise]) => isVoter(configuration, voter) && promise.untilMs >= untilMs,
+    const counted = [...followerLeases].filter(
+      ([voter, granted]) => isVoter(configuration, voter) && granted.untilMs >= untilMs,
     );
-    const lengthsMs = counted.map(([, { promiseMs }]) => promiseMs);
+    const lengthsMs = counted.map(([, { lengthMs }]) => lengthMs);
     lease.grant(term, untilMs, counted.length === 0 ? timeoutMs : Math.min(...lengthsMs));
     if (this.#acting === null) begin(term, offsets);
     this.#acting = term;
@@ -308,9 +310,8 @@ export class LeaseManager<M extends AnyMessage = FlatMessage> {
     if (this.#acting !== term) return;
     const { end, loop, lease } = this.#deps;
     this.#acting = null;
-    // A sole voter's lease never expires and its service may hang forever, so limit the wait to one lease
-    // length.
-    const untilMs = Number.isFinite(lease.untilMs) ? lease.untilMs : loop.nowMs() + lease.promiseMs;
+    // A sole voter's leader lease never expires and its service may hang forever, so limit the wait.
+    const untilMs = Number.isFinite(lease.untilMs) ? lease.untilMs : loop.nowMs() + lease.lengthMs;
     this.#ending = { term, untilMs };
     lease.end(reason);
     end(term, reason);

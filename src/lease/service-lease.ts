@@ -1,6 +1,4 @@
-/**
- * The service thread's view of the leader lease. The replica gets one `Mandate` for each term that it leads.
- */
+/** The service thread's view of the leader lease. */
 import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 import { ElectorateError } from '../base/errors.js';
 import type { Term } from '../raft/brands.js';
@@ -35,7 +33,7 @@ export interface Mandate {
   isCurrent(): boolean;
 }
 
-interface MandatesDeps {
+interface ServiceLeaseDeps {
   /** The event loop of the service thread. */
   readonly loop: EventLoop;
   readonly clocks: MachineClocks;
@@ -45,11 +43,12 @@ interface MandatesDeps {
   confirm(term: Term): void;
 }
 
-/** The longest system suspend that does not end a mandate, as a fraction of the lease length. */
+/** The longest system suspend that does not end the leader lease, as a fraction of its length. */
 const sleepShare = 0.1;
 
-export class Mandates {
-  readonly #deps: MandatesDeps;
+/** Creates one `Mandate` for each term that the replica leads, and aborts it when the leader lease ends. */
+export class ServiceLease {
+  readonly #deps: ServiceLeaseDeps;
   #cancelLiveness: Cancel = () => {};
   #current: { readonly mandate: Mandate; readonly end: AbortController; offsets: ClockOffsets } | null = null;
   #cancelCheck: Cancel = () => {};
@@ -59,7 +58,7 @@ export class Mandates {
    */
   #endedTerm = 0;
 
-  constructor(deps: MandatesDeps) {
+  constructor(deps: ServiceLeaseDeps) {
     this.#deps = deps;
     this.#reportLiveness();
   }
@@ -69,8 +68,8 @@ export class Mandates {
   }
 
   /**
-   * Starts the mandate for a term.
-   * @param offsets the clock offsets from before the first lease of the term was requested
+   * Starts the leader lease of a term, and creates its `Mandate`.
+   * @param offsets the clock offsets from before the first follower lease of the term was requested
    */
   begin(term: Term, offsets: ClockOffsets): void {
     if (term <= this.#endedTerm) return;
@@ -112,27 +111,24 @@ export class Mandates {
     this.#cancelLiveness = loop.after(Math.min(1_000, hostPatienceMs / 4), () => this.#reportLiveness());
   }
 
-  /** Checks the mandate now, and again before its lease can expire, until it ends. */
+  /** Checks the leader lease now, and again before it can expire, until it ends. */
   #watch(): void {
     this.#cancelCheck();
     this.#check();
     if (this.#current === null) return;
     const { loop, lease } = this.#deps;
     const leftMs = lease.untilMsOf(this.#current.mandate.term) - loop.nowMs();
-    this.#cancelCheck = loop.after(Math.max(0, Math.min(leftMs, lease.promiseMs / 2)), () => this.#watch());
+    this.#cancelCheck = loop.after(Math.max(0, Math.min(leftMs, lease.lengthMs / 2)), () => this.#watch());
   }
 
-  /**
-   * Ends the mandate if its lease has expired or the machine was suspended, without waiting for the
-   * supervisor.
-   */
+  /** Ends the leader lease if it has expired or the machine was suspended, without waiting for the supervisor. */
   #check(): void {
     if (this.#current === null) return;
     const { term } = this.#current.mandate;
     const { clocks, loop, lease } = this.#deps;
-    const { promiseMs } = lease;
+    const { lengthMs } = lease;
     const leftMs = lease.untilMsOf(term) - loop.nowMs();
-    const offsets = offsetsIfAwake(this.#current.offsets, sleepShare * promiseMs, clocks, () => loop.nowMs());
+    const offsets = offsetsIfAwake(this.#current.offsets, sleepShare * lengthMs, clocks, () => loop.nowMs());
     if (offsets === null) return this.end(term, 'suspended');
     if (leftMs <= 0) return this.end(term, lease.endReason ?? 'unconfirmed');
     this.#current.offsets = offsets;

@@ -32,8 +32,8 @@ export class SharedLease {
   }
 
   /** Grants or extends the lease for a term. Only the supervisor thread calls this. */
-  grant(term: Term, untilMs: number, promiseMs: number): void {
-    Atomics.store(this.#cells, 4, toMicroseconds(promiseMs));
+  grant(term: Term, untilMs: number, lengthMs: number): void {
+    Atomics.store(this.#cells, 4, toMicroseconds(lengthMs));
     if (Number(Atomics.load(this.#cells, 0)) !== term) {
       // Clear the expiry first, so that a reader never sees the new term with the old term's expiry.
       Atomics.store(this.#cells, 1, 0n);
@@ -55,8 +55,8 @@ export class SharedLease {
     return reasons[Number(Atomics.load(this.#cells, 3)) - 1] ?? null;
   }
 
-  /** The length of the shortest lease that counts towards the quorum. Safety margins are fractions of it. */
-  get promiseMs(): number {
+  /** The length of the shortest follower lease in the quorum. Safety margins are fractions of it. */
+  get lengthMs(): number {
     return Number(Atomics.load(this.#cells, 4)) / 1_000;
   }
 

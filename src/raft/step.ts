@@ -61,7 +61,7 @@ import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-leas
 import { handleResendTimeout, stopResending } from './extensions/resend.js';
 import { handleProbe } from './extensions/survey.js';
 import { leaveGroup } from './roles.js';
-import { stepDownAfterMandate } from './extensions/service.js';
+import { stepDownAfterLeaderLease } from './extensions/service.js';
 import { endBackoffIfSteady, transferIfPreferred } from './extensions/preference.js';
 import {
   handleSnapshotDiscarded,
@@ -99,7 +99,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
     if (state.leadership?.isChanging) advanceChange(turn);
     if (state.leadership?.ready && state.leadership.reads.length > 0) resolveReads(turn, state.leadership);
     if (state.transfer !== null) continueTransfer(turn, state.transfer);
-    if (state.currentTerm <= state.service.endedTerm) stepDownAfterMandate(turn);
+    if (state.currentTerm <= state.service.endedTerm) stepDownAfterLeaderLease(turn);
     if (state.waiting.length > 0 && !mustHold(state)) releaseProposals(turn);
     if (state.timers.resend.armed || state.timeoutNow !== null) stopResending(turn);
   } else if (input.type === 'propose') {

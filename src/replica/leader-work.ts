@@ -6,7 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import { realImmediate } from '../base/time/real-timers.js';
-import type { Mandate, Mandates } from '../lease/service-lease.js';
+import type { Mandate, ServiceLease } from '../lease/service-lease.js';
 import type { Service } from '../raft/inputs.js';
 
 /**
@@ -32,7 +32,7 @@ interface Loop extends Disposable {
 }
 
 export class LeaderWork {
-  readonly #mandates: Mandates;
+  readonly #lease: ServiceLease;
   readonly #running = new Set<Running>();
   /** Tracks which callback the current async context belongs to. */
   readonly #within = new AsyncLocalStorage<Running>();
@@ -47,8 +47,8 @@ export class LeaderWork {
   readonly #reportWill: (will: Service['will']) => void;
   #will: Service['will'] = 'unwilling';
 
-  constructor(mandates: Mandates, reportWill: (will: Service['will']) => void) {
-    this.#mandates = mandates;
+  constructor(lease: ServiceLease, reportWill: (will: Service['will']) => void) {
+    this.#lease = lease;
     this.#reportWill = reportWill;
   }
 
@@ -71,7 +71,7 @@ export class LeaderWork {
   async after(term: number, signal: AbortSignal | undefined): Promise<Mandate | null> {
     return await this.#until(() => {
       if (this.#closed) return null;
-      const { current } = this.#mandates;
+      const { current } = this.#lease;
       return current !== null && current.term > term && this.#ends === 0 && current.isCurrent()
         ? current
         : undefined;
@@ -141,7 +141,7 @@ export class LeaderWork {
 
   close(): void {
     this.#closed = true;
-    this.#mandates.close();
+    this.#lease.close();
     this.notify();
   }
 

@@ -27,7 +27,7 @@ import type { LinkStatus } from '../network/peer.js';
 import { asNodeId, type NodeId, type Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
-import { Mandates, type Mandate } from '../lease/service-lease.js';
+import { ServiceLease, type Mandate } from '../lease/service-lease.js';
 import { changeMembers } from './change-members.js';
 import { atExit } from './exit.js';
 import { machineClocks } from '../lease/suspension.js';
@@ -110,7 +110,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   readonly #thread: SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>;
   /** The random id of the replica's store. */
   readonly #store: string;
-  readonly #mandates: Mandates;
+  readonly #lease: ServiceLease;
   readonly #work: LeaderWork;
   readonly #nodes: Nodes;
   readonly #exitSockets = new ExitSocketHolder();
@@ -147,14 +147,14 @@ export class Replica<M = undefined> implements AsyncDisposable {
     this.options = options;
     this.#store = store;
     const lease = SharedLease.allocate();
-    this.#mandates = new Mandates({
+    this.#lease = new ServiceLease({
       loop: callerEventLoop,
       clocks: machineClocks,
       lease: new SharedLease(lease),
       hostPatienceMs: options.hostPatienceMs,
       confirm: (term) => this.#notify((supervisor) => supervisor.confirmEnd(term)),
     });
-    this.#work = new LeaderWork(this.#mandates, (will) =>
+    this.#work = new LeaderWork(this.#lease, (will) =>
       this.#notify((supervisor) => supervisor.setWill(will)),
     );
     this.#thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
@@ -165,7 +165,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
         onExited: (error) => {
           this.#forgetExit();
           this.#end(error);
-          // The signal has aborted and no mandate can follow, so the peers may elect a leader at once.
+          // The signal has aborted and no leader lease can follow, so the peers may elect a leader at once.
           this.#exitSockets.close();
         },
       },
@@ -434,7 +434,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     const { node: supervised, ...process } = await this.#call((supervisor) => supervisor.status());
     const node = await this.#nodeStatus();
     const { current: leader } = this.#nodes;
-    const isLeading = this.#mandates.current?.isCurrent() ?? false;
+    const isLeading = this.#lease.current?.isCurrent() ?? false;
     return { id: this.id, leader, isLeading, node, supervised, ...process };
   }
 
@@ -500,13 +500,13 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   /**
-   * Ends the service's mandate while the node remains Raft leader. Returns the term, or null if this replica
+   * Ends the leader lease while the node remains Raft leader. Returns the term, or null if this replica
    * is not the leader.
    */
   #resign(): Term | null {
     const { current } = this.#nodes;
-    const term = this.#mandates.current?.term ?? (current?.id === this.id ? current.term : null);
-    if (term !== null) this.#mandates.end(term, 'handedOver');
+    const term = this.#lease.current?.term ?? (current?.id === this.id ? current.term : null);
+    if (term !== null) this.#lease.end(term, 'handedOver');
     return term;
   }
 
@@ -547,7 +547,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
 
   /**
    * Runs in the process's `exit` event. It aborts the signal before notifying the peers. This thread handles
-   * no more messages and cannot get another mandate, so the peers may elect a leader once the process is gone.
+   * no more messages and cannot get another leader lease, so the peers may elect a leader once the process is gone.
    *
    * @param isLast Whether no exit handler of the service follows. Otherwise the node keeps leading meanwhile.
    */
@@ -555,7 +555,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
     this.#endWait();
     // Keep the node from campaigning again just before the process exits.
     this.#notify((supervisor) => supervisor.setWill('shuttingDown'));
-    this.#mandates.close();
+    this.#lease.close();
     if (!isLast) return;
     const goodbyeSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
     this.#notify((supervisor) => supervisor.leave(goodbyeSent, this.#exitSockets.watchers));
@@ -589,11 +589,11 @@ export class Replica<M = undefined> implements AsyncDisposable {
         return warn(message.message);
       case 'openExitSocket':
         return void this.#exitSockets.open(message.order).catch(() => {});
-      case 'mandateBegan':
-        this.#mandates.begin(message.term, message.offsets);
+      case 'leaseBegan':
+        this.#lease.begin(message.term, message.offsets);
         return this.#work.notify();
-      case 'mandateEnded':
-        return this.#mandates.end(message.term, message.reason);
+      case 'leaseEnded':
+        return this.#lease.end(message.term, message.reason);
       default:
         return unreachable(message);
     }

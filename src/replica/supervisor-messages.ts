@@ -36,9 +36,9 @@ export type FromReplica =
   /** The service's thread must open an exit socket. */
   | { readonly type: 'openExitSocket'; readonly order: ExitSocketOrder }
   /** The service may act as leader of this term. */
-  | { readonly type: 'mandateBegan'; readonly term: Term; readonly offsets: ClockOffsets }
+  | { readonly type: 'leaseBegan'; readonly term: Term; readonly offsets: ClockOffsets }
   /** The service must stop acting as leader, and confirm that it has. */
-  | { readonly type: 'mandateEnded'; readonly term: Term; readonly reason: EndReason };
+  | { readonly type: 'leaseEnded'; readonly term: Term; readonly reason: EndReason };
 
 /** The fields of a replica's status that come from the supervisor thread. */
 export interface ProcessStatus {

@@ -332,8 +332,8 @@ export class ReplicaSupervisor {
       loop: nodeEventLoop,
       lease: new SharedLease(lease),
       notify: (service) => this.#thread?.setService(service),
-      begin: (term, offsets) => this.#events.post({ type: 'mandateBegan', term, offsets }),
-      end: (term, reason) => this.#events.post({ type: 'mandateEnded', term, reason }),
+      begin: (term, offsets) => this.#events.post({ type: 'leaseBegan', term, offsets }),
+      end: (term, reason) => this.#events.post({ type: 'leaseEnded', term, reason }),
       send: (messages, sentMs) => this.#router.route(id, this.#node.status.incarnation, messages, sentMs),
     });
   }

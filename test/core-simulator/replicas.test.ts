@@ -55,7 +55,7 @@ class Group {
   get acting(): string {
     const processes = this.world.nodes.filter(({ up }) => up).map((node) => this.#replicas.processOf(node));
     return processes
-      .flatMap(({ acts, mandates, node }) => (acts ? `${node.id}@${mandates.current?.term}` : []))
+      .flatMap(({ acts, serviceLease, node }) => (acts ? `${node.id}@${serviceLease.current?.term}` : []))
       .join();
   }
 

@@ -244,11 +244,11 @@ test('each voter counts with the latest expiry of any of its replies, using the 
   for (const nothing of [0, -1, '500', Number.NaN, 1e300]) scene.replies(b, 3, 1_000, nothing);
   t.deepEqual(scene.begun, []);
   scene.replies(b, 3, 1_000, 20);
-  t.like(scene.lease, { untilMs: 1_016, promiseMs: 20 });
+  t.like(scene.lease, { untilMs: 1_016, lengthMs: 20 });
   scene.replies(b, 3, 1_000, 1_000);
   scene.nowMs = 1_010;
   scene.replies(b, 3, 1_010, 20);
-  t.like(scene.lease, { untilMs: 1_800, promiseMs: 1_000 });
+  t.like(scene.lease, { untilMs: 1_800, lengthMs: 1_000 });
 });
 
 test('a sole voter’s lease gets an expiry when other voters are added, and loses it when they are removed', (t) => {

@@ -1,6 +1,6 @@
 /** The leader lease (`Mandate`) as the service sees it. The tests control the clocks. */
 import test, { type ExecutionContext } from 'ava';
-import { Mandates } from '../../src/lease/service-lease.js';
+import { ServiceLease } from '../../src/lease/service-lease.js';
 import { SharedLease } from '../../src/lease/shared-lease.js';
 import { readOffsets } from '../../src/lease/suspension.js';
 import { asTerm } from '../../src/raft/brands.js';
@@ -16,26 +16,26 @@ function service(t: ExecutionContext, { hasUptime = true } = {}) {
   };
   const lease = new SharedLease(SharedLease.allocate());
   const loop = new FakeLoop(nowMs());
-  const mandates = new Mandates({ loop, clocks, lease, hostPatienceMs: 60_000, confirm: () => {} });
-  t.teardown(() => mandates.close());
+  const serviceLease = new ServiceLease({ loop, clocks, lease, hostPatienceMs: 60_000, confirm: () => {} });
+  t.teardown(() => serviceLease.close());
   const offsets = readOffsets(clocks, nowMs);
-  const begin = (term: number, promiseMs = 500) => {
-    lease.grant(asTerm(term), nowMs() + promiseMs, promiseMs);
-    mandates.begin(asTerm(term), offsets);
-    return mandates.current;
+  const begin = (term: number, lengthMs = 500) => {
+    lease.grant(asTerm(term), nowMs() + lengthMs, lengthMs);
+    serviceLease.begin(asTerm(term), offsets);
+    return serviceLease.current;
   };
-  return { machine, mandates, begin };
+  return { machine, serviceLease, begin };
 }
 
 test('a mandate that arrives after the service has resigned from its term never begins, and the next one does', (t) => {
-  const { begin, mandates } = service(t);
-  mandates.end(asTerm(5), 'handedOver');
+  const { begin, serviceLease } = service(t);
+  serviceLease.end(asTerm(5), 'handedOver');
   t.is(begin(5), null);
   const mandate = begin(6);
   t.is(mandate?.term, asTerm(6));
-  mandates.end(asTerm(6), 'handedOver');
+  serviceLease.end(asTerm(6), 'handedOver');
   t.true(mandate?.signal.aborted);
-  t.is(mandates.current, null);
+  t.is(serviceLease.current, null);
 });
 
 test('a wall clock adjustment is not taken for a suspension, and does not hide one', (t) => {
@@ -61,12 +61,12 @@ test('without an uptime clock, a forward jump of the wall clock ends the mandate
 });
 
 test('a system sleep of a tenth of the effective lease ends the mandate', (t) => {
-  for (const [promiseMs, isCurrent] of [
+  for (const [lengthMs, isCurrent] of [
     [500, true],
     [300, false],
   ] as const) {
     const { begin, machine } = service(t);
-    const mandate = begin(1, promiseMs);
+    const mandate = begin(1, lengthMs);
     machine.sleptMs = 40;
     t.is(mandate?.isCurrent(), isCurrent);
   }

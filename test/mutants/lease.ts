@@ -5,8 +5,8 @@ export const lease: MutantsByFile = {
   'lease/lease-manager.ts': [
     ['every lapse of an unused lease causes an election', 'led.lapsedMs = nowMs', 'led.lapsedMs = -Infinity'],
     [
-      'replicas: all promise the own timeout',
-      'trustedShare * promiseMs',
+      'replicas: every follower lease lasts the timeout of the leader',
+      'trustedShare * lengthMs',
       'trustedShare * this.#deps.timeoutMs',
     ],
     [

@@ -25,7 +25,7 @@ export const raftLeases: MutantsByFile = {
     ['replicas: heartbeats wait for the write of a promise', 'isPromise: true,', ''],
   ],
   'raft/extensions/service.ts': [
-    ['replicas: the end of a mandate is final', 'if (leadership === null) return;', 'return;'],
+    ['replicas: the end of a leader lease is final', 'if (leadership === null) return;', 'return;'],
     ['replicas: a term is given up while the work shuts down', "service.will === 'shuttingDown' || ", ''],
     ['replicas: a service that hangs is elected again', 'if (!othersGoFirst)', 'if (true)'],
   ],

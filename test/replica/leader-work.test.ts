@@ -1,13 +1,13 @@
 /** What a replica's loops and callbacks report as its willingness. */
 import test from 'ava';
 import { realImmediate } from '../../src/base/time/real-timers.js';
-import type { Mandates } from '../../src/lease/service-lease.js';
+import type { ServiceLease } from '../../src/lease/service-lease.js';
 import { asTerm } from '../../src/raft/brands.js';
 import { LeaderWork } from '../../src/replica/leader-work.js';
 
 function start() {
   const wills: string[] = [];
-  const work = new LeaderWork({} as Mandates, (will) => wills.push(will));
+  const work = new LeaderWork({} as ServiceLease, (will) => wills.push(will));
   const end = new AbortController();
   const reported = async (): Promise<string[]> => {
     work.notify();

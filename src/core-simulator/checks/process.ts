@@ -4,7 +4,7 @@
  */
 import type { Cancel, EventLoop } from '../../base/time/event-loop.js';
 import { LeaseManager } from '../../lease/lease-manager.js';
-import { Mandates, type Mandate } from '../../lease/service-lease.js';
+import { ServiceLease, type Mandate } from '../../lease/service-lease.js';
 import { SharedLease } from '../../lease/shared-lease.js';
 import type { Service } from '../../raft/inputs.js';
 import { configurationInForce, type ConfigurationInForce } from '../../raft/log.js';
@@ -23,7 +23,7 @@ export class SimulatedProcess {
   readonly supervisor: ThreadLoop;
   readonly service: ThreadLoop;
   readonly leaseManager: LeaseManager<Message>;
-  readonly mandates: Mandates;
+  readonly serviceLease: ServiceLease;
   /**
    * Whether the process behaves like version 0.1.0, which reports no lease length, assumes its own timeout
    * for peers, is always willing to lead, and gives up a term by withholding heartbeats.
@@ -32,7 +32,7 @@ export class SimulatedProcess {
   will: Service['will'] = 'willing';
   /** How far the machine's wall clock has been set forward. */
   aheadMs = 0;
-  /** The machine's total suspend time when the current mandate started. */
+  /** The machine's total suspend time when the current leader lease started. */
   sleptNs = 0;
   readonly #world: World;
   #members: ConfigurationInForce | null = null;
@@ -53,7 +53,7 @@ export class SimulatedProcess {
       hostPatienceMs: hostPatience * timeoutMs,
       clocks: { uptimeMs, calendarMs: () => uptimeMs() + this.aheadMs },
     };
-    this.mandates = new Mandates({
+    this.serviceLease = new ServiceLease({
       ...shared,
       loop: service,
       confirm: (term) => supervisor.soon(() => this.leaseManager.confirm(term)),
@@ -66,11 +66,11 @@ export class SimulatedProcess {
       loop: supervisor,
       begin: (term, offsets) =>
         service.soon(() => {
-          this.mandates.begin(term, offsets);
+          this.serviceLease.begin(term, offsets);
           this.sleptNs = node.sleptNs;
-          if (this.mandates.current?.term === term) onBegun(this.mandates.current);
+          if (this.serviceLease.current?.term === term) onBegun(this.serviceLease.current);
         }),
-      end: (term, reason) => service.soon(() => this.mandates.end(term, reason)),
+      end: (term, reason) => service.soon(() => this.serviceLease.end(term, reason)),
       notify: (update) => {
         if (this.isOld) this.#mutedTerm = update.endedTerm;
         else supervisor.soon(() => world.updateService(node.id, update));
@@ -86,9 +86,9 @@ export class SimulatedProcess {
     return this.node.up && this.node.epoch === this.epoch;
   }
 
-  /** Whether the service is acting as leader: it has a mandate and its thread is running. */
+  /** Whether the service is acting as leader: it holds the leader lease and its thread is running. */
   get acts(): boolean {
-    return this.isAlive && !this.service.isStalled && this.mandates.current !== null;
+    return this.isAlive && !this.service.isStalled && this.serviceLease.current !== null;
   }
 
   /**
@@ -119,8 +119,8 @@ export class SimulatedProcess {
   /** Simulates `transferLeadership()` with a graceful shutdown that takes `forMs`. */
   windUp(forMs: number): void {
     this.#interrupt('shuttingDown', () => {
-      const { current } = this.mandates;
-      if (current !== null) this.mandates.end(current.term, 'handedOver');
+      const { current } = this.serviceLease;
+      if (current !== null) this.serviceLease.end(current.term, 'handedOver');
       this.service.after(forMs, () => {
         this.#setWill('willing');
         this.#world.transfer(this.node.id);

@@ -99,7 +99,7 @@ export abstract class Services implements Interceptor {
   injectServiceFault(fault: ServiceFault, node: SimulatedNode): void {
     const { id } = node;
     const process = this.processOf(node);
-    const { mandates, service, supervisor } = process;
+    const { serviceLease, service, supervisor } = process;
     switch (fault.type) {
       case 'freeze':
         for (const thread of [service, supervisor]) thread.stall(fault.forMs);
@@ -115,7 +115,7 @@ export abstract class Services implements Interceptor {
         // A suspend is undetectable if the wall clock is set back by the same amount between two checks, so
         // avoid that case.
         process.aheadMs += process.acts ? fault.byMs : Math.abs(fault.byMs);
-        if (process.acts) mandates.current?.isCurrent();
+        if (process.acts) serviceLease.current?.isCurrent();
         return;
       default:
         unreachable(fault);
@@ -149,12 +149,12 @@ export abstract class Services implements Interceptor {
   #checkSingleLeader(): void {
     for (const {
       acts,
-      mandates: { current },
+      serviceLease: { current },
       node,
       sleptNs,
     } of this.processes) {
       if (!acts || current === null || current.term === this.#lastTerm) continue;
-      // After a suspend, a service learns that its mandate has ended only when it calls `isCurrent`.
+      // After a suspend, a service learns that its leader lease has ended only when it calls `isCurrent`.
       if (node.sleptNs !== sleptNs && !current.isCurrent()) continue;
       throw new SafetyViolation(
         'two leaders',

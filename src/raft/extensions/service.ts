@@ -11,7 +11,7 @@ import { armTimer, drawElectionTimeout, isVotingMember, type Turn } from '../tur
  * Steps down and campaigns again once the service's leader lease (`Mandate`) for this term has ended, because only a
  * new term brings a new one.
  */
-export function stepDownAfterMandate(turn: Turn): void {
+export function stepDownAfterLeaderLease(turn: Turn): void {
   const { state, time } = turn;
   const { leadership, service, transfer } = state;
   if (leadership === null) return;
