@@ -3,7 +3,7 @@
  * timeouts, with plain Raft and with an ideal election. Usage: `networks.js [SEED] [KIND...]`
  */
 import { streamOf } from '../src/base/random-streams.js';
-import type { CellOptions } from '../src/lab/run/cell.js';
+import type { CellOptions } from '../src/lab/run/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { summarize } from '../src/lab/result/statistics.js';
 import { fixedDelay, type Delay } from '../src/options/delay.js';

@@ -4,7 +4,7 @@
  * means on networks with regions or loss, which is all that it does with `--networks`.
  */
 import { isStalled, isWon } from '../src/lab/result/election.js';
-import type { CellOptions } from '../src/lab/run/cell.js';
+import type { CellOptions } from '../src/lab/run/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { CellResult } from '../src/lab/result/result.js';
 import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics.js';

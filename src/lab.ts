@@ -32,7 +32,7 @@ export type { Recording } from './live/record.js';
 export type { RecordedElection } from './lab/analysis/election-history.js';
 export type { Election } from './lab/result/election.js';
 export type { CellResult, Result } from './lab/result/result.js';
-export type { CellOptions } from './lab/run/cell.js';
+export type { CellOptions } from './lab/run/cell-options.js';
 export type { ExperimentRun } from './lab/run/experiment.js';
 
 // The arguments are checked here, because these functions also call each other.

@@ -2,7 +2,7 @@
 import { contentions } from '../contention/contentions.js';
 import { ablate } from '../lab/experiments/ablate.js';
 import { adviseOptionTable, adviseTimeouts } from '../lab/experiments/advise.js';
-import { cellOptionTable } from '../lab/run/cell.js';
+import { cellOptionTable } from '../lab/run/cell-options.js';
 import { runExperiment, type ExperimentRun } from '../lab/run/experiment.js';
 import { faults } from '../lab/faults/faults.js';
 import { faultNames } from '../lab/faults/names.js';

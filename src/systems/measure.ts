@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { tmpdirVariable } from '../base/files/files.js';
-import type { CellOptions } from '../lab/run/cell.js';
+import type { CellOptions } from '../lab/run/cell-options.js';
 import { encodingOf } from '../base/files/text-file.js';
 import { resolveCells, runCells, type ExperimentRun } from '../lab/run/experiment.js';
 import type { Cell } from '../lab/result/cell.js';

@@ -1,6 +1,7 @@
 /** Elections over long and lossy links, and in large groups. The first node leads before each fault. */
 import test from 'ava';
-import { resolveCell, type CellOptions } from '../../src/lab/run/cell.js';
+import { resolveCell } from '../../src/lab/run/cell.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { createWorld } from '../../src/lab/run/simulated.js';
 import { fixedDelay } from '../../src/options/delay.js';
 import { asNodeId } from '../../src/raft/brands.js';

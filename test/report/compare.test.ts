@@ -1,7 +1,7 @@
 /** Tests the comparison of two results: first their settings and machines, then their figures. */
 import test from 'ava';
 import { compareCases } from '../../src/lab/comparison/compare.js';
-import type { CellOptions } from '../../src/lab/run/cell.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import type { Result } from '../../src/lab/result/result.js';
 import type { Report } from '../../src/report/blocks.js';
 import { setupDifferences } from '../../src/report/setup/setup-differences.js';

@@ -4,7 +4,7 @@
  */
 import test from 'ava';
 import { advise } from '../../src/lab/result/advice.js';
-import type { CellOptions } from '../../src/lab/run/cell.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult, Result, Throughput } from '../../src/lab/result/result.js';
 import { partitionsReport } from '../../src/report/histories.js';

@@ -3,7 +3,7 @@ import test from 'ava';
 import { electionSamples, runSamples } from '../../src/lab/comparison/figure-samples.js';
 import type { Calls, Result, Throughput } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';
-import type { CellOptions } from '../../src/lab/run/cell.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { reportOf } from '../../src/report/report.js';
 import { unfolded } from '../../src/report/blocks.js';
 import { cellOf, electionOf, resultOf, runOf, throughputOf } from './fixture.js';

@@ -1,6 +1,7 @@
 /** Small hand-written results for what a simulation does not produce: busy machines, contention and blame. */
 import type { Blame, Election, Phases } from '../../src/lab/result/election.js';
-import { resolveCell, type CellOptions } from '../../src/lab/run/cell.js';
+import { resolveCell } from '../../src/lab/run/cell.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import type { Run } from '../../src/lab/result/run.js';
 import type { CellResult, Result, Throughput } from '../../src/lab/result/result.js';
 import { summarize } from '../../src/lab/result/statistics.js';

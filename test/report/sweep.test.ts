@@ -3,7 +3,7 @@ import test from 'ava';
 import { parseLimits } from '../../src/cli/limits.js';
 import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
-import type { CellOptions } from '../../src/lab/run/cell.js';
+import type { CellOptions } from '../../src/lab/run/cell-options.js';
 import { resolveCells } from '../../src/lab/run/experiment.js';
 import { unfolded, type Block } from '../../src/report/blocks.js';
 import { csvOf, isResultCsv } from '../../src/report/render/csv.js';

@@ -18,7 +18,7 @@ import type { ClusterOptions } from '../../options/cluster-options.js';
 import { clusterTable } from '../../options/cluster-table.js';
 import { advise, type Advice } from '../result/advice.js';
 import { isFaultInduced, isWon } from '../result/election.js';
-import type { CellOptions } from '../run/cell.js';
+import type { CellOptions } from '../run/cell-options.js';
 import { partOf, runExperiment, type ExperimentRun } from '../run/experiment.js';
 import { validateAdvice, writesOf, type KnownCosts } from '../analysis/validate-advice.js';
 import type { AdviceTrial, CellResult, Result } from '../result/result.js';

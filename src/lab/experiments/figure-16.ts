@@ -11,7 +11,7 @@ import {
 } from '../../options/option-table.js';
 import { clusterTable } from '../../options/cluster-table.js';
 import { figure16, figure16RetryMs, figure16Write } from '../../core-simulator/figure-16.js';
-import type { CellOptions } from '../run/cell.js';
+import type { CellOptions } from '../run/cell-options.js';
 import { runExperiment, type ExperimentRun } from '../run/experiment.js';
 import type { Result } from '../result/result.js';
 

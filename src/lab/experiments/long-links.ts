@@ -5,7 +5,7 @@
 import { fixedDelay } from '../../options/delay.js';
 import { resolveOptions, type OptionsOf, type OptionTable } from '../../options/option-table.js';
 import { clusterTable } from '../../options/cluster-table.js';
-import type { CellOptions } from '../run/cell.js';
+import type { CellOptions } from '../run/cell-options.js';
 import { runExperiment, type ExperimentRun } from '../run/experiment.js';
 import { wideAreaSettings } from '../result/published.js';
 import type { Result } from '../result/result.js';

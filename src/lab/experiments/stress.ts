@@ -3,7 +3,7 @@
  */
 import { readScenarios } from '../../contention/scenarios.js';
 import { checkNames, checkValue, refuseOption, type OptionTable } from '../../options/option-table.js';
-import { cellOptionTable, type CellOptions } from '../run/cell.js';
+import { cellOptionTable, type CellOptions } from '../run/cell-options.js';
 import { resolveCells, runExperiment, type ExperimentRun } from '../run/experiment.js';
 import type { Result } from '../result/result.js';
 

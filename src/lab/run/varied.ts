@@ -1,7 +1,7 @@
 /** Finds the options in which the cases of an experiment differ. They label the axes of charts and the columns of a CSV. */
 import { isRecord } from '../../base/guards.js';
 import type { Cell } from '../result/cell.js';
-import type { CellOptions } from './cell.js';
+import type { CellOptions } from './cell-options.js';
 
 type Varied = NonNullable<Cell['varied']>;
 

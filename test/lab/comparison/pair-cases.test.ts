@@ -4,7 +4,7 @@ import { compare, compareCases, compareTurns } from '../../../src/lab/comparison
 import { pairCases } from '../../../src/lab/comparison/pair-cases.js';
 import type { CellResult, Result } from '../../../src/lab/result/result.js';
 import type { Run } from '../../../src/lab/result/run.js';
-import type { CellOptions } from '../../../src/lab/run/cell.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { resolveCells } from '../../../src/lab/run/experiment.js';
 import { cellOf, electionOf, resultOf, runOf } from '../../report/fixture.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
 import type { Election } from '../../../src/lab/result/election.js';
-import type { CellOptions } from '../../../src/lab/run/cell.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { readLines, textOf } from '../../../src/lab/result/long-result.js';
 import { temporaryFolder } from '../../cluster/support.js';

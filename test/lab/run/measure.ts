@@ -4,7 +4,7 @@ import { faults } from '../../../src/lab/faults/faults.js';
 import type { FaultName } from '../../../src/lab/faults/names.js';
 import { isFaultInduced, isWon, type WonElection } from '../../../src/lab/result/election.js';
 import type { CellResult } from '../../../src/lab/result/result.js';
-import type { CellOptions } from '../../../src/lab/run/cell.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import type { ClusterOptions } from '../../../src/options/cluster-options.js';
 

@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { FaultName } from '../../../src/lab/faults/names.js';
-import type { CellOptions } from '../../../src/lab/run/cell.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import type { ClusterOptions } from '../../../src/options/cluster-options.js';
 import { fixedDelay } from '../../../src/options/delay.js';
 import { standardRules } from '../../../src/raft/options.js';

@@ -2,7 +2,7 @@
 import type { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { fixedDelay } from '../../../src/options/delay.js';
-import type { CellOptions } from '../../../src/lab/run/cell.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { isWon, type WonElection } from '../../../src/lab/result/election.js';
 import { runExperiment } from '../../../src/lab/run/experiment.js';
 import { faults } from '../../../src/lab/faults/faults.js';

@@ -1,7 +1,8 @@
 import test from 'ava';
 import { situationJob } from '../../../src/lab/experiments/situation-job.js';
 import type { CellResult, JudgedSituation } from '../../../src/lab/result/result.js';
-import { resolveCell, type CellOptions } from '../../../src/lab/run/cell.js';
+import { resolveCell } from '../../../src/lab/run/cell.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import {
   resolveCells,
   runExperiment,

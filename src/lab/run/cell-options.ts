@@ -1,0 +1,311 @@
+/** The options of a cell (one benchmark case), each checked by itself. `cell.ts` checks their combinations. */
+import { isRecord } from '../../base/guards.js';
+import type { Delay } from '../../options/delay.js';
+import {
+  refuseOption,
+  resolveOptions,
+  type OptionsOf,
+  type OptionTable,
+  type ResolvedOptions,
+} from '../../options/option-table.js';
+import { clusterOptionTable, type ClusterOptions } from '../../options/cluster-options.js';
+import { faultNames } from '../faults/names.js';
+
+const table = {
+  /**
+   * The label of this benchmark case in results and reports.
+   *
+   * @default ''
+   */
+  name: { type: 'text', default: '', about: 'label of this benchmark case in results and reports' },
+  /**
+   * Where the nodes run. `'threads'` uses real worker threads. `'simulation'` runs the same Raft core in
+   * virtual time, at thousands of elections per second, and is deterministic for a given `cluster.seed`.
+   *
+   * @default 'threads'
+   */
+  engine: {
+    type: 'choice',
+    of: ['threads', 'simulation'],
+    default: 'threads',
+    flag: '--engine <name>',
+    about: 'threads: real worker threads; simulation: virtual time, thousands of elections per second',
+  },
+  /**
+   * The fault that is injected into the leader to cause each election.
+   *
+   * - `'crash'` terminates its thread, and `'kill'` kills its process (needs `placement: 'processes'`).
+   * - `'hang'` blocks its thread, and `'disk-stall'` blocks its writes.
+   * - `'isolate'` cuts all its links, `'cut-out'` the outgoing ones and `'cut-in'` the incoming ones.
+   * - `'transfer'`, `'shutdown'` and `'remove'` transfer leadership, shut the leader down gracefully and
+   * remove it from the cluster.
+   * - `'start'` injects nothing and measures the first election of a new cluster each time.
+   *
+   * @default 'crash', or no fault with `contention` or `writes`
+   */
+  fault: {
+    type: 'choice',
+    of: faultNames as typeof faultNames,
+    default: null,
+    defaultText: 'crash; none under contention or with writes',
+    flag: '--fault <kind>',
+    about: 'fault to inject into the leader; start measures the first election of new clusters',
+  },
+  /**
+   * Whether the surviving nodes have equal logs when the leader fails. With `'different'`, as in figure 16 of
+   * the Raft paper, only half of them can win, and adopting a term costs no write delay. `'different'` needs
+   * the fault `'crash'`.
+   *
+   * @default 'equal'
+   */
+  logs: {
+    type: 'choice',
+    of: ['equal', 'different'],
+    default: 'equal',
+    about: 'whether the surviving nodes have equal logs; with different logs only half can win',
+  },
+  /**
+   * The number of elections to measure, from 1 to 1,000,000. Cannot be combined with `durationMs`, `writes`
+   * or `contention`.
+   *
+   * @default 60, or 1000 in a simulation
+   */
+  elections: {
+    type: 'count',
+    min: 1,
+    max: 1_000_000,
+    defaultText: '60; 1000 in a simulation',
+    flag: '--elections <count>',
+    about: 'number of elections to measure',
+  },
+  /**
+   * Measures write and read throughput on a replicated map instead of election latency. If `fault` is set, it
+   * is injected halfway through the writes. Needs the engine `'threads'`.
+   *
+   * @default false
+   */
+  writes: {
+    type: 'switch',
+    default: false,
+    flag: '--writes',
+    about: 'measure write and read throughput instead of election latency',
+  },
+  /**
+   * The size of each value that is written and read, in bytes. Needs `writes`.
+   *
+   * @default 100
+   */
+  valueBytes: {
+    type: 'count',
+    min: 1,
+    max: 1_000_000,
+    defaultText: '100',
+    flag: '--value-bytes <count>',
+    about: 'with writes: size of each value, in bytes',
+  },
+  /**
+   * The total request rate per second, sent without waiting for replies (open loop). Needs `writes`.
+   * Requests that the cluster refuses are counted and not retried. Without it, each client sends its next request
+   * when the previous one completes.
+   *
+   * @default undefined
+   */
+  rate: {
+    type: 'number',
+    above: 0,
+    max: 1_000_000,
+    defaultText: 'closed loop: each client waits for its reply',
+    flag: '--rate <count>',
+    about: 'with writes: requests per second, sent without waiting for replies (open loop)',
+  },
+  /**
+   * The number of clients. During elections, each writes every `clientIntervalMs`, and the result gains
+   * `outageMs`. With `writes`, this is the number of concurrent clients.
+   *
+   * @default 0, or 64 with `writes`
+   */
+  clients: {
+    type: 'count',
+    min: 0,
+    max: 10_000,
+    defaultText: '0; 64 with writes',
+    flag: '--clients <count>',
+    about: 'number of clients that write during the elections; with writes: concurrent clients',
+  },
+  /**
+   * The interval between two writes of one client during elections, in ms. Needs `clients`; cannot be
+   * combined with `writes`.
+   *
+   * @default 10
+   */
+  clientIntervalMs: {
+    type: 'number',
+    min: 1,
+    max: 60_000,
+    defaultText: '10',
+    flag: '--client-interval <ms>',
+    about: 'interval between two writes of one client',
+  },
+  /**
+   * The one-way network delay between any two nodes, such as `{ type: 'uniform', minMs: 30, maxMs: 40 }`. On
+   * threads it is added to the real delay. With `regions`, it applies only within a region. Cannot be combined
+   * with `contention`.
+   *
+   * @default none on threads, a fixed 0.1 ms in a simulation
+   */
+  linkDelay: {
+    type: 'custom',
+    default: null as Delay | number | null,
+    defaultText: 'none; 0.1 in a simulation',
+    flag: '--link-delay <delay>',
+    about: 'one-way network delay between nodes in ms, e.g. 5 or uniform:30:40',
+  },
+  /**
+   * The probability that a message between two nodes is lost, from 0 to below 1. Each message is dropped
+   * independently, as a datagram would be. Cannot be combined with `contention`.
+   *
+   * @default 0
+   */
+  linkLoss: {
+    type: 'custom',
+    default: null as number | null,
+    defaultText: '0',
+    flag: '--link-loss <share>',
+    about: 'share of the messages between nodes that is lost, e.g. 1%',
+  },
+  /**
+   * The nodes of each region, as a count or a list of ids: `{ eu: 2, us: 2, asia: 1 }` or `{ eu: ['n1', 'n2'],
+   * us: ['n3'] }`. Counts take the nodes in order. The regions also set `cluster.nodes` if you omit it. Each
+   * fault hits the first voter with the highest of `cluster.priorities`. Needs `regionDelay`; cannot be combined
+   * with `contention`.
+   *
+   * @default null
+   */
+  regions: {
+    type: 'custom',
+    default: null as Readonly<Record<string, number | readonly string[]>> | null,
+    flag: '--regions <regions>',
+    about: 'nodes of each region, e.g. eu=2,us=2,asia=1 or eu=n1+n2,us=n3',
+  },
+  /**
+   * The one-way delay between regions, as a number of ms or in the form of `linkDelay`. Give one for all pairs,
+   * or one for each pair: `{ 'eu-us': 40, 'eu-asia': 110, 'us-asia': 70 }`. A pair applies to both directions
+   * unless its reverse is also listed. Needs `regions`.
+   *
+   * @default null
+   */
+  regionDelay: {
+    type: 'custom',
+    default: null as number | Delay | Readonly<Record<string, number | Delay>> | null,
+    flag: '--region-delay <delay>',
+    about: 'one-way delay between regions in ms, e.g. 40 or eu-us=40,eu-asia=110,us-asia=70',
+  },
+  /**
+   * The delay of each durable write, in the same form as `linkDelay`. On threads it is added to the real
+   * write time. Cannot be combined with `contention`.
+   *
+   * @default none on threads, a fixed 0.2 ms in a simulation
+   */
+  storeDelay: {
+    type: 'custom',
+    default: null as Delay | number | null,
+    defaultText: 'none; 0.2 in a simulation',
+    flag: '--store-delay <delay>',
+    about: 'delay added to each disk write, in ms',
+  },
+  /**
+   * The CPU, memory or disk contention to apply, such as `'burners:4x'`. Each run then gets its own process,
+   * and false elections are attributed to a cause. `'none'` monitors the cluster in the same way without
+   * applying any contention.
+   *
+   * @default null
+   */
+  contention: {
+    type: 'text',
+    default: null,
+    about: 'CPU, memory or disk contention to apply, e.g. burners:4x',
+  },
+  /**
+   * The number of runs, each on a new cluster. Needs `contention` or `writes`.
+   *
+   * @default 1, or 5 with `writes`
+   */
+  runs: {
+    type: 'count',
+    min: 1,
+    max: 10_000,
+    defaultText: '1; 5 with writes',
+    flag: '--runs <count>',
+    about: 'under contention or with writes: number of runs, each on a new cluster',
+  },
+  /**
+   * How long to measure, in ms, from 500 to 3,600,000. For elections it replaces `elections`. With
+   * `contention` it is the length of each run. With `writes` it is the length of the write phase and of the
+   * read phase, at most 60,000. Needs the engine `'threads'`.
+   *
+   * @default no time limit, 2000 with `writes`, 10000 with `contention`
+   */
+  durationMs: {
+    type: 'number',
+    min: 500,
+    // All events of a run stay in memory until it ends.
+    max: 3_600_000,
+    defaultText: 'no limit; 2000 with writes; 10000 under contention',
+    flag: '--duration <ms>',
+    about:
+      'measure for this long instead of counting elections; with writes: length of the write and read phases',
+  },
+  /**
+   * Injects leader faults for 10 s after the contention has ended, and reports their latency as
+   * `summary.recoveredMs`. Needs `contention`.
+   *
+   * @default false
+   */
+  recovery: {
+    type: 'switch',
+    default: false,
+    flag: '--recovery',
+    about: 'inject leader faults for 10 s after the contention ends, to measure recovery',
+  },
+  /**
+   * The options of the cluster under test, as for `Cluster.start`. Here `rules.exitNotice` is off unless you
+   * set it, because an exit notice starts the election at once and skips failure detection.
+   *
+   * @default {}
+   */
+  cluster: { type: 'custom', default: {} as ClusterOptions, about: 'options of the cluster under test' },
+} as const;
+
+/** The options of a cell, for the commands that derive their flags from them. */
+export const cellOptionTable: OptionTable = table;
+
+/**
+ * The options of one benchmark case (cell). All are optional: `{}` crashes the leader of five nodes 60 times.
+ * An option that would have no effect is rejected with `invalidOption`, or causes an `ElectorateWarning` if an
+ * earlier release accepted it.
+ */
+export interface CellOptions extends OptionsOf<typeof table> {}
+
+/** The options before the defaults that depend on other options are filled in. */
+export type GivenOptions = ResolvedOptions<typeof table>;
+
+/** Validates each option, and throws `invalidOption` for the first that is wrong. */
+export function readCellOptions(options: CellOptions): GivenOptions {
+  checkNesting(options);
+  return resolveOptions(table, options);
+}
+
+/** Refuses a cluster option outside `cluster` and a case option inside it, and says where it belongs. */
+function checkNesting(options: unknown): void {
+  if (!isRecord(options)) return;
+  const { cluster = {} } = options;
+  if (!isRecord(cluster)) refuseOption('cluster', cluster, 'to be an object');
+  for (const [name, value] of Object.entries(options)) {
+    if (Object.hasOwn(clusterOptionTable, name))
+      refuseOption(name, value, `to be inside \`cluster\`, as in { cluster: { ${name}: … } }`);
+  }
+  for (const [name, value] of Object.entries(cluster)) {
+    if (name !== 'cluster' && Object.hasOwn(table, name))
+      refuseOption(name, value, `to be outside \`cluster\`, as in { ${name}: …, cluster: { … } }`);
+  }
+}
