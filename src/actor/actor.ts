@@ -103,18 +103,16 @@ class Actor {
    */
   #burdens: Burdens | null = null;
   #loading: Promise<Burdens> | null = null;
-  /**
-   * The configuration that was last checked for reporting to the supervisor, or null before the first turn.
-   */
+  readonly #beforeWrite = (isLight: boolean): Promise<void> | null =>
+    this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight)) ?? null;
+  /** The configuration that was last checked for reporting to the supervisor, or null before the first turn. */
   #reportedMembers: ConfigurationInForce | null = null;
 
   readonly #rejected = new Throttle();
   readonly #dropped = { control: new Throttle(), data: new Throttle() };
 
   #fail: (bug: unknown) => void = () => {};
-  /**
-   * The first unexpected error. It is stored because `#fail` can no longer reject once the node is stopping.
-   */
+  /** The first unexpected error. It is stored because `#fail` can no longer reject once the node is stopping. */
   #bug: { readonly error: unknown } | null = null;
 
   constructor(init: NodeInit, runtime: Runtime, resources: Resources) {
@@ -149,24 +147,32 @@ class Actor {
     this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
     this.#state = createState({ ...init, ...resources.store.initial });
     this.#lastTurn = lastTurnOf(this.#state);
-    const outcomes = init.stateMachine === null ? null : new Outcomes();
-    this.#outcomes = outcomes;
-    const beforeWrite = (isLight: boolean): Promise<void> | null =>
-      this.#loading?.then(({ disk }) => disk.waitUntilWritable(isLight)) ?? null;
-    this.#applier = new Applier({
+    this.#outcomes = init.stateMachine === null ? null : new Outcomes();
+    this.#applier = this.#createApplier(init, runtime, resources);
+    this.#watchMachine(init.stateMachineTimeoutMs);
+    this.#interpreter = this.#createInterpreter(runtime, resources);
+    this.#mailboxLoop = this.#createMailboxLoop(init, runtime, resources);
+    this.#finalComparison = new FinalComparison({
+      loop,
+      appliedIndex: () => this.#applier.appliedIndex,
+      followers: () =>
+        this.#successors().filter((id) => !this.#mailboxLoop.isStopping && !this.#differences.has(id)),
+    });
+    this.#control = this.#createControl(init, runtime);
+    runtime.exposeStatus?.(() => this.#status());
+  }
+
+  #createApplier(init: NodeInit, { loop }: Runtime, resources: Resources): Applier {
+    return new Applier({
       ...resources,
       loop,
-      beforeWrite,
+      beforeWrite: this.#beforeWrite,
       snapshotAfter: init.snapshotAfter,
       maxDeferredBytes: init.scalesSnapshots === true ? maxDeferredBytes[init.store.kind] : 0,
-      outcomes,
-      halted: (index, waitsFor) => {
-        this.#reportMachine({ type: 'machineHalted', index, waitsFor });
-      },
+      outcomes: this.#outcomes,
+      halted: (index, waitsFor) => this.#reportMachine({ type: 'machineHalted', index, waitsFor }),
       report: (event) => this.#report(event),
-      hasSuccessor: () =>
-        this.#state.leadership?.peers.some((peer) => mayTakeOver(this.#state, this.#clock.read(), peer)) ??
-        false,
+      hasSuccessor: () => this.#successors().length > 0,
       reply: (requestId, reply) => this.#control.reply(requestId, reply),
       send: (part) => resources.transport.send([part], loop.nowMs()),
       saved: (type, snapshot) => {
@@ -175,9 +181,12 @@ class Actor {
       },
       failed: (error) => this.#fail(error),
     });
-    resources.machine.watch?.(init.stateMachineTimeoutMs, {
+  }
+
+  #watchMachine(timeoutMs: number): void {
+    this.#resources.machine.watch?.(timeoutMs, {
       stuck: (method) => {
-        const waitsFor = waits.stuckCall(method, init.stateMachineTimeoutMs);
+        const waitsFor = waits.stuckCall(method, timeoutMs);
         this.#applier.stuck = waitsFor;
         this.#reportMachine({ type: 'machineStuck', method, waitsFor });
       },
@@ -187,7 +196,11 @@ class Actor {
       },
       died: (error) => this.#fail(error),
     });
-    this.#interpreter = new Interpreter({
+  }
+
+  #createInterpreter({ loop }: Runtime, resources: Resources): Interpreter {
+    const outcomes = this.#outcomes;
+    return new Interpreter({
       ...resources,
       loop,
       transport: {
@@ -199,7 +212,7 @@ class Actor {
           );
         },
       },
-      beforeWrite,
+      beforeWrite: this.#beforeWrite,
       timers: this.#timers,
       snapshots: this.#applier,
       reply: (requestId, outcome) => {
@@ -207,10 +220,13 @@ class Actor {
         else this.#control.reply(requestId, outcome);
       },
     });
-    this.#mailboxLoop = new MailboxLoop({
+  }
+
+  #createMailboxLoop(init: NodeInit, { loop, step }: Runtime, resources: Resources): MailboxLoop {
+    return new MailboxLoop({
       mailbox: this.#mailbox,
       state: this.#state,
-      step: runtime.step,
+      step,
       interpreter: this.#interpreter,
       applier: this.#applier,
       gaps: this.#gaps,
@@ -223,17 +239,11 @@ class Actor {
       onStoreFailed: (failure) => resources.transport.storeFailed(failure),
       onBug: (error) => this.#fail(error),
     });
-    this.#finalComparison = new FinalComparison({
-      loop,
-      appliedIndex: () => this.#applier.appliedIndex,
-      followers: () =>
-        (this.#state.leadership?.peers ?? [])
-          .filter((peer) => mayTakeOver(this.#state, this.#clock.read(), peer))
-          .map(({ id }) => id)
-          .filter((id) => !this.#mailboxLoop.isStopping && !this.#differences.has(id)),
-    });
-    this.#control = new Control(loop, init, {
-      comparison: outcomes === null ? undefined : this.#finalComparison,
+  }
+
+  #createControl(init: NodeInit, { loop }: Runtime): Control {
+    return new Control(loop, init, {
+      comparison: this.#outcomes === null ? undefined : this.#finalComparison,
       status: () => this.#status(),
       log: (from, limit) => ({
         entries: this.#interpreter.flushedFrom(from, limit),
@@ -250,7 +260,6 @@ class Actor {
         return isQueued ? null : { type: 'mailboxFull' };
       },
     });
-    runtime.exposeStatus?.(() => this.#status());
   }
 
   reportStoredMembers(): void {
@@ -354,6 +363,12 @@ class Actor {
     this.#resources.transport.storeFailed(failureOf('store', error));
     this.#offer({ type: 'storeFailed', error, arrived: this.#clock.read() });
     this.#mailboxLoop.run();
+  }
+
+  /** Returns the followers that could take over from this leader. */
+  #successors(): NodeId[] {
+    const peers = this.#state.leadership?.peers ?? [];
+    return peers.filter((peer) => mayTakeOver(this.#state, this.#clock.read(), peer)).map(({ id }) => id);
   }
 
   #setRoster(roster: readonly NodeId[]): void {
