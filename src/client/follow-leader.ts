@@ -8,7 +8,8 @@ import type { NodeId } from '../raft/brands.js';
 import { longestTimeout } from '../raft/options.js';
 import type { Leader } from '../supervision/leader-view.js';
 import type { CallOptions } from './call-options.js';
-import { mayRetryElsewhere, type Nodes } from './nodes.js';
+import type { Nodes } from './nodes.js';
+import { mayRetryElsewhere } from './leader-calls.js';
 import type { RemoteNode } from './remote-node.js';
 
 interface FollowOptions extends Pick<CallOptions, 'signal'> {
@@ -55,7 +56,7 @@ export async function followLeader<T>(
       // These requests are rare, so they wait out a flood of proposals or reads instead of sharing its refusal.
       if (error.code === 'leaderUnconfirmed' || error.code === 'mailboxFull')
         await nodes.nextHeartbeat({ signal });
-      else if (mayRetryElsewhere(error, leader)) nodes.retire(leader);
+      else if (mayRetryElsewhere(error, leader)) nodes.view.retire(leader);
       else throw error;
     }
   }
@@ -83,7 +84,7 @@ async function untilReplaced<T>(
   const attempt = { signal: over.signal };
   const forget = onAbort(signal, () => over.abort(signal?.reason));
   const findSuccessor = (): typeof replaced | null => {
-    if (!isBackground) nodes.checkQuorum();
+    if (!isBackground) nodes.failures.checkQuorum();
     return (nodes.current?.term ?? 0) > term ? replaced : null;
   };
   const begin = (): Promise<T | typeof replaced> =>

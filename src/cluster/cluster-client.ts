@@ -177,7 +177,7 @@ export class ClusterClient {
       const status = statuses.get(id);
       if (status?.incarnation === incarnation) return { ...node, role: status.role, term: status.term };
       if (lifecycle !== 'up' && lifecycle !== 'hung') return { ...node, role: null };
-      const led = this.nodes.termLedBy(id, incarnation);
+      const led = this.nodes.view.termLedBy(id, incarnation);
       return led !== null && led >= node.term
         ? { ...node, role: 'leader', term: led }
         : { ...node, role: 'follower' };
@@ -222,7 +222,9 @@ export class ClusterClient {
         this.conditions.observe(message.event, this.members.nodeIds);
         return this.nodes.publish([message.event]);
       case 'incarnation':
-        return this.nodes.add(message, () => this.nodes.endIncarnation(message.node, message.incarnation));
+        return this.nodes.add(message, () =>
+          this.nodes.view.endIncarnation(message.node, message.incarnation),
+        );
       default:
         return unreachable(message);
     }

@@ -358,7 +358,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     checkValue('retry', { type: 'switch' }, retry);
     // `await` would throw each refusal once more, which is most of its cost under overload.
     return this.#client.explained('The proposal had no result yet.', options, (limit) =>
-      this.#client.nodes.propose(value, limit, retry),
+      this.#client.nodes.toLeader.propose(value, limit, retry),
     ) as Promise<Applied<ResultOf<M>>>;
   }
 
@@ -373,7 +373,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
     return this.#client.explained('The read had no result yet.', options, (limit) =>
-      this.#client.nodes.query(query, limit),
+      this.#client.nodes.toLeader.query(query, limit),
     ) as Promise<AnswerOf<M>>;
   }
 

@@ -114,10 +114,10 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
   const what = `${id} had not replied.`;
   const readIndex = (limit: CallOptions): Promise<LogIndex> => {
     // The failure of a majority says more than `nodeDown`.
-    nodes.checkQuorum();
+    nodes.failures.checkQuorum();
     return nodes
       .remote(id)
-      .whileRunning((wait) => nodes.ask((leader) => leader.readIndex(wait), wait), limit);
+      .whileRunning((wait) => nodes.toLeader.ask((leader) => leader.readIndex(wait), wait), limit);
   };
   const handle: NodeHandle<M> = {
     id,

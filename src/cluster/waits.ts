@@ -67,7 +67,7 @@ export function withDefaultTimeout({ signal, timeoutMs }: CallOptions): CallOpti
  */
 async function confirmedLeader({ nodes }: ClusterClient, limit: CallOptions): Promise<NodeStatus | null> {
   try {
-    const status = await nodes.ask(async (leader) => {
+    const status = await nodes.toLeader.ask(async (leader) => {
       await leader.readIndex(limit);
       const id = nodes.current?.id;
       if (id === undefined || nodes.remote(id) !== leader) return undefined;

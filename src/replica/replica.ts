@@ -377,7 +377,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   async propose<T>(value: CommandOf<M, T>, options: CallOptions = {}): Promise<Applied<ResultOf<M>>> {
     return limitedCall(
       options,
-      (limit) => this.#nodes.propose(value, limit) as Promise<Applied<ResultOf<M>>>,
+      (limit) => this.#nodes.toLeader.propose(value, limit) as Promise<Applied<ResultOf<M>>>,
       () => this.#describe('The proposal had no result yet.'),
     );
   }
@@ -392,7 +392,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
     return limitedCall(
       options,
-      (limit) => this.#nodes.query(query, limit) as Promise<AnswerOf<M>>,
+      (limit) => this.#nodes.toLeader.query(query, limit) as Promise<AnswerOf<M>>,
       () => this.#describe('The read had no result yet.'),
     );
   }
@@ -584,7 +584,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
       case 'incarnation':
         return this.#addIncarnation(message);
       case 'peerFailure':
-        return this.#nodes.setFailure(message.node, message.failure);
+        return this.#nodes.failures.set(message.node, message.failure);
       case 'warning':
         return warn(message.message);
       case 'openExitSocket':
@@ -609,7 +609,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
       life.end(nodeDown(node));
       const { current } = this.#nodes;
       // The same incarnation may come back when the network recovers.
-      if (current?.id === node && isNewest) this.#nodes.retire(current);
+      if (current?.id === node && isNewest) this.#nodes.view.retire(current);
     });
   }
 

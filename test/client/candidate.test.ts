@@ -52,7 +52,7 @@ async function withPendingCommand(t: ExecutionContext, localId: string | null, o
   const next = async (): Promise<Received> => (await once(arrivals, 'proposal'))[0] as Received;
   const publish = (event: object): void => nodes.publish([{ incarnation: 1, ...event } as NodeEvent]);
   publish({ type: 'ready', node: 'a', term: 5 });
-  const result = nodes.propose('x', {});
+  const result = nodes.toLeader.propose('x', {});
   // The first proposal opens the session.
   (await next()).reply(committed);
   const campaign = (phase: string, term: number): void =>

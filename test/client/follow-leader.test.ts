@@ -65,7 +65,7 @@ function removeAsReplica(nodes: Nodes, signal?: AbortSignal): Promise<void> {
 }
 
 const calls: Record<string, (nodes: Nodes) => Promise<unknown>> = {
-  'a read': (nodes) => nodes.query(null, {}),
+  'a read': (nodes) => nodes.toLeader.query(null, {}),
   'a transfer': (nodes) => transfer(nodes, c, {}),
   "a cluster's membership change": (nodes) =>
     new Membership([a, b, c], nodes, () => new Promise(() => {})).remove(c, {}),
@@ -86,9 +86,9 @@ for (const [name, call] of Object.entries(calls)) {
     const { nodes, next } = stubbed(t);
     const failed = t.throwsAsync(call(nodes), { message: /b and c have failed/u });
     await next();
-    for (const id of [b, c]) nodes.setFailure(id, { code: 'nodeDown', reason: 'A bug', state: 'failed' });
+    for (const id of [b, c]) nodes.failures.set(id, { code: 'nodeDown', reason: 'A bug', state: 'failed' });
     await failed;
-    nodes.setFailure(b, null);
+    nodes.failures.set(b, null);
     t.like(await nodes.wait(), { id: a, term: 1 });
   });
 }

@@ -9,10 +9,10 @@ export const client: MutantsByFile = {
       'return null;',
     ],
   ],
-  'client/nodes.ts': [
+  'client/leader-calls.ts': [
     [
       'a failed majority makes the client forget its live leader',
-      "if (error.code === 'nodeDown') this.checkQuorum();",
+      "if (error.code === 'nodeDown') this.#nodes.failures.checkQuorum();",
       '',
     ],
   ],
