@@ -1,8 +1,7 @@
 /** The messages between a replica's main thread and its supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
 import type { NodeFailure } from '../supervision/node-health.js';
-import type { FromSupervisor } from '../supervision/supervised.js';
-import type { SupervisedNode } from '../supervision/supervised.js';
+import type { FromSupervisor, SupervisedNode } from '../supervision/supervised.js';
 import type { ExitSocketOrder } from '../network/exit-socket/holder.js';
 import type { ExitSocketKind } from '../network/exit-socket/handshake.js';
 import type { LinkStatus } from '../network/peer.js';

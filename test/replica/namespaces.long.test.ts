@@ -2,7 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { sharedNowMs } from '../../src/base/time/clock.js';
-import type { ReplicaStatus } from '../../src/replica/replica.js';
+import type { ReplicaStatus } from '../../src/replica/status.js';
 import { eventually } from '../cluster/support.js';
 import { Hosts, networkNamespaces } from './hosts.js';
 import { Processes } from './processes.js';

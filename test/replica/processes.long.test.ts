@@ -11,7 +11,7 @@ import { clientOptions } from '../../src/network/tls/tls.js';
 import { versions } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
-import type { ReplicaStatus } from '../../src/replica/replica.js';
+import type { ReplicaStatus } from '../../src/replica/status.js';
 import { temporaryFolder } from '../cluster/support.js';
 import type { Counts } from '../state-machines/in-order.js';
 import { Clients } from '../storage/durability/lives.js';

@@ -7,7 +7,7 @@ import { sharedNowMs } from '../../src/base/time/clock.js';
 import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
 import type { Credentials } from '../../src/network/tls/credentials.js';
 import type { ReplicaOptions } from '../../src/replica/options.js';
-import type { ReplicaStatus } from '../../src/replica/replica.js';
+import type { ReplicaStatus } from '../../src/replica/status.js';
 import type { Counts } from '../state-machines/in-order.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
 import { Clients } from '../storage/durability/lives.js';

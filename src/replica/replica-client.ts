@@ -1,0 +1,250 @@
+/** The part of a replica on the service's thread: it starts the supervisor thread, serves its messages and stops it. */
+import { callerEventLoop } from '../base/time/clock.js';
+import { onAbort, timeLimit } from '../base/pending-calls.js';
+import { warn } from '../base/warn.js';
+import type { CallOptions } from '../client/call-options.js';
+import { openDataDir } from '../data-dir/data-dir.js';
+import { transferFrom } from '../client/follow-leader.js';
+import { Nodes } from '../client/nodes.js';
+import { nodeDown } from '../client/remote-node.js';
+import { checkRuntime } from '../client/check-runtime.js';
+import { SupervisorThread, type SupervisorCall } from '../client/supervisor-thread.js';
+import { ElectorateError } from '../base/errors.js';
+import { packageFiles } from '../base/package-files.js';
+import { ExitSocketHolder } from '../network/exit-socket/holder.js';
+import type { NodeId, Term } from '../raft/brands.js';
+import { unreachable } from '../raft/invariant.js';
+import { longestTimeout } from '../raft/options.js';
+import { ServiceLease } from '../lease/service-lease.js';
+import { atExit } from './exit.js';
+import { machineClocks } from '../lease/suspension.js';
+import { LeaderWork } from './leader-work.js';
+import { resolveReplicaOptions, type ReplicaOptions, type ResolvedReplicaOptions } from './options.js';
+import type { FromReplica, ReplicaInit } from './supervisor-messages.js';
+import { stopOnSignal } from './signals.js';
+import { checkCertificate, CertificateRenewal, withFirstCertificate } from './renewal.js';
+import type { ReplicaSupervisor } from './supervisor.js';
+import { SharedLease } from '../lease/shared-lease.js';
+
+/** The maximum time that an exiting process waits for its supervisor thread to notify the peers, in ms. */
+const longestExitMs = 1_000;
+
+/** The state behind one `Replica`. */
+export class ReplicaClient {
+  readonly id: NodeId;
+  readonly options: ResolvedReplicaOptions;
+  readonly thread: SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>;
+  /** The random id of the replica's store. */
+  readonly store: string;
+  readonly lease: ServiceLease;
+  readonly work: LeaderWork;
+  readonly nodes: Nodes;
+  readonly #exitSockets = new ExitSocketHolder();
+  readonly #forgetExit: () => void;
+  readonly #cancelWait: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  #forgetSignals: (() => void) | null = null;
+  #renewal: CertificateRenewal | null = null;
+  #stopped: Promise<void> | null = null;
+
+  private constructor(options: ResolvedReplicaOptions, store: string) {
+    this.id = options.id;
+    this.options = options;
+    this.store = store;
+    const lease = SharedLease.allocate();
+    this.lease = new ServiceLease({
+      loop: callerEventLoop,
+      clocks: machineClocks,
+      lease: new SharedLease(lease),
+      hostPatienceMs: options.hostPatienceMs,
+      confirm: (term) => this.#notify((supervisor) => supervisor.confirmEnd(term)),
+    });
+    this.work = new LeaderWork(this.lease, (will) => this.#notify((supervisor) => supervisor.setWill(will)));
+    this.thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
+      { options, store, lease, cancelWait: this.#cancelWait },
+      packageFiles.replica().href,
+      {
+        onMessage: (message) => this.#receive(message),
+        onExited: (error) => {
+          this.#forgetExit();
+          this.#end(error);
+          // The signal has aborted and no leader lease can follow, so the peers may elect a leader at once.
+          this.#exitSockets.close();
+        },
+      },
+    );
+    this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id);
+    this.#forgetExit = atExit((isLast) => this.#endByExit(isLast));
+  }
+
+  /** Resolves once the replica is listening. After a failure, nothing is left running. */
+  static async start(given: ReplicaOptions, signal: AbortSignal | undefined): Promise<ReplicaClient> {
+    signal?.throwIfAborted();
+    // There is nothing to stop yet, but Linux drops a signal for PID 1 that has no listener, so remember it.
+    const signalled = new AbortController();
+    using _ =
+      given?.stopOnSigterm === false ? null : { [Symbol.dispose]: stopOnSignal(() => signalled.abort()) };
+    const options = resolveReplicaOptions(await withFirstCertificate(given));
+    await checkRuntime();
+    const certificate = options.credentials && (await checkCertificate(options.credentials));
+    const { path, identity } = await openDataDir(options.dataDir, { voters: [options.id], learners: [] });
+    const replica = new ReplicaClient({ ...options, dataDir: path }, identity.group);
+    const endWait = (): void => replica.#endWait();
+    signalled.signal.addEventListener('abort', endWait);
+    const forgetSignal = onAbort(signal, endWait);
+    if (signalled.signal.aborted || signal?.aborted) endWait();
+    try {
+      await replica.thread.call((supervisor) => supervisor.start(certificate?.endMs ?? null));
+      signal?.throwIfAborted();
+      replica.#renewal =
+        certificate &&
+        new CertificateRenewal(certificate, given.tls, options, {
+          onRenewed: (renewed) => replica.#notify((supervisor) => supervisor.renew(renewed)),
+          onEvent: (observation) => replica.#notify((supervisor) => supervisor.announce(observation)),
+        });
+      if (options.stopOnSigterm) replica.#forgetSignals = stopOnSignal(() => replica.stop());
+      // A signal arrived during the start. The process is still alive only because the service handles that
+      // signal itself.
+      if (signalled.signal.aborted) await replica.stop();
+      return replica;
+    } catch (error) {
+      await replica.stop();
+      throw error;
+    } finally {
+      forgetSignal();
+    }
+  }
+
+  /** Throws the error of a supervisor thread that has exited without `stop()`. */
+  checkNotFailed(): void {
+    if (this.#stopped === null) this.nodes.checkRunning();
+  }
+
+  /** Calls the supervisor. Rejects early if the replica stops or the signal aborts. */
+  call<T>(invoke: SupervisorCall<T, ReplicaSupervisor>, limit?: CallOptions): Promise<T> {
+    return this.nodes.race(() => this.thread.call(invoke), limit);
+  }
+
+  stop(): Promise<void> {
+    return this.work.exemptCaller(() => {
+      this.#stopped ??= this.thread.keepAlive.during(this.#stop());
+      return this.#stopped;
+    });
+  }
+
+  async #stop(): Promise<void> {
+    try {
+      await this.endTerm(null, longestTimeout(this.options.node));
+    } catch {
+      // Stop even if the transfer fails. The peers will detect that this replica is gone.
+    }
+    this.#end(new ElectorateError('clusterStopped', 'The replica was stopped'));
+    // The supervisor now notifies the peers itself and soon stops taking calls, so the exit hook is no longer
+    // needed.
+    this.#forgetExit();
+    await this.thread.stop();
+    this.nodes.close();
+    this.#forgetSignals?.();
+  }
+
+  /**
+   * Ends leadership gracefully, always in this order: abort the signal, wait for the work, and transfer
+   * leadership if this replica still has it.
+   *
+   * @param limitMs How long to wait for the next leader. There is no limit by default.
+   */
+  async endTerm(to: NodeId | null, limitMs?: number): Promise<void> {
+    const ended = this.work.end(this.options.windUpMs, async () => {
+      // Resign again, because this replica may have been re-elected while the work was ending.
+      const term = this.#resign();
+      if (term === null) return;
+      const signal = limitMs === undefined ? undefined : timeLimit(limitMs);
+      // The group may need this replica's vote and log until the next leader is elected.
+      await transferFrom(this.nodes, { id: this.id, term }, to, { signal });
+    });
+    // Resign only after `end` has told the node about the graceful shutdown. Otherwise the node would step
+    // down at once.
+    this.#resign();
+    await ended;
+  }
+
+  /**
+   * Ends the leader lease while the node remains Raft leader. Returns the term, or null if this replica
+   * is not the leader.
+   */
+  #resign(): Term | null {
+    const { current } = this.nodes;
+    const term = this.lease.current?.term ?? (current?.id === this.id ? current.term : null);
+    if (term !== null) this.lease.end(term, 'handedOver');
+    return term;
+  }
+
+  /**
+   * Runs in the process's `exit` event. It aborts the signal before notifying the peers. This thread handles
+   * no more messages and cannot get another leader lease, so the peers may elect a leader once the process is gone.
+   *
+   * @param isLast Whether no exit handler of the service follows. Otherwise the node keeps leading meanwhile.
+   */
+  #endByExit(isLast: boolean): void {
+    this.#endWait();
+    // Keep the node from campaigning again just before the process exits.
+    this.#notify((supervisor) => supervisor.setWill('shuttingDown'));
+    this.lease.close();
+    if (!isLast) return;
+    const goodbyeSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+    this.#notify((supervisor) => supervisor.leave(goodbyeSent, this.#exitSockets.watchers));
+    // Waiting longer than an election timeout is pointless, because the peers time out by then.
+    Atomics.wait(goodbyeSent, 0, 0, Math.min(this.options.node.electionTimeoutMs, longestExitMs));
+  }
+
+  /** Ends the supervisor's wait for a predecessor, if it is still waiting. */
+  #endWait(): void {
+    Atomics.store(this.#cancelWait, 0, 1);
+  }
+
+  #notify(invoke: SupervisorCall<void, ReplicaSupervisor>): void {
+    // The call fails only if the supervisor thread has exited, and then the notification no longer matters.
+    this.thread.call(invoke).catch(() => {});
+  }
+
+  #receive(message: FromReplica): void {
+    switch (message.type) {
+      case 'event':
+        return this.nodes.publish([message.event]);
+      case 'incarnation':
+        return this.#addIncarnation(message);
+      case 'peerFailure':
+        return this.nodes.failures.set(message.node, message.failure);
+      case 'warning':
+        return warn(message.message);
+      case 'openExitSocket':
+        return void this.#exitSockets.open(message.order).catch(() => {});
+      case 'leaseBegan':
+        this.lease.begin(message.term, message.offsets);
+        return this.work.notify();
+      case 'leaseEnded':
+        return this.lease.end(message.term, message.reason);
+      default:
+        return unreachable(message);
+    }
+  }
+
+  /**
+   * Registers the ports of a node incarnation, local or remote. The incarnation counts as down when its ports
+   * close.
+   */
+  #addIncarnation(ports: Extract<FromReplica, { type: 'incarnation' }>): void {
+    const { node } = ports;
+    this.nodes.add(ports, (life, isNewest) => {
+      life.end(nodeDown(node));
+      const { current } = this.nodes;
+      // The same incarnation may come back when the network recovers.
+      if (current?.id === node && isNewest) this.nodes.view.retire(current);
+    });
+  }
+
+  #end(error: ElectorateError): void {
+    this.#renewal?.close();
+    this.work.close();
+    this.nodes.end(error);
+  }
+}

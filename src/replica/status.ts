@@ -1,0 +1,74 @@
+/** Describes the state of a replica, for `status()` and for the error of a call that was cut short. */
+import { timeLimit } from '../base/pending-calls.js';
+import type { NodeStatus } from '../actor/node-ports.js';
+import type { Leader } from '../supervision/leader-view.js';
+import { describeStatus } from '../client/conditions.js';
+import { peekMs } from '../client/nodes.js';
+import type { SupervisedNode } from '../supervision/supervised.js';
+import type { LinkStatus } from '../network/peer.js';
+import type { NodeId } from '../raft/brands.js';
+import type { CertificateStatus } from './renewal.js';
+import type { ReplicaClient } from './replica-client.js';
+
+/** The state of a replica, as returned by {@link Replica.status}. */
+export interface ReplicaStatus {
+  /** The id of this replica. */
+  readonly id: NodeId;
+  /** The leader as far as this replica knows, or null if it knows of none. */
+  readonly leader: Leader | null;
+  /** Whether this replica holds the leader lease, so that its service may act as leader. */
+  readonly isLeading: boolean;
+  /**
+   * Why this replica is not participating in the group or not applying commands, with the remedy. The text
+   * completes the sentence "It waits for …". Null if nothing is wrong.
+   */
+  readonly waitsFor: string | null;
+  /** The status of the replica's Raft node, or null if the node is not running. */
+  readonly node: NodeStatus | null;
+  /** The supervisor's view of the node's thread, including its lifecycle state and any failure. */
+  readonly supervised: SupervisedNode;
+  /** The state of the connection to each peer. */
+  readonly links: readonly LinkStatus[];
+  /**
+   * The peers whose death this replica would notice at once, by id, with the kind of their exit socket. For
+   * the other peers it waits for the election timeout.
+   */
+  readonly exitSockets: Readonly<Record<string, 'local' | 'tcp'>>;
+  /** The number of connections and frames that this replica has refused. */
+  readonly refused: number;
+  /** The version of electorate that this replica runs. */
+  readonly version: string;
+  /** When the TLS certificate expires, or null without the `tls` option. */
+  readonly certificate: CertificateStatus | null;
+}
+
+/** Asks the supervisor and the node for their state. */
+export async function statusOf(client: ReplicaClient): Promise<ReplicaStatus> {
+  const { id, nodes, lease } = client;
+  const { node: supervised, ...process } = await client.call((supervisor) => supervisor.status());
+  // The call fails if the node is not running.
+  const node = await nodes.race(() => nodes.remote(id).status()).catch(() => null);
+  const leader = nodes.current;
+  return { id, leader, isLeading: lease.current?.isCurrent() ?? false, node, supervised, ...process };
+}
+
+/** Adds the known leader to `what`. */
+export function describe({ id, nodes: { current } }: ReplicaClient, what: string): string {
+  const known = current === null ? 'no leader' : `${current.id} as the leader of term ${current.term}`;
+  return `${what} ${id} knows ${known}.`;
+}
+
+/** Adds the known leader and the state of the node and its links to `what`. It never fails. */
+export async function diagnose(client: ReplicaClient, what: string): Promise<string> {
+  const [statuses, supervised] = await Promise.all([
+    client.nodes.peek([client.id]),
+    client.call((supervisor) => supervisor.status(), { signal: timeLimit(peekMs) }).catch(() => null),
+  ]);
+  const { node, links = [], waitsFor = null } = supervised ?? {};
+  const lifecycle = node?.lifecycle ?? 'up';
+  return [
+    `${describe(client, what)}${waitsFor === null ? '' : ` It waits for ${waitsFor}`}`,
+    `  ${client.id}: ${lifecycle === 'up' ? describeStatus(statuses.get(client.id)) : lifecycle}`,
+    ...links.map(({ id, connected }) => `  ${id}: ${connected ? 'connected' : 'not connected'}`),
+  ].join('\n');
+}
