@@ -52,7 +52,7 @@ export interface Rules {
   readonly resendVoteRequests?: boolean;
   /**
    * Start an election as soon as the supervisor reports that the leader's thread or process has ended,
-   * without waiting for the election timeout.
+   * without waiting for the election timeout. Its flag is `--exit-notice`.
    */
   readonly exitNotice: boolean;
   /**
@@ -72,7 +72,7 @@ export interface Rules {
   readonly promptStart: boolean;
   /**
    * The leader ranks its followers, which campaign one after another when it fails. If false, each follower
-   * uses a randomized election timeout.
+   * uses a randomized election timeout. Its flag is `--ranked-successors`.
    */
   readonly rankedSuccessors: boolean;
   /**
