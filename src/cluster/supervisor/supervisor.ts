@@ -98,6 +98,8 @@ export class Supervisor {
   readonly #rejectionReports = new Map<NodeId, Throttle>();
   /** The latest fault of each node and type, as `node type`. It has replaced the earlier ones. */
   readonly #latestFaults = new Map<string, number>();
+  /** The restarts in progress that end a fault, by the fault's id. A repeated call waits for them too. */
+  readonly #healing = new Map<number, Promise<void>>();
   #lastFaultId = 0;
   #lastEventId = 0;
   #stopping = false;
@@ -248,10 +250,14 @@ export class Supervisor {
         );
       return this.#links.end(id);
     }
-    if (target === undefined || this.#latestFaults.get(`${node} ${type}`) !== id) return;
+    if (target === undefined || this.#latestFaults.get(`${node} ${type}`) !== id)
+      return await this.#healing.get(id);
     this.#latestFaults.delete(`${node} ${type}`);
     if (type === 'down') {
-      if (this.#nodes.has(target.id) && target.status.incarnation === incarnation) await target.restart();
+      if (!this.#nodes.has(target.id) || target.status.incarnation !== incarnation) return;
+      const restart = target.restart().finally(() => this.#healing.delete(id));
+      this.#healing.set(id, restart);
+      await restart;
     } else if (type === 'hang') {
       if (target.status.lifecycle === 'hung') target.resume();
     } else if (type !== 'noLoad') target.healFault(type);

@@ -101,6 +101,14 @@ export function testIndependentFaults(options: ClusterOptions, calm: GetCalm): v
       t.like((await cluster.status()).nodes[0], { lifecycle: 'up', incarnation: 2 });
     });
 
+  for (const method of ['crash', 'shutDown'] as const)
+    test.serial(`a second heal of a ${method} also waits for the restart`, async (t) => {
+      await using cluster = await Cluster.start({ ...options, nodes: 1 });
+      const fault = await cluster[method]('n1');
+      await Promise.race([cluster.heal(fault), cluster.heal(fault)]);
+      t.like((await cluster.status()).nodes[0], { lifecycle: 'up', incarnation: 2 });
+    });
+
   for (const [at, [first, second, expected]] of overlaps.entries())
     test.serial(`overlapping faults ${at + 1}: ${expected ?? 'no warning'}`, async (t) => {
       await using cluster = await Cluster.start({ ...options, nodes: 3 });
