@@ -1,6 +1,10 @@
 /**
  * Finds the elections of a cluster whose faults are known only from its events, as with a script or the live page.
  * Events may arrive in any order. It reads no clock, and its memory is bounded.
+ *
+ * `findElections` shares `ElectionAnalysis` with this module, but defines an election differently. An experiment
+ * knows its faults, and counts every other challenge to the leader as a false election, even one without a winner. A
+ * recording counts only elections with a winner, and infers their fault, which may be injected load.
  */
 import type { NodeId, Term } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../supervision/events.js';

@@ -22,6 +22,7 @@ interface Succession {
   readonly timing: Timing;
 }
 
+/** Why and when a leader was lost. `fault` and `event` are null for a false election. */
 export interface LossCause {
   readonly fault: LossName | null;
   readonly event: ClusterEvent | null;
