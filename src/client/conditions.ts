@@ -1,4 +1,4 @@
-/** Tracks the injected faults and the lifecycle of each node from the supervisor's events, and puts them in words. */
+/** Says what the current faults mean for a cluster: which nodes run, which messages pass, and why there is no leader. */
 import type { NodeStatus } from '../actor/node-ports.js';
 import type { NodeId } from '../raft/brands.js';
 import { counted, listed, named } from '../text/format.js';
@@ -6,6 +6,7 @@ import type { SupervisorEvent } from '../supervision/events.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { dropsAll, isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 import type { MessageKind } from '../supervision/routing/message-kind.js';
+import { ActiveFaults, loadFaults } from './active-faults.js';
 
 /** What the caller knows of the cluster, apart from the supervisor's events. */
 interface Situation {
@@ -21,17 +22,9 @@ const replicationKinds = {
   replies: ['heartbeatReply', 'entriesReply'],
 } as const;
 
+/** The condition of a cluster's nodes and links, for waits and error messages. */
 export class Conditions {
-  /** Why each node is not running. */
-  readonly #stopped = new Map<NodeId, string>();
-  /** The links that are cut, and those with other faults, as `from to`. */
-  readonly #cut = new Set<string>();
-  readonly #impaired = new Map<string, ResolvedLinkPolicy>();
-  /** When the disk stall of each node ends. */
-  readonly #stalls = new Map<NodeId, number>();
-  readonly #slowDisks = new Set<NodeId>();
-  /** The types of load on each node. */
-  readonly #burdened = new Map<NodeId, Set<string>>();
+  readonly #faults = new ActiveFaults();
   readonly #nowMs: () => number;
 
   /** @param nowMs The clock of the events. */
@@ -40,35 +33,14 @@ export class Conditions {
   }
 
   observe(event: SupervisorEvent, nodeIds: readonly NodeId[]): void {
-    switch (event.type) {
-      case 'healed':
-        for (const faults of [this.#cut, this.#impaired, this.#stalls, this.#slowDisks, this.#burdened])
-          faults.clear();
-        return;
-      case 'partitioned': {
-        const groupOf = (id: NodeId): number => event.groups.findIndex((group) => group.includes(id));
-        for (const from of nodeIds)
-          for (const to of nodeIds)
-            if (groupOf(from) !== groupOf(to)) this.#cut.add(`${from} ${to}`);
-            else if (event.added !== true) this.#cut.delete(`${from} ${to}`);
-        return;
-      }
-      case 'linkCut':
-        this.#cut.add(`${event.from} ${event.to}`);
-        if (!event.oneWay) this.#cut.add(`${event.to} ${event.from}`);
-        return;
-      case 'linkSet':
-        if (event.policy.cut) this.#cut.add(`${event.from} ${event.to}`);
-        else this.#cut.delete(`${event.from} ${event.to}`);
-        return this.#impair(`${event.from} ${event.to}`, { ...event.policy, cut: false });
-      default:
-        if (event.node !== null) this.#observeNode(event.node, event, nodeIds);
-    }
+    this.#faults.see(event, nodeIds);
   }
 
   /** Returns the nodes to or from which a link of this node is cut. */
   cutOff(id: NodeId, nodeIds: readonly NodeId[]): NodeId[] {
-    return nodeIds.filter((other) => this.#cut.has(`${id} ${other}`) || this.#cut.has(`${other} ${id}`));
+    return nodeIds.filter(
+      (other) => this.#faults.policy(id, other).cut || this.#faults.policy(other, id).cut,
+    );
   }
 
   /**
@@ -86,18 +58,19 @@ export class Conditions {
 
   /** Whether an injected stall blocks the node's writes now. */
   #isStalled(id: NodeId): boolean {
-    return (this.#stalls.get(id) ?? -Infinity) > this.#nowMs();
+    const stall = this.#faults.eventOf(id, 'stallDisk');
+    return stall?.type === 'diskStalled' && (stall.untilMs ?? Infinity) > this.#nowMs();
   }
 
   isRunning(id: NodeId): boolean {
-    return !this.#stopped.has(id);
+    return this.#whyStopped(id) === null;
   }
 
   /** Says who leads or why nobody does, and then gives a line for each node of which something is known. */
   describe(situation: Situation): string {
     const { nodeIds, voters, leader, statuses } = situation;
     const lines = nodeIds.flatMap((id) => {
-      const state = this.#stopped.get(id) ?? (statuses === null ? null : describeStatus(statuses.get(id)));
+      const state = this.#whyStopped(id) ?? (statuses === null ? null : describeStatus(statuses.get(id)));
       const facts = [...(state === null ? [] : [state]), ...this.#faultsOf(id, nodeIds)];
       return facts.length === 0 ? [] : [`  ${id}: ${facts.join('; ')}`];
     });
@@ -106,47 +79,11 @@ export class Conditions {
     return [head, ...lines].join('\n');
   }
 
-  #observeNode(node: NodeId, event: SupervisorEvent, nodeIds: readonly NodeId[]): void {
-    switch (event.type) {
-      case 'isolated':
-        for (const other of nodeIds.filter((id) => id !== node)) {
-          if (event.direction !== 'in') this.#cut.add(`${node} ${other}`);
-          if (event.direction !== 'out') this.#cut.add(`${other} ${node}`);
-        }
-        return;
-      case 'nodeHealed':
-        for (const links of [this.#cut, this.#impaired])
-          for (const link of links.keys()) if (link.split(' ').includes(node)) links.delete(link);
-        for (const faults of [this.#stalls, this.#slowDisks, this.#burdened]) faults.delete(node);
-        return;
-      case 'crashed':
-      case 'hung':
-        return void this.#stopped.set(node, event.type);
-      case 'shutDown':
-        return void this.#stopped.set(node, 'shut down');
-      case 'exited':
-        if (!event.planned || this.isRunning(node)) this.#stopped.set(node, `exited (${event.reason})`);
-        return;
-      case 'failed':
-        return void this.#stopped.set(node, `failed (${event.reason})`);
-      case 'nodeStarted':
-      case 'restarted':
-      case 'resumed':
-        return void this.#stopped.delete(node);
-      case 'diskStalled':
-        return void this.#stalls.set(node, event.untilMs ?? Infinity);
-      case 'diskSlowed':
-        return void this.#slowDisks.add(node);
-      case 'burdened':
-        if (event.burden === null) return void this.#burdened.delete(node);
-        return void this.#burdened.set(node, new Set(this.#burdened.get(node)).add(event.burden.type));
-      case 'faultHealed':
-        if (event.fault === 'stallDisk') this.#stalls.delete(node);
-        if (event.fault === 'slowDisk') this.#slowDisks.delete(node);
-        return void this.#burdened.get(node)?.delete(event.fault);
-      default:
-      // Other events change no condition.
-    }
+  #whyStopped(id: NodeId): string | null {
+    const event = this.#faults.eventOf(id, 'down') ?? this.#faults.eventOf(id, 'hung');
+    if (event === null) return null;
+    if (event.type === 'shutDown') return 'shut down';
+    return 'reason' in event ? `${event.type} (${event.reason})` : event.type;
   }
 
   #whyNoLeader(voters: readonly NodeId[]): string {
@@ -174,23 +111,15 @@ export class Conditions {
 
   /** Whether the link drops every message of at least one of these kinds. */
   #drops(from: NodeId, to: NodeId, kinds: readonly MessageKind[]): boolean {
-    const policy = this.#impaired.get(`${from} ${to}`);
-    return (
-      this.#cut.has(`${from} ${to}`) || (policy !== undefined && kinds.some((kind) => dropsAll(policy, kind)))
-    );
-  }
-
-  #impair(link: string, policy: ResolvedLinkPolicy): void {
-    if (isPerfect(policy)) this.#impaired.delete(link);
-    else this.#impaired.set(link, policy);
+    return kinds.some((kind) => dropsAll(this.#faults.policy(from, to), kind));
   }
 
   /** Describes the policies of a node's outgoing links, with one phrase for the peers that share a policy. */
   #impairmentsOf(id: NodeId, nodeIds: readonly NodeId[]): string[] {
     const peers = new Map<string, NodeId[]>();
     for (const to of nodeIds) {
-      const policy = this.#impaired.get(`${id} ${to}`);
-      if (policy === undefined) continue;
+      const policy = { ...this.#faults.policy(id, to), cut: false };
+      if (isPerfect(policy)) continue;
       const faults = layersOf(policy)
         .filter((layer) => !isPerfect(layer))
         .map(describePolicy)
@@ -201,8 +130,8 @@ export class Conditions {
   }
 
   #faultsOf(id: NodeId, nodeIds: readonly NodeId[]): string[] {
-    const outgoing = nodeIds.filter((to) => this.#cut.has(`${id} ${to}`));
-    const incoming = nodeIds.filter((from) => this.#cut.has(`${from} ${id}`));
+    const outgoing = nodeIds.filter((to) => this.#faults.policy(id, to).cut);
+    const incoming = nodeIds.filter((from) => this.#faults.policy(from, id).cut);
     const both = outgoing.filter((other) => incoming.includes(other));
     const unsent = outgoing.filter((other) => !both.includes(other));
     const unheard = incoming.filter((other) => !both.includes(other));
@@ -212,8 +141,8 @@ export class Conditions {
       ...(unheard.length === 0 ? [] : [`cannot receive from ${named(unheard)}`]),
       ...this.#impairmentsOf(id, nodeIds),
       ...(this.#isStalled(id) ? ['disk stalled'] : []),
-      ...(this.#slowDisks.has(id) ? ['disk slowed'] : []),
-      ...((this.#burdened.get(id)?.size ?? 0) > 0 ? ['under injected load'] : []),
+      ...(this.#faults.eventOf(id, 'slowDisk') === null ? [] : ['disk slowed']),
+      ...(loadFaults.some((load) => this.#faults.eventOf(id, load) !== null) ? ['under injected load'] : []),
     ];
   }
 }

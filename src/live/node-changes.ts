@@ -2,7 +2,7 @@
 import type { NodeStatus } from '../actor/node-ports.js';
 import type { EventLoop } from '../base/time/event-loop.js';
 import type { ClusterEvent } from '../supervision/events.js';
-import { breaksLink, isLinkEvent } from '../lab/blame/broken-links.js';
+import { ActiveFaults, linkEventTypes } from '../client/active-faults.js';
 import { isOfNode } from '../lab/analysis/recorder.js';
 import type { NodeId } from '../raft/brands.js';
 import { initialNodeView, type TimelineEvent, type NodeView } from './browser/timeline.js';
@@ -46,6 +46,7 @@ export function followNodes(
   emit: (event: TimelineEvent) => void,
 ): { readonly see: (event: ClusterEvent) => void; readonly poll: () => void } {
   for (const node of cluster.nodeIds) emit({ atMs: since(-Infinity), node, change: initialNodeView });
+  const faults = new ActiveFaults();
   const broken = new Set<string>();
   const polling = new Set<NodeId>();
   const shown = new Set<NodeId>();
@@ -74,15 +75,11 @@ export function followNodes(
     // Poll on every supervisor event, such as a crash. A later poll could not separate the old leader's
     // heartbeats from the new leader's.
     if (!isOfNode(event)) pollAll();
-    if (isLinkEvent(event)) {
-      for (const from of cluster.nodeIds)
-        for (const to of cluster.nodeIds) {
-          // A slow or lossy link still delivers messages, so it is not drawn as broken.
-          const isDegraded = event.type === 'linkSet' && !event.policy.cut;
-          const breaks = from === to ? null : breaksLink(event, from, to) && !isDegraded;
-          if (breaks === true) broken.add(`${from}>${to}`);
-          if (breaks === false) broken.delete(`${from}>${to}`);
-        }
+    if (linkEventTypes.some((type) => type === event.type)) {
+      // A slow or lossy link still delivers messages, so it is not drawn as broken.
+      for (const { from, to, policy } of faults.see(event, cluster.nodeIds).links)
+        if (policy.cut) broken.add(`${from}>${to}`);
+        else broken.delete(`${from}>${to}`);
       emit({ atMs: since(atMs), broken: [...broken] });
     }
     if (node === null) return;

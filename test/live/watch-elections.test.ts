@@ -1,5 +1,6 @@
 import test from 'ava';
 import { watchElections } from '../../src/live/watch-elections.js';
+import { perfectLink } from '../../src/supervision/routing/link.js';
 import { fakeCluster } from './fake-cluster.js';
 
 let id = 0;
@@ -124,7 +125,7 @@ const losses: readonly (readonly [title: string, events: readonly object[], elec
     'a node whose links are set again is cut off no more',
     [
       event(500, 'n3', 'isolated', { direction: 'both' }),
-      event(510, null, 'linkSet', { from: 'n2', to: 'n3', policy: { cut: false } }),
+      event(510, null, 'linkSet', { from: 'n2', to: 'n3', policy: perfectLink }),
       givesUp(1140),
     ],
     12,

@@ -1,33 +1,24 @@
 /** Keeps the periods in which injected faults impaired each node and link. It reads no clock. */
+import { ActiveFaults, healableFaults, type NodeFault } from '../../client/active-faults.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { Delay } from '../../options/delay.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { ClusterEvent } from '../../supervision/events.js';
-import {
-  appliesTo,
-  dropsAll,
-  layersOf,
-  perfectLink,
-  type ResolvedLinkPolicy,
-} from '../../supervision/routing/link.js';
-import { breaksLink, isLinkEvent, type LinkEvent } from '../blame/broken-links.js';
+import { appliesTo, dropsAll, layersOf, type ResolvedLinkPolicy } from '../../supervision/routing/link.js';
 
+/** The options that decide whether a fault is severe enough to cause a timeout. */
 export type Timing = Pick<ResolvedClusterOptions, 'electionTimeoutMs' | 'heartbeatMs'>;
 
 /** The messages that a leader needs in order to remain leader. */
 const vitalKinds = ['heartbeat', 'heartbeatReply', 'entries', 'entriesReply'] as const;
-const burdenParts = ['hog', 'memory', 'flood'] as const;
-/** The faults of a node that `heal()` ends. */
-const healableParts = ['stallDisk', 'slowDisk', 'hog', 'memory', 'flood'] as const;
-
-type NodePart = 'down' | 'hung' | (typeof healableParts)[number];
 
 /** What a fault impairs: a node, or one kind of message on a link. */
-export type Part = `${NodePart} ${NodeId}` | `${(typeof vitalKinds)[number]} ${NodeId}>${NodeId}`;
+export type Part = `${NodeFault} ${NodeId}` | `${(typeof vitalKinds)[number]} ${NodeId}>${NodeId}`;
 
 /** Whether a fault stops its part always, or only randomly or under load. Milder faults are not kept. */
 type Effect = 'certain' | 'possible';
 
+/** The time in which one fault impaired one part. `untilMs` is infinite while its end is unknown. */
 export interface FaultPeriod {
   readonly event: ClusterEvent;
   readonly effect: Effect;
@@ -40,10 +31,11 @@ const maxPeriods = 1000;
 /** Message loss is harmless if it drops all heartbeats of an election timeout less often than this. */
 const negligibleProbability = 1e-4;
 
+/** The recent faults that were severe enough to cost a leader its leadership. */
 export class FaultHistory {
   readonly #timing: Timing;
   readonly #periods = new Map<Part, FaultPeriod[]>();
-  readonly #policies = new Map<string, ResolvedLinkPolicy>();
+  readonly #active = new ActiveFaults();
 
   constructor(timing: Timing) {
     this.#timing = timing;
@@ -51,11 +43,12 @@ export class FaultHistory {
 
   /** Processes one event. Only the supervisor reports faults, so they arrive in order. */
   see(event: ClusterEvent, nodeIds: readonly NodeId[]): void {
-    if (isLinkEvent(event))
-      for (const from of nodeIds) for (const to of nodeIds) if (from !== to) this.#seeLink(event, from, to);
-    for (const [part, effect] of this.#effectsOnNode(event))
-      for (const id of event.node === null ? nodeIds : [event.node])
-        this.#set(`${part} ${id}`, effect, event);
+    const { links, nodes } = this.#active.see(event, nodeIds);
+    for (const { from, to, policy } of links)
+      for (const kind of vitalKinds)
+        this.#set(`${kind} ${from}>${to}`, this.#effectOnLink(policy, kind), event);
+    for (const { node, fault, setBy } of nodes)
+      this.#set(`${fault} ${node}`, setBy === null ? null : this.#effectOnNode(event), event);
   }
 
   /** Returns the faults of these parts that were in force at some time in the range, oldest first. */
@@ -66,70 +59,23 @@ export class FaultHistory {
       .toSorted((a, b) => a.fromMs - b.fromMs);
   }
 
-  #seeLink(event: LinkEvent, from: NodeId, to: NodeId): void {
-    const cut = breaksLink(event, from, to);
-    if (cut === null) return;
-    const link = `${from}>${to}` as const;
-    if (event.type === 'healed' || event.type === 'nodeHealed') this.#policies.delete(link);
-    if (event.type === 'linkSet') this.#policies.set(link, event.policy);
-    const policy = {
-      ...perfectLink,
-      ...this.#policies.get(link),
-      ...(event.type === 'linkSet' ? {} : { cut }),
-    };
-    for (const kind of vitalKinds) {
-      const layers = layersOf(policy).filter((layer) => appliesTo(layer, kind));
-      const effect = dropsAll(policy, kind) ? 'certain' : possibleIf(this.#areSevere(layers));
-      this.#set(`${kind} ${link}`, effect, event);
-    }
-  }
-
-  /** Whether the loss or the delay of these policies together can cause a timeout. */
-  #areSevere(layers: readonly ResolvedLinkPolicy[]): boolean {
+  /** The losses and delays of all layers of a policy add up, and may cause a timeout only together. */
+  #effectOnLink(policy: ResolvedLinkPolicy, kind: (typeof vitalKinds)[number]): Effect | null {
+    if (dropsAll(policy, kind)) return 'certain';
     let [loss, delayMs] = [0, 0];
-    for (const layer of layers) {
+    for (const layer of layersOf(policy).filter((each) => appliesTo(each, kind))) {
       loss += (1 - loss) * layer.loss;
       delayMs += longestMs(layer.delay) + (layer.reordering.share > 0 ? layer.reordering.withinMs : 0);
     }
-    return (
-      loss ** (this.#timing.electionTimeoutMs / this.#timing.heartbeatMs) > negligibleProbability ||
-      this.#isLong(delayMs)
-    );
+    const heartbeats = this.#timing.electionTimeoutMs / this.#timing.heartbeatMs;
+    return possibleIf(loss ** heartbeats > negligibleProbability || this.#isLong(delayMs));
   }
 
-  #effectsOnNode(event: ClusterEvent): (readonly [NodePart, Effect | null])[] {
-    switch (event.type) {
-      case 'crashed':
-      case 'shutDown':
-      case 'exited':
-        return [['down', 'certain']];
-      case 'nodeStarted':
-      case 'restarted':
-        return [
-          ['down', null],
-          ['hung', null],
-        ];
-      case 'hung':
-        return [['hung', 'certain']];
-      case 'resumed':
-        return [['hung', null]];
-      case 'diskStalled':
-        return [['stallDisk', 'possible']];
-      case 'diskSlowed':
-        return [['slowDisk', possibleIf(this.#isLong(longestMs(event.delay.delay)))]];
-      case 'burdened': {
-        const { burden } = event;
-        if (burden === null) return burdenParts.map((part) => [part, null]);
-        return [[burden.type, possibleIf(burden.type !== 'hog' || this.#isLong(burden.forMs))]];
-      }
-      case 'faultHealed':
-        return healableParts.filter((part) => part === event.fault).map((part) => [part, null]);
-      case 'healed':
-      case 'nodeHealed':
-        return healableParts.map((part) => [part, null]);
-      default:
-        return [];
-    }
+  #effectOnNode(event: ClusterEvent): Effect | null {
+    if (event.type === 'diskSlowed') return possibleIf(this.#isLong(longestMs(event.delay.delay)));
+    if (event.type === 'burdened')
+      return possibleIf(event.burden?.type !== 'hog' || this.#isLong(event.burden.forMs));
+    return event.type === 'diskStalled' ? 'possible' : 'certain';
   }
 
   /** Whether a pause of this length can use up an election timeout, if it happens twice as in a round trip. */
@@ -157,7 +103,7 @@ export class FaultHistory {
 
 /** Returns every part of a node, apart from its links. */
 export function partsOf(id: NodeId): Part[] {
-  return (['down', 'hung', ...healableParts] as const).map((part) => `${part} ${id}` as const);
+  return (['down', 'hung', ...healableFaults] as const).map((part) => `${part} ${id}` as const);
 }
 
 function possibleIf(isSevere: boolean): Effect | null {

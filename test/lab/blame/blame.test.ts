@@ -237,6 +237,15 @@ test('of five nodes a leader needs two replies, so the second fastest follower i
   t.is(threadOf([...slow, stalled(1400, n2, 100)]), 'n2');
 });
 
+test('regression: a lossy link stays faulty when a partition puts both of its ends in one group', (t) => {
+  const events = [
+    done(1100, null, { type: 'linkSet', from: n1, to: n3, policy: { ...perfectLink, loss: 0.5 } }),
+    done(1200, null, { type: 'partitioned', groups: [[n1, n3], [n2]] }),
+    done(1300, null, { type: 'healed' }),
+  ];
+  t.deepEqual(brokenLinkSpans(runOf(events), n1, n3), [{ fromMs: 1100, untilMs: 1300 }]);
+});
+
 test('a link counts as broken from the fault until the event that restores it', (t) => {
   const events = [
     done(1100, n3, { type: 'isolated', direction: 'out' }),
