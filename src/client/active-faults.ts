@@ -5,7 +5,7 @@
 import type { NodeEvent } from '../actor/node-ports.js';
 import type { NodeId } from '../raft/brands.js';
 import type { SupervisorEvent } from '../supervision/events.js';
-import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
+import { perfectLink, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 
 /** The types of the events that can change a link. */
 export const linkEventTypes = [
@@ -56,7 +56,7 @@ export class ActiveFaults {
   ): { links: Link[]; nodes: NodeChange[] } {
     const links = this.#linkChanges(event, nodeIds).filter(({ from, to }) => from !== to);
     for (const link of links)
-      if (isPerfect(link.policy)) this.#links.delete(`${link.from}>${link.to}`);
+      if (link.policy === perfectLink) this.#links.delete(`${link.from}>${link.to}`);
       else this.#links.set(`${link.from}>${link.to}`, link);
     const nodes = this.#nodeChanges(event);
     for (const change of nodes)

@@ -3,9 +3,8 @@
  * script's `onCluster`. A cluster has no method that returns them, so they are read from its events.
  */
 import { realImmediate } from '../../base/time/real-timers.js';
-import type { Burden, WriteDelay } from '../../actor/burden.js';
+import { ActiveFaults, healableFaults } from '../../client/active-faults.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import type { ClusterEvent } from '../../supervision/events.js';
 import type { LinkPolicy } from '../../supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Cell } from '../result/cell.js';
@@ -17,20 +16,24 @@ const maxCatchUpRounds = 1000;
 /** Knows the settings that were injected since its construction. */
 export class InjectedSettings implements Disposable {
   readonly #cluster: Cluster;
-  readonly #links = new Map<string, LinkPolicy>();
-  readonly #disks = new Map<NodeId | null, WriteDelay>();
-  readonly #burdens = new Map<NodeId | null, readonly Burden[]>();
+  readonly #faults = new ActiveFaults();
   readonly #unsubscribe: () => void;
   #changes = 0;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.#unsubscribe = cluster.subscribe((event) => this.#see(event));
+    this.#unsubscribe = cluster.subscribe((event) => {
+      const { links, nodes } = this.#faults.see(event, cluster.nodeIds);
+      // A call that changes nothing still shows that the script is making settings.
+      if (links.length + nodes.length > 0 || ['healed', 'nodeHealed', 'burdened'].includes(event.type))
+        this.#changes += 1;
+    });
   }
 
   /** Returns the current policy of one direction of a link, without the cuts and added policies that `'update'` keeps. */
   link(from: NodeId, to: NodeId): LinkPolicy {
-    return this.#links.get(`${from} ${to}`) ?? {};
+    const { added: _, ...policy } = this.#faults.policy(from, to);
+    return { ...policy, cut: false };
   }
 
   /** Injects the network and the write delay of a case. Settings that the case does not mention remain. */
@@ -68,7 +71,9 @@ export class InjectedSettings implements Disposable {
 
   /** Returns a function that gives the links from and to a node the policies that they have now. */
   saveLinks(id: NodeId): () => Promise<void> {
-    const saved = this.#pairsWith(id).map(([from, to]) => [from, to, this.link(from, to)] as const);
+    const saved = pairsOf(this.#cluster.nodeIds)
+      .filter((pair) => pair.includes(id))
+      .map(([from, to]) => [from, to, this.link(from, to)] as const);
     return async () => {
       await Promise.all(saved.map((link) => this.#cluster.setLink(...link, { mode: 'update' })));
       await this.#eventsSoFar();
@@ -77,9 +82,10 @@ export class InjectedSettings implements Disposable {
 
   /** Gives a node that was removed and added again its slow disk and its load. Its links were kept. */
   async restoreNode(id: NodeId): Promise<void> {
-    const disk = this.#disks.get(id);
-    if (disk !== undefined) await this.#cluster.slowDisk(id, disk.delay, { termsToo: disk.termsToo });
-    await Promise.all((this.#burdens.get(id) ?? []).map((burden) => this.#cluster.burden(id, burden)));
+    for (const event of healableFaults.map((fault) => this.#faults.eventOf(id, fault)))
+      if (event?.type === 'burdened') await this.#cluster.burden(id, event.burden);
+      else if (event?.type === 'diskSlowed')
+        await this.#cluster.slowDisk(id, event.delay.delay, { termsToo: event.delay.termsToo });
   }
 
   [Symbol.dispose](): void {
@@ -103,49 +109,5 @@ export class InjectedSettings implements Disposable {
     await this.#cluster.status();
     await realImmediate();
     await realImmediate();
-  }
-
-  #see(event: ClusterEvent): void {
-    switch (event.type) {
-      case 'linkSet': {
-        const { added: _, ...policy } = event.policy;
-        this.#links.set(`${event.from} ${event.to}`, { ...policy, cut: false });
-        break;
-      }
-      case 'linkCut':
-      case 'isolated':
-      case 'partitioned':
-        // No cut needs to be restored, but the script may have more settings to make.
-        break;
-      case 'faultHealed': {
-        const { node, fault } = event;
-        if (fault === 'slowDisk') this.#disks.delete(node);
-        this.#burdens.set(node, this.#burdens.get(node)?.filter(({ type }) => type !== fault) ?? []);
-        break;
-      }
-      case 'diskSlowed':
-        this.#disks.set(event.node, event.delay);
-        break;
-      case 'burdened': {
-        const { node, burden } = event;
-        const others = (this.#burdens.get(node) ?? []).filter(({ type }) => type !== burden?.type);
-        this.#burdens.set(node, burden === null ? [] : [...others, burden]);
-        break;
-      }
-      case 'nodeHealed':
-        for (const [from, to] of this.#pairsWith(event.node)) this.#links.delete(`${from} ${to}`);
-        for (const settings of [this.#disks, this.#burdens]) settings.delete(event.node);
-        break;
-      case 'healed':
-        for (const settings of [this.#links, this.#disks, this.#burdens]) settings.clear();
-        break;
-      default:
-        return;
-    }
-    this.#changes += 1;
-  }
-
-  #pairsWith(id: NodeId | null): (readonly [NodeId, NodeId])[] {
-    return pairsOf(this.#cluster.nodeIds).filter(([from, to]) => from === id || to === id);
   }
 }
