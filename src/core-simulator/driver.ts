@@ -19,7 +19,6 @@ import type { SnapshotPart } from '../raft/messages.js';
 import { mayTakeSnapshot } from '../raft/replication/snapshots.js';
 import { step, stepWhileWriting } from '../raft/step.js';
 import type { Time } from '../raft/time.js';
-import { happens } from './links.js';
 import { applyEntry, decodeMachine, encodeMachine } from './machine.js';
 import type { SimulatedNetwork } from './network.js';
 import {
@@ -33,6 +32,7 @@ import {
 } from './node.js';
 import type { WorldContext } from './observer.js';
 import type { Timeline } from './timeline.js';
+import { happens } from '../raft/random.js';
 
 /**
  * The snapshot chunk size. It is tiny, so that even the small snapshots of simulated nodes take several

@@ -2,7 +2,7 @@
 import { Backlog } from '../network/backlog.js';
 import { bytesOf } from '../raft/log.js';
 import { isControlMessage, type Message } from '../raft/messages.js';
-import { drawBetween, type RandomState } from '../raft/random.js';
+import { happens, type RandomState } from '../raft/random.js';
 import { drawDelayNs, type Delay } from '../options/delay.js';
 
 export interface LinkQuality {
@@ -99,8 +99,4 @@ export function addBacklog(message: Message, there: Link, back: Link, nowMs: num
   if (message.type !== 'appendEntriesReply' || message.entryCount > 0) return message;
   const backlogMs = (there.bulk?.backlog.longestMs(nowMs) ?? 0) + (back.bulk?.backlog.longestMs(nowMs) ?? 0);
   return backlogMs === 0 ? message : { ...message, backlogMs };
-}
-
-export function happens(probability: number, random: RandomState): boolean {
-  return probability > 0 && drawBetween(random, 0, 1) < probability;
 }

@@ -7,7 +7,6 @@ import {
   createLink,
   drawArrivalNs,
   goodQuality,
-  happens,
   queuedArrivalNs,
   setQuality,
   type Link,
@@ -15,6 +14,7 @@ import {
 import type { ExitNotice, WorldEvent, SimulatedNode } from './node.js';
 import type { Interceptor, WorldContext } from './observer.js';
 import type { Timeline } from './timeline.js';
+import { happens } from '../raft/random.js';
 
 export class SimulatedNetwork {
   readonly #world: WorldContext;

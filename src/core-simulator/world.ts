@@ -15,11 +15,11 @@ import { invariant } from '../raft/invariant.js';
 import { lastIndexOf, type Proposal } from '../raft/log.js';
 import type { Message } from '../raft/messages.js';
 import type { CoreOptions } from '../raft/options.js';
-import { createRandom, drawUint32, type RandomState } from '../raft/random.js';
+import { happens, createRandom, drawUint32, type RandomState } from '../raft/random.js';
 import { createState, type RaftState } from '../raft/state.js';
 import type { Time } from '../raft/time.js';
 import { Driver } from './driver.js';
-import { happens, setQuality, type LinkQuality } from './links.js';
+import { setQuality, type LinkQuality } from './links.js';
 import { SimulatedNetwork } from './network.js';
 import {
   applyWrite,

@@ -8,6 +8,7 @@ import type { ClusterEvent } from '../supervision/events.js';
 import { inMs, listed } from '../text/format.js';
 import { briefText } from '../text/plain-text.js';
 import { describeDelay } from './link-text.js';
+import type { EventOf } from '../cluster/wait-for.js';
 
 /** The width of the timestamp column at the start of each line, in characters. */
 export const timeWidth = 11;
@@ -75,8 +76,6 @@ function describeExitNotice({ election: { fault, leader, timeline } }: WatchedEl
   const notified = (timeline?.notices.length ?? 0) > 0 ? 'were notified' : 'were not notified';
   return ` The followers ${notified} that ${leader}'s thread had exited.`;
 }
-
-type EventOf<K extends ClusterEvent['type']> = Extract<ClusterEvent, { type: K }>;
 
 /**
  * The text for each event type, printed after the node id if the event has one. Omitted types are too

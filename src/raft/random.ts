@@ -49,3 +49,8 @@ export function drawBetween(state: RandomState, from: number, width: number): nu
   const low = drawUint32(state) >>> 6;
   return from + ((high * 0x400_0000 + low) / 0x20_0000_0000_0000) * width;
 }
+
+/** Returns true with this probability. It draws nothing at 0, so an unused fault does not change a seeded run. */
+export function happens(probability: number, random: RandomState): boolean {
+  return probability > 0 && drawBetween(random, 0, 1) < probability;
+}

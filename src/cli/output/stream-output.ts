@@ -13,6 +13,7 @@ import {
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { attempt, type Destination } from './destination.js';
+import { errnoOf } from '../../base/errno.js';
 
 type Stream = Exclude<Destination, { type: 'file' }>;
 
@@ -31,7 +32,7 @@ export async function writeStream(
   try {
     for await (const piece of pieces) await writeAll(fd, Buffer.from(piece));
   } catch (error) {
-    if (codeOf(error) !== 'EPIPE' && codeOf(error) !== 'ECONNRESET') throw error;
+    if (errnoOf(error) !== 'EPIPE' && errnoOf(error) !== 'ECONNRESET') throw error;
   } finally {
     if (stream.type === 'special') closeSync(fd);
   }
@@ -64,7 +65,7 @@ function takesWrites(fd: number): boolean {
     return true;
   } catch (error) {
     // Other errors, such as a full disk, may be over when the result is ready.
-    return codeOf(error) !== 'EBADF' && codeOf(error) !== 'EINVAL';
+    return errnoOf(error) !== 'EBADF' && errnoOf(error) !== 'EINVAL';
   }
 }
 
@@ -74,7 +75,7 @@ async function openWhenRead(path: string, signal: AbortSignal | undefined): Prom
     try {
       return openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
     } catch (error) {
-      if (codeOf(error) !== 'ENXIO' || !statSync(path).isFIFO()) throw error;
+      if (errnoOf(error) !== 'ENXIO' || !statSync(path).isFIFO()) throw error;
       if (signal?.aborted === true) throw new Error('no process reads this pipe', { cause: error });
       await setTimeout(20);
     }
@@ -86,13 +87,9 @@ async function writeAll(fd: number, bytes: Buffer): Promise<void> {
     try {
       offset += (await promisify(write)(fd, bytes, offset)).bytesWritten;
     } catch (error) {
-      if (codeOf(error) !== 'EAGAIN') throw error;
+      if (errnoOf(error) !== 'EAGAIN') throw error;
       // The pipe is full.
       await setTimeout(2);
     }
   }
-}
-
-function codeOf(error: unknown): string | undefined {
-  return (error as NodeJS.ErrnoException).code;
 }

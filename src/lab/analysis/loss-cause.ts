@@ -7,8 +7,7 @@ import type { ClusterEvent } from '../../supervision/events.js';
 import type { Leader } from '../../supervision/leader-view.js';
 import type { LossName } from '../faults/names.js';
 import { partsOf, type FaultHistory, type FaultPeriod, type Part, type Timing } from './fault-history.js';
-
-type EventOf<K extends ClusterEvent['type']> = Extract<ClusterEvent, { type: K }>;
+import type { EventOf } from '../../cluster/wait-for.js';
 
 /** One change of leader. */
 interface Succession {

@@ -7,6 +7,7 @@ import { ActiveFaults, healableFaults } from '../../client/active-faults.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { LinkPolicy } from '../../supervision/routing/link.js';
 import type { NodeId } from '../../raft/brands.js';
+import { isOfNode } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
 import { delayBetween, pairsOf } from './network.js';
 
@@ -23,6 +24,7 @@ export class InjectedSettings implements Disposable {
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#unsubscribe = cluster.subscribe((event) => {
+      if (isOfNode(event)) return;
       const { links, nodes } = this.#faults.see(event, cluster.nodeIds);
       // A call that changes nothing still shows that the script is making settings.
       if (links.length + nodes.length > 0 || ['healed', 'nodeHealed', 'burdened'].includes(event.type))

@@ -10,7 +10,7 @@ import {
   type OptionsOf,
   type ResolvedOptions,
 } from '../../options/option-table.js';
-import { drawBetween, type RandomState } from '../../raft/random.js';
+import { happens, drawBetween, type RandomState } from '../../raft/random.js';
 import { includesKind, resolveKinds, type MessageKind } from './message-kind.js';
 
 const policyTable = {
@@ -208,8 +208,4 @@ function drawCopy(layers: readonly ResolvedLinkPolicy[], random: RandomState): C
     copy.reordered = true;
   }
   return copy;
-}
-
-function happens(probability: number, random: RandomState): boolean {
-  return probability > 0 && drawBetween(random, 0, 1) < probability;
 }
