@@ -39,6 +39,8 @@ export class ReplicaClient {
   readonly lease: ServiceLease;
   readonly work: LeaderWork;
   readonly nodes: Nodes;
+  /** Runs on SIGTERM and SIGINT. `Replica` routes it through its own `stop`, which a service may have wrapped. */
+  onSignal: () => Promise<void> = () => this.stop();
   readonly #exitSockets = new ExitSocketHolder();
   readonly #forgetExit: () => void;
   readonly #cancelWait: Int32Array = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
@@ -101,7 +103,7 @@ export class ReplicaClient {
           onRenewed: (renewed) => replica.#notify((supervisor) => supervisor.renew(renewed)),
           onEvent: (observation) => replica.#notify((supervisor) => supervisor.announce(observation)),
         });
-      if (options.stopOnSigterm) replica.#forgetSignals = stopOnSignal(() => replica.stop());
+      if (options.stopOnSigterm) replica.#forgetSignals = stopOnSignal(() => replica.onSignal());
       // A signal arrived during the start. The process is still alive only because the service handles that
       // signal itself.
       if (signalled.signal.aborted) await replica.stop();

@@ -71,6 +71,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
   private constructor(client: ReplicaClient) {
     this.options = client.options;
     this.#client = client;
+    client.onSignal = () => this.stop();
   }
 
   /**

@@ -53,3 +53,18 @@ test.serial(
     t.is(turns, 3);
   },
 );
+
+test.serial('SIGTERM calls a `stop` that the service has wrapped', async (t) => {
+  await using group = await Group.create(steady);
+  const replica = await group.start('a', { members: { a: group.members['a'] ?? '' }, stopOnSigterm: true });
+  const stop = replica.stop.bind(replica);
+  let calls = 0;
+  replica.stop = () => {
+    calls += 1;
+    return stop();
+  };
+  // A handler of the service keeps the process alive.
+  process.once('SIGTERM', () => {});
+  process.emit('SIGTERM', 'SIGTERM');
+  t.is(calls, 1);
+});
