@@ -104,6 +104,9 @@ function findSteadyState(
   if (leader === undefined || !voters.every((id) => statuses.some((status) => status.id === id))) return null;
   const isReady = (status: NodeStatus): boolean =>
     settlingOf(leader, status, status.commitIndex) === 'settled' &&
+    // A benchmark also needs every voter to be able to win the next election.
+    status.lastLogIndex === leader.lastLogIndex &&
+    status.lastLogTerm === leader.lastLogTerm &&
     status.restartWaitMs === 0 &&
     status.participating;
   if (!statuses.every(isReady)) return null;
