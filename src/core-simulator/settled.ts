@@ -17,13 +17,15 @@ export function membersOf(world: World): SimulatedNode[] {
   return [leader, ...others.map((id) => world.node(id))];
 }
 
-/** Whether all members run, follow the leader and have committed its whole log. */
+/** Whether all members run, have settled, and keep no stale entry beyond the leader's log. */
 export function isSettled(world: World, members: readonly SimulatedNode[] = membersOf(world)): boolean {
   const leader = world.leader();
   if (leader === undefined) return false;
   const end = { id: leader.id, term: leader.state.currentTerm, lastLogIndex: lastIndexOf(leader.state.log) };
   return members.every(
-    ({ up, state: { leaderId, currentTerm: term, commitIndex } }) =>
-      up && settlingOf(end, { leaderId, term }, commitIndex) === 'settled',
+    ({ up, state: { leaderId, currentTerm: term, commitIndex, log } }) =>
+      up &&
+      lastIndexOf(log) === end.lastLogIndex &&
+      settlingOf(end, { leaderId, term }, commitIndex) === 'settled',
   );
 }
