@@ -36,7 +36,7 @@ const [firstSeed = 0, count = 0] = (['seed', 'cases'] as const).map((name) => {
 });
 const build = resolve(positionals[0] ?? ownBuild, 'dist/src');
 // Before 0.4.0, the core simulator's folder has another name.
-const simulator = existsSync(resolve(build, 'simulation')) ? 'simulation' : 'core-simulator';
+const simulator = existsSync(resolve(build, 'core-simulator')) ? 'core-simulator' : 'simulation';
 const engine = pathToFileURL(resolve(build, simulator, 'world.js')).href;
 const { World: Engine } = (await import(engine)) as { World: typeof World };
 

@@ -96,7 +96,8 @@ await bundleEntry('dist/src/machine/map', { hasDefault: true });
 writeFileSync('dist/src/lab.cjs', "module.exports = require('./lab.js');\n");
 writeTypes('dist/src/lab', ['*']);
 // Scripts beside a clone may import the lab by the path that it has in 0.3.0.
-writeFileSync('dist/src/lab/index.js', `export * from ${JSON.stringify('../lab.js')};\n`);
+for (const file of ['index.js', 'index.d.ts'])
+  writeFileSync(`dist/src/lab/${file}`, `export * from ${JSON.stringify('../lab.js')};\n`);
 
 for (const stem of classModules) {
   renameSync(`dist/src/${stem}.js`, `dist/src/${stem}.unbundled.js`);
