@@ -181,7 +181,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
     'If this persists, compare the versions with `electorate status`',
   ],
   outcomesDiffer: [
-    'A command gave different results on two members',
+    'The state machines of two members have [diverged](state-machines.md#diverging-results)',
     `Make \`apply\` deterministic, and ${replaceDisk} of the member that is wrong`,
   ],
   refused: ['A connection was refused', 'Look up its `reason` [above](#a-connection-is-refused)'],
@@ -228,7 +228,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
 const errors: Partial<Record<ErrorCode, Row>> = {
   mailboxFull: [
     "Too many calls are pending, the leader's mailbox is full, or its state machine is far behind or stuck. The call had no effect",
-    'Retry later',
+    'Retry later; see [overload limits](scripts.md#overload-limits)',
   ],
   nodeDown: [
     'The replica is unreachable, or too many nodes exceeded the restart limit',

@@ -55,6 +55,7 @@ export class ActiveFaults {
     nodeIds: readonly NodeId[],
   ): { links: Link[]; nodes: NodeChange[] } {
     const links = this.#linkChanges(event, nodeIds).filter(({ from, to }) => from !== to);
+    // A harmless policy stays until it is healed, because a benchmark builds on fields such as `outlivesSender`.
     for (const link of links)
       if (link.policy === perfectLink) this.#links.delete(`${link.from}>${link.to}`);
       else this.#links.set(`${link.from}>${link.to}`, link);

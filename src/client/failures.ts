@@ -24,6 +24,7 @@ interface FailuresDeps {
   /** Returns the nodes that count as the members until a node has reported the membership. */
   started(): readonly NodeId[];
   peek(): Promise<ReadonlyMap<NodeId, NodeStatus>>;
+  /** Receives the result of each check for a failed quorum. */
   onWeighed(outage: Outage | null): void;
 }
 

@@ -41,11 +41,11 @@ export async function settle(client: ClusterClient, options: CallOptions): Promi
       if (leader !== null) {
         const ids = reachedBy(client, leader);
         const statuses = await client.nodes.race(() => client.nodes.peek(ids), limit);
-        const those = (kind: 'stray' | 'behind', end: NodeStatus): NodeId[] =>
+        const idsThatAre = (kind: 'stray' | 'behind', end: NodeStatus): NodeId[] =>
           ids.filter((id) => settlingOf(end, statuses.get(id), statuses.get(id)?.appliedIndex ?? 0) === kind);
-        const strays = those('stray', leader);
+        const strays = idsThatAre('stray', leader);
         if (strays.length > 0 || target?.term !== leader.term) target = leader;
-        const behind = those('behind', target);
+        const behind = idsThatAre('behind', target);
         if (strays.length > 0) missing = `${listed(strays)} did not follow ${leader.id}`;
         else if (behind.length > 0)
           missing = `${listed(behind)} had not applied index ${target.lastLogIndex}`;

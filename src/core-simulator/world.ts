@@ -1,5 +1,5 @@
 /**
- * A seeded simulation of nodes, links and disks in virtual time, around the unmodified Raft core. Like the
+ * The core simulator: seeded nodes, links and disks in virtual time, around the unmodified Raft core. Like the
  * actor, it interprets the core's effects under the same contract: turns are serial, a turn ends when its
  * last write is durable, and no effect overtakes a write. The same options and calls give the same history on
  * every JavaScript engine.

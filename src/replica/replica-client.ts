@@ -89,27 +89,27 @@ export class ReplicaClient {
     await checkRuntime();
     const certificate = options.credentials && (await checkCertificate(options.credentials));
     const { path, identity } = await openDataDir(options.dataDir, { voters: [options.id], learners: [] });
-    const replica = new ReplicaClient({ ...options, dataDir: path }, identity.group);
-    const endWait = (): void => replica.#endWait();
+    const client = new ReplicaClient({ ...options, dataDir: path }, identity.group);
+    const endWait = (): void => client.#endWait();
     signalled.signal.addEventListener('abort', endWait);
     const forgetSignal = onAbort(signal, endWait);
     if (signalled.signal.aborted || signal?.aborted) endWait();
     try {
-      await replica.thread.call((supervisor) => supervisor.start(certificate?.endMs ?? null));
+      await client.thread.call((supervisor) => supervisor.start(certificate?.endMs ?? null));
       signal?.throwIfAborted();
-      replica.#renewal =
+      client.#renewal =
         certificate &&
         new CertificateRenewal(certificate, given.tls, options, {
-          onRenewed: (renewed) => replica.#notify((supervisor) => supervisor.renew(renewed)),
-          onEvent: (observation) => replica.#notify((supervisor) => supervisor.announce(observation)),
+          onRenewed: (renewed) => client.#notify((supervisor) => supervisor.renew(renewed)),
+          onEvent: (observation) => client.#notify((supervisor) => supervisor.announce(observation)),
         });
-      if (options.stopOnSigterm) replica.#forgetSignals = stopOnSignal(() => replica.onSignal());
+      if (options.stopOnSigterm) client.#forgetSignals = stopOnSignal(() => client.onSignal());
       // A signal arrived during the start. The process is still alive only because the service handles that
       // signal itself.
-      if (signalled.signal.aborted) await replica.stop();
-      return replica;
+      if (signalled.signal.aborted) await client.stop();
+      return client;
     } catch (error) {
-      await replica.stop();
+      await client.stop();
       throw error;
     } finally {
       forgetSignal();

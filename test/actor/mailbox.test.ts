@@ -154,7 +154,7 @@ test('an exit notice drops the exited incarnation’s messages from both lanes, 
   t.deepEqual(takeAll(mailbox), [exitOf(1), ...kept]);
 });
 
-test('an exit notice overtakes queued messages, so that the dead leader’s lease does not reject a peer that was notified first', (t) => {
+test('an exit notice overtakes queued messages, so that the dead follower lease does not reject a peer that was notified first', (t) => {
   const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
   const [asked, again] = [voteRequest({ from: n3 }), heartbeat({ from: n3 })].map((each) => message(each));
   if (asked === undefined || again === undefined) return t.fail();

@@ -31,7 +31,7 @@ test('src/raft is deterministic: it imports nothing outside itself, and uses no 
   );
 });
 
-test('code shared by the simulation and real threads uses no Node.js module, timer or promise', (t) => {
+test('code shared by the core simulator and real threads uses no Node.js module, timer or promise', (t) => {
   const shared = reachedFrom(sources.filter(({ path }) => path.startsWith('src/core-simulator/')));
   t.true(shared.some(({ path }) => path === 'src/actor/mailbox.ts'));
   for (const { path, text } of shared) {
@@ -50,7 +50,7 @@ test('code shared by the simulation and real threads uses no Node.js module, tim
   }
 });
 
-test("the simulation's engine imports none of its checks, and neither does a benchmark's", (t) => {
+test("the core simulator's engine imports none of its checks, and neither does a benchmark's", (t) => {
   const engine = sources.filter(({ path }) => /^src\/(?:core-simulator\/[^/]+|lab\/.+)$/u.test(path));
   t.true(engine.some(({ path }) => path === 'src/core-simulator/world.ts'));
   t.deepEqual(
@@ -84,7 +84,7 @@ test('embedding a cluster loads comlink and no other package', (t) => {
   );
 });
 
-test('the runtime that the simulation runs gets its clock, timers, channels and threads from its platform', (t) => {
+test('the runtime that the cluster simulator runs gets its clock, timers, channels and threads from its platform', (t) => {
   const runtime = /^src\/(?:actor|machine|cluster(?!\/(?:hosts|simulator)\/)|client|supervision)\//u;
   const real =
     /\b(?:set(?:Timeout|Interval|Immediate)|real(?:Timeout|Sleep|Immediate)|sharedNowMs|Date\.now|Math\.random|receiveMessageOnPort|new (?:Worker|MessageChannel))\(|\btimeLimit\(\w+\)/u;

@@ -262,7 +262,7 @@ test('§3.10 one rejection does not end the round, because the other voters may 
 
 // The voters.
 
-test('§3.10 a vote request with a transfer token bypasses the old leader’s lease and the restart wait', (t) => {
+test('§3.10 a vote request with a transfer token bypasses the old follower lease and the restart wait', (t) => {
   for (const voter of [followerOf('n1', { id: 'n3' }), follower({ id: 'n3', term: 1 })]) {
     t.is(voter.peer('n2').asksVote().message('voteReply').reason, 'leaseLive');
     const request = { term: 2, token, lastLog: at(1, 1) };

@@ -1,6 +1,6 @@
 /**
- * The engine `'simulation'`: runs the real supervisor, nodes and state machines of one cluster on virtual threads. The
- * main functions here take the place of the entry points in `workers/`.
+ * The cluster simulator, behind a cluster's `engine: 'simulation'`. It runs the real supervisor, nodes and state
+ * machines on virtual threads. The main functions here take the place of the entry points in `workers/`.
  */
 import { runActor } from '../../actor/actor.js';
 import { createBurdens } from '../../actor/burdens/burdens.js';
