@@ -1,4 +1,4 @@
-/** A node whose store fails when it writes a value whose `poison` field names this node or all nodes. */
+/** A node whose first store fails when it writes a value whose `poison` field names this node or all nodes. */
 import { workerData } from 'node:worker_threads';
 import { runActor } from '../../../src/actor/actor.js';
 import type { NodeInit } from '../../../src/actor/node-ports.js';
@@ -6,9 +6,11 @@ import { openMemoryStore } from '../../../src/storage/memory-store.js';
 import { ownerOf } from '../../../src/storage/store.js';
 
 await runActor(workerData as NodeInit, {
-  openStore({ store: init, group, id }) {
+  openStore({ store: init, group, id, incarnation }) {
     if (init.kind === 'disk') throw new Error('Only in memory');
     const store = openMemoryStore(init.journal, ownerOf(group, id));
+    // The next leader may send the same value to the restarted node.
+    if (incarnation > 1) return store;
     const poisons = new Set([id, 'all'].map((poison) => JSON.stringify({ poison })));
     return {
       ...store,
