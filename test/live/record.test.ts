@@ -108,3 +108,24 @@ test('record() of a simulated cluster repeats exactly, and its page is in virtua
   t.true(events.some(({ heardMs = [] }) => heardMs.length > 0));
   t.true(events.every(({ atMs, heardMs = [] }) => Math.max(atMs, ...heardMs) < 2500));
 });
+
+for (const policy of [{ cut: true }, { loss: 0.99 }, { delay: 3000 }])
+  test(`if the old leader votes for the winner, the latency counts from the ${Object.keys(policy)} that took its quorum`, async (t) => {
+    await using cluster = await Cluster.start({
+      engine: 'simulation',
+      nodes: 3,
+      seed: 1,
+      quorumPatience: 10,
+    });
+    const { id, term } = await cluster.settle();
+    const [a = '', b = ''] = cluster.nodeIds.filter((other) => other !== id);
+    const recording = record(cluster);
+    // A pre-vote request would make the leader step down before it votes.
+    await cluster.setLink('*', id, { loss: 1, messages: 'preVoteRequest' });
+    await cluster.setLink(b, a, { loss: 1, messages: ['preVoteRequest', 'voteReply'] });
+    await cluster.setLink(id, a, { loss: 1, messages: 'appendEntries' });
+    await cluster.sleep(1000);
+    await cluster.setLink(id, b, policy);
+    await cluster.waitForLeader({ afterTerm: term });
+    t.like((await recording.elections())[0], { winner: a, faultEvent: { from: id, to: b } });
+  });

@@ -46,7 +46,9 @@ export function causeOfLoss(succession: Succession): LossCause {
   if (transfer !== null && last('takingOver') !== undefined) return transfer;
   if (stepDown?.reason === 'notVoter') return { fault: 'remove', event: stepDown, atMs: stepDown.atMs };
 
-  const period = (stepDown && faultOfQuorum(succession, stepDown)) ?? faultOfHeartbeats(succession);
+  const isByQuorumCheck = stepDown?.reason === 'quorumLost' || stepDown?.reason === 'noProgress';
+  const ofQuorum = stepDown && faultOfQuorum(succession, stepDown);
+  const period = (isByQuorumCheck ? ofQuorum : undefined) ?? faultOfHeartbeats(succession, ofQuorum);
   // A leader that was elected in spite of a fault was not lost when that fault began.
   if (period !== undefined && period.fromMs >= leader.atMs)
     return { ...causeOf(period.event, leader), atMs: period.fromMs };
@@ -69,8 +71,7 @@ function faultOfQuorum(
   succession: Succession,
   { reason, atMs, node }: EventOf<'steppedDown'>,
 ): FaultPeriod | undefined {
-  if (reason !== 'quorumLost' && reason !== 'noProgress') return undefined;
-  const kind = reason === 'quorumLost' ? 'heartbeat' : 'entries';
+  const kind = reason === 'noProgress' ? 'entries' : 'heartbeat';
   const followers = succession.voters.filter((id) => id !== node);
   const lost = followers.flatMap((id) => {
     const links: Part[] = [`${kind} ${node}>${id}`, `${kind}Reply ${id}>${node}`];
@@ -82,7 +83,10 @@ function faultOfQuorum(
 }
 
 /** Returns the fault that stopped the heartbeats to the last of the winner's voters. */
-function faultOfHeartbeats(succession: Succession): FaultPeriod | undefined {
+function faultOfHeartbeats(
+  succession: Succession,
+  ofQuorum: FaultPeriod | undefined,
+): FaultPeriod | undefined {
   const { leader, elected, events, faults } = succession;
   // A leader that has exited is lost for good, however soon it restarts.
   const exit = faults
@@ -91,7 +95,8 @@ function faultOfHeartbeats(succession: Succession): FaultPeriod | undefined {
   const firstVote = events.find(
     (event) => event.type === 'roundOpened' && event.phase === 'vote' && event.node === elected.node,
   );
-  const periods: FaultPeriod[] = [];
+  // The leader itself votes only once it has lost its quorum.
+  const periods = ofQuorum !== undefined && elected.votes.includes(leader.id) ? [ofQuorum] : [];
   for (const id of elected.votes.filter((voter) => voter !== leader.id)) {
     const parts: Part[] = [`heartbeat ${leader.id}>${id}`, ...partsOf(leader.id)];
     const timeout = timeoutOf(succession, id);
