@@ -24,6 +24,7 @@ type CallOptions = Pick<RaceOptions, 'signal'>;
 interface KnownNodes {
   readonly options: ResolvedClusterOptions;
   readonly platform: Platform;
+  readonly view: LeaderView;
   readonly failures: Failures;
   remote(id: NodeId): RemoteNode;
   findLeader(check: () => Leader | null, options: CallOptions): Promise<Leader>;
@@ -35,14 +36,12 @@ export class LeaderCalls {
   readonly proposals: Admission;
   readonly #reads: Admission;
   readonly #nodes: KnownNodes;
-  readonly #view: LeaderView;
   readonly #client = new SessionClient((proposal, options, isRetry) =>
     this.#propose(proposal, options, isRetry),
   );
 
-  constructor(nodes: KnownNodes, view: LeaderView) {
+  constructor(nodes: KnownNodes) {
     this.#nodes = nodes;
-    this.#view = view;
     this.proposals = this.#admissionOf('proposals', nodes.options.mailbox.data);
     this.#reads = this.#admissionOf('reads', nodes.options.mailbox.data);
   }
@@ -55,7 +54,8 @@ export class LeaderCalls {
     for (;;) {
       options.signal?.throwIfAborted();
       this.#nodes.failures.checkQuorum();
-      const leader = this.#view.elected ?? (await this.#nodes.findLeader(() => this.#view.elected, options));
+      const leader =
+        this.#nodes.view.elected ?? (await this.#nodes.findLeader(() => this.#nodes.view.elected, options));
       try {
         return await ask(this.#nodes.remote(leader.id));
       } catch (error) {
@@ -63,7 +63,7 @@ export class LeaderCalls {
         // An outage abandons the requests of a leader that is still in office, and that must not be forgotten.
         if (error.code === 'nodeDown') this.#nodes.failures.checkQuorum();
         if (error.code === 'leaderUnconfirmed') await this.#nodes.nextHeartbeat(options);
-        else if (mayRetryElsewhere(error, leader)) this.#view.retire(leader);
+        else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
         else throw error;
       }
     }
@@ -101,7 +101,7 @@ export class LeaderCalls {
     const window = hasResults ? new ResultWindow(() => this.#nodes.platform.nowMs()) : undefined;
     const overloaded = (): ElectorateError => {
       const why = `The request was rejected because too many ${kind} are pending (see the \`mailbox.data\` option). Retry when earlier requests have completed`;
-      const leader = this.#view.elected;
+      const leader = this.#nodes.view.elected;
       return new ElectorateError('mailboxFull', why, { details: leader === null ? {} : { node: leader.id } });
     };
     return new Admission(
@@ -123,7 +123,7 @@ export class LeaderCalls {
     for (;;) {
       options.signal?.throwIfAborted();
       this.#nodes.failures.checkQuorum();
-      let leader = this.#view.proposedTo;
+      let leader = this.#nodes.view.proposedTo;
       if (leader === null) {
         leaderlessSinceMs ??= this.#nodes.platform.nowMs();
         leader = await (isRetry
@@ -131,7 +131,7 @@ export class LeaderCalls {
           : this.#findProposalTarget(options));
       }
       // A candidate is not a leader, or one that keeps losing would extend the wait forever.
-      if (leader === this.#view.elected) leaderlessSinceMs = null;
+      if (leader === this.#nodes.view.elected) leaderlessSinceMs = null;
       try {
         return await this.#nodes.remote(leader.id).propose(proposal, options);
       } catch (error) {
@@ -141,7 +141,7 @@ export class LeaderCalls {
         if (!(error instanceof ElectorateError)) throw error;
         const isBusy = error.code === 'leaderUnconfirmed' || (isRetry && error.code === 'mailboxFull');
         if (isBusy) await this.#nodes.nextHeartbeat(options);
-        else if (mayRetryElsewhere(error, leader)) this.#view.retire(leader);
+        else if (mayRetryElsewhere(error, leader)) this.#nodes.view.retire(leader);
         else throw error;
       }
     }
@@ -170,7 +170,7 @@ export class LeaderCalls {
    * the first entry of its term.
    */
   async #findProposalTarget(options: CallOptions): Promise<Leader> {
-    return await this.#nodes.findLeader(() => this.#view.proposedTo, options);
+    return await this.#nodes.findLeader(() => this.#nodes.view.proposedTo, options);
   }
 }
 

@@ -68,7 +68,7 @@ export class Nodes {
     this.options = options;
     this.#keepAlive = keepAlive;
     this.#subscribers = new Subscribers(keepAlive, platform);
-    this.toLeader = new LeaderCalls(this, this.view);
+    this.toLeader = new LeaderCalls(this);
   }
 
   /** The ready leader, or null if none is known. */
