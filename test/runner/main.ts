@@ -4,8 +4,10 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, relative } from 'node:path';
+import { testEnvironment } from './environment.js';
 import { tierOf, tiers, type Tier } from './tiers.js';
 
 /** One run of AVA. */
@@ -16,17 +18,22 @@ interface Job {
 
 /** Matches a passed test in AVA's output, with the lines that it has logged. */
 const passedTest = /^ {2}[✔√] .*\n(?: {4,}.*\n)*/gmu;
+/** AVA warns of the hook with which `ava.config.mjs` writes the report. */
+const experimentsNote = /^.*Experiments are enabled.*\n/mu;
 /** In a serial run, a stack has one of these frames for each earlier test. */
 const avaFrame = /^ +at .*node_modules\/ava\/.*\n/gmu;
 
+/** In a workspace, AVA may be installed above this clone. */
+const avaScript = join(createRequire(import.meta.url).resolve('ava'), '../cli.mjs');
 /** Holds the generated files of this run. */
 const joined = `dist/test/joined/${process.pid}`;
 const counts = { passed: 0, failed: 0, skipped: 0 };
 const files = filesOf(process.argv.slice(2));
 await Promise.all(jobsOf(files).map(run));
 rmSync(joined, { recursive: true });
+if (counts.passed + counts.failed === 0) console.log('No test ran.');
 console.log(summaryOf(counts));
-process.exitCode = counts.failed === 0 ? 0 : 1;
+process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;
 
 function filesOf(words: readonly string[]): string[] {
   const named = tiers.filter((tier) => words.includes(tier));
@@ -75,9 +82,12 @@ function jobsOf(all: readonly string[]): Job[] {
     : [...jobs, { name: [...new Set(others.map(tierOf))].join(', '), args: others }];
 }
 
-async function run({ name, args }: Job): Promise<void> {
+async function run({ name, args }: Job, index: number): Promise<void> {
+  const report = `${joined}/report-${index}.jsonl`;
+  writeFileSync(report, '');
   const startMs = performance.now();
-  const ava = spawn(process.execPath, ['node_modules/ava/entrypoints/cli.mjs', '--no-color', ...args], {
+  const ava = spawn(process.execPath, [avaScript, '--no-color', ...args], {
+    env: { ...testEnvironment(process.env), TEST_REPORT: report },
     stdio: ['ignore', 'pipe', 'pipe'],
     // AVA drops its own timeout for good if that expires within a test's `t.timeout`. On SIGINT it names what hangs.
     timeout: (name.includes('long') ? 90 : 40) * 60_000,
@@ -88,16 +98,18 @@ async function run({ name, args }: Job): Promise<void> {
     stream.setEncoding('utf8').on('data', (text) => (output += text));
   const [code] = await once(ava, 'close');
 
-  // AVA's own summary leaves the passed tests out if one has failed.
-  const linesOf = (start: string): string[] => output.match(new RegExp(`^ {2}${start}.*`, 'gmu')) ?? [];
-  const skipped = linesOf('- \\[skip\\]');
+  const lines = readFileSync(report, 'utf8').split('\n').slice(0, -1);
+  const tests = lines.map((line) => JSON.parse(line) as { outcome: keyof typeof counts; title: string });
+  const testsOf = (kind: keyof typeof counts) => tests.filter(({ outcome }) => outcome === kind);
+  const skipped = testsOf('skipped');
   // A run can also fail by a timeout, an uncaught exception or a file that does not load.
-  const failed = Math.max(linesOf('. \\[fail\\]').length, code === 0 ? 0 : 1);
-  const own = { passed: linesOf('[✔√] ').length, failed, skipped: skipped.length };
+  const failed = Math.max(testsOf('failed').length, code === 0 ? 0 : 1);
+  const own = { passed: testsOf('passed').length, failed, skipped: skipped.length };
   for (const key of ['passed', 'failed', 'skipped'] as const) counts[key] += own[key];
 
-  if (failed > 0) console.log(output.replaceAll(passedTest, '').replaceAll(avaFrame, ''));
-  else for (const line of skipped) console.log(line);
+  if (failed > 0)
+    console.log(output.replaceAll(passedTest, '').replaceAll(avaFrame, '').replace(experimentsNote, ''));
+  else for (const { title } of skipped) console.log(`  - [skip] ${title}`);
   console.log(`${name} in ${Math.round((performance.now() - startMs) / 1000)} s: ${summaryOf(own)}`);
 }
 

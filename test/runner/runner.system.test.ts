@@ -8,7 +8,7 @@ import { temporaryFolder } from '../cluster/support.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-async function runWith(files: Record<string, string>, ...args: string[]) {
+async function runWith(files: Record<string, string>, args: string[] = [], env = {}) {
   await using project = await temporaryFolder();
   for (const path of ['ava.config.mjs', 'package.json', 'dist/test/runner'])
     cpSync(join(root, path), join(project.path, path), {
@@ -22,7 +22,7 @@ async function runWith(files: Record<string, string>, ...args: string[]) {
     execFile(
       process.execPath,
       ['dist/test/runner/main.js', ...args],
-      { cwd: project.path },
+      { cwd: project.path, env: { ...process.env, ...env } },
       (error, out, err) => resolve({ code: error?.code ?? 0, output: out + err }),
     );
   });
@@ -66,7 +66,33 @@ test('a quick test that uses a real resource fails the run, even if it catches t
 });
 
 test('a word that names no tier and no test is refused', async (t) => {
-  const { code, output } = await runWith({ a: '' }, 'smok');
+  const { code, output } = await runWith({ a: '' }, ['smok']);
   t.is(code, 2);
   t.regex(output, /Expected a tier \(quick, smoke.*got "smok"/u);
+});
+
+test("the user's flags, colors, locale, time zone and proxy do not reach the tests", async (t) => {
+  const env = {
+    NODE_OPTIONS: '--max-old-space-size=4096',
+    NODE_NO_WARNINGS: '1',
+    NODE_USE_ENV_PROXY: '1',
+    FORCE_COLOR: '3',
+    LC_ALL: 'de_DE.UTF-8',
+    TZ: 'Asia/Kolkata',
+    no_proxy: '',
+  };
+  const a = `test('plain', (t) => {
+    for (const [name, value] of ${JSON.stringify(Object.entries(env))}) t.not(process.env[name], value, name);
+    t.deepEqual([(1234.5).toLocaleString(), new Date(0).getHours()], ['1,234.5', 0]);
+    console.log('  ✔ a line that looks like a passed test');
+  });`;
+  const { code, output } = await runWith({ a }, [], env);
+  t.is(code, 0, output);
+  t.true(output.endsWith('\n1 passed, 0 failed, 0 skipped\n'));
+});
+
+test('a run in which no test ran fails', async (t) => {
+  const { code, output } = await runWith({ a: "test['skip']('left out', () => {});" });
+  t.is(code, 1);
+  t.regex(output, /No test ran/u);
 });

@@ -1,0 +1,21 @@
+/** The environment of the tests, without the settings of the user's shell that could change their result. */
+
+/** The flags of Node.js, colors, the terminal, the locale, the time zone and debug output. */
+const personal =
+  /^(?:NODE_(?!EXTRA_CA_CERTS$|V8_COVERAGE$).*|UV_.*|.*COLOR.*|TERM|COLUMNS|LINES|LANG(?:UAGE)?|LC_.*|TZ|DEBUG|ELECTORATE_.*|npm_config_node_options)$/iu;
+
+/** Returns the variables for a run of AVA. `TEST_NODE_OPTIONS` passes flags on purpose. */
+export function testEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  // The tests of the package may need a proxy to reach the registry, but their own servers must not go through it.
+  const direct = [given['no_proxy'] ?? given['NO_PROXY'], 'localhost,127.0.0.1,::1']
+    .filter(Boolean)
+    .join(',');
+  return {
+    ...Object.fromEntries(Object.entries(given).filter(([name]) => !personal.test(name))),
+    NODE_OPTIONS: given['TEST_NODE_OPTIONS'],
+    LANG: 'C.UTF-8',
+    TZ: 'UTC',
+    no_proxy: direct,
+    NO_PROXY: direct,
+  };
+}
