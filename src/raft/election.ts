@@ -124,8 +124,7 @@ export function handleCampaign(turn: Turn, requestId: number): void {
   state.leaderId = null;
   dropFollowerLease(turn.state);
   reply(turn, requestId, { type: 'campaigning', round: { incarnation, counter: state.roundCounter + 1 } });
-  campaign(turn);
-  if (state.round !== null) state.round.isStaged = true;
+  campaign(turn, true);
 }
 
 /** Handles the pre-vote timer: the round ends without a quorum, and the node backs off before it retries. */
@@ -282,8 +281,8 @@ export function waitAfterExitNoticeMs({ options, random, successorWaitMs }: Raft
   return successorWaitMs ?? drawBetween(random, 0, options.retryJitterMs);
 }
 
-function campaign(turn: Turn): void {
-  if (turn.state.options.rules.preVote) openPreVote(turn);
+function campaign(turn: Turn, isStaged = false): void {
+  if (turn.state.options.rules.preVote) openPreVote(turn, isStaged);
   else becomeCandidate(turn);
 }
 

@@ -56,7 +56,8 @@ export type RefusalReason =
   | 'leaderActive'
   /**
    * The voter heard from the leader within the election timeout, so its lease forbids it to vote for
-   * another node. A voter also refuses a pre-vote for this reason during its grace period after a stall.
+   * another node. A voter also refuses a pre-vote for this reason during its grace period after a stall,
+   * unless `campaign()` started the round.
    */
   | 'leaseLive'
   /** The candidate's log is older than the voter's (§5.4.1). */
@@ -69,6 +70,8 @@ interface VoteRequestFields {
   readonly term: Term;
   readonly round: Round;
   readonly lastLog: LogPosition;
+  /** Whether a script asked for this pre-vote. Omitted if not. */
+  readonly isStaged?: boolean;
 }
 
 interface VoteReplyFields {

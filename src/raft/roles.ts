@@ -31,12 +31,12 @@ import {
  * Starts a pre-vote, which asks the voters whether this node could win an election. It does not increment the
  * term or write to disk.
  */
-export function openPreVote(turn: Turn): void {
+export function openPreVote(turn: Turn, isStaged = false): void {
   const { state } = turn;
   const limitMs = drawVoteTimeout(turn);
   clearTimer(turn, 'election');
   state.responsive = [];
-  const round = openRound(turn, 'preVote', nextTerm(state));
+  const round = openRound(turn, 'preVote', nextTerm(state), null, isStaged);
   recordVote(round.ballot, state.id, true);
   if (isWon(round.ballot)) {
     winPreVote(turn, round);
@@ -289,7 +289,13 @@ function nextTerm({ currentTerm, log }: RaftState): Term {
 /**
  * Starts an election round and sends requests to all other voters at once, so that no single peer can delay it.
  */
-function openRound(turn: Turn, phase: Phase, term: Term, token: TransferToken | null = null): OpenRound {
+function openRound(
+  turn: Turn,
+  phase: Phase,
+  term: Term,
+  token: TransferToken | null,
+  isStaged = false,
+): OpenRound {
   const { state } = turn;
   const { configuration } = configurationInForce(state.log);
   state.roundCounter += 1;
@@ -303,7 +309,7 @@ function openRound(turn: Turn, phase: Phase, term: Term, token: TransferToken | 
     asked: turn.time,
     attempts: 0,
     waitBegun: false,
-    isStaged: false,
+    isStaged,
   };
   state.round = round;
   observe(turn, { type: 'roundOpened', phase, term, round: round.round });

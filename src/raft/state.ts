@@ -87,8 +87,8 @@ export interface OpenRound {
   attempts: number;
   /** Whether the retry backoff has started while this vote round is still open. */
   waitBegun: boolean;
-  /** Whether a script asked for this round. It yields to no rival, so that the script can stage a split vote. */
-  isStaged: boolean;
+  /** Whether a script asked for this pre-vote. It yields to no rival, so that a script can stage a split vote. */
+  readonly isStaged: boolean;
 }
 
 /** A proposal appended here and not yet committed. */

@@ -46,8 +46,8 @@ function refusePreVote(turn: Turn, request: PreVoteRequest): RefusalReason | nul
   // This node's lease forbids it to support another candidate within one election timeout of a heartbeat
   // (dissertation §4.2.3).
   if (isBlockedByFollowerLease(state, request, time)) return 'leaseLive';
-  // A voter that was stalled cannot tell yet whether its leader has failed, or was stalled too.
-  const followsAnother = state.leaderId !== null && state.leaderId !== request.from;
+  // A voter that was stalled cannot tell yet whether its leader has failed, or was stalled too. A script can.
+  const followsAnother = state.leaderId !== null && state.leaderId !== request.from && !request.isStaged;
   if (rules.lease && followsAnother && stallGraceLeftMs(turn, state.timeoutMs) > 0) return 'leaseLive';
   // A leader must hold every committed entry (§5.4.1).
   if (isOlder(request.lastLog, lastPositionOf(state.log))) return 'staleLog';

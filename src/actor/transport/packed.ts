@@ -37,7 +37,7 @@ export function pack(sent: Sent): Sent | readonly unknown[] {
     case 'voteRequest':
       return [request, sentMs, m.term, m.fromStore, m.toStore, m.writeMs, m.outcomes, m.dropped,
         m.type === 'voteRequest', m.round.incarnation, m.round.counter, m.lastLog.term, m.lastLog.index,
-        m.type === 'voteRequest' ? m.token : undefined];
+        m.type === 'voteRequest' ? m.token : undefined, m.isStaged];
     case 'preVoteReply':
     case 'voteReply':
       return [reply, sentMs, m.term, m.fromStore, m.toStore, m.writeMs, m.outcomes, m.dropped,
@@ -73,6 +73,7 @@ export function unpack(list: unknown, { group, from, to, incarnation }: Envelope
         type: list[8] ? 'voteRequest' : 'preVoteRequest',
         group, from, to, incarnation, term, fromStore, toStore, writeMs, outcomes, dropped,
         round: { incarnation: list[9], counter: list[10] }, lastLog: { term: list[11], index: list[12] }, token: list[13],
+        isStaged: list[14],
       } satisfies Complete<'voteRequest'> & Complete<'preVoteRequest'> };
     default:
       return { sentMs, message: {

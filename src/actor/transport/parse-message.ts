@@ -70,7 +70,8 @@ const checkEnvelope: Check = ({ group, to, incarnation, fromStore, toStore, writ
   return outcomes === undefined || isOutcomes(outcomes) ? null : 'outcomes';
 };
 
-const checkRequest: Check = ({ type, term, round, lastLog, token }) => {
+const checkRequest: Check = ({ type, term, round, lastLog, token, isStaged }) => {
+  if (isStaged !== undefined && !isBoolean(isStaged)) return 'isStaged';
   if (!isAtLeastOne(term)) return 'term';
   if (!isRound(round)) return 'round';
   if (!isPosition(lastLog)) return 'lastLog';

@@ -35,6 +35,7 @@ const expectations = {
   promiseMs: '0 or a positive duration in ms, within the timer limit',
   isWilling: 'true or false',
   isProvisional: 'true or false',
+  isStaged: 'true or false',
   isHalted: 'true or false',
   probedMs: 'a time in ms',
   longLinks: 'the durations `quorumMs` and `leewayMs`',

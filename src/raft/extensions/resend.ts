@@ -11,14 +11,24 @@ import { expectedReplyMs } from './pacing.js';
 /** Sends the round's request to each voter that has not replied, and schedules the next attempt. */
 export function requestVotes(turn: Turn, open: OpenRound): void {
   const { group, id: from, incarnation } = turn.state;
-  const { ballot, lastLog, phase, round, term, token } = open;
+  const { ballot, isStaged, lastLog, phase, round, term, token } = open;
   for (const to of otherVoters(ballot.configuration, from)) {
     if (hasVoted(ballot, to)) continue;
     send(
       turn,
       storeOf(ballot.configuration, to),
       phase === 'preVote'
-        ? { type: 'preVoteRequest', group, from, to, incarnation, term, round, lastLog }
+        ? {
+            type: 'preVoteRequest',
+            group,
+            from,
+            to,
+            incarnation,
+            term,
+            round,
+            lastLog,
+            ...(isStaged && { isStaged }),
+          }
         : { type: 'voteRequest', group, from, to, incarnation, term, round, lastLog, token },
     );
   }

@@ -49,7 +49,7 @@ const frequent: Message[] = [
     unapplied: 13,
     roundTrips: [[n3, 14]],
   }),
-  { ...vote, type: 'preVoteRequest', lastLog: position },
+  { ...vote, type: 'preVoteRequest', lastLog: position, isStaged: true },
   { ...vote, lastLog: position, token: null },
   { ...vote, lastLog: position, token: { leaderId: n3, term: asTerm(8), counter: 1 } },
   { ...vote, type: 'preVoteReply', requestTerm: asTerm(10), granted: true, reason: null },

@@ -1,5 +1,6 @@
 import test from 'ava';
 import { Cluster } from '../../../src/index.js';
+import { followersOf } from '../support.js';
 
 const staged = {
   engine: 'simulation',
@@ -29,3 +30,25 @@ test.serial(
     await t.throwsAsync(cluster.campaign('n3', { timeoutMs: 5 }), { code: 'timedOut', message: /n3: hung/u });
   },
 );
+
+for (const routing of ['direct', 'supervisor'] as const)
+  for (const electionTimeoutMs of [1000, 'adaptive'] as const)
+    test.serial(
+      `a voter that has just resumed grants a staged round: ${routing}, ${electionTimeoutMs}`,
+      async (t) => {
+        await using cluster = await Cluster.start({
+          engine: 'simulation',
+          seed: 2,
+          nodes: 3,
+          routing,
+          electionTimeoutMs,
+        });
+        const leader = await cluster.settle();
+        const [voter, candidate] = await followersOf(cluster, leader.id);
+        await cluster.hang(voter);
+        await cluster.isolate(leader.id);
+        await cluster.sleep(5000);
+        await cluster.resume(voter);
+        t.like(await cluster.campaign(candidate), { outcome: 'won', granted: [candidate, voter] });
+      },
+    );
