@@ -23,6 +23,8 @@ export interface Thread {
   on(event: 'error', listener: (error: Error) => void): unknown;
   once(event: 'exit', listener: (exitCode: number) => void): unknown;
   terminate(): Promise<unknown>;
+  /** Only on a reusable thread (`process/thread-reuse.ts`): makes it exit when its current run ends. */
+  retire?(): void;
   ref(): void;
   unref(): void;
 }

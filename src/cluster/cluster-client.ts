@@ -33,7 +33,7 @@ export interface Internals {
   readonly supervisor?: string;
   /** Whether a benchmark measures the cluster, so that each node warms up before it starts. */
   readonly isMeasured?: boolean;
-  /** Whether a node restarts on the threads of its last incarnation. Only for nodes in this process. */
+  /** Whether a benchmark's fault may keep a node's threads for its restart. Only for nodes in this process. */
   readonly reusesThreads?: boolean;
   /** Makes virtual time run at this multiple of real time between the start and `stop`. Threads ignore it. */
   readonly speed?: number;
@@ -50,6 +50,8 @@ export class ClusterClient {
   readonly nodes: Nodes;
   readonly members: Membership;
   readonly conditions: Conditions;
+  /** The recordings' listeners for a call that ends partitions or isolations. No public event names those. */
+  readonly onFaultsEnded: Set<(call: string, ended: readonly string[], atMs: number) => void> = new Set();
   readonly #dataDir: DataDir | null;
   readonly #thread: SupervisorThread<Supervisor, FromSupervisor, SupervisorInit>;
   readonly #waits = new PendingCalls();

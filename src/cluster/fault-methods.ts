@@ -6,7 +6,6 @@ import { resolveDelay, type Delay } from '../options/delay.js';
 import { checkValue, refuseOption } from '../options/option-table.js';
 import { asNodeId } from '../raft/brands.js';
 import type { CallOptions } from '../client/call-options.js';
-import { listed } from '../text/format.js';
 import type { Direction } from '../supervision/events.js';
 import { resolveLinkPolicy, type LinkPolicyInput } from '../supervision/routing/link.js';
 import type { ClusterClient } from './cluster-client.js';
@@ -29,8 +28,6 @@ export interface Fault {
 export abstract class FaultMethods {
   readonly #client: ClusterClient;
   readonly #injections = new WeakMap<Fault, Injection>();
-  /** The warnings of ended faults so far, so that a loop does not repeat them. */
-  readonly #warned = new Set<string>();
 
   protected constructor(client: ClusterClient) {
     this.#client = client;
@@ -175,7 +172,7 @@ export abstract class FaultMethods {
       /**
        * `'add'` keeps the earlier cuts, isolations and partitions, and `'replace'` ends them.
        *
-       * @default 'replace', with a warning if it ends an isolation, or a partition between unlisted nodes
+       * @default 'replace'
        */
       readonly mode?: 'add' | 'replace';
     } = {},
@@ -189,8 +186,7 @@ export abstract class FaultMethods {
     if (twice !== undefined) refuseOption('groups', twice, 'to name each node once');
     mode = knownMode(mode, ['add', 'replace']);
     const injection = await this.#client.call((supervisor) => supervisor.partition(known, mode ?? 'replace'));
-    if (mode === undefined)
-      this.#warnOfEnded('partition()', injection.ended, "partition(groups, { mode: 'add' })");
+    this.#reportEnded('partition()', injection);
     return this.#faultOf(injection);
   }
 
@@ -248,8 +244,7 @@ export abstract class FaultMethods {
    * It does not bring back hung or crashed nodes: use {@link Cluster.resume} and {@link Cluster.restart}.
    *
    * @param id Heals only this node: its links in both directions, whichever call has harmed them, its disk and its
-   * load. The call warns if this opens a partition or another node's isolation. With a value that is not a fault,
-   * a node or `'*'`, it emits a warning and heals every node.
+   * load. With a value that is not a fault, a node or `'*'`, the call emits a warning and heals every node.
    * @throws {ElectorateError} `clusterStopped` or `clusterFailed` if the cluster is no longer running.
    * @example
    * ```js
@@ -268,11 +263,11 @@ export abstract class FaultMethods {
     if (injection !== undefined)
       return await this.#client.call((supervisor) => supervisor.healFault(injection));
     if (target !== '*') {
-      const ended =
+      const healed =
         typeof target === 'string'
           ? await this.#client.call((supervisor) => supervisor.healNode(asNodeId(target)))
           : null;
-      if (ended !== null) return this.#warnOfEnded('heal(id)', ended, 'isolate(id)');
+      if (healed !== null) return this.#reportEnded('heal(id)', healed);
       const nodes = this.#client.members.nodeIds.join(', ');
       const shown = inspect(target, { depth: 0, breakLength: Infinity });
       const hint =
@@ -312,7 +307,7 @@ export abstract class FaultMethods {
        * - `'update'` replaces the last policy that was set without `'add'`. It keeps cuts and added policies.
        * - `'replace'` ends them all.
        *
-       * @default 'replace', with a warning if it ends a partition or an isolation
+       * @default 'replace'
        */
       readonly mode?: 'add' | 'update' | 'replace';
     } = {},
@@ -332,8 +327,7 @@ export abstract class FaultMethods {
     const injection = await this.#client.call((supervisor) =>
       supervisor.setLink(sender, addressee, resolved, mode ?? 'replace'),
     );
-    if (mode === undefined)
-      this.#warnOfEnded('setLink()', injection.ended, "setLink(from, to, policy, { mode: 'add' })");
+    this.#reportEnded('setLink()', injection);
     return this.#faultOf(injection);
   }
 
@@ -464,13 +458,8 @@ export abstract class FaultMethods {
     return fault as Fault & void;
   }
 
-  #warnOfEnded(call: string, ended: Injection['ended'], better: string): void {
-    if (ended === undefined || ended.length === 0) return;
-    const text =
-      `${call} has also ended ${listed(ended)} on the links that it changed. To keep other faults, write ` +
-      `\`const fault = await cluster.${better}\`, and later \`await cluster.heal(fault)\`.`;
-    if (!this.#warned.has(text)) warn(text + this.#client.engine.origin);
-    this.#warned.add(text);
+  #reportEnded(call: string, { atMs, ended = [] }: Pick<Injection, 'atMs' | 'ended'>): void {
+    if (ended.length > 0) for (const listener of this.#client.onFaultsEnded) listener(call, ended, atMs);
   }
 
   #pair(a: string, b: string): [LinkEnd, LinkEnd] {

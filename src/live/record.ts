@@ -5,6 +5,7 @@ import { ElectionHistory, type RecordedElection } from '../lab/analysis/election
 import { checkMethods } from '../options/arguments.js';
 import { refuseOption } from '../options/option-table.js';
 import type { ClusterEvent } from '../supervision/events.js';
+import { listed } from '../text/format.js';
 import { ClusterTimeline, type NodeView } from './browser/timeline.js';
 import { condensedLog, isLogged, type LogLine } from './condensed-log.js';
 import { timeColumn, timeWidth } from './event-text.js';
@@ -77,6 +78,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
   }
   let opening = first === null ? 'there is no leader' : `${first.id} is the leader of term ${first.term}`;
   const logged: ClusterEvent[] = [];
+  let endedFaults: LogLine[] = [];
   const timeline = new ClusterTimeline(maxPageEvents);
   const origin = originOf(cluster.options);
   let firstFailure: string | null = null;
@@ -119,6 +121,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
     firstFailure ??= failureOf(event);
     if (isLogged(event) && logged.push(event) > maxLogged) {
       logged.splice(0, maxLogged / 2);
+      endedFaults = endedFaults.filter(({ atMs }) => atMs >= (logged[0]?.atMs ?? 0));
       opening = 'earlier lines were dropped to bound memory';
       hasDropped = true;
     }
@@ -127,6 +130,11 @@ export function record<M>(cluster: Cluster<M>): Recording {
     polledMs = event.atMs;
     scene.poll();
   });
+
+  const logEnded = (call: string, ended: readonly string[], atMs: number): void => {
+    endedFaults.push({ atMs, text: `${call} has also ended ${listed(ended)} on the links that it changed` });
+  };
+  client.onFaultsEnded.add(logEnded);
 
   /** Waits for events that are on their way: the winner's arrive before those of its voters. */
   const catchUp = async (): Promise<void> => {
@@ -148,12 +156,13 @@ export function record<M>(cluster: Cluster<M>): Recording {
   };
   const lines = (): LogLine[] => [
     { atMs: startMs, text: opening },
-    ...condensedLog(logged, history.elections()),
+    ...[...condensedLog(logged, history.elections()), ...endedFaults].toSorted((a, b) => a.atMs - b.atMs),
   ];
   const stop = async (): Promise<void> => {
     await catchUp();
     isRecording = false;
     unsubscribe();
+    client.onFaultsEnded.delete(logEnded);
   };
 
   const recording: Recording = {

@@ -50,7 +50,8 @@ export interface NodeThreadListener {
 }
 
 /** One incarnation of a node, whether it runs on a thread or in a process. */
-export type NodeIncarnation = Omit<NodeThread, 'counters' | 'join' | 'setService'> & {
+export type NodeIncarnation = Omit<NodeThread, 'counters' | 'join' | 'keep' | 'setService'> & {
+  readonly keep?: NodeThread['keep'];
   readonly counters: Pick<SharedCounters, 'highestSentTerm' | 'sentDirect'>;
 };
 
@@ -88,7 +89,7 @@ export class NodeThread {
 
   readonly #platform: Platform;
   readonly #worker: Thread;
-  readonly #isReused: boolean;
+  #isKept = false;
   readonly #raftPort: MessagePort;
   readonly #window: SendWindow;
   /** Holds 1 while the thread must hang, and 0 otherwise. */
@@ -115,7 +116,6 @@ export class NodeThread {
     platform: Platform = workerPlatform,
   ) {
     this.#platform = platform;
-    this.#isReused = settings.reusesThreads === true;
     this.id = settings.id;
     this.incarnation = settings.incarnation;
     const raft = platform.createChannel();
@@ -222,15 +222,13 @@ export class NodeThread {
     this.#post({ type: 'burden', burden });
   }
 
-  /**
-   * Terminates the thread immediately, without cleanup. A reused thread only ends its actor, which has all the
-   * volatile state of the node.
-   */
-  terminate(reason: string): Promise<void> {
-    return this.#isReused ? this.stop(reason) : this.#kill(reason);
+  /** Lets a reusable thread outlive `stop`, for the node's next incarnation. Returns whether it is reusable. */
+  keep(): boolean {
+    return (this.#isKept = this.#worker.retire !== undefined);
   }
 
-  #kill(reason: string): Promise<void> {
+  /** Terminates the thread immediately, without cleanup. */
+  terminate(reason: string): Promise<void> {
     this.#failure ??= failureOf('node', reason);
     void this.#worker.terminate();
     return this.exited;
@@ -242,6 +240,7 @@ export class NodeThread {
    */
   stop(reason: string): Promise<void> {
     this.#failure ??= failureOf('node', reason);
+    if (!this.#isKept) this.#worker.retire?.();
     this.resume();
     this.#closing = true;
     this.#raftPort.close();
@@ -256,7 +255,7 @@ export class NodeThread {
   #terminateSoon(): void {
     this.#cancelStop ??= this.#platform.after(
       stopGraceMs,
-      () => void this.#kill('it did not stop in time and was terminated'),
+      () => void this.terminate('it did not stop in time and was terminated'),
     );
   }
 
@@ -268,7 +267,7 @@ export class NodeThread {
         const why = slowStart(limitMs);
         // Treat the timeout as permanent, because a restart would take just as long.
         refused = startError(this.id, failureOf('node', why));
-        void this.#kill(why);
+        void this.terminate(why);
       });
       const receive = (message: FromNode): void => {
         switch (message.type) {
@@ -296,7 +295,7 @@ export class NodeThread {
       this.#raftPort.on('message', receive);
       this.#raftPort.once('close', () => {
         // The exiting thread's cleanup must not take CPU time from the nodes that are now electing a leader.
-        if (!this.#isReused) lowerPriority(this.#threadId);
+        if (!this.#isKept) lowerPriority(this.#threadId);
         if (this.#closing) return;
         hasDied = this.#failure === null;
         this.#terminateSoon();

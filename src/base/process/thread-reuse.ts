@@ -43,6 +43,7 @@ class ReusedThread {
   /** Stands for the latest run. It has no effect on the thread once that run has ended. */
   handle: Thread & EventEmitter;
   #state: 'running' | 'idle' | 'terminating' | 'exited' = 'running';
+  #isRetired = false;
   readonly #thread: Thread;
   readonly #port: MessagePort;
 
@@ -57,7 +58,11 @@ class ReusedThread {
     this.handle = this.#createHandle();
     this.#thread.on('error', (error) => this.handle.emit('error', error));
     this.#thread.once('exit', (exitCode) => this.#endRun('exited', exitCode));
-    port1.on('message', () => this.#state === 'running' && this.#endRun('idle', 0)).unref();
+    port1.on('message', () => {
+      if (this.#isRetired) void this.handle.terminate();
+      else if (this.#state === 'running') this.#endRun('idle', 0);
+    });
+    port1.unref();
   }
 
   get isIdle(): boolean {
@@ -83,6 +88,7 @@ class ReusedThread {
     const handle = Object.assign(new EventEmitter(), {
       ref: () => void (isCurrent() && this.#thread.ref()),
       unref: () => void (isCurrent() && this.#thread.unref()),
+      retire: () => void (this.#isRetired ||= isCurrent()),
       terminate: async () => {
         if (!isCurrent()) return;
         this.#state = 'terminating';

@@ -64,7 +64,7 @@ export class LinkFaults {
   set(fault: number, from: LinkEnd, to: LinkEnd, given: ResolvedLinkPolicy, mode: LinkMode): string[] {
     if (mode === 'replace' && from === '*' && to === '*') this.#fullPartitions.clear();
     const links = this.#select(from, to);
-    const ended = mode === 'replace' ? this.#describeCuts(links, () => false) : [];
+    const ended = mode === 'replace' ? this.#describeCuts(links) : [];
     const policy = { ...given, cut: false };
     this.#change(links, (link) => {
       if (mode === 'replace') clear(link);
@@ -105,10 +105,7 @@ export class LinkFaults {
     const sides = new Map<LinkEnd, number>(groups.flatMap((group, side) => group.map((id) => [id, side])));
     const partition: Partition = { type: 'partition', groups, sides };
     const links = this.#select('*', '*');
-    // A call that lists a node says whom that node reaches, whatever an earlier partition said.
-    const isNamed = ({ type }: Cause, { from, to }: Link): boolean =>
-      type === 'partition' && (sides.has(from) || sides.has(to));
-    const ended = mode === 'replace' ? this.#describeCuts(links, isNamed) : [];
+    const ended = mode === 'replace' ? this.#describeCuts(links) : [];
     if (mode === 'replace') this.#fullPartitions.clear();
     if (this.#ends.every((id) => sides.has(id) || !this.#isMember(id)))
       this.#fullPartitions.set(fault, partition);
@@ -221,12 +218,12 @@ export class LinkFaults {
   /** Describes the partitions and isolations that cut these links, apart from those that the call has named. */
   #describeCuts(
     links: readonly Link[],
-    isNamed: (cause: Exclude<Cause, { type: 'cut' }>, link: Link) => boolean,
+    isNamed: (cause: Exclude<Cause, { type: 'cut' }>) => boolean = () => false,
   ): string[] {
     const causes = new Map<number, string>();
     for (const link of this.#ofMembers(links))
       for (const [fault, cause] of link.cuts) {
-        if (cause.type === 'cut' || causes.has(fault) || isNamed(cause, link)) continue;
+        if (cause.type === 'cut' || causes.has(fault) || isNamed(cause)) continue;
         causes.set(
           fault,
           cause.type === 'isolation'

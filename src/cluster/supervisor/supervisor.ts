@@ -170,8 +170,14 @@ export class Supervisor {
     };
   }
 
-  crash(id: NodeId): Injection {
-    return this.#register('down', id, this.#node(id).crash().atMs);
+  /** @param keepsThread Only a benchmark's own fault sets this: see {@link Supervisor.keepThread}. */
+  crash(id: NodeId, keepsThread = false): Injection {
+    return this.#register('down', id, this.#node(id).crash(keepsThread).atMs);
+  }
+
+  /** With `reusesThreads`, keeps the node's thread for its next incarnation, if this one stops gracefully. */
+  keepThread(id: NodeId): void {
+    this.#node(id).keepThread();
   }
 
   async shutDown(id: NodeId): Promise<Injection> {
@@ -274,13 +280,13 @@ export class Supervisor {
    * Heals one node, even a removed one. Returns the partitions and the isolations of other nodes that this opens, or
    * null if the cluster has never had the node.
    */
-  healNode(id: NodeId): readonly string[] | null {
+  healNode(id: NodeId): Pick<Injection, 'atMs' | 'ended'> | null {
     const node = this.#everKnown(id);
     if (node === undefined) return null;
     this.#emit({ type: 'nodeHealed' }, { node: id, incarnation: node.status.incarnation });
     const ended = this.#links.heal(id);
     node.heal();
-    return ended;
+    return { atMs: this.#platform.nowMs(), ended };
   }
 
   status(): SupervisorStatus {

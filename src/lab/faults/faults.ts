@@ -6,7 +6,7 @@ import { heldSleep } from '../../base/time/held-timers.js';
 import { realImmediate } from '../../base/time/real-timers.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
-import type { Cluster } from '../../cluster/cluster.js';
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import type { Direction } from '../../supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
@@ -50,6 +50,8 @@ interface FaultDefinition {
    * it does.
    */
   readonly refusal?: (cluster: ResolvedClusterOptions) => string | false;
+  /** Set if the fault stops the leader, and keeps its thread for the restart where the cluster allows that. */
+  readonly keepsThread?: true;
   /** Set if the fault starts new nodes, which contention does not reach. */
   readonly bringsNodes?: true;
   /**
@@ -77,8 +79,10 @@ const crash: FaultDefinition = {
   about: 'stop the leader without warning; it restarts from its store',
   verb: 'crashes',
   leader: 'ended',
+  keepsThread: true,
   inject: async ({ cluster, leader }) => {
-    return { ...(await cluster.crash(leader)), end: () => cluster.restart(leader) };
+    const { atMs } = await clientOf(cluster).call((supervisor) => supervisor.crash(leader, true));
+    return { atMs, end: () => cluster.restart(leader) };
   },
   simulate: (world, leader) => world.crash(leader),
 };
@@ -107,7 +111,9 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     about: 'shut the leader down gracefully; it transfers leadership first',
     verb: 'is shut down',
     leader: 'givesWay',
+    keepsThread: true,
     inject: async ({ cluster, leader }) => {
+      await clientOf(cluster).call((supervisor) => supervisor.keepThread(leader));
       const atMs = sharedNowMs();
       await cluster.shutDown(leader);
       return { atMs, end: () => cluster.restart(leader) };
@@ -118,7 +124,9 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     about: 'remove the leader from the cluster; it is added back between elections',
     verb: 'is removed',
     leader: 'givesWay',
+    keepsThread: true,
     inject: async ({ cluster, leader, settings }) => {
+      await clientOf(cluster).call((supervisor) => supervisor.keepThread(leader));
       const end = async (): Promise<void> => {
         await addAgain(cluster, leader);
         await settings.restoreNode(leader);

@@ -70,6 +70,11 @@ export interface CellResult {
   readonly failure?: { readonly code: string; readonly message: string } | undefined;
   /** True if the clusters started from copies of the data in `dataDir`. Absent if they started empty. */
   readonly hasPreparedData?: boolean | undefined;
+  /**
+   * Whether the faulted leaders of an election benchmark restarted on their old threads, with warm code. Absent if the
+   * fault restarts no node, for other kinds of case, and in results of earlier releases.
+   */
+  readonly reusedThreads?: boolean | undefined;
 }
 
 /** Samples of the operations that make up an election, in ms. */

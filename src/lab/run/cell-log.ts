@@ -34,6 +34,8 @@ export interface Task {
   readonly signal: AbortSignal;
   /** Called with each cluster that starts in this process. */
   readonly began: (cluster: Cluster) => void;
+  /** Called if the fault restarts nodes, with whether they restart on their old threads. */
+  readonly restarts?: (reusesThreads: boolean) => void;
   readonly found: (found: Found) => void;
   /** Called with the measurements of a contention run, after its elections. */
   readonly ran: (run: Run) => void;
@@ -58,6 +60,7 @@ export class CellLog {
   readonly runs: Run[] = [];
   readonly throughput: Throughput[] = [];
   hasPreparedData = false;
+  reusedThreads: boolean | undefined;
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
   /** The time spent in completed turns, and the start of the current turn (null between turns). */
@@ -148,7 +151,8 @@ export class CellLog {
       failure: { code: this.#failure.code, message: this.#failure.message },
     };
     const prepared = this.hasPreparedData && { hasPreparedData: true };
-    return { ...found, summary: summarizeCell(found), ...failure, ...prepared };
+    const reused = this.reusedThreads !== undefined && { reusedThreads: this.reusedThreads };
+    return { ...found, summary: summarizeCell(found), ...failure, ...prepared, ...reused };
   }
 
   #timeMs(): number {

@@ -34,7 +34,8 @@ const table = {
   /**
    * The fault that is injected into the leader to cause each election.
    *
-   * - `'crash'` terminates its thread, and `'kill'` kills its process (needs `placement: 'processes'`).
+   * - `'crash'` stops it without warning. It restarts from its store, on its old thread if the result has `reusedThreads`.
+   * - `'kill'` kills its process (needs `placement: 'processes'`).
    * - `'hang'` blocks its thread, and `'disk-stall'` blocks its writes.
    * - `'isolate'` cuts all its links, `'cut-out'` the outgoing ones and `'cut-in'` the incoming ones.
    * - `'transfer'`, `'shutdown'` and `'remove'` transfer leadership, shut the leader down gracefully and

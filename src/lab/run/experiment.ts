@@ -222,6 +222,7 @@ export async function runCells(
             log.found(found);
             onElection?.(found.election, progress(), () => resultSoFar(false));
           },
+          restarts: (reusesThreads) => void (log.reusedThreads = reusesThreads),
           ran: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),

@@ -41,6 +41,7 @@ function differencesOfPair(a: Result, b: Result): SetupDifference[] {
         ? []
         : [
             ...differing(conditionsOf(first.cell), conditionsOf(second.cell)),
+            ...differing(methodOf(a, first), methodOf(b, second)),
             ...(isReal ? speedDifferences(first, second) : []),
             ...incidents(first, second),
           ],
@@ -59,6 +60,11 @@ function differing(a: Facts, b: Facts): SetupDifference[] {
 function originOf({ experiment, version, complete }: Result): Facts {
   const end = complete === undefined ? undefined : complete ? 'no' : 'yes';
   return { experiment, 'electorate version': version, 'ended early': end };
+}
+
+/** No release before 0.4.0 reused threads, and that one did so without recording it. */
+function methodOf({ version }: Result, { reusedThreads }: CellResult): Facts {
+  return { 'thread reuse': reusedThreads ?? (/^0\.[1-3]\./u.test(version) ? false : undefined) };
 }
 
 function machineOf({ machine }: Result): Facts {

@@ -1,7 +1,8 @@
-/** `heal(fault)`, combined faults, and the warnings of calls that end other faults. */
+/** `heal(fault)`, combined faults, and calls that end other faults. */
 import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { Cluster, type ClusterOptions, type Fault } from '../../../src/index.js';
+import { record } from '../../../src/live/record.js';
 import type { GetCalm } from '../calm.js';
 import { followersOf } from '../support.js';
 import { collectWarnings } from '../warnings.js';
@@ -28,7 +29,7 @@ const faults: readonly (readonly [inject: Step<Fault>, shown: RegExp])[] = [
 const isolate: Step = (on) => on.isolate('n1');
 const partition: Step = (on) => on.partition([['n1']]);
 
-/** Two calls, and how the warning of the second begins. */
+/** Two calls, and what a recording logs of the second. */
 const overlaps: readonly (readonly [Step, Step, string | null])[] = [
   [isolate, (on) => on.heal('n2'), 'heal(id) has also ended the isolation of n1'],
   [isolate, (on) => on.setLink('n2', 'n1', {}), 'setLink() has also ended the isolation of n1'],
@@ -40,10 +41,18 @@ const overlaps: readonly (readonly [Step, Step, string | null])[] = [
   [isolate, (on) => on.isolate('n1', 'in'), null],
   [isolate, (on) => on.setLink('n2', 'n3', {}), null],
   [isolate, (on) => on.setLink('*', '*', {}, { mode: 'update' }), null],
-  [isolate, (on) => on.setLink('*', '*', {}, { mode: 'replace' }), null],
-  [isolate, (on) => on.partition([['n2']], { mode: 'replace' }), null],
+  [
+    isolate,
+    (on) => on.setLink('*', '*', {}, { mode: 'replace' }),
+    'setLink() has also ended the isolation of n1',
+  ],
+  [
+    isolate,
+    (on) => on.partition([['n2']], { mode: 'replace' }),
+    'partition() has also ended the isolation of n1',
+  ],
   [partition, (on) => on.heal('n1'), null],
-  [partition, (on) => on.partition([['n1', 'n2']]), null],
+  [partition, (on) => on.partition([['n1', 'n2']]), 'partition() has also ended the partition [["n1"]]'],
   [(on) => on.cut('n1', 'n2'), (on) => on.setLink('n1', 'n2', {}), null],
 ];
 
@@ -110,20 +119,20 @@ export function testIndependentFaults(options: ClusterOptions, calm: GetCalm): v
     });
 
   for (const [at, [first, second, expected]] of overlaps.entries())
-    test.serial(`overlapping faults ${at + 1}: ${expected ?? 'no warning'}`, async (t) => {
-      await using cluster = await Cluster.start({ ...options, nodes: 3 });
-      const warnings = collectWarnings(t);
-      for (let round = 0; round < 2; round += 1) {
+    test.serial(
+      `overlapping faults ${at + 1} cause no warning: ${expected ?? 'no other fault ends'}`,
+      async (t) => {
+        await using cluster = await Cluster.start({ ...options, nodes: 3 });
+        const warnings = collectWarnings(t);
+        await using recording = record(cluster);
         await first(cluster);
         await second(cluster);
-        await cluster.heal();
-      }
-      await setImmediate();
-      t.deepEqual(
-        warnings.map((text) => text.replace(/ on the links.*heal\(fault\).*/s, '')),
-        expected === null ? [] : [expected],
-      );
-    });
+        const log = (await recording.log()).replaceAll(/\s+/gu, ' ');
+        await setImmediate();
+        t.deepEqual(warnings, []);
+        t.is(/\S+ has also ended .*?(?= on the links)/u.exec(log)?.[0] ?? null, expected);
+      },
+    );
 
   test.serial('an unknown mode of a fault causes a warning', async (t) => {
     const { cluster } = await calm(t);

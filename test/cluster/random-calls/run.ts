@@ -13,7 +13,7 @@ import type { Scenario } from './scenario.js';
 const stateMachine = new URL('machine.js', import.meta.url);
 
 /** The warnings of planned defects and overlapping faults. Any other one, as of a violated invariant, is a problem. */
-const expectedWarning = new RegExp(`${planned}|stateMachineTimeoutMs|ms of real time|has also ended`, 'u');
+const expectedWarning = new RegExp(`${planned}|stateMachineTimeoutMs|ms of real time`, 'u');
 
 /** @param folder Receives the pages of recordings. */
 export async function runScenario(scenario: Scenario, folder: string): Promise<Report> {
