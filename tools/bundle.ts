@@ -8,7 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { noticesOf } from './notices.js';
 
-process.chdir(fileURLToPath(new URL('../..', import.meta.url)));
+// Paths are relative to the output of `tsc`: the staging folder whose files then move to `dist`.
+process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 /** These entry points in `workers/` cannot use `await` at the top level. */
 const threads = [
@@ -33,81 +34,78 @@ const requireLevel: Plugin = {
   name: 'require LevelDB',
   setup: ({ onResolve }) =>
     onResolve({ filter: /^classic-level$/ }, ({ kind }) =>
-      kind === 'dynamic-import' ? { path: resolve('dist/tools/required-level.js') } : null,
+      kind === 'dynamic-import' ? { path: resolve('tools/required-level.js') } : null,
     ),
 };
 
-// `tsc --watch` writes only the modules that have changed.
+// A run on a finished build must bundle the modules, and not their redirects.
 for (const stem of classModules)
-  if (readFileSync(`dist/src/${stem}.js`, 'utf8') === redirect)
-    renameSync(`dist/src/${stem}.unbundled.js`, `dist/src/${stem}.js`);
+  if (readFileSync(`src/${stem}.js`, 'utf8') === redirect)
+    renameSync(`src/${stem}.unbundled.js`, `src/${stem}.js`);
 
 const libraries = await bundle({
-  entryPoints: readdirSync('src/base/libraries').map((name) => ({
-    in: `src/base/libraries/${name}`,
+  entryPoints: readdirSync('../src/base/libraries').map((name) => ({
+    in: `../src/base/libraries/${name}`,
     out: posix.basename(name, '.d.cts'),
   })),
-  outdir: 'dist/src/base/libraries',
+  outdir: 'src/base/libraries',
   outExtension: { '.js': '.cjs' },
   minify: true,
   lineLimit: 200,
 });
 
 const threadBundles = await bundle({
-  ...ownCodeIn('dist/workers/bundled'),
-  entryPoints: threads.map((name) => `dist/workers/${name}.js`),
+  ...ownCodeIn('workers/bundled'),
+  entryPoints: threads.map((name) => `workers/${name}.js`),
   // The two packages receive fixes without a release of ours; comlink's version is pinned, so it is bundled. The
   // libraries are large and rarely needed, and a thread parses all of its bundle.
-  external: ['classic-level', 'ws', './dist/src/base/libraries/*'],
+  external: ['classic-level', 'ws', './src/base/libraries/*'],
   mainFields: ['module', 'main'],
   // This erases the calls of identity functions, such as those of `raft/brands.ts`.
   minifySyntax: true,
-  inject: ['dist/src/base/process/linked-coverage.js'],
+  inject: ['src/base/process/linked-coverage.js'],
   sourcemap: true,
   sourcesContent: false,
 });
 // The extension `.cjs` would do too, but the file tracers of deployment tools follow only URLs of `.js` files.
-writeFileSync('dist/workers/bundled/package.json', '{ "type": "commonjs" }\n');
+writeFileSync('workers/bundled/package.json', '{ "type": "commonjs" }\n');
 
 const main = await bundle({
   stdin: {
     contents: ['index', ...classModules].map((stem) => `export * from './${stem}.js';`).join('\n'),
-    resolveDir: 'dist/src',
+    resolveDir: 'src',
   },
   // Beside `base`, so that the relative URLs of `package-files.js` stay valid.
-  outfile: 'dist/src/bundled/index.js',
+  outfile: 'src/bundled/index.js',
   format: 'esm',
   // The other entry points import these two modules too, and must get the same instances.
-  external: ['./dist/src/base/errors.js', './dist/src/base/process/linked-coverage.js'],
+  external: ['./src/base/errors.js', './src/base/process/linked-coverage.js'],
   mainFields: ['module', 'main'],
   sourcemap: true,
   sourcesContent: false,
 });
 // Programs find `cli/main.js` relative to the resolved package, as examples/three-replicas.js does.
-writeFileSync(
-  'dist/src/entry.js',
-  "export { Cluster, ElectorateError, Replica } from './bundled/index.js';\n",
-);
+writeFileSync('src/entry.js', "export { Cluster, ElectorateError, Replica } from './bundled/index.js';\n");
 
-await bundleEntry('dist/src/index');
-await bundleEntry('dist/src/systems/system');
-await bundleEntry('dist/src/machine/map', { hasDefault: true });
+await bundleEntry('src/index');
+await bundleEntry('src/systems/system');
+await bundleEntry('src/machine/map', { hasDefault: true });
 // A second copy of the lab would be larger than all other entry points together.
-writeFileSync('dist/src/lab.cjs', "module.exports = require('./lab.js');\n");
-writeTypes('dist/src/lab', ['*']);
+writeFileSync('src/lab.cjs', "module.exports = require('./lab.js');\n");
+writeTypes('src/lab', ['*']);
 // Scripts beside a clone may import the lab by the path that it has in 0.3.0.
 for (const file of ['index.js', 'index.d.ts'])
-  writeFileSync(`dist/src/lab/${file}`, `export * from ${JSON.stringify('../lab.js')};\n`);
+  writeFileSync(`src/lab/${file}`, `export * from ${JSON.stringify('../lab.js')};\n`);
 
 for (const stem of classModules) {
-  renameSync(`dist/src/${stem}.js`, `dist/src/${stem}.unbundled.js`);
-  writeFileSync(`dist/src/${stem}.js`, redirect);
+  renameSync(`src/${stem}.js`, `src/${stem}.unbundled.js`);
+  writeFileSync(`src/${stem}.js`, redirect);
 }
 
 // A test compares this file with THIRD-PARTY-NOTICES.md.
-writeFileSync('dist/notices.md', noticesOf([libraries, threadBundles, main]));
+writeFileSync('notices.md', noticesOf([libraries, threadBundles, main]));
 // npm sets this mode only when it links the package, and each build replaces the file.
-chmodSync('dist/src/cli/main.js', 0o755);
+chmodSync('src/cli/main.js', 0o755);
 
 async function bundle(options: BuildOptions): Promise<Metafile> {
   const { metafile } = await build({
@@ -124,7 +122,7 @@ async function bundle(options: BuildOptions): Promise<Metafile> {
 
 /** Returns the options for bundles of our own modules. CommonJS has no `import.meta.url`, so they define it. */
 function ownCodeIn(outdir: string): BuildOptions {
-  const path = posix.relative(outdir, 'dist/src/base/package-files.js');
+  const path = posix.relative(outdir, 'src/base/package-files.js');
   return {
     outdir,
     banner: {

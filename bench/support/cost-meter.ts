@@ -76,7 +76,7 @@ function nameOf(
 ): string {
   const source = readFileSync(new URL(url), 'utf8');
   // In a bundle, a comment precedes the code of each module.
-  const header = [...source.slice(0, startOffset).matchAll(/^\/\/ (?:dist\/src\/)?(\S+\.m?js)$/gmu)].at(-1);
+  const header = [...source.slice(0, startOffset).matchAll(/^\/\/ (?:src\/)?(\S+\.m?js)$/gmu)].at(-1);
   const module = (header?.[1] ?? url.slice(sourceFolder.length)).replace(/\.m?js$/u, '');
   return `${module} ${functionName || source.slice(startOffset, endOffset).replaceAll(/\s+/gu, ' ').slice(0, 50)}`;
 }

@@ -17,7 +17,7 @@ let runs = 0;
 let isRunning = false;
 
 /**
- * Evaluates `src/cli/main.ts` with these arguments and a temporary folder of its own.
+ * Evaluates `src/cli/dispatch.ts` with these arguments and a temporary folder of its own.
  *
  * The command borrows the streams and the environment of this process, so call this only from `test.serial`. Use a
  * child process (`electorate.ts`) to test real signals, exit hooks, stdin, or a document on a descriptor (`--json -`).
@@ -55,7 +55,7 @@ export async function inProcess(
   try {
     // A new URL evaluates the entry point again. The modules that it imports are loaded only once.
     runs += 1;
-    await import(`../../src/cli/main.js?run=${runs}`);
+    await import(`../../src/cli/dispatch.js?run=${runs}`);
     // Node.js emits a warning in a later tick.
     await setImmediate();
     return { code: Number(process.exitCode), ...printed, left: await readdir(folder.path) };

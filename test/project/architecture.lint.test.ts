@@ -132,6 +132,7 @@ test('the command line loads the modules of a command only when it runs', (t) =>
     'src/base/errors.ts',
     'src/base/version.ts',
     'src/cli/exit.ts',
+    'src/cli/node-version.ts',
     'src/cli/program.ts',
   ]);
 });
