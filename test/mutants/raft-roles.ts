@@ -77,8 +77,8 @@ export const raftRoles: MutantsByFile = {
     ['a pre-vote asks for the current term', "'preVote', nextTerm(state)", "'preVote', state.currentTerm"],
     [
       'pre-vote: the own reply does not count',
-      'nextTerm(state));\n  recordVote(round.ballot, state.id, true);',
-      'nextTerm(state));',
+      'null, isStaged);\n  recordVote(round.ballot, state.id, true);',
+      'null, isStaged);',
     ],
     [
       'a sole voter waits for replies to its pre-vote',

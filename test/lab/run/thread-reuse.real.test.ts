@@ -40,10 +40,11 @@ for (const [name, isReused, options] of rows) {
         },
       );
       t.is(result.cells[0]?.reusedThreads, isReused);
-      const cells = result.cells.map(({ reusedThreads: _, ...rest }) => rest);
+      const cells = structuredClone(result.cells);
+      for (const cell of cells) Reflect.deleteProperty(cell, 'reusedThreads');
       const listed = (version: string) =>
         setupDifferences([{ ...result, version, cells }], [result]).some(
-          ({ name }) => name === 'thread reuse',
+          (difference) => difference.name === 'thread reuse',
         );
       t.deepEqual([listed('0.3.0'), listed('0.4.0')], [isReused, false]);
       const restarts = events.filter((event) => event.type === 'restarted');
