@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { freePorts } from '../network/support.js';
+import { packagePath } from '../support/packages.js';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -168,8 +169,8 @@ export function testInstallation(source: string, find: (folder: string) => Promi
       );
       // Only these two: everything else the types need must come with the package.
       await mkdir(join(folder, 'node_modules/@types'), { recursive: true });
-      await symlink(join(root, 'node_modules/@types/node'), join(folder, 'node_modules/@types/node'), 'dir');
-      await run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', folder]);
+      await symlink(packagePath('@types/node'), join(folder, 'node_modules/@types/node'), 'dir');
+      await run(process.execPath, [packagePath('typescript', 'bin/tsc'), '-p', folder]);
       const { stdout } = await run(process.execPath, [join(folder, 'program.mjs')]);
       t.regex(stdout, /true leader\nunknownNode\ntrue 7\n3\n/u);
     },

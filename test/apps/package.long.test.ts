@@ -11,6 +11,7 @@ import { exampleTests } from './example-tests.js';
 import { npm, packed, testInstallation } from './installed-package.js';
 import { packageRoot as root } from './program.js';
 import { toolsFolder } from './tools.js';
+import { packagePath } from '../support/packages.js';
 
 const run = promisify(execFile);
 
@@ -29,12 +30,12 @@ async function runElectionExamples(t: ExecutionContext, cwd: string): Promise<vo
   const texts = await exampleTests(join(cwd, 'node_modules/electorate'));
   t.is(texts.length, 6);
   for (const text of texts) t.true(text.trimEnd().split('\n').length <= 15, text);
-  await symlink(join(root, 'node_modules/ava'), join(cwd, 'node_modules/ava'), 'dir');
+  await symlink(packagePath('ava'), join(cwd, 'node_modules/ava'), 'dir');
   await writeFile(
     join(cwd, 'ava.config.mjs'),
     "export default { failWithoutAssertions: false, timeout: '2m' };",
   );
-  const ava = join(root, 'node_modules/ava/entrypoints/cli.mjs');
+  const ava = packagePath('ava', 'entrypoints/cli.mjs');
   const files = texts.map((_, at) => `example-${at}.test.mjs`);
   for (const option of ['', "placement: 'processes',", "engine: 'simulation',"]) {
     for (const runner of ['--test', ava]) {

@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { toolsFolder, type Tool } from './tools.js';
+import { packagePath } from '../support/packages.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const pages = await Promise.all(
@@ -126,6 +127,6 @@ export class Project {
   /** Adds the types of Node.js, which every TypeScript project has. */
   async addNodeTypes(): Promise<void> {
     await mkdir(join(this.path, 'node_modules/@types'), { recursive: true });
-    await symlink(join(root, 'node_modules/@types/node'), join(this.path, 'node_modules/@types/node'));
+    await symlink(packagePath('@types/node'), join(this.path, 'node_modules/@types/node'));
   }
 }

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { packageRoot as root } from './program.js';
+import { packagePath } from '../support/packages.js';
 
 test('the examples type-check', async (t) => {
   const examples = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' })
@@ -11,7 +12,7 @@ test('the examples type-check', async (t) => {
     .map((name) => `examples/${name}`);
   t.is(examples.length, 15);
   const options = '--ignoreConfig --noEmit --checkJs --noImplicitAny false --target es2022 --module nodenext';
-  const tsc = ['node_modules/typescript/bin/tsc', ...options.split(' '), '--types', 'node', ...examples];
+  const tsc = [packagePath('typescript', 'bin/tsc'), ...options.split(' '), '--types', 'node', ...examples];
   await t.notThrowsAsync(promisify(execFile)(process.execPath, tsc, { cwd: root }));
 });
 

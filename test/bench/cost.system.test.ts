@@ -1,17 +1,18 @@
 /** Runs `bench/cost.ts` in a copy of the build, with a baseline of its own. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { ownBuild } from '../../bench/support/harness.js';
+import { linkPackages } from '../support/packages.js';
 
 test('the cost check fails if a turn of the mailbox loop gets ten more calls, or if a cost has fallen', (t) => {
   const copy = mkdtempSync(join(tmpdir(), 'electorate-cost-'));
   t.teardown(() => rmSync(copy, { recursive: true }));
   for (const path of ['package.json', 'dist/src', 'dist/workers', 'dist/bench'])
     cpSync(join(ownBuild, path), join(copy, path), { recursive: true });
-  symlinkSync(join(ownBuild, 'node_modules'), join(copy, 'node_modules'), 'junction');
+  linkPackages(copy);
   mkdirSync(join(copy, 'bench'));
   const cost = (...flags: string[]): { status: number | null; stdout: string } =>
     spawnSync(process.execPath, ['dist/bench/cost.js', ...flags], { cwd: copy, encoding: 'utf8' });

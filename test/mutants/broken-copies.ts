@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writ
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { mutants } from './all.js';
+import { linkPackages, packagePath } from '../support/packages.js';
 
 export interface Broken {
   readonly name: string;
@@ -64,8 +65,8 @@ export function createLane(work: string, index: number): string {
   for (const stem of ['cluster/cluster', 'replica/replica'])
     cpSync(join(lane, `dist/src/${stem}.unbundled.js`), join(lane, `dist/src/${stem}.js`));
   // Tests read their transcripts and plans from the source tree.
-  for (const folder of ['test', 'node_modules'])
-    symlinkSync(join(root, folder), join(lane, folder), 'junction');
+  symlinkSync(join(root, 'test'), join(lane, 'test'), 'junction');
+  linkPackages(lane);
   const config = {
     type: 'module',
     ava: { files: ['dist/test/suite.test.js'], workerThreads: false, timeout: '10m' },
@@ -75,7 +76,7 @@ export function createLane(work: string, index: number): string {
 }
 
 function tsc(...words: string[]): void {
-  execFileSync(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), ...words], {
+  execFileSync(process.execPath, [packagePath('typescript', 'bin/tsc'), ...words], {
     stdio: 'inherit',
   });
 }

@@ -1,9 +1,9 @@
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
 import { runBatch } from './run-batch.js';
+import { linkPackages } from '../support/packages.js';
 
 for (const [title, mutant, type, text] of [
   ['a mutant that fails a test is killed', 'export const one = () => 2;', 'failed', /^is one/u],
@@ -24,11 +24,7 @@ for (const [title, mutant, type, text] of [
     await using lane = await temporaryFolder();
     const write = (file: string, content: string) => writeFileSync(join(lane.path, file), content);
     mkdirSync(join(lane.path, 'dist/test'), { recursive: true });
-    symlinkSync(
-      fileURLToPath(new URL('../../../node_modules', import.meta.url)),
-      join(lane.path, 'node_modules'),
-      'junction',
-    );
+    linkPackages(lane.path);
     write('package.json', JSON.stringify({ type: 'module', ava: { files: ['dist/test/suite.test.js'] } }));
     write('dist/test/mutant.js', mutant);
     write(

@@ -6,6 +6,7 @@ import { Project, ts, type CompilerOptions, type SourceFile } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
 import { extractReleases, folderOf, history } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
+import { packagePath } from '../support/packages.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 export const compilerOptions: CompilerOptions = {
@@ -15,7 +16,7 @@ export const compilerOptions: CompilerOptions = {
   strict: true,
   exactOptionalPropertyTypes: true,
   types: ['node'],
-  typeRoots: [join(root, 'node_modules/@types')],
+  typeRoots: [packagePath('@types/node', '..')],
 };
 
 /** Returns the path of each entry point's declarations, by the name under which a program imports it. */

@@ -1,10 +1,11 @@
 /** Runs `npm test` on small made-up projects. */
 import { execFile } from 'node:child_process';
-import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
+import { linkPackages } from '../support/packages.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -15,7 +16,7 @@ async function runWith(files: Record<string, string>, args: string[] = [], env =
       recursive: true,
       filter: (file) => !file.includes('.test.'),
     });
-  symlinkSync(join(root, 'node_modules'), join(project.path, 'node_modules'), 'junction');
+  linkPackages(project.path);
   for (const [name, code] of Object.entries(files))
     writeFileSync(join(project.path, `dist/test/${name}.test.js`), `import test from 'ava';\n${code}`);
   return await new Promise<{ code: unknown; output: string }>((resolve) => {

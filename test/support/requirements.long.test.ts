@@ -1,12 +1,13 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
+import { packagePath } from './packages.js';
 
 const root = new URL('../../../', import.meta.url);
 
 /** Runs the tests of `child-programs/needy.ts`, and returns their results in the TAP format. */
 function resultsWith(REQUIRE_TOOLS: string): Promise<string[]> {
-  const ava = fileURLToPath(new URL('node_modules/ava/entrypoints/cli.mjs', root));
+  const ava = packagePath('ava', 'entrypoints/cli.mjs');
   const config = fileURLToPath(new URL('test/child-programs/needy.ava.config.mjs', root));
   const options = { cwd: root, env: { ...process.env, REQUIRE_TOOLS }, timeout: 100_000 };
   return new Promise((resolve) => {
