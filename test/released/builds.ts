@@ -15,8 +15,13 @@ export const thirdRelease = '41f75d43';
 /** The last release without probes and repeated vote requests. */
 export const fourthRelease = '6158ad09';
 /** Version 0.3.0. It is the first release whose threads run only from bundles. */
-export const latestRelease = 'd51f322c';
-export const allReleases: readonly string[] = [...releases, thirdRelease, fourthRelease, latestRelease];
+export const fifthRelease = 'd51f322c';
+/** Version 0.4.0. */
+export const latestRelease = '159df660';
+/** The releases without bundles and simulated clusters. Only the `long` tier builds them. */
+export const olderReleases: readonly string[] = [...releases, thirdRelease, fourthRelease];
+/** The releases that `.ci/run` compares this checkout with. */
+export const recentReleases: readonly string[] = [fifthRelease, latestRelease];
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const run = promisify(execFile);
@@ -39,8 +44,9 @@ export function extractReleases(commits: readonly string[]): void {
     for (const commit of commits) {
       const cwd = folderOf(commit);
       await mkdir(cwd);
-      const files = ['package.json', 'tsconfig.json', 'src', 'workers', 'test/children'];
-      if (commit === latestRelease) files.push('tools');
+      const files = ['package.json', 'tsconfig.json', 'src', 'workers', childProgramsOf(commit)];
+      if (recentReleases.includes(commit)) files.push('tools');
+      if (!files.includes('test/children')) files.push('test/state-machines');
       await run('git', ['archive', '--output', join(cwd, 'code.tar'), commit, ...files], { cwd: root });
       await run('tar', ['-xf', 'code.tar'], { cwd });
       // A release runs on today's packages. `cli-progress` is a devDependency only because the CLI of 41f75d43 imports it.
@@ -62,7 +68,7 @@ export function buildReleases(commits: readonly string[] = releases): void {
         ['--noCheck', '--declaration', 'false', '--isolatedDeclarations', 'false'],
         { cwd },
       );
-      if (commit === latestRelease) await run(process.execPath, ['dist/tools/bundle.js'], { cwd });
+      if (recentReleases.includes(commit)) await run(process.execPath, ['dist/tools/bundle.js'], { cwd });
     }
   });
 }
@@ -78,7 +84,11 @@ export function fileOf(commit: string, file: string): string {
 
 /** Returns the path of the program that runs a replica of a release. */
 export function programOf(commit: string): string {
-  return fileOf(commit, 'test/children/replica.js');
+  return fileOf(commit, `${childProgramsOf(commit)}/replica.js`);
+}
+
+function childProgramsOf(commit: string): string {
+  return [...olderReleases, fifthRelease].includes(commit) ? 'test/children' : 'test/child-programs';
 }
 
 export async function importFrom<Module>(commit: string, file: string): Promise<Module> {

@@ -1,16 +1,16 @@
-/** Compares the declarations with those of the latest release, and tests that comparison. */
+/** Compares the declarations with those of the recent releases, and tests that comparison. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { Project } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
-import { history, latestRelease } from './builds.js';
+import { history, latestRelease, recentReleases } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
 import { compilerOptions, project, testDeclarations } from './declarations.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
-const breaksSince = testDeclarations([latestRelease]);
+const breaksSince = testDeclarations(recentReleases);
 
 testRequiring(history).serial('the check fails when a field of an event is renamed', (t) => {
   const events = project.addSourceFileAtPath(join(root, 'dist/src/raft/events.d.ts'));

@@ -1,5 +1,5 @@
 /**
- * The current code accepts every message that replicas of cc8e636 exchanged. In the recording, a and b form a group
+ * The current code accepts every message that replicas of a release exchanged. In a recording, a and b form a group
  * with a map, set ten keys and mistype a command. Then c is added and gets a snapshot. The leader stops, and the first
  * key is deleted under the next leader, which transfers leadership to c when it stops.
  */
@@ -26,63 +26,76 @@ interface Heard {
 }
 
 const spoken = 'electorate.1';
-const file = new URL('../../../test/released/messages/messages.jsonl', import.meta.url);
-const heard = readFileSync(file, 'utf8')
-  .trim()
-  .split('\n')
-  .map((line) => JSON.parse(line) as Heard);
-const frames = heard
-  .filter(({ kind }) => kind === 'call' || kind === 'answer')
-  .map(({ kind, from, text }) => ({ kind, from, frame: readFrame(text, spoken, versions) }));
+const firstFrameTypes = ['control', 'deliver', 'events', 'goodbye', 'ping', 'pong', 'requests'];
 
-function readMessages(): Message[] {
-  return frames.flatMap(({ from, frame }) =>
-    (frame.type === 'deliver' ? frame.messages : []).map(({ message }) => {
-      const parsed = parseMessage(message, new Set([from]));
-      if ('message' in parsed) return parsed.message;
-      throw new Error(parsed.detail);
-    }),
-  );
-}
+testRecording('cc8e636', 'messages.jsonl', firstFrameTypes, 1);
+// This release takes the first term of a group from the wall clock.
+testRecording('159df660', '159df660.jsonl', [...firstFrameTypes, 'exitSocket'], 220_670_953);
 
-test('the protocol version of cc8e636 is supported, and its hellos and introductions are parsed', (t) => {
-  t.true(versions.some(({ name }) => name === spoken));
-  for (const { kind, from, text } of heard) {
-    if (kind === 'hello') t.like(readHello(text), JSON.parse(decodeURIComponent(text)));
-    if (kind === 'introduction')
-      t.like(readIntroduction(parseUntrustedJson(text), from, 'group'), JSON.parse(text));
+function testRecording(
+  commit: string,
+  fileName: string,
+  frameTypes: readonly string[],
+  firstTerm: number,
+): void {
+  const file = new URL(`../../../test/released/messages/${fileName}`, import.meta.url);
+  const heard = readFileSync(file, 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Heard);
+  const frames = heard
+    .filter(({ kind }) => kind === 'call' || kind === 'answer')
+    .map(({ kind, from, text }) => ({ kind, from, frame: readFrame(text, spoken, versions) }));
+
+  function readMessages(): Message[] {
+    return frames.flatMap(({ from, frame }) =>
+      (frame.type === 'deliver' ? frame.messages : []).map(({ message }) => {
+        const parsed = parseMessage(message, new Set([from]));
+        if ('message' in parsed) return parsed.message;
+        throw new Error(parsed.detail);
+      }),
+    );
   }
-});
 
-test('the requests, calls, replies, events and all nine message types of cc8e636 pass validation', (t) => {
-  const seen = new Set<string>();
-  for (const { kind, from, frame } of frames) {
-    seen.add(frame.type === 'port' ? frame.port : frame.type);
-    if (frame.type !== 'port') continue;
-    if (kind === 'answer') checkReply(from, frame.port, frame.data);
-    else if (frame.port !== 'events') checkRequest(frame.port, frame.data);
-  }
-  t.deepEqual([...seen].toSorted(), ['control', 'deliver', 'events', 'goodbye', 'ping', 'pong', 'requests']);
-  t.is(new Set(readMessages().map(({ type }) => type)).size, 9);
-});
-
-test('a node that receives the recorded messages of c becomes a voter, follows the next leader, and has the map', async (t) => {
-  const node = follower({ id: 'c', voters: null });
-  const map = new ReplicatedMap();
-  const host = new StateMachineHost(map);
-  for (const message of readMessages().filter(({ to }) => to === 'c')) {
-    for (const effect of node.receive(message).effects) {
-      if (effect.type !== 'keepPart') continue;
-      await host.restore([effect.data]);
-      node.installs(effect.snapshot);
+  test(`the protocol version of ${commit} is supported, and its hellos and introductions are parsed`, (t) => {
+    t.true(versions.some(({ name }) => name === spoken));
+    for (const { kind, from, text } of heard) {
+      if (kind === 'hello') t.like(readHello(text), JSON.parse(decodeURIComponent(text)));
+      if (kind === 'introduction')
+        t.like(readIntroduction(parseUntrustedJson(text), from, 'group'), JSON.parse(text));
     }
-  }
-  const { log, commitIndex, currentTerm } = node.state;
-  await host.apply(log.entries.filter(({ index }) => index <= commitIndex));
-  t.deepEqual(configurationInForce(log).configuration.voters.toSorted(), ['a', 'b', 'c']);
-  t.is(Number(currentTerm), 3);
-  t.deepEqual(
-    map.query({ list: '' }),
-    Object.fromEntries([2, 3, 4, 5, 6, 7, 8, 9, 10].map((value) => [`key-${value}`, value])),
-  );
-});
+  });
+
+  test(`the requests, calls, replies, events and all nine message types of ${commit} pass validation`, (t) => {
+    const seen = new Set<string>();
+    for (const { kind, from, frame } of frames) {
+      seen.add(frame.type === 'port' ? frame.port : frame.type);
+      if (frame.type !== 'port') continue;
+      if (kind === 'answer') checkReply(from, frame.port, frame.data);
+      else if (frame.port !== 'events') checkRequest(frame.port, frame.data);
+    }
+    t.deepEqual([...seen].toSorted(), frameTypes.toSorted());
+    t.is(new Set(readMessages().map(({ type }) => type)).size, 9);
+  });
+
+  test(`a node that receives the messages of ${commit} to c becomes a voter, follows the next leader, and has the map`, async (t) => {
+    const node = follower({ id: 'c', voters: null });
+    const map = new ReplicatedMap();
+    const host = new StateMachineHost(map);
+    for (const message of readMessages().filter(({ to }) => to === 'c')) {
+      for (const effect of node.receive(message).effects) {
+        if (effect.type !== 'keepPart') continue;
+        await host.restore([effect.data]);
+        node.installs(effect.snapshot);
+      }
+    }
+    const { log, commitIndex, currentTerm } = node.state;
+    await host.apply(log.entries.filter(({ index }) => index <= commitIndex));
+    t.deepEqual(configurationInForce(log).configuration.voters.toSorted(), ['a', 'b', 'c']);
+    t.is(Number(currentTerm), firstTerm + 2);
+    t.deepEqual(
+      map.query({ list: '' }),
+      Object.fromEntries([2, 3, 4, 5, 6, 7, 8, 9, 10].map((value) => [`key-${value}`, value])),
+    );
+  });
+}

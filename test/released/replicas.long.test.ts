@@ -11,19 +11,17 @@ import { growPastCopy, startWithCopy } from '../replica/joining/old-copy.js';
 import { endlessLeases, Processes } from '../replica/processes.js';
 import { testRequiring } from '../support/requirements.js';
 import {
-  allReleases,
   buildReleases,
   fourthRelease,
   history,
   importFrom,
-  latestRelease,
+  olderReleases,
   programOf,
   releases,
 } from './builds.js';
 import { testRollingUpgrade } from './rolling-upgrade.js';
 
 const [first, second] = releases;
-const olderReleases = allReleases.filter((commit) => commit !== latestRelease);
 const withRelease = testRequiring('posix', history).serial;
 
 buildReleases(olderReleases);

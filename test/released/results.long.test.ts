@@ -21,6 +21,14 @@ for (const [command, names, told] of [
     ['recording.html'],
     /n1 has crashed\n.*n2 gives n1 up .*n2 is elected in term 2, by n2 and n3/su,
   ],
+  ['explain', ['159df660/bench-simulation.json'], /elected [\d.]+ ms after the fault/u],
+  [
+    'compare',
+    ['159df660/bench-writes.json', '159df660/bench-writes.json'],
+    /throughput, writes\/s +([\d,.]+) +\1/u,
+  ],
+  ['merge', ['159df660/simulate.json'], /No invariant violations in 3 seeds/u],
+  ['replay', ['159df660/recording.html'], /n1.* crashed.*elected.* term 2/su],
 ] as const) {
   test.serial(`${command} prints ${names[0]}`, async (t) => {
     const files = names.map((name) => (/\.(?:json|html)$/u.test(name) ? releasedFile(name) : name));

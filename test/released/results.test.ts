@@ -3,7 +3,9 @@ import test from 'ava';
 import { parseResult } from '../../src/lab/result/read.js';
 import { readReleased } from './files.js';
 
-for (const name of ['bench-simulation.json', 'bench-threads.json', 'bench-writes.json', 'stress.json']) {
+const names = ['bench-simulation.json', 'bench-threads.json', 'bench-writes.json', 'stress.json'];
+
+for (const name of [...names, ...names.map((file) => `159df660/${file}`)]) {
   test(`${name} is read as it was written`, (t) => {
     const text = readReleased(name);
     t.deepEqual(parseResult(text, name), JSON.parse(text));

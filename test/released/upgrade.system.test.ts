@@ -1,6 +1,6 @@
-/** The rolling upgrade from the latest release. `replicas.long.test.ts` has those from the earlier ones. */
-import { buildReleases, latestRelease } from './builds.js';
+/** The rolling upgrades from the recent releases. `replicas.long.test.ts` has those from the earlier ones. */
+import { buildReleases, recentReleases } from './builds.js';
 import { testRollingUpgrade } from './rolling-upgrade.js';
 
-buildReleases([latestRelease]);
-testRollingUpgrade(latestRelease);
+buildReleases(recentReleases);
+for (const commit of recentReleases) testRollingUpgrade(commit);

@@ -1,9 +1,10 @@
 /** Records all that three replicas of a build hear from each other: `node --require ./record.cjs record.cjs`, with BUILD and OUT set. */
 const { appendFileSync, mkdtempSync, rmSync } = require('node:fs');
+const { syncBuiltinESMExports } = require('node:module');
 const { tmpdir } = require('node:os');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
-const { isMainThread } = require('node:worker_threads');
+const threads = require('node:worker_threads');
 
 const { BUILD: build, OUT: out } = process.env;
 const { WebSocket, WebSocketServer } = require(join(build, 'node_modules/ws'));
@@ -29,6 +30,14 @@ WebSocketServer.prototype.handleUpgrade = function (request, wire, head, accept)
   });
 };
 
+// Later builds do not pass `--require` on to their threads.
+threads.Worker = class extends threads.Worker {
+  constructor(file, options) {
+    super(file, { ...options, execArgv: ['--require', __filename] });
+  }
+};
+syncBuiltinESMExports();
+
 async function record() {
   const { Replica } = await import(join(build, 'dist/src/index.js'));
   const folder = mkdtempSync(join(tmpdir(), 'electorate-'));
@@ -53,4 +62,4 @@ async function record() {
   rmSync(folder, { recursive: true });
 }
 
-if (isMainThread) setImmediate(record);
+if (threads.isMainThread) setImmediate(record);
