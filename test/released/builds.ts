@@ -1,11 +1,12 @@
 /** Builds released commits from the git history, for the test file that calls {@link buildReleases}. */
 import { execFile } from 'node:child_process';
-import { mkdir, symlink } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { temporaryFolder } from '../cluster/support.js';
+import { linkPackages, packagePath } from '../support/packages.js';
 import type { Need } from '../support/requirements.js';
 
 /** The two releases of version 0.1.0, which use store format 1. */
@@ -50,7 +51,7 @@ export function extractReleases(commits: readonly string[]): void {
       await run('git', ['archive', '--output', join(cwd, 'code.tar'), commit, ...files], { cwd: root });
       await run('tar', ['-xf', 'code.tar'], { cwd });
       // A release runs on today's packages. `cli-progress` is a devDependency only because the CLI of 41f75d43 imports it.
-      await symlink(join(root, 'node_modules'), join(cwd, 'node_modules'));
+      linkPackages(cwd);
     }
   });
   test.after.always(async () => await folder?.[Symbol.asyncDispose]());
@@ -64,8 +65,15 @@ export function buildReleases(commits: readonly string[] = releases): void {
     for (const commit of commits) {
       const cwd = folderOf(commit);
       await run(
-        join(root, 'node_modules/.bin/tsc'),
-        ['--noCheck', '--declaration', 'false', '--isolatedDeclarations', 'false'],
+        process.execPath,
+        [
+          packagePath('typescript', 'bin/tsc'),
+          '--noCheck',
+          '--declaration',
+          'false',
+          '--isolatedDeclarations',
+          'false',
+        ],
         { cwd },
       );
       if (recentReleases.includes(commit)) await run(process.execPath, ['dist/tools/bundle.js'], { cwd });

@@ -4,6 +4,8 @@
 const personal =
   /^(?:NODE_(?!EXTRA_CA_CERTS$|V8_COVERAGE$).*|UV_.*|.*COLOR.*|TERM|COLUMNS|LINES|LANG(?:UAGE)?|LC_.*|TZ|DEBUG|ELECTORATE_.*|npm_config_node_options)$/iu;
 
+const pnpPreloads = /--[a-z-]+[ =](?:"[^"]*\.pnp\.[^"]*"|\S*\.pnp\.\S*)/gu;
+
 /** Returns the variables for a run of AVA. `TEST_NODE_OPTIONS` passes flags on purpose. */
 export function testEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   // The tests of the package may need a proxy to reach the registry, but their own servers must not go through it.
@@ -12,7 +14,8 @@ export function testEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
     .join(',');
   return {
     ...Object.fromEntries(Object.entries(given).filter(([name]) => !personal.test(name))),
-    NODE_OPTIONS: given['TEST_NODE_OPTIONS'],
+    // With Yarn Plug'n'Play, no package loads without the preloads.
+    NODE_OPTIONS: given['TEST_NODE_OPTIONS'] ?? given['NODE_OPTIONS']?.match(pnpPreloads)?.join(' '),
     LANG: 'C.UTF-8',
     TZ: 'UTC',
     no_proxy: direct,

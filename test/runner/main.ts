@@ -29,8 +29,10 @@ const avaScript = join(createRequire(import.meta.url).resolve('ava'), '../cli.mj
 const joined = `dist/test/joined/${process.pid}`;
 const counts = { passed: 0, failed: 0, skipped: 0 };
 const files = filesOf(process.argv.slice(2));
+process.on('exit', () => rmSync(joined, { recursive: true, force: true }));
+// Ctrl-C reaches AVA too, which then names the pending tests and fails.
+process.once('SIGINT', () => (counts.failed += 1));
 await Promise.all(jobsOf(files).map(run));
-rmSync(joined, { recursive: true });
 if (counts.passed + counts.failed === 0) console.log('No test ran.');
 console.log(summaryOf(counts));
 process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;

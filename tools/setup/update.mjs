@@ -24,6 +24,7 @@ export async function update(installs, cache) {
     // The digest comes first, because a file that is saved during the build must cause another one.
     const inputs = digestOfInputs();
     if (isBuiltFrom(inputs)) return;
+    if (installs) console.error('Building.');
     await compile(staging, cache);
     publish(staging, inputs);
   });
@@ -49,7 +50,7 @@ export async function watch() {
 async function install() {
   if (otherInstaller() !== undefined)
     throw new Error(`Dependencies are missing or out of date. Run ${installAdvice()}.`);
-  console.error('Installing the locked dependencies with "npm ci", and building.');
+  console.error('Installing the locked dependencies with "npm ci".');
   // On Windows, only a shell finds npm. Without workspaces, npm never looks for a project above the clone.
   const npm = spawn('npm ci --include=dev --workspaces=false --no-audit --loglevel=error', {
     shell: true,
