@@ -115,7 +115,7 @@ withShell('a fresh clone installs once, says so in one line, and builds only aft
   await using clone = await checkout();
   const first = clone.setUp();
   t.like(first, { status: 0, calls: ['npm ci', 'tsc'] });
-  t.regex(first.stderr, /^Installing[^\n]*\n$/u);
+  t.regex(first.stderr, /^Installing[^\n]*\nBuilding\.\n$/u);
   clone.write('dist/test/joined/1/quick.js');
   t.deepEqual(clone.setUp(), { status: 0, stderr: '', calls: [] });
   for (const change of [
@@ -161,7 +161,7 @@ for (const [place, file, text, modules, advice] of [
     t.regex(stderr, new RegExp(`^.*Run "${advice}.*\n$`, 'u'));
     clone.remove('registry/.package-lock.json');
     clone.installInto(modules);
-    t.deepEqual(clone.setUp(), { status: 0, stderr: '', calls: ['tsc'] });
+    t.deepEqual(clone.setUp(), { status: 0, stderr: 'Building.\n', calls: ['tsc'] });
   });
 
 withShell('regression: nothing is installed through a linked node_modules', async (t) => {
