@@ -32,7 +32,7 @@ const waited: Record<keyof typeof waits, Row> = {
     'The replica retries once per second. If this persists, raise the limit or repair the disk',
   ],
   node: [waits.node('Node a …'), 'See [A node fails](#a-node-fails)'],
-  others: [waits.others(), 'None: the check takes at most one election timeout'],
+  others: [waits.others(), 'None: the check takes at most one election timeout, plus any stalls'],
   laterMembers: [
     firstSentence(waits.laterMembers('b', 'a')),
     `${newestFolder}. If a peer runs an earlier release, it [may be intact](upgrades.md#version-010)`,

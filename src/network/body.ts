@@ -1,7 +1,7 @@
 /** Reads the body of an HTTP response from an untrusted server. */
 import type { IncomingMessage } from 'node:http';
 import { handshakeMs } from '../base/limits.js';
-import { threadTicker } from './ticker.js';
+import { threadTicker } from '../base/time/ticker.js';
 
 /** @throws {Error} If the body exceeds `maxBytes` or does not end in time. */
 export async function readBody(response: IncomingMessage, maxBytes: number): Promise<string> {

@@ -29,9 +29,7 @@ const explanations: ReadonlyMap<string, string> = new Map([
 /** Explains the error of a WebSocket or HTTP request. The result may contain untrusted text from the peer. */
 export function explainFailure(error: unknown): string {
   const message = messageOf(error);
-  // The timeout of `ws` has no code.
-  if (message === 'Opening handshake has timed out') return timedOut;
-  // The other errors without a code are this package's own, such as a refusal, which names its remedy.
+  // Errors without a code are this package's own, such as a refusal, which names its remedy.
   if (!(error instanceof Error && 'code' in error)) return message;
   const code = String(error.code);
   if (code === otherName) return `${message}: correct the address, or give that process its own certificate`;

@@ -6,7 +6,7 @@
  */
 import type { Socket } from 'node:net';
 import { tickMs, type PingTimes } from '../base/limits.js';
-import { threadTicker, type Ticker } from './ticker.js';
+import { threadTicker, type Ticker } from '../base/time/ticker.js';
 
 /** How one end of a connection keeps traffic flowing. */
 export type Keepalive =

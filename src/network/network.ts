@@ -354,6 +354,7 @@ export class Network {
       }
       if (members.has(id) || this.#leaving.has(id)) continue;
       const leave = (): void => this.#disconnect(id, 'the peer is not a member of the group');
+      // Wall time is safe: the log has removed the peer, and a refusal says so if the peer has missed the entry.
       this.#leaving.set(id, setTimeout(leave, removalGraceMs).unref());
     }
   }

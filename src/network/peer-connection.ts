@@ -23,7 +23,7 @@ import { receiveFrames } from './receive-frames.js';
 import { helloHeader, pingsWith, readHello, type Hello } from './hello.js';
 import { Pacer } from './pacer.js';
 import type { Refusal } from './refusal.js';
-import { threadTicker } from './ticker.js';
+import { threadTicker } from '../base/time/ticker.js';
 import { isUntrusted } from './tls/tls.js';
 import type { Version } from './versions.js';
 
@@ -145,6 +145,7 @@ export class PeerConnection {
     if (this.isOpen) this.#socket.close();
     else this.#socket.terminate();
     // The peer may be gone and never complete the closing handshake.
+    // Wall time is safe, because the connection ends either way.
     setTimeout(() => this.#socket.terminate(), redialMs).unref();
   }
 

@@ -7,7 +7,7 @@ import { parseUntrustedJson } from './frames.js';
 import { readRefusal } from './peer-connection.js';
 import { lookup } from './addresses/lookup.js';
 import type { Credentials } from './tls/credentials.js';
-import { threadTicker } from './ticker.js';
+import { threadTicker } from '../base/time/ticker.js';
 import { clientOptions } from './tls/tls.js';
 
 /**

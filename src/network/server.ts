@@ -51,6 +51,7 @@ export function makeServer(
   onUpgrade: ((request: IncomingMessage, socket: Duplex, head: Buffer) => void) | null = null,
   timeoutMs: number = introductionMs,
 ): Server {
+  // Wall time is safe for the timeouts of a server: they close one connection, and a live peer connects again.
   const timeouts = {
     requestTimeout: timeoutMs,
     connectionsCheckingInterval: timeoutMs / 5,

@@ -2,7 +2,8 @@
  * Implements `Replica.changeMembers`: turns a list of addresses into a target configuration, and sends it to
  * the leader.
  */
-import { sharedNowMs } from '../base/time/clock.js';
+import { runningTimeout } from '../base/time/ticker.js';
+import { callerEventLoop } from '../base/time/clock.js';
 import { warn } from '../base/warn.js';
 import type { CallOptions } from '../client/call-options.js';
 import { followLeader } from '../client/follow-leader.js';
@@ -44,7 +45,11 @@ export async function changeMembers(
   caller: Caller,
   options: CallOptions,
 ): Promise<void> {
-  const untilMs = options.signal === undefined ? sharedNowMs() + timeoutMs : Number.POSITIVE_INFINITY;
+  let isOver = false;
+  using _ =
+    options.signal === undefined
+      ? { [Symbol.dispose]: runningTimeout(timeoutMs, () => (isOver = true), callerEventLoop) }
+      : null;
   warnOfLoneFounder(members, caller);
   await checkOwnName(members, caller, options);
   for (;;) {
@@ -59,7 +64,7 @@ export async function changeMembers(
     } catch (error) {
       const isAbsent =
         error instanceof ElectorateError && error.code === 'nodeDown' && 'node' in error.details;
-      if (!isAbsent || sharedNowMs() >= untilMs) throw error;
+      if (!isAbsent || isOver) throw error;
     }
     await nodes.race(() => realSleep(retryMs), options);
   }

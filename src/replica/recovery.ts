@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { runningTimeout } from '../base/time/ticker.js';
 import { checkAddress } from '../options/address.js';
 import { recordReplica, storePathOf } from '../data-dir/data-dir.js';
 import { restoreOwner } from '../data-dir/ownership.js';
@@ -208,12 +209,15 @@ function storesKnownTo(folder: StoppedFolder): string[] {
 
 async function accepts(address: string): Promise<boolean> {
   const socket = connect(checkAddress('members', address, null));
+  const timeout = new AbortController();
+  const cancelTimeout = runningTimeout(connectTimeoutMs, () => timeout.abort());
   try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(connectTimeoutMs) });
+    await once(socket, 'connect', { signal: timeout.signal });
     return true;
   } catch {
     return false;
   } finally {
+    cancelTimeout();
     socket.destroy();
   }
 }

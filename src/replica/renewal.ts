@@ -3,8 +3,11 @@
  * the `tls` function.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { runningTimeout } from '../base/time/ticker.js';
 import type { CertificateObservation } from '../supervision/events.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
+import { callerEventLoop } from '../base/time/clock.js';
+import { heldEventLoop } from '../base/time/held-timers.js';
 import { realDateNow, realTimeout } from '../base/time/real-timers.js';
 import type { Credentials } from '../network/tls/credentials.js';
 import {
@@ -141,11 +144,10 @@ async function call(
   source: TlsSource,
   { keepsAlive }: { readonly keepsAlive: boolean },
 ): Promise<TlsOptions> {
-  // `realTimeout` does not keep the process alive, so an idle timer does that until the timeout has fired.
-  const keepAlive = keepsAlive ? setTimeout(() => {}, 2 * timeoutMs) : undefined;
+  const loop = keepsAlive ? heldEventLoop : callerEventLoop;
   let cancel: (() => void) | undefined;
   const late = new Promise<never>((_, reject) => {
-    cancel = realTimeout(timeoutMs, () => reject(new Error(`timed out after ${timeoutMs} ms`)));
+    cancel = runningTimeout(timeoutMs, () => reject(new Error(`timed out after ${timeoutMs} ms`)), loop);
   });
   try {
     const tls = await Promise.race([source(), late]);
@@ -158,6 +160,5 @@ async function call(
     throw new ElectorateError('invalidOption', why, { details: { option: 'tls' }, cause: error });
   } finally {
     cancel?.();
-    clearTimeout(keepAlive);
   }
 }

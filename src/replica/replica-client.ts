@@ -195,6 +195,7 @@ export class ReplicaClient {
     const goodbyeSent = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
     this.#notify((supervisor) => supervisor.leave(goodbyeSent, this.#exitSockets.watchers));
     // Waiting longer than an election timeout is pointless, because the peers time out by then.
+    // Their timeouts run during a stall of this process, so wall time is safe.
     Atomics.wait(goodbyeSent, 0, 0, Math.min(this.options.node.electionTimeoutMs, longestExitMs));
   }
 

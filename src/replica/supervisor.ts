@@ -165,6 +165,7 @@ export class ReplicaSupervisor {
       status: () => this.status(),
       health: () => this.#health(),
       stuckCall: () => this.#stuckCall(),
+      // Wall time is safe: a stalled service was unresponsive too, and its next timer clears the report.
       isHostSilent: () => sharedNowMs() - lease.hostHeardMs > hostPatienceMs,
     });
     await this.#monitor.open(monitorAt);

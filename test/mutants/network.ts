@@ -44,7 +44,7 @@ export const network: MutantsByFile = {
   'network/exit-socket/tcp-holder.ts': [
     ['exit socket: the holder ends it in order', 'socket.resetAndDestroy()', 'socket.destroy()'],
   ],
-  'network/ticker.ts': [
+  'base/time/ticker.ts': [
     ['a starved thread drops its connections as quickly', 'nowMs - dueMs > lateMs', 'false'],
   ],
   'network/peer-connection.ts': [['a late ping starts pacing', ' && this.#loadedPingMs !== null', '']],

@@ -3,7 +3,7 @@ import test from 'ava';
 import { handshakeMs, olderPeerPings, peerPings, tickMs } from '../../src/base/limits.js';
 import { pingsWith, readHello, writeHello, type Hello } from '../../src/network/hello.js';
 import { watchLiveness } from '../../src/network/liveness.js';
-import { Ticker } from '../../src/network/ticker.js';
+import { Ticker } from '../../src/base/time/ticker.js';
 import { FakeLoop } from '../actor/fake-loop.js';
 
 class Connection {
@@ -95,7 +95,7 @@ test('a handshake gets its whole timeout between two ticks, and several times th
     ticker.onTick(() => {});
     loop.advance(100);
     const expiriesMs: number[] = [];
-    ticker.after(handshakeMs, () => expiriesMs.push(loop.nowMs() - 100));
+    ticker.after(handshakeMs, () => expiriesMs.push(Math.round(loop.nowMs() - 100)));
     loop.advance(60_000);
     t.is(expiriesMs.length, 1);
     return expiriesMs[0] ?? 0;

@@ -5,6 +5,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
+import { runningTimeout } from '../../base/time/ticker.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { NodeEvent } from '../../actor/node-ports.js';
 import { checkAddress } from '../../options/address.js';
@@ -13,7 +14,7 @@ import { failureOf } from '../../base/failure.js';
 import { handshakeMs, maxFrameBytes, hostPings } from '../../base/limits.js';
 import type { Authority } from '../../network/tls/certificates.js';
 import { ClockOffset } from '../../network/clock-offset.js';
-import { explainFailure } from '../../network/failure.js';
+import { explainFailure, timedOut } from '../../network/failure.js';
 import { checkCredentials, readCertificate, type Credentials } from '../../network/tls/credentials.js';
 import { receiveFrames } from '../../network/receive-frames.js';
 import { readRefusal } from '../../network/peer-connection.js';
@@ -38,6 +39,8 @@ import type { NodeSettings, NodeThreadListener } from '../../supervision/node-th
  * it.
  */
 const firstPings = 10;
+/** How long all steps of the handshake with a host may take together, in ms. */
+const connectTimeoutMs = 12 * handshakeMs;
 
 interface HostsInit {
   /** The unique name of the cluster. */
@@ -142,10 +145,14 @@ class HostConnection {
     const secret = credentials === null ? await findSecret(checkAddress('hosts', address, null).port) : null;
     const socket = new WebSocket(`${credentials === null ? 'ws' : 'wss'}://${address}`, hostProtocol, {
       perMessageDeflate: false,
-      handshakeTimeout: 4 * handshakeMs,
       maxPayload: maxFrameBytes,
       ...(secret === null ? {} : { headers: { [secretHeader]: secret } }),
       ...(credentials === null ? {} : clientOptions(credentials, group, null)),
+    });
+    let hasTimedOut = false;
+    const cancelTimeout = runningTimeout(connectTimeoutMs, () => {
+      hasTimedOut = true;
+      socket.terminate();
     });
     const wire = await new Promise<Socket>((resolve, reject) => {
       const refuse = (why: string): void =>
@@ -153,12 +160,16 @@ class HostConnection {
       socket.once('upgrade', (response) => socket.once('open', () => resolve(response.socket)));
       socket.on('error', (error) => {
         const how = isUntrusted(error) ? ', with a certificate signed by the same ca.pem' : '';
-        refuse(`${explainFailure(error)}. Is \`electorate host\` running there${how}?`);
+        refuse(
+          `${hasTimedOut ? timedOut : explainFailure(error)}. Is \`electorate host\` running there${how}?`,
+        );
       });
       socket.once('unexpected-response', (_, response) => {
-        void readRefusal(response).then(({ detail }) => refuse(detail));
+        void readRefusal(response)
+          .then(({ detail }) => refuse(detail))
+          .finally(() => socket.terminate());
       });
-    });
+    }).finally(cancelTimeout);
     const connection = new HostConnection(address, socket, wire);
     await connection.#readClock();
     return connection;

@@ -3,6 +3,7 @@
  * with sockets instead of ports.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { runningTimeout } from '../../base/time/ticker.js';
 import { SendWindow, windowedPipe } from '../../actor/transport/send-window.js';
 import { failureOf, type Failure, type FailureError } from '../../base/failure.js';
 import { startTimeoutMs, stopGraceMs } from '../../base/limits.js';
@@ -79,7 +80,7 @@ export class NodeProcess implements NodeIncarnation {
   #failure: Failure | null = null;
   #refused: FailureError | null = null;
   #stopping = false;
-  #stopTimer: NodeJS.Timeout | undefined;
+  #cancelStopTimeout: (() => void) | undefined;
 
   constructor(
     settings: NodeSettings,
@@ -139,9 +140,9 @@ export class NodeProcess implements NodeIncarnation {
     this.resume();
     this.#stopping = true;
     this.#call('stop', reason);
-    this.#stopTimer ??= setTimeout(
-      () => void this.terminate('it did not stop in time and was terminated'),
+    this.#cancelStopTimeout ??= runningTimeout(
       2 * stopGraceMs,
+      () => void this.terminate('it did not stop in time and was terminated'),
     );
     return this.exited;
   }
@@ -157,15 +158,15 @@ export class NodeProcess implements NodeIncarnation {
 
   #listen(listener: NodeThreadListener, limitMs: number): NodeIncarnation['opened'] {
     return new Promise((resolve, reject) => {
-      const openTimer = setTimeout(() => {
+      const cancelOpenTimeout = runningTimeout(limitMs, () => {
         this.#refused = startError(this.id, failureOf('node', slowStart(limitMs)));
         void this.terminate(this.#refused.message);
-      }, limitMs);
+      });
       this.#child.on('message', (message: FromHosted) => {
         if (!isFromHosted(message)) return;
         switch (message.type) {
           case 'opened': {
-            clearTimeout(openTimer);
+            cancelOpenTimeout();
             const { address, threadId, term } = message;
             this.address = address;
             return resolve({ threadId, term });
@@ -196,8 +197,8 @@ export class NodeProcess implements NodeIncarnation {
         if (!this.#stopping) listener.onClosed();
       });
       this.#child.once('exit', (code, signal) => {
-        clearTimeout(openTimer);
-        clearTimeout(this.#stopTimer);
+        cancelOpenTimeout();
+        this.#cancelStopTimeout?.();
         for (const port of Object.values(this.#ports)) port.close();
         const failure =
           this.#failure ?? failureOf('node', `its process exited unexpectedly with ${signal ?? code}`);

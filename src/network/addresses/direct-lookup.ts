@@ -29,6 +29,7 @@ async function findAddresses(host: string, signal: AbortSignal): Promise<string[
   if (listed.length > 0) return listed;
   // These names always mean this machine (RFC 6761, 6.3), and the hosts file of Windows does not list them.
   if (/(?:^|\.)localhost\.?$/u.test(host)) return ['127.0.0.1', '::1'];
+  // Wall time is safe: after a timeout, the caller still waits for the system's resolver.
   const resolver = new Resolver({ timeout: timeoutMs, tries: 1 });
   const cancel = (): void => resolver.cancel();
   signal.addEventListener('abort', cancel);

@@ -33,6 +33,7 @@ export function openTcpExitSocket(
     if (socket.connecting) socket.destroy();
     else if (!socket.destroyed) socket.resetAndDestroy();
   };
+  // Wall time is safe: a reset never counts as an exit, and the watcher asks again.
   const cancelTimeout = realTimeout(introductionMs, reset);
   socket.once('close', cancelTimeout);
   socket.once('connect', () => {

@@ -104,6 +104,7 @@ export class ExitWatcher {
     const { peer, life, kinds } = target;
     const secret = crypto.randomUUID();
     const waiting = new AbortController();
+    // Wall time is safe: a timeout only repeats the request, and never counts as an exit.
     const timer = setTimeout(() => this.#retry(watch), introductionMs);
     const watch: Watch = { ...target, secret, waiting, socket: null, retryMs, timer };
     this.#watches.set(peer.id, watch);

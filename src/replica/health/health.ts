@@ -2,7 +2,7 @@
  * The health report that a replica gives to `electorate status` and to its monitoring endpoints. Later
  * versions may add fields.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { runningTimeout } from '../../base/time/ticker.js';
 import type { NodeStatus } from '../../actor/node-ports.js';
 import type { NodeFailure } from '../../supervision/node-health.js';
 import { isAddress } from '../../options/address.js';
@@ -76,7 +76,10 @@ interface Sources {
 
 /** Builds the health report. Runs in the supervisor thread. */
 export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
-  const node = await Promise.race([sources.nodeStatus(), sleep(nodeTimeoutMs, null, { ref: false })]);
+  const node = await new Promise<NodeStatus | null>((resolve, reject) => {
+    const cancelTimeout = runningTimeout(nodeTimeoutMs, () => resolve(null));
+    sources.nodeStatus().finally(cancelTimeout).then(resolve, reject);
+  });
   const { options, configuration } = sources;
   const { version, certificate, waitsFor, links, node: supervised } = sources.status();
   const { oldVoters, learners, places } = configuration;

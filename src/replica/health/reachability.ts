@@ -48,6 +48,7 @@ export function waitsForGroup({
   if (quorumValue(configuration, (voter) => Number(voter === id || isConnected(voter))) === 1) return null;
   const others = otherMembers(configuration, id);
   // A leader can finish adding this replica before its handshakes with the followers have finished.
+  // Wall time is safe: the links are really down, and the report ends as soon as they are up.
   if (configurationAgeMs < connectingMs && others.some(isConnected)) return null;
   return waits.quorum(summarize(linksDown(links).filter((link) => others.includes(link.id))));
 }

@@ -3,6 +3,7 @@
  * them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { runningTimeout } from '../../base/time/ticker.js';
 import { onAbort } from '../../base/pending-calls.js';
 import type { NodeStatus } from '../../actor/node-ports.js';
 import { maxRedialMs } from '../../base/limits.js';
@@ -45,7 +46,7 @@ export async function awaitFounding(
   // The founder of a group that has grown may still list only itself. With an emptied disk it has no peer to
   // query and would form a second group, so it waits for the existing members to connect.
   if (othersIn(options).length === 0) {
-    await sleep(listenMs, undefined, { signal });
+    await listenForGroup(signal);
     if (wasCalled()) return outsider;
   }
   for (;;) {
@@ -63,6 +64,21 @@ export async function awaitFounding(
   }
 }
 
+/** Resolves once the thread has run for {@link listenMs}. A stalled thread accepts no connections. */
+async function listenForGroup(signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted();
+  await new Promise<void>((resolve) => {
+    const end = (): void => {
+      cancelTimeout();
+      forget();
+      resolve();
+    };
+    const cancelTimeout = runningTimeout(listenMs, end);
+    const forget = onAbort(signal, end);
+  });
+  signal.throwIfAborted();
+}
+
 /** Fetches a peer's introduction. Rejects if the peer is unreachable, or has another id or group. */
 export async function introductionOf(
   id: NodeId,
@@ -73,8 +89,8 @@ export async function introductionOf(
 }
 
 /**
- * Asks the other members, for at most one election timeout, whether the membership changed after the end of
- * this node's log. Resolves with the id of a member that says so, or null.
+ * Asks the other members, for at most one election timeout of running time, whether the membership changed
+ * after the end of this node's log. Resolves with the id of a member that says so, or null.
  */
 export async function findLaterMembers(
   { id, incarnation, lastLogTerm, lastLogIndex, configuration }: NodeStatus,
@@ -89,7 +105,7 @@ export async function findLaterMembers(
   // old copy.
   const self = { group, id, address: members[id] ?? '', store, incarnation, configured, generation };
   const over = new AbortController();
-  const timer = setTimeout(() => over.abort(), node.electionTimeoutMs);
+  const cancelTimeout = runningTimeout(node.electionTimeoutMs, () => over.abort());
   const forget = onAbort(signal, () => over.abort());
   const knowing = await Promise.all(
     othersIn(options).map(async ([other, address]) => {
@@ -107,7 +123,7 @@ export async function findLaterMembers(
       return null;
     }),
   );
-  clearTimeout(timer);
+  cancelTimeout();
   forget();
   return knowing.find((other) => other !== null) ?? null;
 }

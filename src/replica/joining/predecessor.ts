@@ -5,6 +5,7 @@
  */
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
+import { runningTimeout } from '../../base/time/ticker.js';
 import { ElectorateError } from '../../base/errors.js';
 import { hasStore, storePathOf } from '../../data-dir/data-dir.js';
 import { listen } from '../../network/server.js';
@@ -34,7 +35,7 @@ interface Obstacle {
   readonly error: ElectorateError;
 }
 
-/** Resolves when the replica's ports and store are free, or after `predecessorTimeoutMs`. */
+/** Resolves when the replica's ports and store are free, or after `predecessorTimeoutMs` of running time. */
 export async function awaitPredecessor(
   options: ResolvedReplicaOptions,
   listener: Listener,
@@ -42,18 +43,23 @@ export async function awaitPredecessor(
   const { id, predecessorTimeoutMs, windUpMs } = options;
   // Report a longer wait than that of a normal deployment, so that a wrong port does not look like a hang.
   const reportAfterMs = windUpMs + handOverMs;
-  const fromMs = performance.now();
+  let isSlow = false;
+  let isOver = predecessorTimeoutMs === 0;
+  const timeouts = [
+    runningTimeout(reportAfterMs, () => (isSlow = true)),
+    runningTimeout(predecessorTimeoutMs, () => (isOver = true)),
+  ];
+  using _ = { [Symbol.dispose]: () => timeouts.forEach((cancel) => cancel()) };
   const limit = `\`predecessorTimeoutMs\` (${predecessorTimeoutMs} ms)`;
   for (let isReported = false; ; await setTimeout(probeMs)) {
     const obstacle = await findObstacle(options);
     if (obstacle === null) return 'free';
     if (listener.isCancelled()) return 'cancelled';
-    const waitedMs = performance.now() - fromMs;
-    if (waitedMs >= predecessorTimeoutMs) {
+    if (isOver) {
       const { code, message, details } = obstacle.error;
       return new ElectorateError(code, `${message}. It was still in use after ${limit}`, { details });
     }
-    if (isReported || waitedMs < reportAfterMs) continue;
+    if (isReported || !isSlow) continue;
     isReported = true;
     listener.onSlow(`Replica ${id} waits for ${obstacle.name}, which is in use, for up to ${limit}`);
   }
