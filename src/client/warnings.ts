@@ -10,6 +10,7 @@ const repeatAfterMs = 60_000;
 
 export class Warnings {
   readonly #origin: string;
+  readonly #isAudited: boolean;
   /** The nodes whose last snapshot failed. They keep trying, but only the first failure is a warning. */
   readonly #failing = new Set<NodeId>();
   /** The nodes that have run. An earlier failure rejects the call that starts the node. */
@@ -20,7 +21,8 @@ export class Warnings {
   readonly #reportedMs = new Map<string, number>();
 
   /** @param origin The end of each warning, such as the seed of a simulation. */
-  constructor(origin = '') {
+  constructor(origin = '', { isAudited = false }: { readonly isAudited?: boolean } = {}) {
+    this.#isAudited = isAudited;
     this.#origin = origin;
   }
 
@@ -42,8 +44,11 @@ export class Warnings {
               ? `the command at index ${event.firstIndex}`
               : `a command between index ${event.firstIndex} and ${event.lastIndex}`) +
             ' had different results. Make `apply` deterministic, keep all state in the instance, ' +
-            'and check that `snapshot` and `restore` lose nothing. The option `audit` of a simulated cluster ' +
-            'names the cause. See "Diverging results" in docs/state-machines.md',
+            'and check that `snapshot` and `restore` lose nothing. ' +
+            (this.#isAudited
+              ? 'See "Limits of the audit"'
+              : 'The option `audit` of a simulated cluster names the cause. See "Diverging results"') +
+            ' in docs/state-machines.md',
         );
       case 'invariantViolated':
         if (this.#isRepeated(event.type, event.atMs, event.rule)) return;

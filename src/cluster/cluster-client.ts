@@ -97,7 +97,8 @@ export class ClusterClient {
       { onMessage: (message) => this.#receive(message), onExited: (error) => this.#end(error) },
       platform,
     );
-    this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform, new Warnings(engine.origin));
+    const warnings = new Warnings(engine.origin, { isAudited: engine.audit !== undefined });
+    this.nodes = new Nodes(options, this.#thread.keepAlive, null, platform, warnings);
     this.members = new Membership(nodeIds, this.nodes, (invoke) => this.#call(invoke));
     if (engine.audit) engine.audit.onFailed = (error) => this.#end(error);
     if (founded) this.members.recover(removed.map(asNodeId));

@@ -10,6 +10,7 @@ type Edits = Readonly<Record<string, string>>;
 const bank = `
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout as later } from 'node:timers';
 import v8 from 'node:v8';
 import zlib from 'node:zlib';
 let counter = 0;
@@ -227,6 +228,123 @@ test.serial('the audit points to the forgotten field, not to a field that it has
   await t.throwsAsync(cluster.stop());
 });
 
+const inConstructor = (code: string): Edits => ({ '  open(': `constructor() { ${code}; } open(` });
+const inPay = (code: string): Edits => ({ [credit]: `${credit} ${code};` });
+const inRestore = (code: string): Edits => ({ 'this.#fees = fees;': `this.#fees = fees; ${code};` });
+const inReward = (value: string): Edits => ({ 'reward() {': `reward() { return ${value};` });
+const answering = (value: string): Edits => ({ '{ fees: this.#fees }': value });
+const reset = '() => { this.#fees = 0; }';
+const hour = 'sleep(3.6e6, null, { ref: false })';
+const sweep = `if (Date.now() > ${Date.now() + 3_600_000}) this.#fees = 0;`;
+const cached = answering('(this.cache ??= { fees: this.#fees })');
+/** A second index of the accounts, which `restore` fills with copies. */
+const copiedIndex = {
+  '#fees = 0;': '#fees = 0; list = [];',
+  'balance: 0 });': 'balance: 0 }); this.list.push(this.#accounts.get(name));',
+  ...inRestore('this.list = accounts.map(([, account]) => ({ ...account }))'),
+};
+const total = 'this.list.reduce((sum, { balance }) => sum + balance, 0)';
+const hiddenTimer = {
+  ...inPay('later(() => { this.isLate = true; }, 6e4).unref()'),
+  ...inReward('this.isLate'),
+};
+
+const laterBugs: readonly (readonly [kind: string, message: RegExp, Readonly<Record<string, Edits>>])[] = [
+  [
+    'snapshot',
+    /was restored at index \d+/u,
+    {
+      'a copied index that a command reads': { ...copiedIndex, ...inReward(total) },
+      'a copied index that a query reads': { ...copiedIndex, ...answering(total) },
+      'a copied index that a command stores': { ...copiedIndex, ...inReward(`void (this.#fees = ${total})`) },
+      'a copied index in a snapshot of bytes': { ...copiedIndex, ...asBytes, ...inReward(total) },
+    },
+  ],
+  [
+    'unawaited',
+    /a timer changes the state/u,
+    {
+      'expiry by setTimeout': inPay(`setTimeout(${reset}, 6e4).unref()`),
+      'expiry by node:timers': inPay('later((each) => { each.balance = 0; }, 6e4, account).unref()'),
+      'expiry by timers/promises': inPay(`${hour}.then(${reset})`),
+      'expiry by AbortSignal.timeout': inPay(`(this.signal = AbortSignal.timeout(6e4)).onabort = ${reset}`),
+      'a chain of timers': inPay(`Promise.resolve().then(() => ${hour}).then(() => ${hour}).then(${reset})`),
+      'a sweep by setInterval': inConstructor(`setInterval(() => { ${sweep} }, 6e4).unref()`),
+      'a sweep in a loop': inConstructor(`(async () => { for (;;) { await ${hour}; ${sweep} } })()`),
+      'a timer that `restore` sets': inRestore(`later(${reset}, 6e4).unref()`),
+      'a timer that `query` sets': inQuery(`later(${reset}, 6e4).unref()`),
+      'a timer that changes a hidden field': hiddenTimer,
+      'a timer in a class without snapshots': { ...hiddenTimer, 'snapshot()': 'unused()' },
+    },
+  ],
+  [
+    'query',
+    /stale cache/u,
+    {
+      'a cache that is never cleared': cached,
+      'a cache that only one command clears': {
+        ...cached,
+        'open({ name }) {': 'open({ name }) { this.cache = null;',
+      },
+      'a cache with an incomplete key': answering(
+        '((this.cache ??= {})[this.#accounts.size] ??= this.#fees)',
+      ),
+      'a cache that only a timer clears': {
+        ...cached,
+        ...inQuery('later(() => { this.cache = null; }, 6e4).unref()'),
+      },
+    },
+  ],
+];
+
+for (const [kind, message, variants] of laterBugs)
+  for (const [title, edits] of Object.entries(variants))
+    test.serial(`regression: the audit names ${title}`, async (t) => {
+      const cluster = await start(edits);
+      await t.throwsAsync(use(cluster), { code: 'auditFailed', message });
+      t.like(await t.throwsAsync(cluster.stop()), { details: { kind } });
+    });
+
+test.serial(
+  'regression: the audit keeps few instances of a large state, also if timers hold them',
+  async (t) => {
+    const timers: object[] = [];
+    Reflect.set(globalThis, 'bankTimers', timers);
+    await using cluster = await start(
+      {
+        ...inConstructor('bankTimers.push(setInterval(() => this, 6e4).unref())'),
+        ...idFrom('"x".repeat(5e5)'),
+      },
+      { nodes: 1 },
+    );
+    await use(
+      cluster,
+      Array.from({ length: 12 }, () => commands[0]),
+    );
+    t.is(timers.filter((timer) => !Reflect.get(timer, '_destroyed')).length, 10);
+  },
+);
+
+for (const audit of [false, true])
+  test.serial(
+    `regression: with \`audit: ${audit}\`, the divergence warning gives fitting advice`,
+    async (t) => {
+      const warning = new Promise<Error>((resolve) => process.once('warning', resolve));
+      // Only the first instance differs, and that is a node's.
+      const edits = {
+        ...inConstructor(`this.isFirst = counter++ === 0 /* ${audit} */`),
+        ...inReward('this.isFirst'),
+      };
+      const cluster = await start(edits, { audit });
+      await use(cluster);
+      await cluster.stop();
+      t.regex(
+        (await warning).message,
+        audit ? /nothing\. See "Limits of the audit"/u : /The option `audit`/u,
+      );
+    },
+  );
+
 const correct: Readonly<Record<string, Edits>> = {
   'private fields and commands that throw': {},
   'asynchronous methods': asynchronous,
@@ -243,6 +361,18 @@ const correct: Readonly<Record<string, Edits>> = {
   },
   'a query that reads the clock': { '{ fees: this.#fees }': '[Date.now(), Math.random()]' },
   'a query that reports on its process': { '{ fees: this.#fees }': 'process.hrtime()' },
+  'a cache that commands and an interval clear': {
+    ...cached,
+    ...inPay('this.cache = null'),
+    ...inConstructor('setInterval(() => { this.cache = null; }, 6e4).unref()'),
+  },
+  'a query that reports the ticks of a timer': {
+    ...answering('this.ticks'),
+    ...inConstructor('this.ticks = 0; setInterval(() => this.ticks++, 3.6e6).unref()'),
+  },
+  'a cancelled timer and a watchdog': inPay(
+    `clearTimeout(later(${reset}, 6e4)); later(() => { throw new Error('idle'); }, 3.6e6).unref()`,
+  ),
   'a busy wait': { [credit]: 'for (const end = Date.now() + 2; Date.now() < end; );' },
 };
 

@@ -14,6 +14,7 @@ import { describe } from '../../../machine/results.js';
 import { Sessions } from '../../../machine/sessions.js';
 import { auditError, type Finding, type Step } from './finding.js';
 import { SnapshotError } from './probe.js';
+import { trackTimers } from './timers.js';
 import { Trial } from './trial.js';
 
 /** The real time that work which `apply` did not await gets to show itself, in ms. */
@@ -34,6 +35,7 @@ export class Audit {
   /** The queries that have been checked since the latest command. */
   readonly #asked = new Set<string>();
   #trial: Trial | null = null;
+  #stopTracking: (() => void) | null = null;
   #step: Step = { index: null, command: null, query: null };
   #lastIndex = 0;
   #isOver = false;
@@ -87,12 +89,14 @@ export class Audit {
     if (this.#isOver || this.#trial?.isHalted === true) return;
     this.#step = step;
     try {
+      this.#stopTracking ??= trackTimers();
       this.#trial ??= await Trial.create(this.#Machine, this.#timeoutMs);
       const finding = await this.#trial[method](json, step);
       if (finding !== null) await this.#conclude(finding);
     } catch (error) {
       if (error instanceof SnapshotError) return await this.#conclude(error.finding);
       this.#isOver = true;
+      this.#release();
       warn(
         `The audit of seed ${this.#seed} has ended early, at index ${this.#lastIndex}: ${describe(error)}`,
       );
@@ -104,7 +108,13 @@ export class Audit {
     this.#isOver = true;
     await realSleep(lateWorkMs);
     const late = await this.#trial?.findUnawaited(suspected).catch(() => null);
-    const finding = late?.kind === 'unawaited' ? late : (suspected ?? late);
+    this.#release();
+    const finding = late?.kind === 'unawaited' && suspected?.kind !== 'timer' ? late : (suspected ?? late);
     if (finding) this.onFailed((this.failure = auditError(finding, this.#step, this.#seed)));
+  }
+
+  #release(): void {
+    this.#stopTracking?.();
+    this.#trial = null;
   }
 }

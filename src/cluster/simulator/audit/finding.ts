@@ -22,7 +22,7 @@ const kinds = {
     '`snapshot` or `restore` loses something',
     'on the original',
     'on an instance restored from a snapshot',
-    'Save and restore every field, and every order that a result depends on.',
+    'Save and restore every field, and every order that a result depends on. Do not save a cache: keep it up to date.',
   ],
   sharedState: [
     'instances share state',
@@ -30,7 +30,24 @@ const kinds = {
     'once another instance has run',
     'Move module-level and static variables into the instance, and copy a shared initial state.',
   ],
-  query: ['`query` changes the state', 'without the query', 'with it', 'Let `query` work on a copy.'],
+  query: [
+    '`query` changes the state',
+    'without the query',
+    'with it',
+    'Let `query` work on a copy. If it fills a cache, clear that in `apply`.',
+  ],
+  staleCache: [
+    '`query` keeps something from an earlier query, such as a stale cache',
+    'without the earlier queries',
+    'with them',
+    'Clear the cache in every command that affects it, and include the whole query in its key.',
+  ],
+  timer: [
+    'a timer changes the state',
+    'before the timer has run',
+    'after it',
+    'Each node runs a timer at another point of the log. Propose a command when the time is up, or add a missing `await`.',
+  ],
   unawaited: [
     '`apply` is not deterministic, because it returns before its work is done',
     'when the call returns',
@@ -38,6 +55,12 @@ const kinds = {
     'Look for a missing `await`, a timer, or a `snapshot` that changes the state.',
   ],
 } as const;
+
+/** The causes that have their own text, but are a case of another `kind` in the error's details. */
+const generalKinds: Partial<Record<Finding['kind'], Finding['kind']>> = {
+  staleCache: 'query',
+  timer: 'unawaited',
+};
 
 export interface Finding {
   readonly kind: keyof typeof kinds;
@@ -66,7 +89,7 @@ export function auditError(finding: Finding, latest: Step, seed: number): Electo
   ];
   return new ElectorateError('auditFailed', lines.filter(Boolean).join('\n  '), {
     details: {
-      kind,
+      kind: generalKinds[kind] ?? kind,
       path,
       index,
       command: JSON.parse(command ?? 'null'),

@@ -8,6 +8,7 @@ import { isThenable } from '../../../machine/state-machine-host.js';
 import { differenceOf, promiseIn, type Difference } from './difference.js';
 import { promiseAt, type Finding } from './finding.js';
 import { within, type Source, type Surroundings } from './surroundings.js';
+import { Timers } from './timers.js';
 
 /** A snapshot as JSON or bytes, or null if the class takes none. */
 export type Saved = string | Buffer | null;
@@ -34,12 +35,15 @@ export interface ProbeSetup {
   readonly timeoutMs: number;
   /** The surroundings of every `snapshot`, so that one which notes its own time still compares equal. */
   readonly fixed: Surroundings;
+  /** The latest snapshot that a probe has kept. Probes with an equal one share this copy. */
+  latest: Saved;
 }
 
 export class Probe {
   readonly instance: InstanceType<MachineClass>;
   /** What the constructor, `apply` and `restore` have read. */
   readonly sources: Set<Source>;
+  readonly timers: Timers = new Timers();
   outcome: Outcome = {};
   /** The path of a promise in the latest result. */
   promisePath: string | null = null;
@@ -49,7 +53,7 @@ export class Probe {
   private constructor(setup: ProbeSetup, sources: Set<Source>) {
     this.#setup = setup;
     this.sources = sources;
-    this.instance = new setup.Machine();
+    this.instance = this.timers.own(() => new setup.Machine());
   }
 
   /** Creates an instance, and restores `saved` unless that is null. */
@@ -84,6 +88,21 @@ export class Probe {
     return stateDifference(this.saved, await this.#snapshot());
   }
 
+  /** Runs the pending timers now. Returns whether there were any. */
+  async runTimers(surroundings: Surroundings): Promise<boolean> {
+    const { timers } = this;
+    if (!timers.arePending) return false;
+    const run = (): Promise<void> => timers.own(() => timers.runEarly());
+    await within(surroundings, new Set(), this.#setup.timeoutMs, run, timers.isOwner);
+    return true;
+  }
+
+  /** Ends the timers, which would keep the instance in memory. They run first, in case other instances share one. */
+  async discard(): Promise<void> {
+    await this.runTimers(this.#setup.fixed);
+    this.timers.cancel();
+  }
+
   /** Takes the snapshot as soon as the method has finished, before any work that the method did not await. */
   async #run(
     surroundings: Surroundings,
@@ -94,7 +113,7 @@ export class Probe {
   ): Promise<void> {
     let value: unknown;
     const start = (): unknown => {
-      value = call();
+      value = this.timers.own(call);
       return isThenable(value) ? (value = Promise.resolve(value)) : value;
     };
     const handled = within(surroundings, sources, this.#setup.timeoutMs, () =>
@@ -105,13 +124,15 @@ export class Probe {
       handled,
       isPending(value) ? value.then(snapshot, snapshot) : snapshot(),
     ]);
+    if (isIdentical(this.saved, this.#setup.latest)) this.saved = this.#setup.latest;
+    else this.#setup.latest = this.saved;
   }
 
   async #snapshot(): Promise<Saved> {
     const { instance } = this;
     if (typeof instance.snapshot !== 'function' || typeof instance.restore !== 'function') return null;
     return await within(this.#setup.fixed, new Set(), this.#setup.timeoutMs, () =>
-      attempt(() => instance.snapshot(), save, failureOf('snapshot')),
+      attempt(() => this.timers.own(() => instance.snapshot()), save, failureOf('snapshot')),
     );
   }
 }
@@ -123,8 +144,12 @@ export function outcomeDifference(a: Outcome, b: Outcome): Difference | null {
 
 /** Compares two snapshots. Their order does not count, unless `isOrdered` is set. */
 export function stateDifference(a: Saved, b: Saved, isOrdered = false): Difference | null {
-  if (a === b || (Buffer.isBuffer(a) && Buffer.isBuffer(b) && a.equals(b))) return null;
+  if (isIdentical(a, b)) return null;
   return differenceOf(contentOf(a), contentOf(b), 'state', isOrdered);
+}
+
+function isIdentical(a: Saved, b: Saved): boolean {
+  return a === b || (Buffer.isBuffer(a) && Buffer.isBuffer(b) && a.equals(b));
 }
 
 /** Returns the data of a snapshot. Text or bytes are decoded if they hold JSON or come from `v8.serialize`. */

@@ -25,12 +25,17 @@ type Readers = Readonly<Record<'now' | 'draw', () => number>>;
 /** The clock and the random numbers of the call that is running, if any. */
 let running: Readers | null = null;
 
-/** Runs `call`, and adds what it reads to `sources`. A promise that it returns rejects after `timeoutMs` of real time. */
+/**
+ * Runs `call`, and adds what it reads to `sources`. A promise that it returns rejects after `timeoutMs` of real time.
+ *
+ * @param isResumed Whether the running continuation, which an earlier call has left, counts as a part of this call.
+ */
 export function within<T>(
   { nowMs, seed, firstDraw }: Surroundings,
   sources: Set<Source>,
   timeoutMs: number,
   call: () => T | Promise<T>,
+  isResumed?: () => boolean,
 ): T | Promise<T> {
   let readings = 0;
   let random: RandomState | undefined;
@@ -66,7 +71,7 @@ export function within<T>(
   const continuations = new WeakSet<Promise<unknown>>();
   const unhook = promiseHooks.createHook({
     init: (promise) => void (undo.length > 0 && continuations.add(promise)),
-    before: (promise) => void (continuations.has(promise) && enter()),
+    before: (promise) => void ((continuations.has(promise) || isResumed?.()) && enter()),
     after: leave,
   }) as () => void;
   let result: T | Promise<T> | undefined;

@@ -6,6 +6,7 @@ import { differenceOf, type Difference } from './difference.js';
 import { promiseAt, type Finding, type Step } from './finding.js';
 import { outcomeDifference, Probe, stateDifference, type ProbeSetup, type Saved } from './probe.js';
 import type { Surroundings } from './surroundings.js';
+import { surplusOf, type Survivor } from './survivors.js';
 
 interface Probes {
   /** Gets every command and query. The others are compared with it. */
@@ -14,6 +15,8 @@ interface Probes {
   readonly past: Probe;
   /** Gets every command and no query, with a clock in the future and high random numbers. */
   readonly future: Probe;
+  /** Gets every command and query, and its timers run right after each. */
+  readonly hurried: Probe;
   /** Gets neither, so only shared state can change it. */
   readonly idle: Probe;
   /** Is replaced after every command by a new instance that restores its snapshot. */
@@ -35,7 +38,11 @@ const jumpMs = Date.UTC(2071, 1, 3, 7, 13, 17, 1);
 const maxJumps = 70;
 const rareChance = 1e-6;
 /** Work that `apply` did not await is traced back over this many commands. */
-const maxRetired = 256;
+const maxRetired = 64;
+/** The total size of the retired instances' snapshots. The latest instance stays, whatever its size. */
+const maxRetiredBytes = 500_000;
+/** A command is repeated this often to rule out a shared counter, which strikes only some calls. */
+const maxRepeats = 32;
 /** The longest real time that a repeated command gets to change the state again. */
 const maxRepeatMs = 2000;
 
@@ -44,6 +51,7 @@ export class Trial {
   readonly #probes: Probes;
   /** The replaced instances. Each has applied one command, so a later change of its state comes from that command. */
   readonly #retired: Retired[] = [];
+  readonly #survivors = new Set<Survivor>();
   #commands = 0;
   #lastQuery: string | null = null;
   /** The latest query that changed the order of the state, which is harmless until a result shows it. */
@@ -57,12 +65,13 @@ export class Trial {
   /** @param timeoutMs The real time that one call of the class may take. */
   static async create(Machine: MachineClass, timeoutMs: number): Promise<Trial> {
     const { present, past, future } = surroundingsAt(0);
-    const setup = { Machine, timeoutMs, fixed: present };
+    const setup = { Machine, timeoutMs, fixed: present, latest: null };
     return new Trial(setup, {
       original: await Probe.create(setup, present),
       past: await Probe.create(setup, past),
       future: await Probe.create(setup, future),
       restored: await Probe.create(setup, present),
+      hurried: await Probe.create(setup, present),
       idle: await Probe.create(setup, present),
     });
   }
@@ -83,8 +92,7 @@ export class Trial {
     await past.call('apply', json, at.past);
     await future.call('apply', json, at.future);
     await restored.call('apply', json, at.present);
-    this.#retired.push({ probe: restored, step, json, before, present: at.present });
-    if (this.#retired.length > maxRetired) this.#retired.shift();
+    if (before !== null) this.#retired.push({ probe: restored, step, json, before, present: at.present });
 
     if (original.promisePath !== null) return promiseAt(original.promisePath);
     const unequal = this.#compareTwins(step);
@@ -97,17 +105,18 @@ export class Trial {
       const repeats = before !== null && difference(restored, again) === null;
       return repeats ? await this.#loss(lost) : { kind: 'sharedState', ...lost };
     }
-    if (restored.saved === null) return null;
-    // A node restores a snapshot later than it was taken.
-    const next = (this.#probes.restored = await Probe.create(this.#setup, at.future, restored.saved));
-    const late = await restored.drift();
-    if (late !== null) return { kind: 'unawaited', ...late };
-    const dropped = lostState(original, next);
-    return dropped && (await this.#loss(dropped));
+    return (
+      (await this.#replaceRestored(at.future)) ??
+      (await this.#applyToOthers(json, before, at.present)) ??
+      (await this.#runTimers(this.#probes.hurried)) ??
+      // Only a restored instance has the timers that `restore` sets.
+      (before === null ? null : await this.#runTimers(restored)) ??
+      (await this.#rotate(step, at.present))
+    );
   }
 
   async query(json: string, step: Step): Promise<Finding | null> {
-    const { original, past, restored } = this.#probes;
+    const { original, past, future, hurried, restored } = this.#probes;
     // A query may read the clock, so all instances get the same one.
     const { present } = surroundingsAt(this.#commands);
     const ask = async (probe: Probe): Promise<Probe['outcome']> => {
@@ -120,6 +129,7 @@ export class Trial {
     if (changed !== null) return { kind: 'query', ...changed };
     const earlier = this.#reorderingQuery;
     if (stateDifference(before, original.saved, true) !== null) this.#reorderingQuery = json;
+    const wasQueried = this.#lastQuery !== null;
     this.#lastQuery = json;
 
     const [second, twin] = [await ask(original), await ask(past)];
@@ -128,11 +138,26 @@ export class Trial {
     // If every answer is new, the query reports something like memory usage, which it may.
     if (repeated !== null) return unequal === null ? { kind: 'query', ...repeated } : null;
     if (unequal !== null) return this.#nondeterministic(unequal);
-    if (restored.saved === null) return null;
+    // This answer is not compared, because a timer may affect it as the clock may.
+    await ask(hurried);
+    const timed = await this.#runTimers(hurried);
+    if (timed !== null || restored.saved === null) return timed;
     const copy = await Probe.create(this.#setup, present, restored.saved);
     const lost = outcomeDifference(answer, await ask(copy));
-    if (lost === null) return null;
-    return earlier === null ? await this.#loss(lost) : blameQuery(lost, { ...step, query: earlier });
+    await copy.discard();
+    if (lost !== null) {
+      if (earlier !== null) return blameQuery(lost, { ...step, query: earlier });
+      // The copy differs in two ways: it is restored, and it has had no query. `future` differs only in the second.
+      const stale = wasQueried ? outcomeDifference(await ask(future), answer) : null;
+      return stale === null ? await this.#loss(lost) : { kind: 'staleCache', ...stale };
+    }
+    for (const survivor of this.#survivors) {
+      const found = outcomeDifference(answer, await ask(survivor.probe));
+      // An answer that changes with real time, such as the process's uptime, has changed on the original too.
+      if (found !== null)
+        return outcomeDifference(answer, await ask(original)) === null ? lateLoss(found, survivor) : null;
+    }
+    return null;
   }
 
   /** Finds the first command whose work went on after `apply` had returned. */
@@ -145,6 +170,64 @@ export class Trial {
       if (late === null) continue;
       if (suspected?.kind === 'sharedState' && !(await this.#driftsAlone(retired))) return null;
       return { kind: 'unawaited', ...late, step: retired.step };
+    }
+    return null;
+  }
+
+  /** @param future The surroundings of `restore`, because a node restores a snapshot later than it was taken. */
+  async #replaceRestored(future: Surroundings): Promise<Finding | null> {
+    const { original, restored } = this.#probes;
+    if (restored.saved === null) return null;
+    const next = (this.#probes.restored = await Probe.create(this.#setup, future, restored.saved));
+    const late = await restored.drift();
+    if (late !== null) return { kind: 'unawaited', ...late };
+    const dropped = lostState(original, next);
+    return dropped && (await this.#loss(dropped));
+  }
+
+  /** Gives the survivors and the hurried instance a command on which the other instances have agreed. */
+  async #applyToOthers(json: string, before: Saved, present: Surroundings): Promise<Finding | null> {
+    const { original, hurried } = this.#probes;
+    const applyTo = async (probe: Probe): Promise<Difference | null> => {
+      await probe.call('apply', json, present);
+      return outcomeDifference(original.outcome, probe.outcome) ?? lostState(original, probe);
+    };
+    for (const survivor of this.#survivors) {
+      const found = await applyTo(survivor.probe);
+      if (found === null) continue;
+      for (let count = 0; count < maxRepeats; count += 1) {
+        const copy = await Probe.create(this.#setup, present, before);
+        if ((await applyTo(copy)) !== null) return { kind: 'sharedState', ...found };
+        await copy.discard();
+      }
+      return lateLoss(found, survivor);
+    }
+    const found = await applyTo(hurried);
+    return found && { kind: hurried.timers.haveRun ? 'timer' : 'sharedState', ...found };
+  }
+
+  /** The timers see the future clock, by which every deadline has passed. */
+  async #runTimers(probe: Probe): Promise<Finding | null> {
+    if (!(await probe.runTimers(surroundingsAt(this.#commands).future))) return null;
+    const changed = await probe.drift();
+    return changed && { kind: 'timer', ...changed };
+  }
+
+  /** Adds a survivor, and discards the survivors and retired instances that exceed their limits. */
+  async #rotate({ index }: Step, present: Surroundings): Promise<Finding | null> {
+    const { saved } = this.#probes.original;
+    if (saved === null) return null;
+    const commands = this.#commands;
+    this.#survivors.add({ probe: await Probe.create(this.#setup, present, saved), commands, index });
+    for (const survivor of surplusOf(this.#survivors, commands, saved.length)) {
+      this.#survivors.delete(survivor);
+      await survivor.probe.discard();
+    }
+    const kept = Math.min(maxRetired, Math.ceil(maxRetiredBytes / saved.length));
+    for (const { probe, step } of this.#retired.splice(0, this.#retired.length - kept)) {
+      const late = await probe.drift();
+      if (late !== null) return { kind: 'unawaited', ...late, step };
+      await probe.discard();
     }
     return null;
   }
@@ -221,6 +304,13 @@ function lostState(original: Probe, restored: Probe): Difference | null {
     found?.path === 'state' &&
     found.values.every((value) => typeof value === 'string' || Buffer.isBuffer(value));
   return isOpaque ? null : found;
+}
+
+function lateLoss(found: Difference, { index }: Survivor): Finding {
+  const note =
+    `That instance was restored at index ${index}, and has run since. ` +
+    'Look for an object that two fields share only before `restore`, or only after it.';
+  return { kind: 'snapshot', ...found, note };
 }
 
 function blameQuery({ path, values: [queried, unqueried] }: Difference, step: Step): Finding {
