@@ -7,6 +7,7 @@ import { describe, readResult, readThrown, writeResult, writeThrown } from '../.
 import { isThenable } from '../../../machine/state-machine-host.js';
 import { differenceOf, promiseIn, type Difference } from './difference.js';
 import { promiseAt, type Finding } from './finding.js';
+import { collectIfDue } from './garbage.js';
 import { within, type Source, type Surroundings } from './surroundings.js';
 import { Timers } from './timers.js';
 
@@ -58,6 +59,7 @@ export class Probe {
 
   /** Creates an instance, and restores `saved` unless that is null. */
   static async create(setup: ProbeSetup, surroundings: Surroundings, saved: Saved = null): Promise<Probe> {
+    collectIfDue(saved?.length ?? 0);
     const sources = new Set<Source>();
     const probe = await within(surroundings, sources, setup.timeoutMs, () => new Probe(setup, sources));
     if (saved === null) probe.saved = await probe.#snapshot();

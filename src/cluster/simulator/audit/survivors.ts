@@ -10,15 +10,19 @@ export interface Survivor {
 }
 
 const [minSurvivors, maxSurvivors] = [2, 12];
-/** The total size of their snapshots, unless the minimum takes more. */
+/** Survivors are added until their snapshots reach this total size. */
 const maxBytes = 1_000_000;
 
 /**
  * Returns the survivors to drop after `commands` commands, for a state of `bytes`. Every second one lives twice as long,
  * every fourth one four times as long, and so on, so that a few instances cover recent and old snapshots.
  */
-export function surplusOf(survivors: Iterable<Survivor>, commands: number, bytes: number): Survivor[] {
-  const count = Math.max(minSurvivors, Math.min(maxSurvivors, Math.floor(maxBytes / bytes)));
-  const relativeAge = ({ commands: born }: Survivor): number => (commands - born + 1) / (born & -born);
-  return [...survivors].toSorted((a, b) => relativeAge(a) - relativeAge(b)).slice(count);
+export function surplusOf<T extends Pick<Survivor, 'commands'>>(
+  survivors: readonly T[],
+  commands: number,
+  bytes: number,
+): T[] {
+  const count = Math.min(maxSurvivors, Math.max(minSurvivors, Math.ceil(maxBytes / bytes)));
+  const relativeAge = ({ commands: born }: T): number => (commands - born + 1) / (born & -born);
+  return survivors.toSorted((a, b) => relativeAge(a) - relativeAge(b)).slice(count);
 }

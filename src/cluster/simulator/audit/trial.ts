@@ -15,8 +15,8 @@ interface Probes {
   readonly past: Probe;
   /** Gets every command and no query, with a clock in the future and high random numbers. */
   readonly future: Probe;
-  /** Gets every command and query, and its timers run right after each. */
-  readonly hurried: Probe;
+  /** Gets every command and query, and its timers run right after each. Null for a large state without timers. */
+  hurried: Probe | null;
   /** Gets neither, so only shared state can change it. */
   readonly idle: Probe;
   /** Is replaced after every command by a new instance that restores its snapshot. */
@@ -41,6 +41,8 @@ const rareChance = 1e-6;
 const maxRetired = 64;
 /** The total size of the retired instances' snapshots. The latest instance stays, whatever its size. */
 const maxRetiredBytes = 500_000;
+/** Beyond a snapshot of this size, only a class that has set a timer keeps its hurried instance. */
+const maxHurriedBytes = 250_000;
 /** A command is repeated this often to rule out a shared counter, which strikes only some calls. */
 const maxRepeats = 32;
 /** The longest real time that a repeated command gets to change the state again. */
@@ -105,14 +107,15 @@ export class Trial {
       const repeats = before !== null && difference(restored, again) === null;
       return repeats ? await this.#loss(lost) : { kind: 'sharedState', ...lost };
     }
-    return (
+    const finding =
+      (await this.#trimRetired()) ??
       (await this.#replaceRestored(at.future)) ??
       (await this.#applyToOthers(json, before, at.present)) ??
       (await this.#runTimers(this.#probes.hurried)) ??
       // Only a restored instance has the timers that `restore` sets.
-      (before === null ? null : await this.#runTimers(restored)) ??
-      (await this.#rotate(step, at.present))
-    );
+      (before === null ? null : await this.#runTimers(restored));
+    if (finding === null) await this.#rotate(step, at.present);
+    return finding;
   }
 
   async query(json: string, step: Step): Promise<Finding | null> {
@@ -139,7 +142,7 @@ export class Trial {
     if (repeated !== null) return unequal === null ? { kind: 'query', ...repeated } : null;
     if (unequal !== null) return this.#nondeterministic(unequal);
     // This answer is not compared, because a timer may affect it as the clock may.
-    await ask(hurried);
+    if (hurried !== null) await ask(hurried);
     const timed = await this.#runTimers(hurried);
     if (timed !== null || restored.saved === null) return timed;
     const copy = await Probe.create(this.#setup, present, restored.saved);
@@ -202,28 +205,39 @@ export class Trial {
       }
       return lateLoss(found, survivor);
     }
+    if (hurried === null) return null;
     const found = await applyTo(hurried);
     return found && { kind: hurried.timers.haveRun ? 'timer' : 'sharedState', ...found };
   }
 
   /** The timers see the future clock, by which every deadline has passed. */
-  async #runTimers(probe: Probe): Promise<Finding | null> {
-    if (!(await probe.runTimers(surroundingsAt(this.#commands).future))) return null;
+  async #runTimers(probe: Probe | null): Promise<Finding | null> {
+    if (probe === null || !(await probe.runTimers(surroundingsAt(this.#commands).future))) return null;
     const changed = await probe.drift();
     return changed && { kind: 'timer', ...changed };
   }
 
-  /** Adds a survivor, and discards the survivors and retired instances that exceed their limits. */
-  async #rotate({ index }: Step, present: Surroundings): Promise<Finding | null> {
-    const { saved } = this.#probes.original;
-    if (saved === null) return null;
-    const commands = this.#commands;
-    this.#survivors.add({ probe: await Probe.create(this.#setup, present, saved), commands, index });
-    for (const survivor of surplusOf(this.#survivors, commands, saved.length)) {
+  /** Replaces survivors as they age, and keeps fewer instances as the state grows. */
+  async #rotate({ index }: Step, present: Surroundings): Promise<void> {
+    const { original, hurried } = this.#probes;
+    const { saved } = original;
+    if (saved === null) return;
+    if (saved.length > maxHurriedBytes && !hurried?.timers.haveRun) this.#probes.hurried = null;
+    const next = { commands: this.#commands, index };
+    const surplus = surplusOf([...this.#survivors, next], this.#commands, saved.length);
+    for (const survivor of this.#survivors) {
+      if (!surplus.includes(survivor)) continue;
       this.#survivors.delete(survivor);
       await survivor.probe.discard();
     }
-    const kept = Math.min(maxRetired, Math.ceil(maxRetiredBytes / saved.length));
+    if (!surplus.includes(next))
+      this.#survivors.add({ ...next, probe: await Probe.create(this.#setup, present, saved) });
+  }
+
+  /** Discards the oldest retired instances, after a last look at each. */
+  async #trimRetired(): Promise<Finding | null> {
+    const bytes = this.#probes.original.saved?.length ?? 0;
+    const kept = Math.min(maxRetired, Math.ceil(maxRetiredBytes / bytes));
     for (const { probe, step } of this.#retired.splice(0, this.#retired.length - kept)) {
       const late = await probe.drift();
       if (late !== null) return { kind: 'unawaited', ...late, step };
