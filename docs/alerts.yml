@@ -62,6 +62,37 @@ groups:
           summary: 'No replica of {{ $labels.replica_group }} reaches a majority'
           description: 'Start the missing replicas, or fix the network between them.'
 
+      # The job is broken on some replica, and the leader does not make up for it. A leader of an older version
+      # reports no state, and counts as working.
+      - alert: ElectorateJobNotRunning
+        expr: |
+          group by (job, namespace, replica_group) (
+            electorate_info and on (job, instance) electorate_work_state{state=~"failed|overdue|blocked"} == 1
+          )
+          and
+          group by (job, namespace, replica_group) (
+            electorate_info
+            and on (job, instance) electorate_leading == 1
+            and on (job, instance) electorate_work_state{state!~"running|returned"} == 1
+          )
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: 'No replica of {{ $labels.replica_group }} runs the job'
+          description: '`electorate status` says why each replica is unwilling to lead. Fix the cause, and restart the service.'
+
+      # A job that the service restarts after each failure may be running at every scrape.
+      - alert: ElectorateJobKeepsFailing
+        expr: |
+          group by (job, namespace, replica_group) (
+            electorate_info and on (job, instance) increase(electorate_work_failures_total[5m]) > 0
+          )
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The job of {{ $labels.replica_group }} keeps failing'
+          description: '`electorate status` shows the latest error of each replica.'
+
       - alert: ElectorateCertificateEnds
         expr: |
           min by (job, namespace, replica_group, replica) (

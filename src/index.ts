@@ -57,6 +57,7 @@ export type { Mandate } from './lease/service-lease.js';
 export type { ReplicaOptions, TlsOptions, TlsSource } from './replica/options.js';
 export type { CertificateStatus } from './replica/renewal.js';
 export { Replica } from './replica/replica.js';
+export type { WorkStatus } from './supervision/events.js';
 export type { ReplicaStatus } from './replica/status.js';
 export type { StateMachine } from './machine/state-machine.js';
 export type { Ticket } from './raft/log.js';

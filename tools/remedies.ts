@@ -222,6 +222,10 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
     'The transfer target did not catch up in time',
     'Check that replica. The current leader remains',
   ],
+  workChanged: [
+    'The state of the job has changed',
+    'If `work.state` stays `failed` or `overdue`, [fix the job](#the-job-does-not-run)',
+  ],
 };
 
 /** The errors for which an operator of replicas needs more than the API reference says. */

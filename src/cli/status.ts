@@ -41,7 +41,7 @@ export const status: CommandSpec = {
   usage: 'status <address>',
   description:
     'Queries the replica at this address (as listed in `members`), then all other members. Shows the ' +
-    "leader, and each replica's connections, log position, version and certificate expiry. Each " +
+    "leader, and each replica's job, connections, log position, version and certificate expiry. Each " +
     'request times out after 3 s. Exits with 0 if the group is healthy, with 1 if no leader is known, ' +
     'and with 3 if there is a leader but a member has a problem or the queried replica is not a ' +
     'member.',
@@ -69,7 +69,7 @@ export const status: CommandSpec = {
 function blocksOf(found: GroupStatus): Block[] {
   const { members, leader, outsider } = found;
   const rows = members.map(
-    ({ id, answers, role, connectedTo, lastLogIndex, appliedIndex, isBehind, version, certificate }) =>
+    ({ id, answers, role, connectedTo, lastLogIndex, appliedIndex, isBehind, version, certificate, work }) =>
       [
         id,
         answers ? (role ?? (id === leader?.id ? 'leader' : null)) : 'no response',
@@ -78,17 +78,18 @@ function blocksOf(found: GroupStatus): Block[] {
         isBehind === true ? `${appliedIndex} (behind)` : appliedIndex,
         version ?? (answers ? 'earlier' : null),
         certificate?.endsAt.slice(0, 10),
+        work?.state,
       ].map((cell) => String(cell ?? '–')),
   );
   return [
-    say(headlineOf(found)),
+    say(`${headlineOf(found)}${isJobDown(found) ? ' No replica runs the job.' : ''}`),
     {
       type: 'table',
-      head: ['replica', 'role', 'connected', 'log', 'applied', 'version', 'cert expires'],
+      head: ['replica', 'role', 'connected', 'log', 'applied', 'version', 'cert expires', 'job'],
       rows,
     },
     ...members.flatMap((member) =>
-      notesOn(member).map((note) =>
+      [...notesOn(member), ...notesOnWork(member)].map((note) =>
         say(`${member.id}${member.address === null ? '' : ` at ${member.address}`}: ${note}`),
       ),
     ),
@@ -105,6 +106,22 @@ function headlineOf({ group, leader, members }: GroupStatus): string {
   if (leader === null) return `No leader of ${group} is known.`;
   const isIdle = members.some(({ id, isLeading }) => id === leader.id && isLeading === false);
   return `${leader.id} leads ${group} in term ${leader.term}${isIdle ? ', but does not hold the leader lease' : ''}.`;
+}
+
+/** Whether the leader is known to do no work, although the service has a job. */
+function isJobDown({ leader, members }: GroupStatus): boolean {
+  const atLeader = members.find(({ id }) => id === leader?.id)?.work ?? null;
+  if (atLeader === null || atLeader.isRunning || atLeader.unwilling === null) return false;
+  return members.some(({ work }) => work !== null && work.state !== 'none');
+}
+
+function notesOnWork({ work }: Member): readonly string[] {
+  if (work === null || work.state === 'none') return [];
+  const times = work.failures === 1 ? 'once,' : `${work.failures} times, last`;
+  return [
+    ...(work.unwilling === null ? [] : [`it is unwilling to lead, because ${work.unwilling}`]),
+    ...(work.lastError === null ? [] : [`its job has failed ${times} with: ${work.lastError}`]),
+  ];
 }
 
 function notesOn({ problems, answers, version, certificate }: Member): readonly string[] {

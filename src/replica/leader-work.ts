@@ -3,11 +3,16 @@
  * a graceful shutdown.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { inspect, isDeepStrictEqual } from 'node:util';
 import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import { realImmediate } from '../base/time/real-timers.js';
 import type { Mandate, ServiceLease } from '../lease/service-lease.js';
 import type { Service } from '../raft/inputs.js';
+import type { WorkStatus } from '../supervision/events.js';
+import { briefText } from '../text/plain-text.js';
+import { isCancellation } from './cancellation.js';
+import { noWork, unwillingReasons } from './health/work-status.js';
 
 /**
  * The callback of `Replica.lead`. It is called once per term of leadership, and should end when
@@ -29,6 +34,8 @@ interface Running {
 interface Loop extends Disposable {
   /** The mandate that the caller holds, or null while it waits for the next. */
   mandate: Mandate | null;
+  /** False if the caller uses `next()` directly, and so never says when it has finished with a mandate. */
+  readonly hasBody: boolean;
 }
 
 export class LeaderWork {
@@ -47,15 +54,45 @@ export class LeaderWork {
   readonly #reportWill: (will: Service['will']) => void;
   #will: Service['will'] = 'unwilling';
 
-  constructor(lease: ServiceLease, reportWill: (will: Service['will']) => void) {
+  #wasCalled = false;
+  #failures = 0;
+  #lastError: string | null = null;
+  readonly #reportStatus: (status: WorkStatus) => Promise<void>;
+  #reported = noWork;
+  #isReporting = false;
+
+  /** @param reportStatus Resolves when the status has been delivered. It must not reject. */
+  constructor(
+    lease: ServiceLease,
+    reportWill: (will: Service['will']) => void,
+    reportStatus: (status: WorkStatus) => Promise<void>,
+  ) {
     this.#lease = lease;
     this.#reportWill = reportWill;
+    this.#reportStatus = reportStatus;
+  }
+
+  get status(): WorkStatus {
+    const state = this.#state();
+    return {
+      state,
+      isRunning: this.#isRunning(),
+      unwilling: this.#currentWill() === 'willing' ? null : unwillingReasons[state],
+      failures: this.#failures,
+      lastError: this.#lastError,
+    };
+  }
+
+  /** Whether a callback or the body of a loop still runs after its term. */
+  get isOverdue(): boolean {
+    return [...this.#loops].some(({ mandate, hasBody }) => hasBody && mandate?.signal.aborted);
   }
 
   /** Makes the replica willing to lead while the returned loop waits for a mandate or holds a valid one. */
-  openLoop(): Loop {
+  openLoop(hasBody: boolean): Loop {
     const loop: Loop = {
       mandate: null,
+      hasBody,
       [Symbol.dispose]: () => {
         this.#loops.delete(loop);
         this.notify();
@@ -63,7 +100,9 @@ export class LeaderWork {
     };
     this.#failed = this.#loops.size === 0 ? 0 : Math.max(0, this.#failed - 1);
     this.#loops.add(loop);
+    this.#wasCalled = true;
     this.#updateWill();
+    this.notify();
     return loop;
   }
 
@@ -85,11 +124,15 @@ export class LeaderWork {
     try {
       await this.#within.run(running, async () => await work(mandate));
     } catch (error) {
-      if (isEndedBy(mandate.signal, error)) return;
+      if (mandate.signal.aborted && isCancellation(error, mandate.signal.reason)) return;
       // Yield to the event loop. A service that calls `lead` again at once would otherwise starve timers, and
       // never learn that its term is over.
       await realImmediate();
       this.#failed += 1;
+      this.#failures += 1;
+      this.#lastError = briefText(
+        isError(error) ? String(error.message || error.name) : inspect(error, { depth: 0 }),
+      );
       throw error;
     } finally {
       this.#running.delete(running);
@@ -120,6 +163,7 @@ export class LeaderWork {
   async end<T>(timeoutMs: number, next: () => Promise<T>): Promise<T> {
     this.#ends += 1;
     this.#updateWill();
+    this.notify();
     try {
       const areDone = (): true | undefined =>
         [...this.#running].some(({ isAwaited }) => isAwaited) ? undefined : true;
@@ -136,7 +180,10 @@ export class LeaderWork {
     for (const wake of this.#waiting) wake();
     // Deferred, so that a callback that ends promptly, or a `lead` that is called again at once, does not
     // make the node unwilling to lead.
-    void realImmediate().then(() => this.#updateWill());
+    void realImmediate().then(() => {
+      this.#updateWill();
+      return this.#updateStatus();
+    });
   }
 
   close(): void {
@@ -145,11 +192,40 @@ export class LeaderWork {
     this.notify();
   }
 
-  #updateWill(): void {
+  #state(): WorkStatus['state'] {
+    if (!this.#wasCalled) return 'none';
+    if (this.#ends > 0) return 'stopping';
+    if (this.#failed > 0) return 'failed';
+    if (this.isOverdue) return 'overdue';
+    if (this.#currentWill() === 'unwilling') return 'ended';
+    if (this.#isRunning()) return 'running';
+    return this.#lease.current === null ? 'waiting' : 'returned';
+  }
+
+  #isRunning(): boolean {
+    return [...this.#loops].some(({ mandate }) => mandate?.signal.aborted === false);
+  }
+
+  #currentWill(): Service['will'] {
+    if (this.#ends > 0) return 'shuttingDown';
     const isLate = [...this.#running].some(({ signal }) => signal.aborted);
     const isWanted = [...this.#loops].some(({ mandate }) => !mandate?.signal.aborted);
-    const wish = isWanted && this.#failed === 0 && !isLate ? 'willing' : 'unwilling';
-    const will = this.#ends > 0 ? 'shuttingDown' : wish;
+    return isWanted && this.#failed === 0 && !isLate ? 'willing' : 'unwilling';
+  }
+
+  /** Sends one status at a time, so that a job that fails in a tight loop cannot flood the supervisor. */
+  async #updateStatus(): Promise<void> {
+    const { status } = this;
+    if (this.#isReporting || this.#closed || isDeepStrictEqual(status, this.#reported)) return;
+    this.#reported = status;
+    this.#isReporting = true;
+    await this.#reportStatus(status);
+    this.#isReporting = false;
+    this.notify();
+  }
+
+  #updateWill(): void {
+    const will = this.#currentWill();
     if (will === this.#will || this.#closed) return;
     this.#will = will;
     this.#reportWill(will);
@@ -172,18 +248,4 @@ export class LeaderWork {
       });
     }
   }
-}
-
-/**
- * Whether the abort of the signal caused the error: the error or one of its causes is the abort reason or an
- * `AbortError`.
- */
-function isEndedBy(signal: AbortSignal, error: unknown): boolean {
-  if (!signal.aborted) return false;
-  const seen = new Set<unknown>();
-  for (let cause = error; isError(cause) && !seen.has(cause); cause = cause.cause) {
-    if (cause === signal.reason || cause.name === 'AbortError') return true;
-    seen.add(cause);
-  }
-  return false;
 }

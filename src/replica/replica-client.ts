@@ -60,7 +60,11 @@ export class ReplicaClient {
       hostPatienceMs: options.hostPatienceMs,
       confirm: (term) => this.#notify((supervisor) => supervisor.confirmEnd(term)),
     });
-    this.work = new LeaderWork(this.lease, (will) => this.#notify((supervisor) => supervisor.setWill(will)));
+    this.work = new LeaderWork(
+      this.lease,
+      (will) => this.#notify((supervisor) => supervisor.setWill(will)),
+      (status) => this.thread.call((supervisor) => supervisor.setWork(status)).catch(() => {}),
+    );
     this.thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
       { options, store, lease, cancelWait: this.#cancelWait },
       packageFiles.replica().href,
@@ -103,7 +107,11 @@ export class ReplicaClient {
           onRenewed: (renewed) => client.#notify((supervisor) => supervisor.renew(renewed)),
           onEvent: (observation) => client.#notify((supervisor) => supervisor.announce(observation)),
         });
-      if (options.stopOnSigterm) client.#forgetSignals = stopOnSignal(() => client.onSignal());
+      if (options.stopOnSigterm)
+        client.#forgetSignals = stopOnSignal(
+          () => client.onSignal(),
+          () => (client.work.isOverdue ? [client.id] : []),
+        );
       // A signal arrived during the start. The process is still alive only because the service handles that
       // signal itself.
       if (signalled.signal.aborted) await client.stop();

@@ -2,6 +2,7 @@
  * The public `Replica` class: one of several processes of a service, which elect one leader among themselves.
  */
 import { onAbort } from '../base/pending-calls.js';
+import { retryPause } from '../base/time/retry-pause.js';
 import { checkMethods } from '../options/arguments.js';
 import { limits, type CallOptions } from '../client/call-options.js';
 import type { ClusterEvent } from '../supervision/events.js';
@@ -106,9 +107,9 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * If `work` returns, the replica remains leader and does not call it again in that term. `stop()` and
    * `transferLeadership()` wait up to `windUpMs` for `work` to end.
    *
-   * Resolves when the replica is stopped. Rejects with the error that `work` throws, unless the aborted
-   * signal caused that error. After a rejection, the replica leaves leadership to its peers until `lead` is
-   * called again, even if another callback still runs.
+   * Resolves when the replica is stopped. Rejects with the error that `work` throws, unless the signal has
+   * aborted and the error's name, class, code or cause says abort or cancel. After a rejection, the replica leaves
+   * leadership to its peers until `lead` is called again, even if another callback still runs.
    *
    * @throws {ElectorateError} `stateMachineFailed`, `nodeDown` or the code of another cause, if this replica's node
    * or a majority of the voters has failed and will not be restarted.
@@ -139,12 +140,16 @@ export class Replica<M = undefined> implements AsyncDisposable {
       isLoop = true;
       return terms;
     };
+    const next = terms.next.bind(terms);
+    terms.next = () => next().then((result) => (result.done === true ? this.#paced(result) : result));
     return terms;
   }
 
   async *#terms(options: CallOptions, isLoop: () => boolean): AsyncGenerator<Mandate, void, undefined> {
     const { nodes, thread, work } = this.#client;
-    using loop = work.openLoop();
+    using loop = work.openLoop(isLoop());
+    // A leader gets its mandate at once. The pause comes first, so that the mandate is current when it is yielded.
+    await retryPause(this);
     for (let term = 0; ;) {
       const next = this.#diagnosed(
         (limit) => nodes.untilHopeless((over) => work.after(term, over), limit),
@@ -161,6 +166,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
         work.notify();
       });
       loop.mandate = mandate;
+      work.notify();
       try {
         yield mandate;
       } finally {
@@ -224,11 +230,12 @@ export class Replica<M = undefined> implements AsyncDisposable {
     } = {},
   ): Promise<Leader> {
     this.#client.nodes.checkRunning();
-    return await this.#diagnosed(
+    const leader = await this.#diagnosed(
       (limit) => this.#client.nodes.wait({ ...options, ...limit }),
       options,
       'No leader was found in time.',
     );
+    return await this.#paced(leader);
   }
 
   /**
@@ -283,8 +290,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
   }
 
   /**
-   * Returns the current state of this replica: the leader, its Raft node, its connections and any problem. It
-   * does not contact the peers.
+   * Returns the current state of this replica: the leader, its job, its Raft node, its connections and any
+   * problem. It does not contact the peers.
    */
   async status(options: CallOptions = {}): Promise<ReplicaStatus> {
     return await limitedCall(
@@ -308,12 +315,18 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * from within the callback.
    */
   stop(): Promise<void> {
-    return this.#client.stop();
+    return this.#client.stop().then(() => retryPause(this));
   }
 
   /** Calls {@link Replica.stop}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
+  }
+
+  /** Resolves with a result that may have been ready at once, without letting a loop of such calls starve timers. */
+  async #paced<T>(result: T): Promise<T> {
+    await retryPause(this);
+    return result;
   }
 
   /** Runs a call within its limits. Only a timeout leaves the time to ask the node and the supervisor why. */

@@ -1,6 +1,7 @@
 /** Describes the state of a replica, for `status()` and for the error of a call that was cut short. */
 import { timeLimit } from '../base/pending-calls.js';
 import type { NodeStatus } from '../actor/node-ports.js';
+import type { WorkStatus } from '../supervision/events.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { describeStatus } from '../client/conditions.js';
 import { peekMs } from '../client/nodes.js';
@@ -18,6 +19,8 @@ export interface ReplicaStatus {
   readonly leader: Leader | null;
   /** Whether this replica holds the leader lease, so that its service may act as leader. */
   readonly isLeading: boolean;
+  /** Whether the job is running, and why the replica is unwilling to lead. */
+  readonly work: WorkStatus;
   /**
    * Why this replica is not participating in the group or not applying commands, with the remedy. The text
    * completes the sentence "It waits for …". Null if nothing is wrong.
@@ -49,7 +52,15 @@ export async function statusOf(client: ReplicaClient): Promise<ReplicaStatus> {
   // The call fails if the node is not running.
   const node = await nodes.race(() => nodes.remote(id).status()).catch(() => null);
   const leader = nodes.current;
-  return { id, leader, isLeading: lease.current?.isCurrent() ?? false, node, supervised, ...process };
+  return {
+    id,
+    leader,
+    isLeading: lease.current?.isCurrent() ?? false,
+    work: client.work.status,
+    node,
+    supervised,
+    ...process,
+  };
 }
 
 /** Adds the known leader to `what`. */

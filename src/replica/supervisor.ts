@@ -9,7 +9,7 @@ import { serveCalls } from '../actor/remote-calls.js';
 import { hasStore, recordReplica, storePathOf } from '../data-dir/data-dir.js';
 import { measuresWarmNodes } from '../supervision/warm-up/measured.js';
 import { alarmsOn } from '../supervision/routing/delay-queue.js';
-import type { CertificateObservation } from '../supervision/events.js';
+import type { CertificateObservation, WorkStatus } from '../supervision/events.js';
 import { resolveLinkPolicy, type LinkPolicy } from '../supervision/routing/link.js';
 import { NodeThread, type NodeIncarnation, type NodeSettings } from '../supervision/node-thread.js';
 import { NodeSupervisor } from '../supervision/node-supervisor.js';
@@ -46,6 +46,7 @@ import type { ProcessStatus, ReplicaInit } from './supervisor-messages.js';
 import { waitsForGroup } from './health/reachability.js';
 import { certificateStatus, type Certificate } from './renewal.js';
 import { gatherHealth, type ReplicaHealth } from './health/health.js';
+import { noWork, whileBlocked } from './health/work-status.js';
 import { manifest } from '../base/version.js';
 import { SharedLease } from '../lease/shared-lease.js';
 import { waits } from '../text/waits.js';
@@ -96,6 +97,7 @@ export class ReplicaSupervisor {
   /** When the replica learned the current configuration, on the shared clock. */
   #membersLearnedMs = 0;
   #monitor: Monitor | null = null;
+  #work = noWork;
   /** Resolves when the peers have been notified that the node has exited. */
   #goodbye: Promise<void> = Promise.resolve();
 
@@ -156,19 +158,23 @@ export class ReplicaSupervisor {
   }
 
   async #openMonitor(): Promise<void> {
-    const { monitorAt, hostPatienceMs } = this.#init.options;
+    const { monitorAt } = this.#init.options;
     if (monitorAt === null) return;
     // Imported lazily, so that replicas without `monitorAt` do not load it.
     const { Monitor } = await import('./health/monitor.js');
-    const lease = new SharedLease(this.#init.lease);
     this.#monitor = new Monitor({
       status: () => this.status(),
       health: () => this.#health(),
       stuckCall: () => this.#stuckCall(),
-      // Wall time is safe: a stalled service was unresponsive too, and its next timer clears the report.
-      isHostSilent: () => sharedNowMs() - lease.hostHeardMs > hostPatienceMs,
+      isHostSilent: () => this.#isHostSilent(),
     });
     await this.#monitor.open(monitorAt);
+  }
+
+  #isHostSilent(): boolean {
+    // Wall time is safe: a stalled service was unresponsive too, and its next timer clears the report.
+    const { lease, options } = this.#init;
+    return sharedNowMs() - new SharedLease(lease).hostHeardMs > options.hostPatienceMs;
   }
 
   status(): ProcessStatus {
@@ -205,6 +211,7 @@ export class ReplicaSupervisor {
       status: () => this.status(),
       nodeStatus: () => this.#ports.nodeStatus(),
       isLeading: () => this.#leaseManager.isActing,
+      work: () => (this.#isHostSilent() ? whileBlocked(this.#work) : this.#work),
     });
   }
 
@@ -223,6 +230,12 @@ export class ReplicaSupervisor {
   /** Sets whether the service wants to lead. */
   setWill(will: Service['will']): void {
     this.#leaseManager.setWill(will);
+  }
+
+  /** Records the status of the service's job for monitoring, and emits it. */
+  setWork(work: WorkStatus): void {
+    this.#work = work;
+    this.#events.emit({ type: 'workChanged', work }, { node: this.#init.options.id });
   }
 
   /** Confirms that the service has stopped acting as leader of this term. */

@@ -72,5 +72,6 @@ export const eventTypes: readonly string[] = Object.keys({
   transferFailed: true,
   voteGranted: true,
   voteRefused: true,
+  workChanged: true,
   written: true,
 } satisfies Record<ClusterEvent['type'], true>);

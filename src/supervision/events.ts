@@ -42,6 +42,41 @@ export type CertificateObservation =
       readonly reason: string;
     };
 
+/** What the job of a replica is doing: its `lead` callbacks and `leadership()` loops. */
+export interface WorkStatus {
+  /**
+   * The first of these that applies:
+   *
+   * - `none`: the service has not called `lead` or `leadership`.
+   * - `blocked`: its event loop has been blocked for `hostPatienceMs`. Only monitoring can see this state.
+   * - `stopping`: a graceful shutdown or a leadership transfer is in progress.
+   * - `failed`: a callback has thrown, and `lead` has not been called again.
+   * - `overdue`: a callback or the body of a loop still runs after its term.
+   * - `ended`: the last loop has ended.
+   * - `running`: a callback or the body of a loop runs in the current term.
+   * - `returned`: all have returned in the current term.
+   * - `waiting`: the replica does not hold the leader lease.
+   */
+  readonly state:
+    | 'none'
+    | 'blocked'
+    | 'stopping'
+    | 'failed'
+    | 'overdue'
+    | 'ended'
+    | 'running'
+    | 'returned'
+    | 'waiting';
+  /** Whether a callback or the body of a loop runs in the current term, even if another has failed. */
+  readonly isRunning: boolean;
+  /** Why the replica is unwilling to lead, as text for people, or null if it is willing. */
+  readonly unwilling: string | null;
+  /** How often a `lead` callback has failed since the replica started. */
+  readonly failures: number;
+  /** The message of the latest failure, or null if there was none. */
+  readonly lastError: string | null;
+}
+
 /** The payloads of the supervisor's events. {@link SupervisorEvent} adds the common fields. */
 export type SupervisorObservation =
   /** The first incarnation of a node has opened its store and is running. */
@@ -213,6 +248,12 @@ export type SupervisorObservation =
       readonly detail: string;
     }
   | CertificateObservation
+  /** The status of this replica's job has changed. Changes in quick succession cause one event. */
+  | {
+      readonly type: 'workChanged';
+      /** The new status. */
+      readonly work: WorkStatus;
+    }
   /** This replica has connected to the replica that `node` names. */
   | { readonly type: 'connected' }
   /** This replica has lost its connection to the replica that `node` names. */

@@ -14,6 +14,7 @@ import { promisify } from 'node:util';
 /** The pinned package of each tool. A tool is installed as `node_modules/<key>`. */
 const packages = {
   attw: '@arethetypeswrong/cli@0.18.5',
+  axios: 'axios@1.23.0',
   bun: 'bun@1.5.0',
   deno: 'deno@2.9.6',
   'fake-timers': '@sinonjs/fake-timers@15.5.0',

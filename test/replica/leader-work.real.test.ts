@@ -68,3 +68,36 @@ test.serial('SIGTERM calls a `stop` that the service has wrapped', async (t) => 
   process.emit('SIGTERM', 'SIGTERM');
   t.is(calls, 1);
 });
+
+test.serial(
+  'regression: no loop of calls that settle at once starves timers, before or after the stop',
+  async (t) => {
+    await using group = await Group.create(steady);
+    const replica = await group.start('a', { members: { a: group.members['a'] ?? '' } });
+    await replica.leadership().next();
+    const finished = replica.leadership();
+    await finished.return();
+    const calls: (() => Promise<unknown>)[] = [
+      () => replica.waitForLeader(),
+      () => replica.leadership().next(),
+      () => finished.next(),
+      () => replica.status(),
+      () => replica.propose({ set: 'a', to: 1 }),
+      () => replica.read(null as never),
+      () => replica.transferLeadership(),
+      () => replica.changeMembers({}),
+    ];
+    for (const call of [
+      ...calls,
+      () => replica.stop(),
+      () => replica.stop(),
+      () => replica.lead(() => {}),
+      ...calls,
+    ]) {
+      const turn = { hasPassed: false };
+      setImmediate(() => (turn.hasPassed = true));
+      for (let count = 0; count < 2_000 && !turn.hasPassed; count += 1) await call().catch(() => {});
+      t.true(turn.hasPassed, String(call));
+    }
+  },
+);

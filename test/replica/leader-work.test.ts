@@ -7,7 +7,11 @@ import { LeaderWork } from '../../src/replica/leader-work.js';
 
 function start() {
   const wills: string[] = [];
-  const work = new LeaderWork({} as ServiceLease, (will) => wills.push(will));
+  const work = new LeaderWork(
+    {} as ServiceLease,
+    (will) => wills.push(will),
+    async () => {},
+  );
   const end = new AbortController();
   const reported = async (): Promise<string[]> => {
     work.notify();
@@ -19,8 +23,8 @@ function start() {
 
 test('a replica stays willing if one of two loops ends, until the other holds only an ended mandate', async (t) => {
   const { work, end, mandate, reported } = start();
-  work.openLoop().mandate = mandate;
-  work.openLoop()[Symbol.dispose]();
+  work.openLoop(true).mandate = mandate;
+  work.openLoop(true)[Symbol.dispose]();
   t.deepEqual(await reported(), ['willing']);
   end.abort();
   t.deepEqual(await reported(), ['willing', 'unwilling']);
@@ -28,12 +32,56 @@ test('a replica stays willing if one of two loops ends, until the other holds on
 
 test('a replica with two jobs is unwilling from the failure of one until its restart', async (t) => {
   const { work, mandate, reported } = start();
-  work.openLoop();
+  work.openLoop(true);
   {
-    using _ = work.openLoop();
+    using _ = work.openLoop(true);
     await t.throwsAsync(work.work(mandate, () => Promise.reject(new Error('failed'))));
   }
   t.deepEqual(await reported(), ['willing', 'unwilling']);
-  work.openLoop();
+  work.openLoop(true);
   t.deepEqual(await reported(), ['willing', 'unwilling', 'willing']);
 });
+
+for (const [hasBody, state] of [
+  [true, 'overdue'],
+  [false, 'ended'],
+] as const)
+  test(`a mandate that ${hasBody ? 'a loop' : 'a caller of next()'} holds after its term is ${state}`, (t) => {
+    const { work, end, mandate } = start();
+    work.openLoop(hasBody).mandate = mandate;
+    t.like(work.status, { state: 'running', isRunning: true, unwilling: null });
+    end.abort();
+    t.like(work.status, { state, isRunning: false });
+    t.not(work.status.unwilling, null);
+  });
+
+class APIUserAbortError extends Error {}
+class Derived extends APIUserAbortError {}
+const errorWith = (fields: object): Error => Object.assign(new Error('failed'), fields);
+const cyclic = new Error('failed');
+cyclic.cause = cyclic;
+
+for (const [kind, error, isIgnored] of [
+  ['the name CanceledError', errorWith({ name: 'CanceledError' }), true],
+  ['the code ERR_ABORTED', errorWith({ code: 'ERR_ABORTED' }), true],
+  ['the class APIUserAbortError', new APIUserAbortError(), true],
+  ['a subclass of it', new Derived(), true],
+  ['a plain object as a cause', errorWith({ cause: { code: 'ECANCEL' } }), true],
+  ['the code of PostgreSQL', errorWith({ code: '57014' }), true],
+  ['the code of gRPC', errorWith({ code: 1, message: '1 CANCELLED: Cancelled on client' }), true],
+  ['an aggregate of aborts', new AggregateError([new Derived()]), true],
+  ['a mixed aggregate', new AggregateError([new Derived(), cyclic]), false],
+  ['an empty aggregate', new AggregateError([]), false],
+  ['the exit code 1', errorWith({ code: 1, message: 'Command failed: cancel-orders' }), false],
+  ['a message alone', new Error('current transaction is aborted'), false],
+  ['a cycle of causes', cyclic, false],
+  ['an object without a prototype', Object.create(null) as object, false],
+  ['null', null, false],
+] as const)
+  test(`regression: ${kind} fails a callback ${isIgnored ? 'only before' : 'even after'} its signal aborts`, async (t) => {
+    const { work, end, mandate } = start();
+    const run = () => work.work(mandate, () => Promise.reject(error)).catch((thrown: unknown) => thrown);
+    t.is(await run(), error);
+    end.abort();
+    t.is(await run(), isIgnored ? undefined : error);
+  });

@@ -1,20 +1,20 @@
-/** Keeps a loop of public calls that reject at once from starving the timers and messages that would end it. */
+/** Keeps a loop of public calls that settle at once from starving the timers and messages that would end it. */
 import { realImmediate } from './real-timers.js';
 
-/** This many calls may reject in one iteration of the event loop before the others wait for the next. */
-const freeRejections = 100;
+/** This many calls may settle in one iteration of the event loop before the others wait for the next. */
+const freeCalls = 100;
 
 const virtualPauses = new WeakMap<object, () => Promise<void>>();
-let rejections = 0;
+let calls = 0;
 let nextIteration: Promise<void> | undefined;
 
-/** Returns what a call of a method of `owner` must wait for before it rejects, if anything. */
+/** Returns what a call of a method of `owner` must wait for before it settles, if anything. */
 export function retryPause(owner: object | undefined): Promise<void> | undefined {
   const pause = owner && virtualPauses.get(owner);
   if (pause) return pause();
-  if (rejections === 0) nextIteration = realImmediate().then(() => void (rejections = 0));
-  rejections += 1;
-  return rejections > freeRejections ? nextIteration : undefined;
+  if (calls === 0) nextIteration = realImmediate().then(() => void (calls = 0));
+  calls += 1;
+  return calls > freeCalls ? nextIteration : undefined;
 }
 
 /** Replaces the pause for an object of a simulated cluster, whose run would not repeat after a real one. */

@@ -12,11 +12,13 @@ import { trustingHost } from '../../network/tls/keyring.js';
 import { isNodeId } from '../../options/members.js';
 import { plainText } from '../../text/plain-text.js';
 import { isSameStore } from '../../raft/configuration.js';
+import type { WorkStatus } from '../../supervision/events.js';
 import { waits } from '../../text/waits.js';
 import { isRecord } from '../../base/guards.js';
 import { readIntroduction } from '../joining/founding.js';
 import type { CertificateStatus } from '../renewal.js';
 import { isReplicaHealth, type ReplicaHealth } from './health.js';
+import { isWorkStatus } from './work-status.js';
 
 /** The timeout for each member's response, in ms. */
 const timeoutMs = 3_000;
@@ -45,6 +47,8 @@ export interface Member {
   readonly role: string | null;
   /** Whether the member's service holds the leader lease. */
   readonly isLeading: boolean | null;
+  /** The status of the member's job, which never counts as a problem. Older versions do not report it. */
+  readonly work: WorkStatus | null;
   readonly term: number | null;
   /** Falls back to the leader's `matchIndex` if the member does not report it. */
   readonly lastLogIndex: number | null;
@@ -237,6 +241,7 @@ function describe(
     version,
     role: node?.role ?? null,
     isLeading,
+    work: describeWork(response?.health?.work),
     term: node?.term ?? null,
     lastLogIndex: node?.lastLogIndex ?? matchIndex,
     commitIndex: node?.commitIndex ?? null,
@@ -245,6 +250,18 @@ function describe(
     connectedTo:
       members?.filter((other) => other.connected && other.id !== id).map((other) => other.id) ?? null,
     certificate: certificate && { endsAt: certificate.endsAt, daysLeft: certificate.daysLeft },
+  };
+}
+
+function describeWork(work: unknown): WorkStatus | null {
+  if (!isWorkStatus(work)) return null;
+  const { state, isRunning, unwilling, failures, lastError } = work;
+  return {
+    state,
+    isRunning,
+    unwilling: unwilling && sanitize(unwilling),
+    failures,
+    lastError: lastError && sanitize(lastError),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 import { runningTimeout } from '../../base/time/ticker.js';
 import type { NodeStatus } from '../../actor/node-ports.js';
+import type { WorkStatus } from '../../supervision/events.js';
 import type { NodeFailure } from '../../supervision/node-health.js';
 import { isAddress } from '../../options/address.js';
 import { maxNodes } from '../../base/limits.js';
@@ -27,6 +28,8 @@ export interface ReplicaHealth {
   readonly version: string;
   /** Whether the service holds the leader lease. */
   readonly isLeading: boolean;
+  /** The status of the job. Older versions omit it, and {@link isReplicaHealth} does not validate it. */
+  readonly work?: WorkStatus;
   /** Why the replica is not participating in the group, or null if it is. */
   readonly problem: string | null;
   /** Whether `problem` is a failure of the node. Older versions omit it. */
@@ -72,6 +75,7 @@ interface Sources {
   status(): ProcessStatus;
   nodeStatus(): Promise<NodeStatus | null>;
   isLeading(): boolean;
+  work(): WorkStatus;
 }
 
 /** Builds the health report. Runs in the supervisor thread. */
@@ -98,6 +102,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
     store: sources.store,
     version,
     isLeading: sources.isLeading(),
+    work: sources.work(),
     problem: supervised.failure?.message ?? (waitsFor === null ? unresponsive : `it waits for ${waitsFor}`),
     isFailing,
     certificate,

@@ -9,6 +9,7 @@ import type { NodeEvents } from '../../actor/node-ports.js';
 import type { Address } from '../../options/address.js';
 import { messageOf } from '../../base/errors.js';
 import { listen, makeServer } from '../../network/server.js';
+import { noWork, unwillingReasons } from './work-status.js';
 import type { ProcessStatus } from '../supervisor-messages.js';
 import { linksDown, type LinkDown } from './reachability.js';
 import type { ReplicaHealth } from './health.js';
@@ -160,8 +161,7 @@ export class Monitor {
     const { node, waitsFor, links } = this.#monitored.status();
     switch (path) {
       case '/health': {
-        if (this.#monitored.isHostSilent())
-          return probeResponse("the service's event loop has been blocked for longer than `hostPatienceMs`");
+        if (this.#monitored.isHostSilent()) return probeResponse(unwillingReasons.blocked);
         const stuck = this.#monitored.stuckCall();
         return probeResponse(node.failure?.message ?? (stuck === null ? null : `it waits for ${stuck}`));
       }
@@ -179,7 +179,7 @@ export class Monitor {
 
 /** Builds the metrics that are read at scrape time, all from one status. */
 function scrapeGauges(health: ReplicaHealth, { links, refused }: ProcessStatus): Registry {
-  const { id, group, version, node, isLeading, problem, certificate, members } = health;
+  const { id, group, version, node, isLeading, problem, certificate, members, work = noWork } = health;
   const registry = new Registry();
   const named = (name: string, help: string, ...labelNames: string[]) => ({
     name: `electorate_${name}`,
@@ -200,6 +200,11 @@ function scrapeGauges(health: ReplicaHealth, { links, refused }: ProcessStatus):
   ).set(names, 1);
   gauge('leading', '1 if this replica is the Raft leader, otherwise 0', node?.role === 'leader');
   gauge('may_act', '1 while the service holds the leader lease and may act as leader', isLeading);
+  gauge('work_running', '1 while the job runs in the current term', work.isRunning);
+  gauge('work_willing', '1 while the service is willing to lead', work.unwilling === null);
+  const states = new Gauge(named('work_state', '1 for the current state of the job, otherwise 0', 'state'));
+  for (const state of Object.keys(unwillingReasons)) states.set({ state }, Number(state === work.state));
+  new Counter(named('work_failures_total', 'Failures of a lead callback')).inc(work.failures);
   // A non-voter has no election timeout and remembers its last leader while disconnected, so also require a
   // connection.
   const hasContact = node?.leaderId === id || links.some(({ connected }) => connected);
