@@ -25,6 +25,8 @@ export function isCancellation(thrown: unknown, reason: unknown, wrappers: reado
     ) ||
     code === queryCanceled ||
     (code === 1 && rpcCancelled.test(String(message))) ||
+    // `node:http` fails like this while a response body is being read, as in a download with the AWS SDK.
+    (code === 'ECONNRESET' && message === 'aborted') ||
     isInner(cause) ||
     (Array.isArray(errors) && errors.length > 0 && errors.every(isInner))
   );

@@ -141,7 +141,10 @@ export class Replica<M = undefined> implements AsyncDisposable {
       return terms;
     };
     const next = terms.next.bind(terms);
-    terms.next = () => next().then((result) => (result.done === true ? this.#paced(result) : result));
+    terms.next = async () => {
+const result = await next();
+return result.done === true ? await this.#paced(result) : result;
+};
     return terms;
   }
 

@@ -28,9 +28,16 @@ test('regression: a job survives 100 transfers, each during an axios request', a
       .catch((error: unknown) => rejections.push(error));
 
   await eventually(async () => senders.length > 0);
-  for (let transfers = 1; transfers <= 100; transfers += 1) {
-    await group.running.get(senders.at(-1) ?? '')?.transferLeadership();
+  for (let transfers = 0; transfers < 100; ) {
+    const requests = senders.length;
+    try {
+      await group.running.get(senders.at(-1) ?? '')?.transferLeadership();
+      transfers += 1;
+    } catch (error) {
+      // On a busy machine the old leader may win the election, which does not count as a transfer.
+      t.like(error, { code: 'transferFailed' });
+    }
     t.deepEqual(rejections, []);
-    await eventually(async () => senders.length > transfers);
+    await eventually(async () => senders.length > requests);
   }
 });

@@ -69,6 +69,8 @@ for (const [kind, error, isIgnored] of [
   ['a plain object as a cause', errorWith({ cause: { code: 'ECANCEL' } }), true],
   ['the code of PostgreSQL', errorWith({ code: '57014' }), true],
   ['the code of gRPC', errorWith({ code: 1, message: '1 CANCELLED: Cancelled on client' }), true],
+  ['an aborted response body', errorWith({ code: 'ECONNRESET', message: 'aborted' }), true],
+  ['a reset connection', errorWith({ code: 'ECONNRESET' }), false],
   ['an aggregate of aborts', new AggregateError([new Derived()]), true],
   ['a mixed aggregate', new AggregateError([new Derived(), cyclic]), false],
   ['an empty aggregate', new AggregateError([]), false],
