@@ -142,9 +142,9 @@ export class Replica<M = undefined> implements AsyncDisposable {
     };
     const next = terms.next.bind(terms);
     terms.next = async () => {
-const result = await next();
-return result.done === true ? await this.#paced(result) : result;
-};
+      const result = await next();
+      return result.done === true ? await this.#paced(result) : result;
+    };
     return terms;
   }
 

@@ -28,7 +28,7 @@ test('regression: a job survives 100 transfers, each during an axios request', a
       .catch((error: unknown) => rejections.push(error));
 
   await eventually(async () => senders.length > 0);
-  for (let transfers = 0; transfers < 100; ) {
+  for (let transfers = 0; transfers < 100;) {
     const requests = senders.length;
     try {
       await group.running.get(senders.at(-1) ?? '')?.transferLeadership();
