@@ -11,7 +11,8 @@ import {
   type WorkerOptions,
 } from 'node:worker_threads';
 import { callerEventLoop, nodeEventLoop } from './time/clock.js';
-import type { EventLoop } from './time/event-loop.js';
+import type { Cancel, EventLoop } from './time/event-loop.js';
+import { runningTimeout } from './time/ticker.js';
 import { osThreadId } from './process/os-thread.js';
 import { packageFiles } from './package-files.js';
 
@@ -31,6 +32,8 @@ export interface Thread {
 
 /** What the code on one thread may ask of the machine. */
 export interface Platform extends EventLoop {
+  /** Like `after`, but a stall of the process, which also stops the awaited thread, does not count. */
+  afterRunning(delayMs: number, run: () => void): Cancel;
   /** Reads the wall clock, in ms since 1970. */
   wallClockMs(): number;
   /** Returns the operating system's id of this thread, or null if it has none. */
@@ -44,7 +47,10 @@ export interface Platform extends EventLoop {
   startThread(entry: ThreadEntry | URL, options: WorkerOptions): Thread;
 }
 
-const machine: Omit<Platform, keyof EventLoop> = {
+const machine: Omit<Platform, keyof EventLoop> & ThisType<Platform> = {
+  afterRunning(delayMs, run) {
+    return runningTimeout(delayMs, run, this);
+  },
   wallClockMs: () => Date.now(),
   osThreadId,
   cpus: () => availableParallelism(),

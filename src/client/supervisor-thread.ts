@@ -99,7 +99,7 @@ export class SupervisorThread<S extends { stop(): Promise<void> }, M, I extends 
   }
 
   async #stop(): Promise<void> {
-    const cancel = this.#platform.after(supervisorStopMs, () => void this.#worker.terminate());
+    const cancel = this.#platform.afterRunning(supervisorStopMs, () => void this.#worker.terminate());
     try {
       await this.call((supervisor) => supervisor.stop());
     } catch (error) {

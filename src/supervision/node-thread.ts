@@ -253,7 +253,7 @@ export class NodeThread {
    * hold the store open.
    */
   #terminateSoon(): void {
-    this.#cancelStop ??= this.#platform.after(
+    this.#cancelStop ??= this.#platform.afterRunning(
       stopGraceMs,
       () => void this.terminate('it did not stop in time and was terminated'),
     );
@@ -263,7 +263,7 @@ export class NodeThread {
     return new Promise((resolve, reject) => {
       let refused: FailureError | null = null;
       let hasDied = false;
-      const cancelLimit = this.#platform.after(limitMs, () => {
+      const cancelLimit = this.#platform.afterRunning(limitMs, () => {
         const why = slowStart(limitMs);
         // Treat the timeout as permanent, because a restart would take just as long.
         refused = startError(this.id, failureOf('node', why));

@@ -60,6 +60,11 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
     return this.at(this.nowMs() + Math.max(1, delayMs), run);
   }
 
+  /** A stall of the real process takes no virtual time. */
+  afterRunning(delayMs: number, run: () => void): Cancel {
+    return this.after(delayMs, run);
+  }
+
   soon(run: () => void): Cancel {
     return this.#scheduler.schedule(this, this.nowMs() + iterationMs, run);
   }

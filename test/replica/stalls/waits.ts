@@ -3,7 +3,15 @@ import dns from 'node:dns';
 import { EventEmitter, once } from 'node:events';
 import { IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
-import { handshakeMs, peerPings, startTimeoutMs, stopGraceMs } from '../../../src/base/limits.js';
+import {
+  handshakeMs,
+  peerPings,
+  startTimeoutMs,
+  stopGraceMs,
+  supervisorStopMs,
+} from '../../../src/base/limits.js';
+import { callerPlatform, workerPlatform, type Platform } from '../../../src/base/platform.js';
+import { SupervisorThread } from '../../../src/client/supervisor-thread.js';
 import { Hosts } from '../../../src/cluster/hosts/hosts.js';
 import { NodeProcess } from '../../../src/cluster/hosts/node-process.js';
 import { readBody } from '../../../src/network/body.js';
@@ -21,6 +29,7 @@ import { awaitPredecessor } from '../../../src/replica/joining/predecessor.js';
 import { resolveReplicaOptions, type ReplicaOptions } from '../../../src/replica/options.js';
 import { findRunning } from '../../../src/replica/recovery.js';
 import { Replica } from '../../../src/replica/replica.js';
+import { NodeThread } from '../../../src/supervision/node-thread.js';
 
 interface Scene {
   /** The options of replica a, which lists only itself. */
@@ -45,6 +54,13 @@ const ignore = (): void => {};
 const never = (): Promise<never> => new Promise(ignore);
 /** Stands in for an argument of which the wait reads only these fields. */
 const partial = <T>(fields: object): T => fields as T;
+const settings = {
+  id: a,
+  roster: [a, b],
+  mailbox: { control: 80, data: 80 },
+  stateMachineTimeoutMs: 1,
+  store: { kind: 'memory' },
+};
 
 export const waits: Readonly<Record<string, Wait>> = {
   'an existing group': {
@@ -109,6 +125,7 @@ export const waits: Readonly<Record<string, Wait>> = {
           status: () => ({ waitsFor: null, links: [], node: { failure: null } }),
           failure: () => null,
           isLeading: () => false,
+          work: ignore,
         }),
       ),
   },
@@ -157,7 +174,37 @@ export const waits: Readonly<Record<string, Wait>> = {
     conclusion: /killed/u,
     run: () => untilKilled((node) => void node.stop('it was asked to')),
   },
+  'a node thread to start': {
+    timeoutMs: startTimeoutMs(1),
+    conclusion: /terminated/u,
+    run: () => untilTerminated(workerPlatform, nodeThreadOn),
+  },
+  'a node thread to stop': {
+    timeoutMs: stopGraceMs,
+    conclusion: /terminated/u,
+    run: () => untilTerminated(workerPlatform, (platform) => nodeThreadOn(platform).stop('it was asked to')),
+  },
+  'a supervisor thread to stop': {
+    timeoutMs: supervisorStopMs,
+    conclusion: /terminated/u,
+    run: () =>
+      untilTerminated(callerPlatform, (platform) =>
+        new SupervisorThread({}, null, { onMessage: ignore, onExited: ignore }, platform).stop(),
+      ),
+  },
 };
+
+function nodeThreadOn(platform: Platform): NodeThread {
+  return new NodeThread(partial(settings), null, partial({}), undefined, platform);
+}
+
+function untilTerminated(platform: Platform, use: (platform: Platform) => unknown): Promise<unknown> {
+  return new Promise((resolve) => {
+    const terminate = async (): Promise<void> => resolve('terminated');
+    const thread = { on: ignore, once: ignore, ref: ignore, unref: ignore, terminate };
+    use({ ...platform, startThread: () => thread });
+  });
+}
 
 function untilKilled(use: (node: NodeProcess) => void): Promise<unknown> {
   const events = new EventEmitter();
@@ -166,7 +213,6 @@ function untilKilled(use: (node: NodeProcess) => void): Promise<unknown> {
     send: ignore,
     kill: (name: string) => events.emit(name, 'killed'),
   });
-  const settings = { id: a, roster: [a, b], mailbox: { control: 80, data: 80 }, stateMachineTimeoutMs: 1 };
   use(new NodeProcess(partial(settings), partial({}), child, partial({})));
   return once(events, 'SIGKILL');
 }
