@@ -345,6 +345,14 @@ for (const audit of [false, true])
     },
   );
 
+test.serial('regression: a dropped instance does not block a queue that its module shares', async (t) => {
+  const write = 'async () => { for (let step = 0; step < 8; step++) await sleep(2); }';
+  await using cluster = await start(
+    answering(`Promise.resolve(counter).then(() => { counter = (${write})(); return 1; })`),
+  );
+  await t.notThrowsAsync(use(cluster, commands.slice(0, 2)));
+});
+
 const correct: Readonly<Record<string, Edits>> = {
   'private fields and commands that throw': {},
   'asynchronous methods': asynchronous,

@@ -102,7 +102,7 @@ export class Probe {
   /** Ends the timers, which would keep the instance in memory. They run first, in case other instances share one. */
   async discard(): Promise<void> {
     await this.runTimers(this.#setup.fixed);
-    this.timers.cancel();
+    this.timers.cancel(this.#setup.timeoutMs);
   }
 
   /** Takes the snapshot as soon as the method has finished, before any work that the method did not await. */

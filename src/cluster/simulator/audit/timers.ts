@@ -70,14 +70,19 @@ export class Timers {
       }
   }
 
-  cancel(): void {
-    for (const timer of this.#timers) timer.close();
+  /** Spares one-shot timers below `awaitableMs`: they may drive a queue that the module's other instances await. */
+  cancel(awaitableMs: number): void {
+    for (const timer of this.#timers) if (repeats(timer) || delayOf(timer) >= awaitableMs) timer.close();
     this.#timers.clear();
   }
 }
 
 function isOver({ _destroyed: isDestroyed }: Timer): boolean {
   return isDestroyed;
+}
+
+function repeats({ _repeat: intervalMs }: Timer): boolean {
+  return intervalMs !== null;
 }
 
 function delayOf({ _idleTimeout: delayMs }: Timer): number {
