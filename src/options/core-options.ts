@@ -27,6 +27,8 @@ const ruleTable: RuleTable = {
   earlyLoss: { type: 'switch', about: 'end a round as soon as it cannot be won' },
   askWhileWriting: { type: 'switch', about: 'a candidate requests votes while it persists its own vote' },
   resendVoteRequests: { type: 'switch', about: 'repeat vote requests whose replies are overdue' },
+  voterSendsEntries: { type: 'switch', about: 'a voter sends missing entries to a stale candidate' },
+  slowLeaderHandover: { type: 'switch', about: 'a slow leader transfers leadership to a faster successor' },
   exitNotice: {
     type: 'switch',
     flag: '--exit-notice <on|off>',

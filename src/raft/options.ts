@@ -6,8 +6,8 @@
 
 /**
  * Switches for the individual features of the election protocol, so that the effect of each can be measured.
- * The `standard` profile enables all of them. The `vanilla` profile enables only `fineTimers`,
- * `drainBeforeSuspect` and `controlLane`.
+ * The `standard` profile enables all but `slowLeaderHandover`. The `vanilla` profile enables only
+ * `fineTimers`, `drainBeforeSuspect` and `controlLane`.
  */
 export interface Rules {
   /**
@@ -50,6 +50,16 @@ export interface Rules {
    * timeout. Results of releases before 0.3.0 omit this rule, which means false.
    */
   readonly resendVoteRequests?: boolean;
+  /**
+   * A voter that keeps refusing a candidate for its stale log sends it the missing entries. If false, a group elects
+   * no leader while only such a node reaches a quorum. Results of releases without this rule omit it.
+   */
+  readonly voterSendsEntries?: boolean;
+  /**
+   * A leader transfers leadership if a fit successor would serve clients much faster, whether its CPU, disk, links or
+   * state machine is the cause. Every node needs the rule. It is off in both profiles.
+   */
+  readonly slowLeaderHandover?: boolean;
   /**
    * Start an election as soon as the supervisor reports that the leader's thread or process has ended,
    * without waiting for the election timeout. Its flag is `--exit-notice`.
@@ -161,7 +171,7 @@ export function usesRoundTrips({ rules }: CoreOptions): boolean {
   return rules.rankedSuccessors || rules.resendVoteRequests === true;
 }
 
-/** Every rule of `docs/protocol.md`; the default. */
+/** Every rule of `docs/protocol.md` but `slowLeaderHandover`; the default. */
 export const standardRules: Rules = Object.freeze({
   preVote: true,
   lease: true,
@@ -171,6 +181,8 @@ export const standardRules: Rules = Object.freeze({
   earlyLoss: true,
   askWhileWriting: true,
   resendVoteRequests: true,
+  voterSendsEntries: true,
+  slowLeaderHandover: false,
   exitNotice: true,
   runningClock: true,
   restartWait: true,
@@ -191,6 +203,8 @@ export const vanillaRules: Rules = Object.freeze({
   earlyLoss: false,
   askWhileWriting: false,
   resendVoteRequests: false,
+  voterSendsEntries: false,
+  slowLeaderHandover: false,
   exitNotice: false,
   runningClock: false,
   restartWait: false,

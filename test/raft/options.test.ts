@@ -24,7 +24,10 @@ function isWholeTimeout([least, most]: [number, number]): boolean {
 
 test('the standard profile enables every rule, vanilla only the machine-level ones, and both are frozen', (t) => {
   t.deepEqual(Object.keys(standardRules), Object.keys(vanillaRules));
-  t.true(Object.values(standardRules).every((on) => on));
+  t.deepEqual(
+    Object.entries(standardRules).filter(([, on]) => !on),
+    [['slowLeaderHandover', false]],
+  );
   const { fineTimers, drainBeforeSuspect, controlLane, ...rules } = vanillaRules;
   t.true(fineTimers && drainBeforeSuspect && controlLane);
   t.false(Object.values(rules).some((on) => on));

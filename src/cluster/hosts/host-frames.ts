@@ -37,11 +37,16 @@ export type FromHost =
       | { readonly type: 'ended'; readonly code: number | null; readonly signal: NodeJS.Signals | null }
     ));
 
+/**
+ * The rules that a host of 0.2.0 does not know. A host refuses an unknown rule but ignores an unknown field, so these
+ * travel as fields of the `start` frame. A rule whose field is missing is off.
+ */
+const laterRules = ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover'] as const;
+
 export function writeHostFrame(frame: ToHost | FromHost): string {
   if (frame.type === 'start') {
-    // A host of 0.2.0 refuses an unknown rule but ignores an unknown field, so this rule travels as a field.
-    const { resendVoteRequests } = frame.settings.options.rules;
-    return JSON.stringify({ ...withResendRule(frame, undefined), resendVoteRequests });
+    const fields = Object.fromEntries(laterRules.map((name) => [name, frame.settings.options.rules[name]]));
+    return JSON.stringify({ ...withLaterRules(frame, () => undefined), ...fields });
   }
   if (frame.type === 'outgoing') return JSON.stringify({ ...frame, messages: frame.messages.map(packed) });
   if (frame.type !== 'call' || frame.verb !== 'deliver') return JSON.stringify(frame);
@@ -53,19 +58,20 @@ export function writeHostFrame(frame: ToHost | FromHost): string {
 /** Parses a frame from a cluster. Throws an Error if it is malformed. */
 export function readToHost(text: string): ToHost {
   const frame = checked<ToHost>(text, toHost);
-  if (frame.type === 'start')
-    return withResendRule(frame, 'resendVoteRequests' in frame && frame.resendVoteRequests === true);
+  if (frame.type === 'start') return withLaterRules(frame, (name) => Reflect.get(frame, name) === true);
   if (frame.type !== 'call' || frame.verb !== 'deliver') return frame;
   const [deliveries] = frame.values as [readonly Delivery[]];
   const values = [deliveries.map((delivery) => ({ ...delivery, message: unpacked(delivery.message) }))];
   return { ...frame, values };
 }
 
-function withResendRule(frame: Extract<ToHost, { type: 'start' }>, isOn: boolean | undefined): ToHost {
+function withLaterRules(
+  frame: Extract<ToHost, { type: 'start' }>,
+  isOn: (name: string) => boolean | undefined,
+): ToHost {
   const { settings } = frame;
-  const rules = { ...settings.options.rules };
-  if (isOn === undefined) delete rules.resendVoteRequests;
-  else rules.resendVoteRequests = isOn;
+  const later = Object.fromEntries(laterRules.map((name) => [name, isOn(name)]));
+  const rules = { ...settings.options.rules, ...later };
   return { ...frame, settings: { ...settings, options: { ...settings.options, rules } } };
 }
 

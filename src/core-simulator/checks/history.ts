@@ -351,6 +351,8 @@ function drawRules(seed: number, random: RandomState, profile: HistorySettings['
     controlLane: flip(),
     askWhileWriting: flip(),
     resendVoteRequests: drawInt(streamOf(seed, 'resent vote requests'), 2) === 0,
+    voterSendsEntries: drawInt(streamOf(seed, 'entries from voters'), 2) === 0,
+    slowLeaderHandover: drawInt(streamOf(seed, 'slow leader handover'), 2) === 0,
   };
 }
 

@@ -39,6 +39,8 @@ const variants: Readonly<Record<string, Partial<Rules>>> = {
   'without restart wait': { restartWait: false },
   'without prompt start': { promptStart: false },
   'with exit notice': { exitNotice: true },
+  // New cases go last, because programs may find a case by its position.
+  'without entries from voters': { voterSendsEntries: false },
 };
 
 /** The maximum number of simulated runs per failure scenario. */

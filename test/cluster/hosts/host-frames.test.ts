@@ -5,17 +5,20 @@ import { resolveClusterOptions } from '../../../src/options/cluster-options.js';
 import { nodeOptions } from '../../../src/options/node-options.js';
 import { startWith } from './guest.js';
 
-for (const profile of ['standard', 'vanilla'] as const) {
-  const { options } = nodeOptions(resolveClusterOptions({ profile }));
-  const text = writeHostFrame(startWith({ options }) as ToHost);
+for (const rule of ['resendVoteRequests', 'voterSendsEntries', 'slowLeaderHandover']) {
+  for (const profile of ['standard', 'vanilla'] as const) {
+    const rules = { [rule]: profile === 'standard' };
+    const { options } = nodeOptions(resolveClusterOptions({ profile, rules }));
+    const text = writeHostFrame(startWith({ options }) as ToHost);
 
-  test(`regression: the ${profile} rules reach a host, without one that 0.2.0 would refuse`, (t) => {
-    t.false('resendVoteRequests' in JSON.parse(text).settings.options.rules);
-    t.like(readToHost(text), { settings: { options: { rules: options.rules } } });
-  });
+    test(`regression: the ${profile} rules reach a host, with ${rule} where 0.2.0 ignores it`, (t) => {
+      t.false(rule in JSON.parse(text).settings.options.rules);
+      t.like(readToHost(text), { settings: { options: { rules: options.rules } } });
+    });
 
-  test(`regression: a ${profile} cluster of 0.2.0 gets nodes that do not resend vote requests`, (t) => {
-    const old = JSON.stringify({ ...JSON.parse(text), resendVoteRequests: undefined });
-    t.like(readToHost(old), { settings: { options: { rules: { resendVoteRequests: false } } } });
-  });
+    test(`regression: a ${profile} cluster of 0.2.0 gets nodes without ${rule}`, (t) => {
+      const old = JSON.stringify({ ...JSON.parse(text), [rule]: undefined });
+      t.like(readToHost(old), { settings: { options: { rules: { [rule]: false } } } });
+    });
+  }
 }
