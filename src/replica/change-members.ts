@@ -3,7 +3,6 @@
  * the leader.
  */
 import { runningTimeout } from '../base/time/ticker.js';
-import { callerEventLoop } from '../base/time/clock.js';
 import { warn } from '../base/warn.js';
 import type { CallOptions } from '../client/call-options.js';
 import { followLeader } from '../client/follow-leader.js';
@@ -48,7 +47,7 @@ export async function changeMembers(
   let isOver = false;
   using _ =
     options.signal === undefined
-      ? { [Symbol.dispose]: runningTimeout(timeoutMs, () => (isOver = true), callerEventLoop) }
+      ? { [Symbol.dispose]: runningTimeout(timeoutMs, () => (isOver = true), nodes.platform) }
       : null;
   warnOfLoneFounder(members, caller);
   await checkOwnName(members, caller, options);
