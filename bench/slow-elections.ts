@@ -6,39 +6,16 @@
  * rules' slowest trial in each case, and FOLDER is another built checkout to measure instead. The exit code
  * is 1 if a case misses a target.
  */
-import { existsSync } from 'node:fs';
-import { randomInt } from 'node:crypto';
-import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { parseArgs } from 'node:util';
 import { seedOf } from '../src/base/random-streams.js';
 import type { NodeId } from '../src/raft/brands.js';
 import { standardRules, vanillaRules, type Rules } from '../src/raft/options.js';
 import type { WorldObserver } from '../src/core-simulator/observer.js';
-import type { World } from '../src/core-simulator/world.js';
 import { describeCase, drawCase, type Case } from './support/election-cases.js';
 import { Trial } from './support/election-trial.js';
-import { checkTarget, figure, ownBuild, printHeader, size } from './support/harness.js';
+import { checkTarget, figure, printHeader } from './support/harness.js';
+import { printEvent, readSearch } from './support/search.js';
 
-const { values, positionals } = parseArgs({
-  options: {
-    smoke: { type: 'boolean' },
-    seed: { type: 'string', default: String(size(randomInt(1, 2 ** 31), 1)) },
-    cases: { type: 'string', default: String(size(2000, 5)) },
-    trace: { type: 'boolean' },
-  },
-  allowPositionals: true,
-});
-const [firstSeed = 0, count = 0] = (['seed', 'cases'] as const).map((name) => {
-  if (/^[1-9]\d*$/u.test(values[name])) return Number(values[name]);
-  console.error(`Expected --${name} to be a whole number from 1, got ${values[name]}`);
-  return process.exit(2);
-});
-const build = resolve(positionals[0] ?? ownBuild, 'dist/src');
-// Before 0.4.0, the core simulator's folder has another name.
-const simulator = existsSync(resolve(build, 'core-simulator')) ? 'core-simulator' : 'simulation';
-const engine = pathToFileURL(resolve(build, simulator, 'world.js')).href;
-const { World: Engine } = (await import(engine)) as { World: typeof World };
+const { Engine, seeds, isSet } = await readSearch();
 
 const sides: readonly Rules[] = [standardRules, { ...standardRules, rankedSuccessors: false }, vanillaRules];
 /** A case counts as slow above this ratio, unless the difference is at most one slot. */
@@ -64,8 +41,8 @@ interface Finding {
   readonly later: number;
 }
 
-printHeader(`Search for slow elections in ${count} cases from seed ${firstSeed}`);
-report(Array.from({ length: count }, (_, at) => drawCase(firstSeed + at)).map(examine));
+printHeader(`Search for slow elections in ${seeds.length} cases from seed ${seeds[0]}`);
+report(seeds.map(drawCase).map(examine));
 
 function examine(one: Case): Finding {
   const finding: Finding = { case: one, samples: sides.map(() => []), later: countElections(one, 0) };
@@ -79,11 +56,9 @@ function examine(one: Case): Finding {
     const ratio = ratioOf(finding);
     if (ratio <= targetRatio || ratio === Infinity) break;
   }
-  if (values.trace) {
+  if (isSet('trace')) {
     const ours = finding.samples[0]?.map(({ tookMs }) => tookMs) ?? [];
-    runTrial(one, 0, ours.indexOf(Math.max(...ours)), ({ id }, { event }, nowMs) =>
-      console.log(nowMs.toFixed(1), id, JSON.stringify(event)),
-    );
+    runTrial(one, 0, ours.indexOf(Math.max(...ours)), printEvent);
   }
   return finding;
 }

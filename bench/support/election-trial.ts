@@ -45,9 +45,11 @@ export class Trial {
   /** The most voters that can fail. */
   readonly minority: number;
   elections = 0;
+  onReply: NonNullable<WorldObserver['replied']> = (_, requestId, { type }) =>
+    this.#outcomes.set(requestId, type);
   readonly #random: RandomState;
   readonly #outcomes = new Map<number, Outcome['type']>();
-  #slowDisk: { readonly id: NodeId; readonly ms: number } | null = null;
+  readonly #slowDisks = new Map<NodeId, number>();
   #leaving: NodeId | null = null;
   #lostTimeoutNow: 'next' | [from: NodeId, to: NodeId] | null = null;
 
@@ -86,10 +88,10 @@ export class Trial {
         if (effect.event.type === 'elected') this.elections += 1;
         log?.(node, effect, nowMs);
       },
-      replied: (_, requestId, { type }) => this.#outcomes.set(requestId, type),
+      replied: (...reply) => this.onReply(...reply),
       stepped: ({ id }, _input, _time, effects) => {
-        if (id === this.#slowDisk?.id && effects.some(({ type }) => type === 'persist'))
-          this.world.stallDisk(id, this.#slowDisk.ms);
+        const ms = this.#slowDisks.get(id);
+        if (ms !== undefined && effects.some(({ type }) => type === 'persist')) this.world.stallDisk(id, ms);
       },
       sent: (_, { type, from, to }) => {
         // The network reads the link's quality after this call.
@@ -182,13 +184,13 @@ export class Trial {
     return [id, ...this.followersOf(id).toSorted((a, b) => msTo(a) - msTo(b))];
   }
 
-  setDelays(delays: Setup['delays']): void {
+  setDelays(delays: Setup['delays'], lossOf?: (from: number, to: number) => number): void {
     const { jitter, loss } = this.case;
     for (const [a, from] of this.members.entries())
       for (const [b, to] of this.members.entries()) {
         const ms = delays[a]?.[b] ?? 0;
         const delay = { type: 'uniform', minMs: ms * (1 - jitter), maxMs: ms * (1 + jitter) } as const;
-        if (a !== b) this.world.setLink(from, to, { delay, loss });
+        if (a !== b) this.world.setLink(from, to, { delay, loss: lossOf?.(a, b) ?? loss });
       }
   }
 
@@ -218,8 +220,8 @@ export class Trial {
     this.#leaving = id;
   }
 
-  slowDisk(id: NodeId): void {
-    this.#slowDisk = { id, ms: drawBetween(streamOf(this.case.seed, 'disk'), 20, 100) };
+  slowDisk(id: NodeId, ms: number = drawBetween(streamOf(this.case.seed, 'disk'), 20, 100)): void {
+    this.#slowDisks.set(id, ms);
   }
 
   loseNextTimeoutNow(): void {

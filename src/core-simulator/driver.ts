@@ -167,8 +167,9 @@ export class Driver {
   }
 
   /** Tells the core how far a slow state machine is behind. */
-  #reportLag({ backlog, replayedNs, state }: SimulatedNode): void {
-    const { applyMsPerEntry, replayMsPerEntry } = this.#world.options;
+  #reportLag(node: SimulatedNode): void {
+    const { applyMsPerEntry = this.#world.options.applyMsPerEntry, backlog, replayedNs, state } = node;
+    const { replayMsPerEntry } = this.#world.options;
     if (applyMsPerEntry === undefined && replayMsPerEntry === undefined) return;
     const { nowNs } = this.#timeline;
     if (replayMsPerEntry !== undefined && replayedNs > nowNs) {
@@ -181,7 +182,7 @@ export class Driver {
 
   /** Applies committed entries to the node's state machine, in order, up to index `upTo`. */
   #apply(node: SimulatedNode, upTo: number): void {
-    const { applyMsPerEntry } = this.#world.options;
+    const { applyMsPerEntry = this.#world.options.applyMsPerEntry } = node;
     const { nowNs } = this.#timeline;
     while (node.machine.index < upTo) {
       const entry = entryAt(node.state.log, node.machine.index + 1);

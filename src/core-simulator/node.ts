@@ -106,6 +106,8 @@ export interface SimulatedNode {
   replayedNs: number;
   /** The later entries that wait for a slow state machine, oldest first. */
   backlog: { readonly committedNs: number; readonly appliedNs: number }[];
+  /** Replaces the world's `applyMsPerEntry` for this node. */
+  applyMsPerEntry: number | undefined;
   saving: Saving | null;
   /** The chunks of the leader's snapshot that have arrived. */
   received: Uint8Array[];
@@ -173,6 +175,7 @@ export function createNode(
     replayIndex: 0,
     replayedNs: 0,
     backlog: [],
+    applyMsPerEntry: undefined,
     saving: null,
     received: [],
     timers: {

@@ -1,0 +1,130 @@
+/**
+ * The absolute check of the search in `slow-elections.ts`: under lasting partial failures, writes must go on whenever
+ * a quorum can work. Everything runs in virtual time, so a seed repeats its case exactly.
+ *
+ * `partial-failures.js [--seed FIRST] [--cases 2000] [--trace] [FOLDER]`, as for that search. `--graphs` enumerates
+ * small graphs instead, and `--handover` measures the rule `slowLeaderHandover`. The exit code is 1 if a target is missed.
+ */
+import { holds, isOlder, lastPositionOf } from '../src/raft/log.js';
+import { standardRules } from '../src/raft/options.js';
+import { checkTarget, printHeader, size } from './support/harness.js';
+import {
+  describePartialCase,
+  drawPartialCase,
+  graphCases,
+  type PartialCase,
+} from './support/partial-cases.js';
+import { runPartialCase, type PartialRun } from './support/partial-run.js';
+import { printEvent, readSearch } from './support/search.js';
+
+const { Engine, seeds, isSet } = await readSearch('graphs', 'handover');
+const rules = { ...standardRules, slowLeaderHandover: isSet('handover') };
+/** The second half of a run shows the state in which the cluster stays. */
+const runMs = isSet('graphs') ? 4000 : 40_000;
+const maxLateElections = 4;
+/** A healthy write takes about 1 ms. */
+const healthyMs = 3;
+
+const cases = isSet('graphs') ? graphCases() : seeds.map(drawPartialCase);
+printHeader(
+  `Partial failures in ${cases.length} ${isSet('graphs') ? 'graphs' : `cases from seed ${seeds[0]}`}`,
+);
+const findings = cases.map(examine);
+const healthy = findings.filter(({ one }) => hasHealthyQuorum(one));
+report('cases without writes', findings, ({ isStopped, hasConflict }) => isStopped && !hasConflict);
+report('healthy quorums that resume late', healthy, ({ isLate }) => isLate);
+report('healthy quorums that keep electing', healthy, ({ isRestless }) => isRestless);
+const conflicts = findings.filter(({ isStopped, hasConflict }) => isStopped && hasConflict);
+console.log(
+  `Outside the promise, conflicting logs stop the writes of ${conflicts.length} cases`,
+  ...conflicts.map(({ one }) => one.seed),
+);
+if (isSet('handover')) {
+  const slow = healthy.filter(({ one }) => isSlowRun(runPartialCase(Engine, one, standardRules, runMs)));
+  report('slow cases that stay slow', slow, ({ isSlow }) => isSlow, Math.floor(slow.length / 10));
+  const { leaders } = runPartialCase(
+    Engine,
+    { seed: seeds[0] ?? 1, voters: 5, faults: [] },
+    rules,
+    size(3_600_000, 1000),
+  );
+  checkTarget('transfers in a healthy hour', leaders.length - 1, '≤', 0, '');
+  if (leaders.length > 1) process.exitCode = 1;
+}
+
+interface Finding {
+  readonly one: PartialCase;
+  readonly summary: string;
+  readonly isStopped: boolean;
+  readonly hasConflict: boolean;
+  readonly isLate: boolean;
+  readonly isRestless: boolean;
+  readonly isSlow: boolean;
+}
+
+function examine(one: PartialCase): Finding {
+  const run = runPartialCase(Engine, one, rules, runMs, isSet('trace') ? printEvent : undefined);
+  const times = [0, ...run.writes.map(({ atMs }) => atMs), runMs];
+  const gapMs = Math.max(...times.map((atMs, at) => atMs - (times[at - 1] ?? 0)));
+  const sickLeaders = new Set(
+    run.leaders.map(({ node }) => node).filter((node) => sickNodesOf(one).has(node)),
+  );
+  const limitMs =
+    (10 * run.world.options.core.quorumPatience + 5) * run.timeoutMs * Math.max(1, sickLeaders.size);
+  const [writes, elections] = [
+    run.writes.filter(isInSecondHalf).length,
+    run.leaders.filter(isInSecondHalf).length,
+  ];
+  return {
+    one,
+    summary: `longest wait ${Math.round(gapMs)} ms; ${writes} writes and ${elections} elections in the second half`,
+    isStopped: writes === 0,
+    hasConflict: isBlockedByConflict(one, run),
+    isLate: gapMs > limitMs,
+    isRestless: !one.isAdaptive && elections > maxLateElections,
+    isSlow: isSlowRun(run),
+  };
+}
+
+function isInSecondHalf({ atMs }: { readonly atMs: number }): boolean {
+  return atMs >= runMs / 2;
+}
+
+function isSlowRun({ writes }: PartialRun): boolean {
+  const late = writes.filter(isInSecondHalf);
+  return late.filter(({ tookMs }) => tookMs <= healthyMs).length <= 0.9 * late.length;
+}
+
+function sickNodesOf({ faults }: PartialCase): Set<number> {
+  return new Set(faults.map(([node]) => node));
+}
+
+function hasHealthyQuorum(one: PartialCase): boolean {
+  return sickNodesOf(one).size < one.voters / 2;
+}
+
+/** Whether the hub of the working quorum cannot win, because a voter's newer log does not continue the hub's. */
+function isBlockedByConflict({ quorum = [] }: PartialCase, { world }: PartialRun): boolean {
+  const logs = quorum.flatMap((node) => world.nodes[node]?.state.log ?? []);
+  const [hub] = logs.map(lastPositionOf);
+  if (hub === undefined || quorum.every((a) => quorum.every((b) => isLinked(a, b)))) return false;
+  return logs.some((log) => isOlder(hub, lastPositionOf(log)) && !holds(log, hub));
+
+  function isLinked(a: number, b: number): boolean {
+    const [from, to] = [world.nodes[a], world.nodes[b]];
+    return from !== undefined && to !== undefined && world.isLinked(from, to);
+  }
+}
+
+function report(
+  what: string,
+  among: readonly Finding[],
+  isMissed: (finding: Finding) => boolean,
+  max = 0,
+): void {
+  const missed = among.filter(isMissed);
+  checkTarget(what, missed.length, '≤', max, `of ${among.length}`);
+  if (missed.length > max) process.exitCode = 1;
+  for (const { one, summary } of missed.slice(0, 30))
+    console.log(`  seed ${one.seed}: ${describePartialCase(one)}\n    ${summary}`);
+}
