@@ -290,6 +290,20 @@ OnAppend(s, m) ==
                           !.commit = Max(@, Min(m.commit, end))],
                 TRUE, IF m.entries = <<>> THEN 0 ELSE end)
 
+\* The rule voterSendsEntries. Safety does not depend on when a voter sends, or on which range of its log.
+SendEntries(s, q, prev, count) ==
+  /\ IsIdle(s) /\ count > 0 /\ prev + count <= Len(s.log)
+  /\ Become(Send(s, "entries", {q},
+                 [prev |-> Position(s.log, prev), entries |-> SubSeq(s.log, prev + 1, prev + count)]))
+
+\* Nothing is truncated or acknowledged. A follower may decline, as the code does while it has a leader.
+InSendersTerm(s, m) == InTerm(s, m.term)
+Continues(s, m) == m.prev = Last(s.log)
+OnEntries(s, m, declines) ==
+  LET t == InSendersTerm(s, m) IN
+  IF ~declines /\ t.role = "follower" /\ IsFrom(m, StoreOf(Config(t), m.from)) /\ Continues(t, m)
+  THEN [t EXCEPT !.log = @ \o m.entries, !.round = NoRound] ELSE t
+
 \* The response may predate its sender's removal and re-addition. A snapshot response has no timestamp.
 IsOutdated(peer, m) == IF m.stamp = 0 THEN m.match < peer.addedIndex ELSE m.stamp < peer.addedStamp
 OnAppendReply(s, m) ==
@@ -344,12 +358,13 @@ OnTimeoutNow(s, m) ==
 
 Receive(s, m, active) ==
   /\ m \in net /\ m.to = s.id /\ IsIdle(s)
-  /\ active => s.rules.lease /\ (s.role = "leader" \/ (s.follows /\ m.type = "preVote"))
+  /\ (active /\ m.type # "entries") => s.rules.lease /\ (s.role = "leader" \/ (s.follows /\ m.type = "preVote"))
   /\ Become(IF ~IsFor(s, m) THEN s
             ELSE CASE m.type = "preVote"     -> OnPreVote(s, m, active)
                    [] m.type = "vote"        -> OnVote(s, m, active)
                    [] m.type = "append"      -> OnAppend(s, m)
                    [] m.type = "appendReply" -> OnAppendReply(s, m)
+                   [] m.type = "entries"     -> OnEntries(s, m, active)
                    [] m.type = "timeoutNow"  -> OnTimeoutNow(s, m)
                    [] OTHER                  -> OnAnswer(s, m))
 

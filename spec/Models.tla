@@ -24,7 +24,7 @@ Entry(term, c) == [term |-> term, config |-> c]
 \* `candidates`: the names that may campaign first, second and so on. `batches`: how many entries a message may
 \* have; `Rest` means all that the peer lacks. `served`: the names that leaders replicate to. `frail`: the
 \* names that may crash. `configs`: the configurations that leaders try to append. `deaf`: the servers that
-\* ignore `toStore`, as earlier releases do.
+\* ignore `toStore`, as earlier releases do. `offers`: how often a server that does not lead sends entries.
 Names == {"a", "b", "c"}
 Rest == 99
 Three == Group(Names, {}, {})
@@ -32,7 +32,7 @@ Defaults ==
   [rules |-> Rules(FALSE, FALSE), boot |-> Three, log |-> <<Entry(1, Three)>>, leader |-> <<"a", None>>,
    has |-> [q \in Names \X {None} |-> <<1, 1>>], batches |-> {1}, served |-> Names, frail |-> Names,
    configs |-> {}, deaf |-> {},
-   late |-> 0, crashes |-> 0, commands |-> 0, reads |-> 0, transfers |-> 0, snapshots |-> 0]
+   late |-> 0, crashes |-> 0, commands |-> 0, reads |-> 0, transfers |-> 0, snapshots |-> 0, offers |-> 0]
 
 Votes == [log |-> <<>>, candidates |-> <<{"a"}, {"a", "b"}>>, batches |-> {}, crashes |-> 1, late |-> 1] @@ Defaults
 Figure8 == [log |-> <<>>, candidates |-> <<{"a"}, {"b"}, {"a"}, {"b"}>>, served |-> {"c"}] @@ Defaults
@@ -48,6 +48,14 @@ Joint ==
   LET boot == Group({"a"}, {}, {"b", "c"}) IN
   [boot |-> boot, log |-> <<Entry(1, boot)>>, candidates |-> <<{"b"}, {"a"}>>, crashes |-> 1, frail |-> {"a"},
    configs |-> {Group({"b", "c"}, {"a"}, {}), Group({"b", "c"}, {}, {})}] @@ Defaults
+\* c never hears the leader, and learns from another server that it has become a voter.
+Promoted ==
+  [boot |-> Group({"a"}, {}, {"b", "c"}), log |-> <<>>, candidates |-> <<{"a"}, {"c"}>>, served |-> {"b"},
+   configs |-> {Group(Names, {"a"}, {}), Three}, offers |-> 2, crashes |-> 1, frail |-> {"c"}] @@ Defaults
+\* Two leaders begin to remove a, so entries are offered to logs that conflict with them.
+Diverged ==
+  [candidates |-> <<{"b"}, {"a"}>>, served |-> {"c"}, batches |-> {Rest}, offers |-> 1,
+   configs |-> {Group({"b", "c"}, Names, {}), Group({"b", "c"}, {}, {})}] @@ Defaults
 
 -----------------------------------------------------------------------------
 (* Models that reuse a name: it passes from store "1" to store "2". Those    *)
@@ -131,7 +139,7 @@ Led(q) ==
 
 Init ==
   /\ net = {} /\ late = {} /\ taken = {}
-  /\ left = [kind \in {"candidates", "late", "crashes", "commands", "reads", "transfers", "snapshots"} |-> Model[kind]]
+  /\ left = [kind \in {"candidates", "late", "crashes", "commands", "reads", "transfers", "snapshots", "offers"} |-> Model[kind]]
   /\ IF Model.log = <<>>
      THEN node = [q \in Servers |-> New(q, RulesOf(q), Model.boot)] /\ chosen = <<>> /\ known = <<>> /\ elected = <<>>
      ELSE /\ node = [q \in Servers |-> Led(q)] /\ chosen = Prefix(Model.log, Model.has[Model.leader][2])
@@ -183,6 +191,8 @@ Act(s) ==
   \/ Spend("reads") /\ Read(s, left.reads, Clock + 1)
   \/ Spend("transfers") /\ \E p \in Names : HandOver(s, p)
   \/ Spend("snapshots") /\ InstallSnapshot(s, Len(chosen))
+  \/ /\ Spend("offers") /\ s.role # "leader"
+     /\ \E q \in Servers, count \in DOMAIN s.log : SendEntries(s, q, Len(node[q].log), count)
 
 One(set) == {CHOOSE x \in set : TRUE}
 Next ==
@@ -202,6 +212,8 @@ Next ==
 ElectionSafety == \A q \in Servers : IsOnlyLeader(node[q])
 StateMachineSafety == \A q \in Servers : Agrees(node[q])
 LeaderCompleteness == \A q \in Servers : IsComplete(node[q])
+\* Must fail in the model Promoted, in which c can lead only with entries from a voter.
+NoLeaderByOffer == \A q \in Named("c") : ~Leads(node[q])
 FreshReads == \A q \in Servers : ReadsFreshly(node[q])
 LeasesProtect == Model.rules.lease => \A q \in Servers : IsProtected(node[q])
 
@@ -210,5 +222,6 @@ LeasesProtect == Model.rules.lease => \A q \in Servers : IsProtected(node[q])
 
 Always(a, b) == TRUE
 Never(a) == FALSE
+Same(a, b) == a
 IsNewMajority(set, c) == IsMajority(set, c.voters)
 =============================================================================

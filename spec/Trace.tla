@@ -34,6 +34,7 @@ Action(s, e) ==
     [] e.action = "RenewLease"          -> RenewLease(s)
     [] e.action = "NoticeExit"          -> NoticeExit(s)
     [] e.action = "Reconfigure"         -> Reconfigure(s, e.config, e.stamp)
+    [] e.action = "SendEntries"         -> s.rules.voterSendsEntries /\ SendEntries(s, e.to, e.prev, e.count)
     [] e.action = "HandOver"            -> HandOver(s, e.to)
     [] e.action = "InstallSnapshot"     -> InstallSnapshot(s, e.index)
     [] e.action = "ConfirmSnapshot"     -> ConfirmSnapshot(s, e.index)

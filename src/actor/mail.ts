@@ -92,8 +92,11 @@ export function countOf(mail: Mail): number {
 export function bytesIn(mail: Mail): number {
   if (mail.type === 'propose')
     return mail.requests.reduce((bytes, { proposal }) => bytes + bytesOf({ payload: proposal }), 0);
-  if (mail.type !== 'message' || mail.message.type !== 'appendEntries') return 0;
-  return mail.message.entries.reduce((bytes, entry) => bytes + bytesOf(entry), 0);
+  if (mail.type !== 'message') return 0;
+  const { message } = mail;
+  if (message.type !== 'appendEntries' && message.type !== 'preVoteReply') return 0;
+  const batch = message.type === 'appendEntries' ? message : message.missing;
+  return batch?.entries.reduce((bytes, entry) => bytes + bytesOf(entry), 0) ?? 0;
 }
 
 /** Whether the item is a client's proposal, read or membership change. */

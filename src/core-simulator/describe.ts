@@ -119,6 +119,8 @@ function describeContent(message: Message): string {
       return `${message.type} term ${message.term}`;
     case 'preVoteReply':
     case 'voteReply':
+      if (message.type === 'preVoteReply' && message.missing !== undefined)
+        return `missing entries, term ${message.term}: ${message.missing.entries.map(describeEntry).join(' ')}`;
       return `${message.type} ${message.reason ?? 'granted'}, term ${message.term}`;
     case 'appendEntries':
       return `appendEntries term ${message.term}, after ${position(message.prevLog)}: ${

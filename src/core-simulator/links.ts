@@ -88,8 +88,9 @@ export function queuedArrivalNs(link: Link, message: Message, nowNs: number, arr
 
 function lengthOf(message: Message): number {
   if (message.type === 'snapshotPart') return envelopeBytes + message.data.length;
-  if (message.type !== 'appendEntries') return envelopeBytes;
-  return message.entries.reduce((sum, entry) => sum + emptyEntryBytes + bytesOf(entry), envelopeBytes);
+  const batch = message.type === 'preVoteReply' ? message.missing : message;
+  if (batch === undefined || !('entries' in batch)) return envelopeBytes;
+  return batch.entries.reduce((sum, entry) => sum + emptyEntryBytes + bytesOf(entry), envelopeBytes);
 }
 
 /**

@@ -64,7 +64,9 @@ export class SimulatedNetwork {
     const arrivalNs = drawArrivalNs(link, this.#timeline.nowNs, this.#world.random);
     const { entriesLost } = link.quality;
     const hasData =
-      message.type === 'snapshotPart' || (message.type === 'appendEntries' && message.entries.length > 0);
+      message.type === 'snapshotPart' ||
+      (message.type === 'appendEntries' && message.entries.length > 0) ||
+      (message.type === 'preVoteReply' && message.missing !== undefined);
     if (arrivalNs < 0 || (entriesLost && hasData)) return;
     const delivered = addBacklog(message, link, this.link(to, node), this.#timeline.nowMs);
     this.#timeline.schedule(

@@ -16,7 +16,10 @@ export type RoundLossReason =
   | 'quorumImpossible'
   /** Too few voters replied before the round timed out. */
   | 'timedOut'
-  /** Only unresponsive peers or the suspected leader could still have completed a quorum. */
+  /**
+   * Only unresponsive peers or the suspected leader could still have completed a quorum, or a voter sent missing
+   * entries, with which a new round can win sooner.
+   */
   | 'onlySilentLeft'
   /** A request or reply carried a higher term. */
   | 'higherTerm'

@@ -1,6 +1,6 @@
 /** The messages that nodes exchange. All of them are plain data. */
 import type { LogIndex, NodeId, Term } from './brands.js';
-import type { Entry, LogPosition, Snapshot } from './log.js';
+import type { Entry, LogPart, LogPosition, Snapshot } from './log.js';
 import type { Time } from './time.js';
 
 /**
@@ -91,6 +91,11 @@ export interface PreVoteRequest extends Envelope, VoteRequestFields {
 
 export interface PreVoteReply extends Envelope, VoteReplyFields {
   readonly type: 'preVoteReply';
+  /**
+   * Entries that continue the candidate's log (`extensions/voter-entries.ts`). They travel as bulk data, in a second
+   * copy of a refusal, which earlier releases take for a duplicate.
+   */
+  readonly missing?: LogPart;
 }
 
 export interface VoteRequest extends Envelope, VoteRequestFields {
@@ -297,8 +302,9 @@ export function isControlMessage(
     case 'snapshotPart':
     case 'snapshotPartReply':
       return false;
-    case 'preVoteRequest':
     case 'preVoteReply':
+      return message.missing === undefined;
+    case 'preVoteRequest':
     case 'voteRequest':
     case 'voteReply':
     case 'timeoutNow':

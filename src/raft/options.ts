@@ -52,7 +52,7 @@ export interface Rules {
   readonly resendVoteRequests?: boolean;
   /**
    * A voter that keeps refusing a candidate for its stale log sends it the missing entries. If false, a group elects
-   * no leader while only such a node reaches a quorum. Results of releases without this rule omit it.
+   * no leader while only such a node reaches a quorum. It acts only with `preVote`. Older results omit this rule.
    */
   readonly voterSendsEntries?: boolean;
   /**

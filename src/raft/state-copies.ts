@@ -15,6 +15,7 @@ export function cloneState(state: RaftState): RaftState {
     log: cloneLog(state.log),
     receipt: state.receipt === null ? null : { ...state.receipt },
     storedLease: { ...state.storedLease },
+    staleCandidates: state.staleCandidates.map((each) => ({ ...each })),
     responsive: [...state.responsive],
     roundTrips: state.roundTrips.map((peer) => ({ ...peer })),
     gaps: state.gaps === null ? null : { ...state.gaps },

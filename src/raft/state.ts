@@ -274,6 +274,11 @@ export interface RaftState {
   /** The rivals that this node has let go first since it last was a candidate or heard a leader (`tie-break.ts`). */
   yieldedTo: readonly NodeId[];
   /**
+   * The candidates refused for `staleLog` since this node last had a leader (`voter-entries.ts`). Each was sent
+   * `copies` of the batch after `index`. `sinceMs` is the running time of the last copy, or of the first refusal.
+   */
+  staleCandidates: { readonly id: NodeId; index: LogIndex; sinceMs: number; copies: number }[];
+  /**
    * The round trip from which all waits of a campaign derive (`pacing.ts`). Each heartbeat sets it to the leader's
    * estimate for this node's quorum, or to 0 on short links. The replies of its own rounds correct it. Null until
    * either has arrived.
@@ -382,6 +387,7 @@ export function createState(init: StateInit): RaftState {
     leaderStore: undefined,
     successorWaitMs: null,
     yieldedTo: [],
+    staleCandidates: [],
     roundTripMs: null,
     roundTrips: [],
     contact: null,

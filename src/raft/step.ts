@@ -60,6 +60,7 @@ import { advanceChange, handleChangeMembers } from './membership.js';
 import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-lease.js';
 import { handleResendTimeout, stopResending } from './extensions/resend.js';
 import { handleProbe } from './extensions/survey.js';
+import { handleMissingEntries } from './extensions/voter-entries.js';
 import { leaveGroup } from './roles.js';
 import { stepDownAfterLeaderLease } from './extensions/service.js';
 import { endBackoffIfSteady, transferIfPreferred } from './extensions/preference.js';
@@ -102,6 +103,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
     if (state.currentTerm <= state.service.endedTerm) stepDownAfterLeaderLease(turn);
     if (state.waiting.length > 0 && !mustHold(state)) releaseProposals(turn);
     if (state.timers.resend.armed || state.timeoutNow !== null) stopResending(turn);
+    if (state.staleCandidates.length > 0 && state.leaderId !== null) state.staleCandidates = [];
   } else if (input.type === 'propose') {
     for (const { requestId } of input.requests) reply(turn, requestId, { type: 'storeFailed' });
   } else if (input.type === 'transfer' || input.type === 'campaign') {
@@ -233,6 +235,7 @@ function dispatchMessage(turn: Turn, input: Extract<Input, { type: 'message' }>)
     case 'preVoteRequest':
       return handlePreVoteRequest(turn, message);
     case 'preVoteReply':
+      if (message.missing !== undefined) return handleMissingEntries(turn, message, message.missing);
       return handlePreVoteReply(turn, message);
     case 'voteRequest':
       return handleVoteRequest(turn, message);

@@ -14,6 +14,7 @@ import { isVoter, matchesStore } from './configuration.js';
 import { waitAfterExitNoticeMs } from './election.js';
 import { stallGraceLeftMs } from './extensions/failure-detection.js';
 import { yieldTo } from './extensions/tie-break.js';
+import { takeMissingEntries } from './extensions/voter-entries.js';
 import { findPeer } from './replication/progress.js';
 import { resume, sendHeartbeat } from './replication/replicator.js';
 import { adoptTerm, becomeFollower, closeRound, reportLoss } from './roles.js';
@@ -118,7 +119,7 @@ function sendVoteReply(
 ): void {
   const { state, time } = turn;
   const phase = request.type === 'preVoteRequest' ? 'preVote' : 'vote';
-  send(turn, request.fromStore, {
+  const reply = {
     type: request.type === 'preVoteRequest' ? 'preVoteReply' : 'voteReply',
     group: state.group,
     from: state.id,
@@ -130,7 +131,11 @@ function sendVoteReply(
     round: request.round,
     granted: reason === null,
     reason,
-  });
+  } as const;
+  send(turn, request.fromStore, reply);
+  const missing =
+    reason === 'staleLog' && request.type !== 'voteRequest' && takeMissingEntries(turn, request);
+  if (missing) send(turn, request.fromStore, { ...reply, type: 'preVoteReply', missing });
   const event = {
     type: 'voteGranted',
     phase,

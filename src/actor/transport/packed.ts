@@ -40,6 +40,7 @@ export function pack(sent: Sent): Sent | readonly unknown[] {
         m.type === 'voteRequest' ? m.token : undefined, m.isStaged];
     case 'preVoteReply':
     case 'voteReply':
+      if (m.type === 'preVoteReply' && m.missing !== undefined) return sent;
       return [reply, sentMs, m.term, m.fromStore, m.toStore, m.writeMs, m.outcomes, m.dropped,
         m.type === 'voteReply', m.round.incarnation, m.round.counter, m.requestTerm, m.granted, m.reason];
     default:
@@ -80,6 +81,6 @@ export function unpack(list: unknown, { group, from, to, incarnation }: Envelope
         type: list[8] ? 'voteReply' : 'preVoteReply',
         group, from, to, incarnation, term, fromStore, toStore, writeMs, outcomes, dropped,
         round: { incarnation: list[9], counter: list[10] }, requestTerm: list[11], granted: list[12], reason: list[13],
-      } satisfies Complete<'voteReply'> & Complete<'preVoteReply'> };
+      } satisfies Complete<'voteReply'> & Omit<Complete<'preVoteReply'>, 'missing'> };
   }
 }

@@ -89,8 +89,9 @@ const refusalReasons: Readonly<Record<RefusalReason, true>> = {
   votedForAnother: true,
 };
 
-const checkReply: Check = ({ term, requestTerm, round, granted, reason }) => {
+const checkReply: Check = ({ term, requestTerm, round, granted, reason, missing }) => {
   if (!isCount(term)) return 'term';
+  if (missing !== undefined && !isBatch(missing, term)) return 'missing';
   if (!isAtLeastOne(requestTerm)) return 'requestTerm';
   if (!isRound(round)) return 'round';
   if (!isBoolean(granted)) return 'granted';
@@ -170,6 +171,14 @@ const checksByType: Readonly<Record<Message['type'], Check>> = {
 };
 
 const checks = new Map<unknown, Check>(Object.entries(checksByType));
+
+/** Whether the field holds at least one entry after its `base`, and none that is newer than `term`. */
+function isBatch(field: unknown, term: number): boolean {
+  if (!isRecord(field)) return false;
+  const { base, entries } = field;
+  if (!isPosition(base) || !Array.isArray(entries) || !Array.from(entries).every(isEntry)) return false;
+  return continues(entries, base) && (entries.at(-1)?.term ?? Infinity) <= term;
+}
 
 function isOutcomes(field: unknown): boolean {
   if (!isRecord(field)) return false;

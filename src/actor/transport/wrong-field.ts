@@ -22,6 +22,7 @@ const expectations = {
   counter: 'a whole number',
   prevLog: 'a log position with `term` and `index`',
   entries: 'a list of entries that continue `prevLog` and are not newer than `term`',
+  missing: 'a `base` and `entries` that continue it and are not newer than `term`',
   leaderCommit: 'a whole number',
   successorWaitMs: 'null, 0 or a positive duration in ms, within the timer limit',
   electionTimeoutMs: 'null or a positive duration in ms, within the timer limit',

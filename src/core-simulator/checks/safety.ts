@@ -123,6 +123,12 @@ export class SafetyChecker {
       record.inForce = inForceByNode(state);
     if (input.type === 'message') recordVote(input.message, record);
     for (const effect of effects) if (effect.type === 'persist') this.#checkAppend(node, effect);
+    if (
+      input.type === 'message' &&
+      input.message.type === 'preVoteReply' &&
+      input.message.missing !== undefined
+    )
+      checkVoterEntries(state, effects);
     this.#checkMonotonicity(node, record);
     if (state.role === 'leader') this.#checkLeader(node, record);
     this.#leases.afterStep(node, input, time, effects);
@@ -363,6 +369,20 @@ export class SafetyChecker {
       wasLeaderOf: 0,
       inForce: inForceByNode(state),
     });
+  }
+}
+
+/** Checks that a voter's entries only extend the log of a follower without a leader, and are not acknowledged. */
+function checkVoterEntries({ id, role, leaderId, currentTerm }: RaftState, effects: readonly Effect[]): void {
+  const rule = 'entries from a voter';
+  for (const effect of effects) {
+    if (effect.type === 'send' && effect.message.type === 'appendEntriesReply')
+      fail(rule, `${id} acknowledges them`);
+    if (effect.type !== 'persist' || effect.entries.length === 0 || role === 'leader') continue;
+    if (effect.truncateFrom !== null) fail(rule, `${id} truncates its log`);
+    if (role !== 'follower' || leaderId !== null) fail(rule, `${id} is a candidate or has a leader`);
+    if (effect.entries.some(({ term }) => term > currentTerm))
+      fail(rule, `${id} stays in term ${currentTerm}`);
   }
 }
 

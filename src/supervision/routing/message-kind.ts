@@ -5,7 +5,8 @@ import { checkValue, refuseOption } from '../../options/option-table.js';
 /**
  * A kind of message, for the `messages` of a link policy. `'appendEntries'` selects both `'heartbeat'` (without
  * log entries) and `'entries'`, and `'appendEntriesReply'` selects the replies to both. `'timeoutNow'` transfers
- * leadership. With `'probe'`, followers measure long links between them.
+ * leadership. With `'probe'`, followers measure long links between them. `'entries'` includes those that a voter
+ * sends to a candidate.
  */
 export type MessageKind = (typeof messageKinds)[number];
 
@@ -51,7 +52,7 @@ export function kindOf(message: FlatMessage): MessageKind {
     return Array.isArray(message.entries) && message.entries.length > 0 ? 'entries' : 'heartbeat';
   if (message.type === 'appendEntriesReply')
     return message.entryCount === 0 ? 'heartbeatReply' : 'entriesReply';
-  return message.type;
+  return message.type === 'preVoteReply' && message.missing !== undefined ? 'entries' : message.type;
 }
 
 /** Whether `kinds` names this kind, or a wider one that includes it. */

@@ -59,6 +59,10 @@ export class Abstraction {
   }
 
   #body(message: Exclude<Message, SnapshotPart | Probe>): Fields {
+    if (message.type === 'preVoteReply' && message.missing !== undefined) {
+      const { base, entries } = message.missing;
+      return { type: 'entries', prev: { ...base }, entries: entries.map((entry) => this.#entry(entry)) };
+    }
     switch (message.type) {
       case 'preVoteRequest':
       case 'voteRequest':

@@ -4,8 +4,8 @@
  * `Ready`. Pre-votes, `timeoutNow` and requests refused by a follower lease are omitted.
  *
  * etcd's specification (commit `cdfbeed`) accepts only prefixes of these traces. It assumes a stored commit index,
- * no joint consensus and no duplicate messages, and its followers reply to already committed entries with their
- * commit index.
+ * no joint consensus, no entries from voters and no duplicate messages, and its followers reply to already
+ * committed entries with their commit index.
  */
 import type { NodeId } from '../../../src/raft/brands.js';
 import type { Effect } from '../../../src/raft/effects.js';

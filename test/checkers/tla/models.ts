@@ -15,6 +15,10 @@ const trials = [
   ['Exits', 'MayRelease <- Always', 'LeasesProtect'],
   ['Reads', 'IsProven <- Always', 'FreshReads'],
   ['Joint', 'IsQuorum <- IsNewMajority', 'ElectionSafety'],
+  ['Promoted', 'InSendersTerm <- Same', 'ElectionSafety'],
+  // The correct rules break this property, which shows that the model appends a voter's entries.
+  ['Promoted', '', 'NoLeaderByOffer'],
+  ['Diverged', 'Continues <- Always', 'LeaderCompleteness'],
   ['Founder', 'OwnsName <- Always', 'LeaderCompleteness'],
   ['Replaced', 'IsFrom <- Always', 'LeaderCompleteness'],
   ['Learner', 'KeepsProgress <- Always', 'CommitsAreStored'],
@@ -47,7 +51,9 @@ export async function checkWrongRules(work: string): Promise<boolean> {
   for (const [name, rule, property] of trials) {
     const said = await explore(work, `Model <- ${name} ${rule}`, property);
     const isNoticed = said.includes(`Invariant ${property} is violated`);
-    console.log(`model ${name} with ${rule}: ${isNoticed ? `breaks ${property}` : `SURVIVES\n${said}`}`);
+    console.log(
+      `model ${name} with ${rule || 'the correct rules'}: ${isNoticed ? `breaks ${property}` : `SURVIVES\n${said}`}`,
+    );
     areNoticed &&= isNoticed;
   }
   return areNoticed;

@@ -190,6 +190,8 @@ class Recorder implements WorldObserver {
             (each.event.reason === 'leaderActive' || each.event.followerLeaseLeftMs === 0),
         ),
       });
+      if (message.type === 'preVoteReply' && message.missing !== undefined)
+        line['active'] = !effects.some((each) => each.type === 'persist' && each.entries.length > 0);
       if (message.type !== 'appendEntries' || message.term !== currentTerm) return;
       // A message for another store renews no lease.
       if (!isSameStore(message.toStore, storeName)) return;
@@ -242,6 +244,13 @@ class Recorder implements WorldObserver {
       // The requests of a round follow the event that opened it.
       const line = this.lines.at(-1);
       if (line?.action === 'Stand' && line.step === this.#step) line['token'] = message.token.term;
+    } else if (message.type === 'preVoteReply' && message.missing !== undefined) {
+      const { base, entries } = message.missing;
+      this.#add(node, 'SendEntries', {
+        to: [to, message.toStore ?? ''],
+        prev: base.index,
+        count: entries.length,
+      });
     } else if (message.type === 'timeoutNow') {
       const fields = this.#abstraction.message(
         node.state.storeName === undefined ? message : { ...message, fromStore: node.state.storeName },

@@ -420,7 +420,8 @@ function optionsFor({ rules, adaptive }: ExplorationBounds): CoreOptions {
       stallGraceMs: 75,
       maxAppendEntries: 8,
       // A resent request is a duplicate, which the network of the model makes too.
-      rules: { ...rules, rankedSuccessors: false, resendVoteRequests: false },
+      // A voter's wait before it sends entries would multiply the states, so `spec/Models.tla` covers that rule.
+      rules: { ...rules, rankedSuccessors: false, resendVoteRequests: false, voterSendsEntries: false },
     }),
   );
 }
