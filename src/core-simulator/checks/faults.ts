@@ -23,6 +23,8 @@ export type Fault =
   /** Separates the nodes whose bit is set in `side` from all other nodes. */
   | { readonly type: 'partition'; readonly side: number }
   | { readonly type: 'cut'; readonly from: Target; readonly to: Target }
+  /** Leaves only the links between one node and the others, except the leader. */
+  | { readonly type: 'star'; readonly node: number }
   /** Makes every link lose, duplicate and reorder messages, and changes its delay distribution. */
   | {
       readonly type: 'degrade';
@@ -170,6 +172,16 @@ export function injectFault(
         }
       }
       return null;
+    case 'star': {
+      const [hub, leader] = [world.nodes[fault.node], world.leader()];
+      for (const from of world.nodes) {
+        for (const to of world.nodes)
+          world.setLink(from.id, to.id, {
+            up: (from === hub || to === hub) && from !== leader && to !== leader,
+          });
+      }
+      return null;
+    }
     case 'cut':
       world.setLink(idOf(world, fault.from), idOf(world, fault.to), { up: false });
       return null;

@@ -135,7 +135,33 @@ export function planHistory(seed: number, settings: HistorySettings): HistoryPla
   // leader (§4.2.3).
   const changes = rules.preVote ? drawMemberChanges(seed, ids.length) : [];
   const stuck = drawStuckMachines(seed, ids.length);
-  return { ...seeds, world, faults: inOrder([...faults, ...changes, ...stuck]), replicas: null };
+  const all = rules.voterSendsEntries ? withStaleHub(seed, faults, ids.length, electionTimeoutMs) : faults;
+  return { ...seeds, world, faults: inOrder([...all, ...changes, ...stuck]), replicas: null };
+}
+
+/**
+ * In a sixth of the histories, lets a node fall behind and then be the only one that reaches a quorum, so that voters
+ * send it entries. Independent faults rarely keep such a network for long enough.
+ */
+function withStaleHub(
+  seed: number,
+  faults: ScheduledFault[],
+  nodes: number,
+  timeoutMs: number,
+): ScheduledFault[] {
+  const random = streamOf(seed, 'stale hub');
+  if (drawInt(random, 6) > 0) return faults;
+  const node = drawInt(random, nodes);
+  const startMs = drawInt(random, 200);
+  const starMs = startMs + 100 + drawInt(random, 300);
+  const endMs = starMs + 8 * timeoutMs;
+  return [
+    ...faults.filter(
+      ({ atMs, fault }) => atMs > endMs || !['heal', 'isolate', 'partition', 'transfer'].includes(fault.type),
+    ),
+    { atMs: startMs, fault: { type: 'isolate', node, direction: 'both' } },
+    { atMs: starMs, fault: { type: 'star', node } },
+  ];
 }
 
 /**
