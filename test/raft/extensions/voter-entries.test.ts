@@ -39,7 +39,9 @@ function askTwice(node: TestNode, fields: Partial<PreVoteRequest> = {}): PreVote
   return ask(node, waitMs, fields);
 }
 
-const refusal = voter().receive(request).message('preVoteReply');
+const refusal = voter({ rules: { voterSendsEntries: false } })
+  .receive(request)
+  .message('preVoteReply');
 const missing = { base: at(1, 1), entries: commands([1, 2, 2], 2) };
 const offer = { ...refusal, missing };
 
