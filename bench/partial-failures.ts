@@ -25,7 +25,9 @@ const maxLateElections = 4;
 /** A healthy write takes about 1 ms. */
 const healthyMs = 3;
 
-const cases = isSet('graphs') ? graphCases() : seeds.map(drawPartialCase);
+const cases = isSet('graphs')
+  ? graphCases()
+  : seeds.map(drawPartialCase).filter((one) => !isSet('handover') || hasHealthyQuorum(one));
 printHeader(
   `Partial failures in ${cases.length} ${isSet('graphs') ? 'graphs' : `cases from seed ${seeds[0]}`}`,
 );
@@ -40,13 +42,15 @@ console.log(
   ...conflicts.map(({ one }) => one.seed),
 );
 if (isSet('handover')) {
-  const slow = healthy.filter(({ one }) => isSlowRun(runPartialCase(Engine, one, standardRules, runMs)));
+  const slow = healthy.filter(({ one }) =>
+    isSlowRun(runPartialCase(Engine, one, standardRules, (atMs) => atMs >= runMs)),
+  );
   report('slow cases that stay slow', slow, ({ isSlow }) => isSlow, Math.floor(slow.length / 10));
   const { leaders } = runPartialCase(
     Engine,
     { seed: seeds[0] ?? 1, voters: 5, faults: [] },
     rules,
-    size(3_600_000, 1000),
+    (atMs) => atMs >= size(3_600_000, 1000),
   );
   checkTarget('transfers in a healthy hour', leaders.length - 1, '≤', 0, '');
   if (leaders.length > 1) process.exitCode = 1;
@@ -63,8 +67,11 @@ interface Finding {
 }
 
 function examine(one: PartialCase): Finding {
-  const run = runPartialCase(Engine, one, rules, runMs, isSet('trace') ? printEvent : undefined);
-  const times = [0, ...run.writes.map(({ atMs }) => atMs), runMs];
+  // A run without writes goes on, because a sick leader's try lasts longer beside slow disks or with a grown timeout.
+  const isOver = (atMs: number, run: PartialRun): boolean =>
+    (isWriting(run, atMs) && (atMs >= runMs || !hasHealthyQuorum(one))) || atMs >= 5 * runMs;
+  const run = runPartialCase(Engine, one, rules, isOver, isSet('trace') ? printEvent : undefined);
+  const times = [0, ...run.writes.map(({ atMs }) => atMs), run.endMs];
   const gapMs = Math.max(...times.map((atMs, at) => atMs - (times[at - 1] ?? 0)));
   const sickLeaders = new Set(
     run.leaders.map(({ node }) => node).filter((node) => sickNodesOf(one).has(node)),
@@ -78,12 +85,17 @@ function examine(one: PartialCase): Finding {
   return {
     one,
     summary: `longest wait ${Math.round(gapMs)} ms; ${writes} writes and ${elections} elections in the second half`,
-    isStopped: writes === 0,
+    isStopped: !isWriting(run, run.endMs),
     hasConflict: isBlockedByConflict(one, run),
     isLate: gapMs > limitMs,
     isRestless: !one.isAdaptive && elections > maxLateElections,
     isSlow: isSlowRun(run),
   };
+}
+
+/** Whether five writes have committed within the last half of a run's length, and well after the faults. */
+function isWriting({ writes }: PartialRun, nowMs: number): boolean {
+  return (writes.at(-5)?.atMs ?? 0) > Math.max(runMs / 4, nowMs - runMs / 2);
 }
 
 function isInSecondHalf({ atMs }: { readonly atMs: number }): boolean {

@@ -91,6 +91,7 @@ function drawSickness(random: RandomState, node: number): NodeFault {
     [node, 'apply ms', pick(random, [30, 100])],
     [node, 'loss %', pick(random, [30, 60])],
     [node, 'stalls', pick(random, [0.5, 0.9]) * everyMs, everyMs],
+    [node, 'stalls', 400, pick(random, [2000, 3000])],
   ]);
 }
 

@@ -14,6 +14,7 @@ export interface PartialRun {
   readonly leaders: { readonly atMs: number; readonly node: number }[];
   /** The longest election timeout that a leader had. */
   timeoutMs: number;
+  endMs: number;
 }
 
 const tickMs = 10;
@@ -23,7 +24,7 @@ export function runPartialCase(
   Engine: typeof World,
   one: PartialCase,
   rules: Rules,
-  forMs: number,
+  isOver: (atMs: number, run: PartialRun) => boolean,
   log?: WorldObserver['observed'],
 ): PartialRun {
   const { voters, learners = 0, seed } = one;
@@ -50,7 +51,7 @@ export function runPartialCase(
     (a, b) => Math.max(lossOf(a), lossOf(b)) / 100,
   );
 
-  const run: PartialRun = { world, writes: [], leaders: [], timeoutMs: 0 };
+  const run: PartialRun = { world, writes: [], leaders: [], timeoutMs: 0, endMs: 0 };
   const sentMs = new Map<number, number>();
   let [dueMs, term] = [0, 0];
   trial.onReply = ({ backlog, state }, requestId, { type }, nowMs) => {
@@ -59,7 +60,7 @@ export function runPartialCase(
       run.writes.push({ atMs: nowMs - startMs, tookMs: doneMs - (sentMs.get(requestId) ?? 0) });
     if (state.currentTerm >= term) dueMs = type === 'committed' ? doneMs + pauseMs : nowMs + tickMs;
   };
-  for (let atMs = 0; atMs < forMs; atMs += tickMs) {
+  for (let atMs = 0; !isOver(atMs, run); atMs += tickMs) {
     for (const [node, kind, stallMs, everyMs] of one.faults)
       if (kind === 'stalls' && (atMs + 30 * node) % everyMs === 0)
         world.stall(nodeAt(trial, node).id, stallMs);
@@ -75,6 +76,7 @@ export function runPartialCase(
       if (!world.propose(leader.id, 0, atMs + 1)) dueMs = 0;
     }
     world.run(tickMs);
+    run.endMs += tickMs;
   }
   return run;
 }

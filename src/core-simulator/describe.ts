@@ -19,7 +19,7 @@ export function describeEvent(event: CoreEvent): string {
     case 'exitNoticed':
       return `is notified that ${event.leaderId} exited`;
     case 'transferBegun':
-      return `starts a leadership transfer to ${event.to}${event.reason === 'priority' ? ', which has a higher priority' : ''}`;
+      return `starts a leadership transfer to ${event.to}${event.reason === 'priority' ? ', which has a higher priority' : event.reason === 'slow' ? ', which is much faster' : ''}`;
     case 'handedOver':
       return `transfers leadership to ${event.to}`;
     case 'transferFailed':

@@ -176,7 +176,8 @@ export class Driver {
       const toReplay = Math.ceil((replayedNs - nowNs) / 1e6 / replayMsPerEntry);
       return recordApplyLag(state, toReplay + backlog.length, Infinity);
     }
-    while ((backlog[0]?.appliedNs ?? Infinity) <= nowNs) backlog.shift();
+    for (; backlog[0] !== undefined && backlog[0].appliedNs <= nowNs; backlog.shift())
+      state.delay.applyMs = (backlog[0].appliedNs - backlog[0].committedNs) / 1e6;
     recordApplyLag(state, backlog.length, (nowNs - (backlog[0]?.committedNs ?? nowNs)) / 1e6);
   }
 
@@ -188,6 +189,7 @@ export class Driver {
       const entry = entryAt(node.state.log, node.machine.index + 1);
       invariant(entry !== undefined, () => `${node.id} compacted an entry that it has not applied`);
       node.machine = applyEntry(node.machine, entry);
+      if (applyMsPerEntry === undefined) node.state.delay.applyMs = 0;
       if (applyMsPerEntry === undefined || entry.index <= node.replayIndex) continue;
       const startNs = Math.max(nowNs, node.backlog.at(-1)?.appliedNs ?? node.replayedNs);
       node.backlog.push({ committedNs: nowNs, appliedNs: startNs + applyMsPerEntry * 1e6 });

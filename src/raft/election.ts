@@ -39,6 +39,7 @@ import {
   reply,
   type Turn,
 } from './turn.js';
+import { takeHoldBackMs } from './extensions/fitness.js';
 
 /** Starts the node as a follower that honors any lease granted before the restart. */
 export function handleStart(turn: Turn): void {
@@ -105,7 +106,9 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
     });
     state.leaderId = null;
   }
-  campaign(turn);
+  const holdBackMs = takeHoldBackMs(state, time);
+  if (holdBackMs > 0) armTimer(turn, 'election', holdBackMs);
+  else campaign(turn);
 }
 
 /**

@@ -71,6 +71,8 @@ export type TransferReason =
   | 'halted'
   /** This node's state machine has been far behind since its election, and the target's is not. */
   | 'behind'
+  /** The target would serve clients much faster (rule `slowLeaderHandover`). */
+  | 'slow'
   /** The leader was removed from the voters. */
   | 'removed';
 

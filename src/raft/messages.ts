@@ -208,6 +208,10 @@ export interface AppendEntriesReply extends Envelope {
   readonly isWilling?: boolean;
   /** Whether the sender's state machine has halted. Defaults to false. */
   readonly isHalted?: boolean;
+  /** Whether the sender has recently failed as leader. Defaults to false. */
+  readonly isUnfit?: boolean;
+  /** The delay that the sender adds to a write. Only heartbeat replies have it, with the rule `slowLeaderHandover`. */
+  readonly delayMs?: number;
   /** The number of entries that wait for the sender's state machine. Omitted unless it is far behind. */
   readonly unapplied?: number;
   /** The sender's round trip to each other voter that it has measured, in ms. Set if the request had a `survey`. */

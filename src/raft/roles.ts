@@ -26,6 +26,7 @@ import {
   reply,
   type Turn,
 } from './turn.js';
+import { judgeLeadership } from './extensions/fitness.js';
 
 /**
  * Starts a pre-vote, which asks the voters whether this node could win an election. It does not increment the
@@ -123,6 +124,7 @@ export function becomeLeader(turn: Turn): void {
   recordVoteGap(state, time.runningMs - asked.runningMs, time);
   state.leadership = {
     since: time,
+    isByTransfer: (round.token?.counter ?? 0) > 0,
     graceMs: state.timeoutMs,
     peers: otherMembers(configuration, state.id).map((id) => {
       const peer = createProgress(id, lastIndex, storeOf(configuration, id));
@@ -137,6 +139,8 @@ export function becomeLeader(turn: Turn): void {
     ready: false,
     stuck: null,
     pending: [],
+    commitMs: 0,
+    refusedMs: Infinity,
     change: null,
     isChanging: true,
     reads: [],
@@ -152,7 +156,7 @@ export function becomeLeader(turn: Turn): void {
     payload: { type: 'configuration', configuration },
   } as const;
   appendToLog(state.log, [entry]);
-  const proposed = appendProposals(state, state.leadership, state.waiting);
+  const proposed = appendProposals(turn, state.leadership, state.waiting);
   state.waiting = [];
   rankSuccessors(state, time);
   if (adaptTimeout(turn)) state.leadership.graceMs = state.timeoutMs;
@@ -180,6 +184,7 @@ export function becomeFollower(
   clearTimer(turn, 'heartbeat');
   clearTimer(turn, 'quorumCheck');
   if (reason === 'quorumLost') recordQuorumLoss(state, turn.time);
+  if (state.leadership !== null) judgeLeadership(state, state.leadership, reason, turn.time);
   const { pending = [], reads = [], change = null } = state.leadership ?? {};
   state.round = null;
   state.role = 'follower';

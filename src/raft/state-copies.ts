@@ -16,6 +16,7 @@ export function cloneState(state: RaftState): RaftState {
     receipt: state.receipt === null ? null : { ...state.receipt },
     storedLease: { ...state.storedLease },
     staleCandidates: state.staleCandidates.map((each) => ({ ...each })),
+    delay: { ...state.delay },
     responsive: [...state.responsive],
     roundTrips: state.roundTrips.map((peer) => ({ ...peer })),
     gaps: state.gaps === null ? null : { ...state.gaps },
@@ -43,6 +44,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
   copy.missedIndex = 0;
   copy.yieldsLeadership = true;
   // Measurements only shift timers, so the model has short links.
+  copy.unfit = null;
   copy.roundTrips = [];
   copy.roundTripMs = null;
   copy.yieldedTo = state.yieldedTo.toSorted(compare);
@@ -68,6 +70,10 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
       ...rest,
       since: age(rest.since),
       surveyAge: 0,
+      commitMs: 0,
+      isByTransfer: false,
+      refusedMs: Infinity,
+      pending: rest.pending.map((proposal) => ({ ...proposal, atMs: 0 })),
       // Keeping this would make every instant of 10 election timeouts a distinct state. Its only effect is a
       // step-down, which a lost quorum already covers.
       stuck: null,
@@ -84,7 +90,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
           })),
           // Entries are resent at the earliest possible time.
           repliedInMs: 0,
-          fitSinceMs: peer.fitSinceMs === null ? null : peer.fitSinceMs - time.nowMs,
+          readySinceMs: peer.readySinceMs === null ? null : peer.readySinceMs - time.nowMs,
           isResending: false,
           heartbeatsAnswered: 0,
           // This time only makes the leader drop replies, which message loss already covers.

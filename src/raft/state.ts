@@ -95,6 +95,8 @@ export interface OpenRound {
 interface PendingProposal {
   readonly index: LogIndex;
   readonly requestId: number;
+  /** When it was appended, on the `now` clock. */
+  readonly atMs: number;
 }
 
 /** A membership change that a client requested. It is immutable and is replaced at each stage. */
@@ -129,6 +131,8 @@ export interface CatchUp {
 /** The part of the state that only a leader has. */
 export interface Leadership {
   readonly since: Time;
+  /** Whether a leadership transfer began this term. */
+  readonly isByTransfer: boolean;
   /**
    * The election timeout when the node was elected. For this long, the election counts as contact with every
    * voter.
@@ -152,6 +156,10 @@ export interface Leadership {
    */
   stuck: { readonly held: number; readonly sinceMs: number } | null;
   readonly pending: PendingProposal[];
+  /** How long the latest commit of a proposal took. */
+  commitMs: number;
+  /** When this leader began to refuse proposals as unconfirmed, on the `now` clock, or infinity. */
+  refusedMs: number;
   /** The membership change that a client is waiting for. */
   change: MembershipChange | null;
   /** False once the configuration is committed and final, with this node as a voter and no removed peer left. */
@@ -297,6 +305,18 @@ export interface RaftState {
   readonly gaps: Gaps | null;
   /** The write latency of each node with a slow disk (`disks.ts`), or null if none has. It is never mutated. */
   slowWrites: Readonly<Record<string, number>> | null;
+  /** The duration of this node's last completed write. */
+  flushMs: number;
+  /**
+   * The averages of `slow-leader.ts`, and the stall time at their last sample. The driver sets `applyMs` to the wait
+   * of the entries that the state machine has just applied.
+   */
+  readonly delay: { stallMs: number; workMs: number; lostMs: number; applyMs: number | null };
+  /**
+   * This node's failures as leader in a row, and the time for which it is unfit, on the `now` clock (`fitness.ts`).
+   * `heldTerm` is the last term in which it let the others campaign first.
+   */
+  unfit: Readonly<{ failures: number; forMs: number; untilMs: number; heldTerm: number }> | null;
   /** The expiry of this node's follower lease on the `now` clock, or negative infinity if it has none. */
   followerLeaseUntilMs: number;
   /** The persisted upper bound on the leases that a replica grants (`stored-lease.ts`). */
@@ -322,8 +342,8 @@ export interface RaftState {
    */
   yieldsLeadership: boolean;
   /**
-   * The backoff of this node's transfers to a preferred voter (`preference.ts`): their number, and the time of the last
-   * on the `now` clock. `to` is its target if it was chosen for its priority.
+   * The backoff of this node's transfers to a preferred voter (`review.ts`): their number, and the time of the last
+   * on the `now` clock. `to` is its target if it was chosen for its priority or speed.
    */
   preferredTransfers: { readonly times: number; readonly lastMs: number; readonly to: NodeId | null } | null;
   /**
@@ -397,6 +417,9 @@ export function createState(init: StateInit): RaftState {
         ? null
         : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, openGap: null, adoptedMs: 0 },
     slowWrites: null,
+    flushMs: 0,
+    delay: { stallMs: 0, workMs: 0, lostMs: 0, applyMs: null },
+    unfit: null,
     followerLeaseUntilMs: Number.NEGATIVE_INFINITY,
     storedLease: { writtenMs: promiseMs, durableMs: 0 },
     service: { will: 'willing', endedTerm: 0 },

@@ -30,7 +30,6 @@
  * rounds that end early (`election.ts`), the retry backoff (`roles.ts`) and store
  * identities (`configuration.ts`).
  */
-import { transferIfBehind } from './extensions/apply-lag.js';
 import { isSameStore } from './configuration.js';
 import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './extensions/disks.js';
 import type { Effect } from './effects.js';
@@ -45,7 +44,6 @@ import {
   handleVoteTimeout,
 } from './election.js';
 import { handleHeartbeatWhileWriting, handleAppendEntries } from './replication/follower.js';
-import { transferIfHalted } from './extensions/halt.js';
 import type { Input } from './inputs.js';
 import { invariant, unreachable } from './invariant.js';
 import {
@@ -63,7 +61,6 @@ import { handleProbe } from './extensions/survey.js';
 import { handleMissingEntries } from './extensions/voter-entries.js';
 import { leaveGroup } from './roles.js';
 import { stepDownAfterLeaderLease } from './extensions/service.js';
-import { endBackoffIfSteady, transferIfPreferred } from './extensions/preference.js';
 import {
   handleSnapshotDiscarded,
   handleSnapshotInstalled,
@@ -125,8 +122,7 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
  * a follower replies to them. A slow disk therefore does not trigger an election, while all other inputs
  * still see only durable state. These messages never reveal a term, vote or commit that is being written.
  * Returns null if the input must wait.
- * @param writingMs how long the write has been pending. A node whose disk hangs for longer than the election
- * timeout goes silent, because another leader could be elected in that time
+ * @param writingMs how long the write has been pending. A node whose disk hangs goes silent (`disks.ts`)
  */
 export function stepWhileWriting(
   state: RaftState,
@@ -137,9 +133,9 @@ export function stepWhileWriting(
   if (!state.participating) return null;
   // `step` rejects a message for another store once the write has finished.
   if (input.type === 'message' && !isSameStore(input.message.toStore, state.storeName)) return null;
-  recordWriteLatency(state, state.id, Math.max(writeMsOf(state, state.id), writingMs));
+  recordWriteLatency(state, state.id, Math.max(writeMsOf(state, state.id), writingMs), true);
   if (input.type === 'message') recordWriteLatency(state, input.message.from, input.message.writeMs ?? 0);
-  if (writingMs >= heartbeatWhileWritingLimitMs(state)) return null;
+  if (writingMs >= heartbeatWhileWritingLimitMs(state, time)) return null;
   const turn: Turn = { state, time, cause: input.id, effects: [] };
   return dispatchWhileWriting(turn, input, writingMs) ? turn.effects : null;
 }
@@ -247,7 +243,6 @@ function dispatchMessage(turn: Turn, input: Extract<Input, { type: 'message' }>)
     case 'probeReply':
       return handleProbe(turn, message);
     case 'appendEntries':
-      if (state.preferredTransfers?.to === message.from) endBackoffIfSteady(turn);
       return handleAppendEntries(turn, message, arrived);
     case 'appendEntriesReply':
       return handleAppendEntriesReply(turn, message);
@@ -276,10 +271,7 @@ function dispatchTimer(turn: Turn, input: Extract<Input, { type: 'timer' }>): vo
     case 'vote':
       return handleVoteTimeout(turn);
     case 'heartbeat':
-      handleHeartbeatTimeout(turn);
-      transferIfHalted(turn);
-      transferIfBehind(turn);
-      return transferIfPreferred(turn);
+      return handleHeartbeatTimeout(turn);
     case 'resend':
       return handleResendTimeout(turn);
     case 'quorumCheck':

@@ -4,7 +4,7 @@
  * releases the voters from their leases.
  */
 import { otherVoters } from './configuration.js';
-import { quorumWriteTimeoutMs } from './extensions/disks.js';
+import { quorumWriteTimeoutMs, writeMsOf } from './extensions/disks.js';
 import type { TransferOutcome } from './effects.js';
 import type { TransferReason } from './events.js';
 import type { Input, ProposalRequest } from './inputs.js';
@@ -70,7 +70,10 @@ export function beginTransfer(
   const { state, time } = turn;
   const { distance, id, linkPatienceMs, unapplied } = target;
   // With slow disks or a slow link, the last entries take longer than one election timeout to replicate.
-  const slowMs = 2 * quorumWriteTimeoutMs(state) + linkPatienceMs + (distance?.leaderMs ?? 0);
+  const slowMs =
+    2 * Math.max(quorumWriteTimeoutMs(state), writeMsOf(state, state.id)) +
+    linkPatienceMs +
+    (distance?.leaderMs ?? 0);
   const isProvisional = isForAnyVoter && unapplied === 0;
   state.transfer = {
     to: id,
@@ -81,7 +84,8 @@ export function beginTransfer(
   };
   observe(turn, { type: 'transferBegun', term: state.currentTerm, to: id, reason });
   // A target that has just restarted obeys only a leader that it has heard.
-  sendHeartbeat(turn, target);
+  // The review's round of heartbeats follows anyway.
+  if (reason === 'requested' || reason === 'removed') sendHeartbeat(turn, target);
 }
 
 /**
@@ -145,9 +149,13 @@ function sendTimeoutNow(turn: Turn, transfer: Transfer, target: Progress): void 
   const { state } = turn;
   const { reason, to } = transfer;
   const term = state.currentTerm;
-  if (reason === 'unwilling' || reason === 'priority') {
-    const times = (state.preferredTransfers?.times ?? 0) + 1;
-    state.preferredTransfers = { times, lastMs: turn.time.nowMs, to: reason === 'priority' ? to : null };
+  if (reason === 'unwilling' || reason === 'priority' || reason === 'slow') {
+    const [last, named] = [state.preferredTransfers, reason === 'unwilling' ? null : to];
+    state.preferredTransfers = {
+      times: last?.to === named ? last.times + 1 : 1,
+      lastMs: turn.time.nowMs,
+      to: named,
+    };
   }
   holdBackSuccessors(turn, target);
   state.roundCounter += 1;

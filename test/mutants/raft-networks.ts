@@ -56,7 +56,7 @@ export const raftNetworks: MutantsByFile = {
   'raft/extensions/slots.ts': [
     ['a nearer successor overtakes a preferred one', 'a.quorumMs - b.quorumMs', '0'],
   ],
-  'raft/extensions/preference.ts': [
+  'raft/extensions/review.ts': [
     ['replicas: an unwilling leader leads on', "return will === 'unwilling'", 'return false'],
     ['failed transfers are repeated at the same pace', ' * 2 ** (state.preferredTransfers?.times ?? 0)', ''],
     ['replicas: the wait of an unwilling leader is never reset', '> 2 * longestWaitMs', '> Infinity'],

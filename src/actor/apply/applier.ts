@@ -91,6 +91,9 @@ export class Applier {
   #replayIndex: number;
   readonly #lag = new ApplyLag();
   readonly #snapshots: Snapshotter;
+  /** How long the entries that were applied since the last turn had been with the state machine, or null. */
+  #applyMs: number | null = null;
+  #isTimed = false;
   #waitsFor: string | null = null;
   #stuck: string | null = null;
 
@@ -155,6 +158,9 @@ export class Applier {
 
   /** Tells the core how far the state machine is behind. The actor calls this before each turn. */
   reportLag(state: RaftState, time: Time): void {
+    this.#isTimed = state.options.rules.slowLeaderHandover === true;
+    state.delay.applyMs = this.#applyMs ?? state.delay.applyMs;
+    this.#applyMs = null;
     if (this.#deps.outcomes === null) return;
     // The end of the stored log may not have been committed, and a leader may have truncated it.
     if (this.#replayIndex > 0) this.#replayIndex = Math.min(this.#replayIndex, lastIndexOf(state.log));
@@ -277,7 +283,9 @@ export class Applier {
     }
     this.#snapshots.count(entries.length, bytes);
     this.#submittedBytes += bytes;
+    const startMs = this.#isTimed ? this.#deps.loop.nowMs() : null;
     const results = await this.#deps.machine.apply(entries, awaited);
+    if (startMs !== null) this.#applyMs = this.#deps.loop.nowMs() - startMs;
     this.#submittedBytes -= bytes;
     let at = 0;
     for (const { index } of entries) {

@@ -152,6 +152,8 @@ const checksByType: Readonly<Record<Message['type'], Check>> = {
     if (backlogMs !== undefined && !isTimeout(backlogMs)) return 'backlogMs';
     if (promiseMs !== undefined && !isPromiseMs(promiseMs)) return 'promiseMs';
     if (isWilling !== undefined && !isBoolean(isWilling)) return 'isWilling';
+    if (message['isUnfit'] !== undefined && !isBoolean(message['isUnfit'])) return 'isUnfit';
+    if (message['delayMs'] !== undefined && !isSpan(message['delayMs'])) return 'delayMs';
     if (message['unapplied'] !== undefined && !isCount(message['unapplied'])) return 'unapplied';
     if (message['roundTrips'] !== undefined && !isRoundTrips(message['roundTrips'])) return 'roundTrips';
     return isHalted === undefined || isBoolean(isHalted) ? null : 'isHalted';

@@ -38,6 +38,8 @@ const expectations = {
   isProvisional: 'true or false',
   isStaged: 'true or false',
   isHalted: 'true or false',
+  isUnfit: 'true or false',
+  delayMs: 'a duration in ms',
   probedMs: 'a time in ms',
   longLinks: 'the durations `quorumMs` and `leewayMs`',
   survey: 'a list of node ids',

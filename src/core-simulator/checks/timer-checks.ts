@@ -7,6 +7,7 @@ import type { RaftState } from '../../raft/state.js';
 import type { Time } from '../../raft/time.js';
 import { isVotingMember } from '../../raft/turn.js';
 import { fail } from './violation.js';
+import { extraWaitMs } from '../../raft/extensions/fitness.js';
 
 /** Called after each step. */
 export function checkTimers(state: RaftState, input: Input, time: Time): void {
@@ -18,13 +19,13 @@ export function checkTimers(state: RaftState, input: Input, time: Time): void {
  * Checks that a leader that survives its quorum check has had replies from a quorum in time (dissertation
  * §6.2).
  */
-function checkStillHeard(state: RaftState, generation: number, { runningMs }: Time): void {
+function checkStillHeard(state: RaftState, generation: number, time: Time): void {
   const { id, leadership, log, timers } = state;
   // A stale timer expiry performs no quorum check.
   if (leadership === null || timers.quorumCheck.generation !== generation + 1) return;
-  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs;
+  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraWaitMs(state, time);
   const isFresh = (at: Time | null, promisedMs: number): boolean =>
-    at !== null && runningMs < at.runningMs + promisedMs + extraMs;
+    at !== null && time.runningMs < at.runningMs + promisedMs + extraMs;
   const heard = leadership.peers
     .filter(({ contact, promisedMs }) => isFresh(contact, promisedMs))
     .map((peer) => peer.id);

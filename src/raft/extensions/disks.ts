@@ -1,13 +1,15 @@
 /**
  * Handling of slow disks, where a write takes more than one successor slot or half the election timeout. Each node
- * reports its own write latency. A single slow disk only costs its node its rank, or the leadership. If no quorum writes
- * faster, a new leader would do no better, so the whole group extends its timeouts instead.
+ * reports its own write latency. A single slow disk only costs its node its rank, or the leadership. If the nodes that
+ * reply have no faster quorum, a new leader would do no better, so the group extends its waits instead.
  */
 import { quorumValue } from '../ballot.js';
 import type { NodeId } from '../brands.js';
-import { configurationInForce } from '../log.js';
+import { configurationInForce, lastPositionOf } from '../log.js';
 import type { Message } from '../messages.js';
 import type { RaftState } from '../state.js';
+import type { Time } from '../time.js';
+import { extraWaitMs } from './fitness.js';
 
 /**
  * The longest wait for slow disks, in election timeouts. The cap is needed because a reported latency may be
@@ -19,7 +21,8 @@ const maxTimeouts = 100;
  * Records the duration of a node's last write, or of its pending write so far. The driver calls this for the
  * local node.
  */
-export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number): void {
+export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number, isPending = false): void {
+  if (id === state.id && !isPending) state.flushMs = tookMs;
   const { electionTimeoutMs, successorSlotMs } = state.options;
   const writeMs = tookMs > Math.min(electionTimeoutMs / 2, successorSlotMs) ? tookMs : 0;
   if (writeMs === (state.slowWrites === null ? 0 : writeMsOf(state, id))) return;
@@ -42,28 +45,39 @@ export function writeMsOf({ slowWrites }: RaftState, id: NodeId): number {
 
 /**
  * Returns the minimum time to wait for a quorum to write: twice the quorum's write latency, or 0 if its disks
- * are fast.
+ * are fast. A voter that does not reply counts like the slowest disk.
  */
 export function quorumWriteTimeoutMs(state: RaftState): number {
   if (state.slowWrites === null) return 0;
-  const { configuration } = configurationInForce(state.log);
-  return writeTimeoutMs(state, -quorumValue(configuration, (id) => -writeMsOf(state, id)));
+  const { currentTerm, leadership, log, options, responsive, role, timeoutMs } = state;
+  const slowestMs = options.rules.preVote ? Math.max(...Object.values(state.slowWrites)) : 0;
+  // A follower cannot tell who replies, so it waits longer after each further term that has brought no entry.
+  const grownMs = Math.min(slowestMs, timeoutMs * (3 ** (currentTerm - lastPositionOf(log).term - 1) - 1));
+  if (role === 'follower') return timeoutOf(state, () => grownMs);
+  const newestMs = Math.max(...(leadership?.peers ?? []).map(({ contact }) => contact?.nowMs ?? 0));
+  const peers = leadership?.peers.filter(
+    ({ contact }) => (contact ?? leadership.since).nowMs > newestMs - timeoutMs,
+  );
+  const replying = [state.id, ...(peers?.map(({ id }) => id) ?? responsive)];
+  return timeoutOf(state, (id) => (replying.includes(id) ? 0 : slowestMs));
 }
 
 /**
- * Returns how long a node keeps sending heartbeats, or replying to them, while one of its writes is pending.
- * The limit is the election timeout. It is longer for a leader whose quorum is also slow, and for a follower
- * whose leader is also slow.
+ * Returns how long a node keeps sending heartbeats, or replying to them, while one of its writes is pending. A leader
+ * goes silent after T unless its quorum is slow too, because the voters that it does not hear may have a faster one.
+ * A follower goes on, because the quorum may need it, and so does a leader that has already let the others try.
  */
-export function heartbeatWhileWritingLimitMs(state: RaftState): number {
-  const { leaderId, role, timeoutMs } = state;
-  const slowMs =
-    role === 'leader'
-      ? quorumWriteTimeoutMs(state)
-      : writeTimeoutMs(state, leaderId === null ? 0 : writeMsOf(state, leaderId));
-  return Math.max(timeoutMs, slowMs);
+export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): number {
+  const { flushMs, leaderId, role, timeoutMs } = state;
+  const isLeader = role === 'leader';
+  const sharedMs = isLeader ? timeoutOf(state, () => 0) : 2 * writeMsOf(state, leaderId ?? state.id);
+  const ownMs =
+    isLeader && extraWaitMs(state, time) === 0 ? timeoutMs : Math.max(10 * timeoutMs, 2 * flushMs);
+  return Math.min(Math.max(ownMs, sharedMs), maxTimeouts * timeoutMs);
 }
 
-function writeTimeoutMs({ timeoutMs }: RaftState, writeMs: number): number {
-  return Math.min(2 * writeMs, maxTimeouts * timeoutMs);
+function timeoutOf(state: RaftState, minMsOf: (id: NodeId) => number): number {
+  const { configuration } = configurationInForce(state.log);
+  const writeMs = -quorumValue(configuration, (id) => -Math.max(writeMsOf(state, id), minMsOf(id)));
+  return Math.min(2 * writeMs, maxTimeouts * state.timeoutMs);
 }

@@ -1,7 +1,7 @@
 /**
  * The leader's estimate of how soon each voter could replace it over long links. It combines the leader's own round
  * trips with those that the followers report (`survey.ts`). While all links are short, there is no estimate,
- * unless a follower has a higher priority than the leader.
+ * unless a follower has a higher priority than the leader, or the rule `slowLeaderHandover` is on.
  */
 import { quorumValue } from '../ballot.js';
 import { isVoter } from '../configuration.js';
@@ -20,8 +20,9 @@ export function estimateDistances(state: RaftState, time: Time): void {
   const peers = state.leadership?.peers ?? [];
   if (state.roundTrips.length > peers.length)
     state.roundTrips = state.roundTrips.filter(({ id }) => peers.some((peer) => peer.id === id));
-  // A transfer by priority must know whether its target reaches a quorum, however short the links are.
+  // A transfer for priority or speed must know whether its target reaches a quorum, however short the links are.
   const needsDistances = ({ id }: Progress): boolean =>
+    state.options.rules.slowLeaderHandover === true ||
     isLongLink(state.options, samplesOf(state, id)) ||
     priorityOf(state.options, id) > priorityOf(state.options, state.id);
   const isNeeded = peers.some((peer) => needsDistances(peer) && distanceOf(state, time, peer) !== null);

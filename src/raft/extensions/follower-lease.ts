@@ -10,6 +10,7 @@ import { configurationInForce } from '../log.js';
 import type { Envelope } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
+import { extraWaitMs } from './fitness.js';
 
 /**
  * Returns the remaining time of this node's lease, or 0 if it has none. The lease expires exactly one
@@ -96,11 +97,11 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
 }
 
 /**
- * Whether the leader still holds leases from a quorum, so that no other node can have been elected. Uses the
- * running clock.
+ * Whether the leader still holds leases from a quorum, or is within the extra wait of an unfit node. It
+ * refuses candidates meanwhile. Uses the running clock.
  */
 export function isLeaderActive(state: RaftState, time: Time): boolean {
-  return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs');
+  return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs') + extraWaitMs(state, time);
 }
 
 /**
@@ -109,7 +110,7 @@ export function isLeaderActive(state: RaftState, time: Time): boolean {
  * In between, the leader rejects clients and yields to any candidate.
  */
 export function quorumCheckDueMs(state: RaftState, time: Time): number {
-  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs;
+  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraWaitMs(state, time);
   return quorumLeaseEndMs(state, time, 'runningMs') + extraMs;
 }
 

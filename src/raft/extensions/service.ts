@@ -1,6 +1,6 @@
 /**
  * Keeps Raft leadership on a replica whose service can act. A leader steps down when its service's leader lease for
- * the term has ended. `preference.ts` handles a service that is unwilling to lead.
+ * the term has ended. `review.ts` handles a service that is unwilling to lead.
  */
 import { recordGapOnDeposal, recordQuorumLoss } from './gaps.js';
 import { armRetryWait, becomeFollower } from '../roles.js';

@@ -47,6 +47,7 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress, over
   const silent = isSilentFor(state.timeoutMs, time, a);
   if (silent !== isSilentFor(state.timeoutMs, time, b)) return !silent;
   if (a.isHalted !== b.isHalted) return b.isHalted;
+  if (a.isUnfit !== b.isUnfit) return b.isUnfit;
   if (!isUpToDate(state, a) || !isUpToDate(state, b)) return hasMore(a, b);
   if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
   if (a.isWilling !== b.isWilling) return a.isWilling;
@@ -101,13 +102,6 @@ function keepsUp({ commitIndex, options }: RaftState, time: Time, peer: Progress
   return (
     !isResending &&
     (matchIndex >= commitIndex || waitedMs <= (distance?.leaderMs ?? 0) + (distance?.jitterMs ?? 0))
-  );
-}
-
-/** Returns the best successor that has reported its state in this term and could take over at once, if any. */
-export function findReadySuccessor(state: RaftState, time: Time): Progress | undefined {
-  return successorsOf(state, time).find(
-    (peer) => peer.heartbeatsAnswered > 0 && isUpToDate(state, peer) && mayTakeOver(state, time, peer),
   );
 }
 

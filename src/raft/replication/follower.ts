@@ -33,6 +33,8 @@ import {
   send,
   type Turn,
 } from '../turn.js';
+import { isUnfit } from '../extensions/fitness.js';
+import { sampleDelay } from '../extensions/slow-leader.js';
 
 /**
  * Receives a heartbeat or a batch of entries from the leader (AppendEntries, §5.2 and §5.3). Any message with
@@ -216,6 +218,8 @@ function followLeaderCommit(turn: Turn, message: AppendEntries): void {
   const index = asLogIndex(Math.min(message.leaderCommit, agreed));
   if (index <= state.commitIndex) return;
   state.commitIndex = index;
+  // The last transfer has succeeded once its target commits.
+  if (state.preferredTransfers?.to === message.from) state.preferredTransfers = null;
   observe(turn, { type: 'committed', term: state.currentTerm, index });
 }
 
@@ -261,7 +265,7 @@ function sendAppendEntriesReply(
 ): void {
   const { state, time } = turn;
   const { isReplica, storedLease, service, timeoutMs } = state;
-  const reply: AppendEntriesReply = {
+  const reply: { -readonly [K in keyof AppendEntriesReply]: AppendEntriesReply[K] } = {
     type: 'appendEntriesReply',
     group: state.group,
     from: state.id,
@@ -276,12 +280,14 @@ function sendAppendEntriesReply(
     hint,
     report: state.gaps && reportGaps(state, state.gaps, time),
   };
-  const { survey } = message;
-  const withLinks =
-    survey === undefined || !success ? reply : { roundTrips: takeSurvey(turn, survey), ...reply };
-  const withLag = state.unapplied === 0 ? withLinks : { unapplied: state.unapplied, ...withLinks };
-  const withHalt = state.haltedMs === null ? withLag : { isHalted: true, isWilling: false, ...withLag };
-  if (!isReplica) return send(turn, message.fromStore, withHalt);
-  const promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, storedLease.durableMs) : 0;
-  send(turn, message.fromStore, { promiseMs, isWilling: service.will === 'willing', ...withHalt });
+  if (message.survey !== undefined && success) reply.roundTrips = takeSurvey(turn, message.survey);
+  if (state.unapplied > 0) reply.unapplied = state.unapplied;
+  if (state.unfit !== null && isUnfit(state, time)) reply.isUnfit = true;
+  if (state.options.rules.slowLeaderHandover && reply.entryCount === 0)
+    reply.delayMs = sampleDelay(state, time);
+  if (isReplica)
+    reply.promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, storedLease.durableMs) : 0;
+  if (isReplica) reply.isWilling = service.will === 'willing';
+  if (state.haltedMs !== null) [reply.isHalted, reply.isWilling] = [true, false];
+  send(turn, message.fromStore, reply);
 }

@@ -8,7 +8,12 @@ import { quorumWriteTimeoutMs } from '../extensions/disks.js';
 import { recordQuorumGap, recordLateReply } from '../extensions/gaps.js';
 import type { ProposalOutcome } from '../effects.js';
 import type { ProposalRequest } from '../inputs.js';
-import { isLeaderConfirmed, quorumCheckDueMs, quorumContactMs } from '../extensions/follower-lease.js';
+import {
+  isLeaderActive,
+  isLeaderConfirmed,
+  quorumCheckDueMs,
+  quorumContactMs,
+} from '../extensions/follower-lease.js';
 import { lastIndexOf, termAt, type RaftLog } from '../log.js';
 import type { AppendEntriesReply, ConflictHint } from '../messages.js';
 import { advance, findPeer, retreat, type Progress } from './progress.js';
@@ -29,7 +34,8 @@ import { rankSuccessors } from '../extensions/succession.js';
 import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js';
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
-import { armTimer, armTimerAt, drawElectionTimeout, isVotingMember, reply, type Turn } from '../turn.js';
+import { armTimerAt, reply, type Turn } from '../turn.js';
+import { reviewLeadership } from '../extensions/review.js';
 
 /** Sends a heartbeat to all peers at once. */
 export function handleHeartbeatTimeout(turn: Turn): void {
@@ -41,6 +47,7 @@ export function handleHeartbeatTimeout(turn: Turn): void {
 }
 
 function sendHeartbeats(turn: Turn, commitIndex: LogIndex): void {
+  if (turn.state.leadership !== null) reviewLeadership(turn, turn.state.leadership);
   const survey = advanceSurvey(turn.state);
   for (const peer of turn.state.leadership?.peers ?? []) sendHeartbeat(turn, peer, commitIndex, survey);
 }
@@ -109,17 +116,9 @@ export function handleQuorumCheck(turn: Turn): void {
   const { state, time } = turn;
   const deadlineMs = quorumCheckDueMs(state, time);
   // The timer was armed with exactly this value, so equality means that the deadline has passed.
-  if (time.runningMs >= deadlineMs) {
-    becomeFollower(turn, 'quorumLost', 'electionTimer');
-    return;
-  }
-  if (isStuck(turn)) {
-    becomeFollower(turn, 'noProgress', 'callerArms');
-    // Let the other nodes campaign first: this node would do no better over the same links.
-    if (isVotingMember(state)) armTimer(turn, 'election', state.timeoutMs + drawElectionTimeout(state));
-    return;
-  }
-  armTimerAt(turn, 'quorumCheck', deadlineMs, deadlineMs - time.runningMs, 'running');
+  if (time.runningMs >= deadlineMs) becomeFollower(turn, 'quorumLost', 'electionTimer');
+  else if (isStuck(turn)) becomeFollower(turn, 'noProgress', 'electionTimer');
+  else armTimerAt(turn, 'quorumCheck', deadlineMs, deadlineMs - time.runningMs, 'running');
 }
 
 /**
@@ -177,6 +176,7 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   }
   if (message.entryCount === 0) {
     peer.heartbeatsAnswered += 1;
+    peer.delayMs = message.delayMs ?? Infinity;
     sampleRoundTrip(state, peer.id, message.sent.nowMs, time.nowMs, heartbeatSamples);
     recordSurvey(state, peer, message);
     peer.linkPatienceMs = 2 * (message.backlogMs ?? 0);
@@ -246,6 +246,7 @@ function recordPeerContact({ options }: RaftState, peer: Progress, message: Appe
   peer.hasExited = false;
   peer.isWilling = isWilling;
   peer.isHalted = message.isHalted ?? false;
+  peer.isUnfit = message.isUnfit ?? false;
   peer.unapplied = message.unapplied ?? 0;
   peer.reportedMs = promiseMs ?? 0;
   if (promiseMs !== undefined) return;
@@ -257,15 +258,27 @@ function recordPeerContact({ options }: RaftState, peer: Progress, message: Appe
 
 /** Appends client proposals and replicates them immediately, with one write and one message per peer. */
 export function handlePropose(turn: Turn, requests: readonly ProposalRequest[]): void {
-  const { state, time } = turn;
+  const { state } = turn;
   const { leadership } = state;
   // A replica accepts proposals while it is unconfirmed. On a starved machine a round trip takes longer than
   // a lease, so it would refuse all of them. Its clients have sessions, and retry if the outcome is unknown.
-  if (leadership === null || !(state.isReplica || isLeaderConfirmed(state, time))) {
+  if (leadership === null || !(state.isReplica || acceptsProposals(turn, leadership))) {
     const outcome: ProposalOutcome =
       leadership === null ? { type: 'notLeader', leaderId: state.leaderId } : { type: 'leaderUnconfirmed' };
     for (const { requestId } of requests) reply(turn, requestId, outcome);
     return;
   }
-  replicateAndPersist(turn, leadership, appendProposals(state, leadership, requests));
+  replicateAndPersist(turn, leadership, appendProposals(turn, leadership, requests));
+}
+
+/**
+ * An unconfirmed leader refuses proposals, but only until a quorum has replied to a later message. With frequent stalls
+ * or slow replies, it may be unconfirmed whenever a client retries.
+ */
+function acceptsProposals({ state, time }: Turn, leadership: Leadership): boolean {
+  leadership.refusedMs = isLeaderConfirmed(state, time)
+    ? Infinity
+    : Math.min(leadership.refusedMs, time.nowMs);
+  if (leadership.refusedMs === Infinity) return true;
+  return quorumContactMs(state, time, 'nowMs') >= leadership.refusedMs && isLeaderActive(state, time);
 }

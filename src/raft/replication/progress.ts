@@ -74,10 +74,13 @@ export interface Progress {
   isHalted: boolean;
   /** The number of entries that wait for the peer's state machine if it is far behind, and otherwise 0. */
   unapplied: number;
-  /**
-   * The time on the `now` clock since which the peer has been fit to lead (`preference.ts`). Null if it is not.
-   */
-  fitSinceMs: number | null;
+  /** Whether the peer reports that it is unfit to lead (`fitness.ts`). */
+  isUnfit: boolean;
+  /** The delay that the peer adds to a write (`slow-leader.ts`), or infinity if it reports none. */
+  delayMs: number;
+  /** Since when the peer has been ready to lead, and much faster than the leader, on the `now` clock (`review.ts`). */
+  readySinceMs: number | null;
+  fasterSinceMs: number | null;
   /** The worst heartbeat gap that the peer has reported. Used only with an adaptive election timeout. */
   heard: Peak;
   /** The number of heartbeats of this term that the peer has replied to. */
@@ -127,7 +130,10 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     isWilling: true,
     isHalted: false,
     unapplied: 0,
-    fitSinceMs: null,
+    isUnfit: false,
+    delayMs: Infinity,
+    readySinceMs: null,
+    fasterSinceMs: null,
     heard: noPeak,
     heartbeatsAnswered: 0,
     successorWaitMs: null,

@@ -5,7 +5,7 @@
 import { isQuorum, quorumValue } from '../ballot.js';
 import { asLogIndex, asTerm, type LogIndex, type NodeId } from '../brands.js';
 import type { ProposalRequest } from '../inputs.js';
-import { quorumWriteTimeoutMs } from '../extensions/disks.js';
+import { quorumWriteTimeoutMs, writeMsOf } from '../extensions/disks.js';
 import { invariant } from '../invariant.js';
 import {
   appendToLog,
@@ -69,9 +69,11 @@ export function replicate(turn: Turn, peer: Progress): void {
   }
 }
 
-function hasRoom({ state }: Turn, { inFlight, matchIndex }: Progress): boolean {
+function hasRoom({ state }: Turn, { id, inFlight, matchIndex }: Progress): boolean {
   const oldest = inFlight[0];
   if (oldest === undefined) return true;
+  // Each batch costs the peer a write, so entries for a slow disk wait here, where they share one.
+  if (state.slowWrites !== null && inFlight.length * writeMsOf(state, id) > state.timeoutMs) return false;
   const bytes = inFlight.reduce((sum, batch) => sum + batch.bytes, 0);
   // A new leader assumes that its peers' logs match its own, so that its first clients need not wait for a
   // probe.
@@ -99,14 +101,14 @@ export function replicateAndPersist(turn: Turn, leadership: Leadership, entries:
  * commits or leadership is lost.
  */
 export function appendProposals(
-  { currentTerm, log }: RaftState,
+  { state: { currentTerm, log }, time }: Turn,
   { pending }: Leadership,
   requests: readonly ProposalRequest[],
 ): readonly Entry[] {
   const firstIndex = lastIndexOf(log) + 1;
   const entries = requests.map(({ requestId, proposal }, at) => {
     const index = asLogIndex(firstIndex + at);
-    pending.push({ index, requestId });
+    pending.push({ index, requestId, atMs: time.nowMs });
     return { index, term: currentTerm, payload: proposal };
   });
   appendToLog(log, entries);
@@ -172,14 +174,14 @@ export function resendIfLost(turn: Turn, peer: Progress): void {
   const { repliedInMs, contact, inFlight } = peer;
   const [oldest] = inFlight;
   if (oldest === undefined || contact === null || contact.nowMs <= oldest.sentMs) return;
-  // Cap the estimate at the election timeout, because a peer whose write takes longer stops replying to
-  // heartbeats anyway.
+  // Cap the estimate at the election timeout, because a longer time is due to a stall or a slow disk.
   const { timeoutMs } = turn.state;
   const typicalMs = Math.min(timeoutMs, Math.max(repliedInMs, ...samplesOf(turn.state, peer.id)));
-  // When all disks are slow, a reply takes two writes: the peer's before it replies, and the leader's before
-  // it reads the reply.
+  // A reply waits for two writes: the peer's before it is sent, and the leader's before it is read.
+  const writesMs = writeMsOf(turn.state, peer.id) + writeMsOf(turn.state, turn.state.id);
   const lateMs =
-    Math.max(2 * typicalMs, 2 * quorumWriteTimeoutMs(turn.state)) + oldest.bytes / slowestBytesPerMs;
+    2 * Math.max(typicalMs, Math.min(writesMs, 2 * quorumWriteTimeoutMs(turn.state) + timeoutMs)) +
+    oldest.bytes / slowestBytesPerMs;
   if (turn.time.nowMs - oldest.sentMs > lateMs + peer.linkPatienceMs) resume(turn, peer);
 }
 
@@ -216,6 +218,7 @@ export function advanceCommit(turn: Turn): void {
     observe(turn, { type: 'ready', term: state.currentTerm, index: leadership.firstIndex });
   }
   const { pending } = leadership;
+  leadership.commitMs = turn.time.nowMs - (pending[0]?.atMs ?? turn.time.nowMs);
   const left = pending.findIndex((proposal) => proposal.index > index);
   for (const { index: at, requestId } of pending.splice(0, left === -1 ? pending.length : left)) {
     reply(turn, requestId, { type: 'committed', index: at, term: state.currentTerm });

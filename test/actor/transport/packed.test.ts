@@ -47,6 +47,8 @@ const frequent: Message[] = [
     isWilling: false,
     isHalted: true,
     unapplied: 13,
+    isUnfit: true,
+    delayMs: 15,
     roundTrips: [[n3, 14]],
   }),
   { ...vote, type: 'preVoteRequest', lastLog: position, isStaged: true },

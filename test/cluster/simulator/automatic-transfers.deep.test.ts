@@ -1,0 +1,59 @@
+/** The leader's review, through the actors and the client. */
+import test from 'ava';
+import { Cluster, type ClusterOptions } from '../../../src/index.js';
+
+const rules = { slowLeaderHandover: true };
+
+async function start(options: ClusterOptions) {
+  const cluster = await Cluster.start({ engine: 'simulation', seed: 1, nodes: 3, ...options });
+  await cluster.settle();
+  const reasons: string[] = [];
+  cluster.subscribe((event) => void (event.type === 'transferBegun' && reasons.push(event.reason)));
+  const write = async (forMs: number, everyMs: number) => {
+    const writes = [];
+    for (const endMs = cluster.now() + forMs; cluster.now() < endMs; await cluster.sleep(everyMs))
+      writes.push(cluster.propose(0));
+    await Promise.all(writes);
+  };
+  return { cluster, reasons, write, [Symbol.asyncDispose]: () => cluster.stop() };
+}
+
+test('regression: a leader that is always writing transfers to the preferred node', async (t) => {
+  await using run = await start({ priorities: { n1: 1 } });
+  await run.cluster.transferLeadership('n2');
+  for (const id of run.cluster.nodeIds) await run.cluster.slowDisk(id, 6);
+  await run.write(1800, 5);
+  t.deepEqual(run.reasons, ['requested', 'priority']);
+});
+
+test('an unfit node gets no automatic transfer, but a caller can name it', async (t) => {
+  await using run = await start({ priorities: { n1: 1 } });
+  await run.cluster.setLink('n1', '*', { entriesLost: true });
+  await run.cluster.propose(0);
+  await run.cluster.heal();
+  await run.cluster.sleep(3000);
+  t.deepEqual(run.reasons, []);
+  await run.cluster.transferLeadership('n1');
+  t.like(await run.cluster.waitForLeader(), { id: 'n1' });
+});
+
+test('one slow write does not move the leader, even if it is the last', async (t) => {
+  await using run = await start({ rules });
+  await run.write(500, 50);
+  await run.cluster.stallDisk('n1', 140);
+  await run.cluster.propose(0);
+  await run.cluster.sleep(5000);
+  t.deepEqual(run.reasons, []);
+});
+
+test('a load that follows the leader moves it ever more rarely', async (t) => {
+  await using run = await start({ rules });
+  const load = (leader: string) =>
+    Promise.all(run.cluster.nodeIds.map((id) => run.cluster.slowDisk(id, id === leader ? 50 : 0)));
+  run.cluster.subscribe((event) => void (event.type === 'elected' && load(event.node)));
+  await load('n1');
+  await run.write(25_000, 100);
+  t.deepEqual(run.reasons, ['slow', 'slow']);
+  await run.write(60_000, 100);
+  t.true(run.reasons.length <= 5, String(run.reasons));
+});

@@ -1,0 +1,55 @@
+/** Lasting partial failures, with the client of `bench/partial-failures.ts`. The first node leads when they begin. */
+import test from 'ava';
+import { drawPartialCase, T, type NodeFault, type PartialCase } from '../../bench/support/partial-cases.js';
+import { runPartialCase } from '../../bench/support/partial-run.js';
+import { World } from '../../src/core-simulator/world.js';
+import { standardRules } from '../../src/raft/options.js';
+
+function run(one: Partial<PartialCase>, forMs: number, slowLeaderHandover = false) {
+  const rules = { ...standardRules, slowLeaderHandover };
+  return runPartialCase(World, { seed: 1, voters: 3, faults: [], ...one }, rules, (atMs) => atMs >= forMs);
+}
+
+/** Only the first of five nodes reaches the others. */
+const star = [1, 2, 3, 4].flatMap((a, _, all) => all.map((b): NodeFault => [a, 'cut to', b]));
+
+// prettier-ignore
+const rows: [what: string, one: Partial<PartialCase>, minWrites: number, maxElections: number][] = [
+  ['a follower is down and the other has a slow disk', drawPartialCase(1), 60, 0],
+  ['the same follower gets writes at a fixed rate', { ...drawPartialCase(1), isBusy: true }, 1400, 0],
+  ['the leader is down and a follower has a slow disk', { faults: [[0, 'crash'], [1, 'disk ms', 400]] }, 60, 2],
+  ['a follower is down and the leader has a slow disk', { faults: [[2, 'crash'], [0, 'disk ms', 400]] }, 60, 1],
+  ['the needed disk takes 20 T', { faults: [[2, 'hang'], [1, 'disk ms', 20 * T]] }, 6, 1],
+  ['two of five are down beside a slow disk', { voters: 5, faults: [[0, 'hang'], [1, 'mute'], [4, 'disk ms', 800]] }, 28, 2],
+  ['the only connected node has a slow disk', { voters: 5, faults: [...star, [0, 'disk ms', 400]] }, 50, 4],
+  ['a node is mute and the adaptive leader keeps stalling', drawPartialCase(2), 200, 1],
+  ['a deaf node campaigns against a distant quorum', { faults: [[2, 'deaf'], [1, 'round trip ms', 140]] }, 100, 9],
+  ['two of five lose their entries', drawPartialCase(3), 500, 2],
+  ['three of seven lose their entries', { voters: 7, faults: [0, 1, 2].map((at) => [at, 'sends no entries']) }, 450, 3],
+  ['the nearest node loses its entries', { faults: [[0, 'sends no entries'], [1, 'disk ms', 200], [2, 'round trip ms', 60]] }, 80, 3],
+  ['the only connected node lacks an entry', drawPartialCase(4), 550, 1],
+  ['the preferred node cannot commit', drawPartialCase(5), 450, 5],
+  ['the preferred node stalls every 3 s', { faults: [[0, 'stalls', 400, 3000]], preferred: 0 }, 550, 15],
+];
+for (const [what, one, minWrites, maxElections] of rows)
+  test(`regression: writes go on if ${what}`, (t) => {
+    const { leaders, writes } = run(one, 30_000);
+    t.true(writes.length >= minWrites, `${writes.length} writes`);
+    t.true(leaders.length - 1 <= maxElections, `${leaders.length - 1} elections`);
+  });
+
+// prettier-ignore
+const causes: NodeFault[] = [[0, 'stalls', 90, 100], [0, 'disk ms', 30], [0, 'apply ms', 30], [0, 'round trip ms', 40]];
+for (const fault of causes) {
+  test(`a leader with ${fault.slice(1).join(' ')} hands over, but only with the rule`, (t) => {
+    const { leaders, writes } = run({ faults: [fault] }, 5000, true);
+    t.is(leaders.length, 2);
+    t.true(Number(leaders[1]?.atMs) > 10 * T && Number(writes.at(-1)?.tookMs) < 3);
+    t.is(run({ faults: [fault] }, 5000).leaders.length, 1);
+  });
+  test(`a leader with ${fault.slice(1).join(' ')} stays if no quorum is faster`, (t) => {
+    const everywhere = [0, 1, 2].map((at) => fault.with(0, at) as unknown as NodeFault);
+    t.is(run({ faults: everywhere }, 8000, true).leaders.length, 1);
+    t.is(run({ faults: [fault, [2, 'crash']] }, 8000, true).leaders.length, 1);
+  });
+}
