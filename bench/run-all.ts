@@ -19,6 +19,7 @@ const slow = new Set([
   'threads-against-simulation.js',
   'peers.js',
   'slow-elections.js',
+  'partial-failures.js',
   'soak.js',
   'starved-replicas.js',
 ]);

@@ -52,6 +52,7 @@ import {
   handleHeartbeatTimeout,
   handlePropose,
   handleQuorumCheck,
+  releaseProposals,
   handleHeartbeatReplyWhileWriting,
 } from './replication/leader.js';
 import { advanceChange, handleChangeMembers } from './membership.js';
@@ -71,14 +72,7 @@ import {
 import { resolveReads, handleRead } from './reads.js';
 import type { RaftState } from './state.js';
 import type { Time } from './time.js';
-import {
-  continueTransfer,
-  handleTimeoutNow,
-  handleTransfer,
-  holdProposals,
-  mustHold,
-  releaseProposals,
-} from './transfer.js';
+import { continueTransfer, handleTimeoutNow, handleTransfer, holdProposals, mustHold } from './transfer.js';
 import { observe, persistHardState, reply, type Turn } from './turn.js';
 import { handlePreVoteRequest, handleVoteRequest } from './votes.js';
 

@@ -8,7 +8,6 @@ import { quorumWriteTimeoutMs, writeMsOf } from './extensions/disks.js';
 import type { TransferOutcome } from './effects.js';
 import type { TransferReason } from './events.js';
 import type { Input, ProposalRequest } from './inputs.js';
-import { handlePropose } from './replication/leader.js';
 import { dropFollowerLease } from './extensions/follower-lease.js';
 import { bytesOf, configurationInForce, lastIndexOf, maxBatchBytes } from './log.js';
 import type { TimeoutNow } from './messages.js';
@@ -107,13 +106,6 @@ export function holdProposals(turn: Turn, requests: readonly ProposalRequest[]):
     else reply(turn, request.requestId, { type: 'leaderUnconfirmed' });
   }
   turn.state.waiting = waiting;
-}
-
-/** Releases held proposals once leadership is settled. A node that is not the leader rejects them. */
-export function releaseProposals(turn: Turn): void {
-  const { waiting } = turn.state;
-  turn.state.waiting = [];
-  handlePropose(turn, waiting);
 }
 
 /**

@@ -58,8 +58,8 @@ export function quorumWriteTimeoutMs(state: RaftState): number {
   const peers = leadership?.peers.filter(
     ({ contact }) => (contact ?? leadership.since).nowMs > newestMs - timeoutMs,
   );
-  const replying = [state.id, ...(peers?.map(({ id }) => id) ?? responsive)];
-  return timeoutOf(state, (id) => (replying.includes(id) ? 0 : slowestMs));
+  const replying = peers?.map(({ id }) => id) ?? responsive;
+  return timeoutOf(state, (id) => (id === state.id || replying.includes(id) ? 0 : slowestMs));
 }
 
 /**

@@ -29,7 +29,7 @@ import {
 } from './replicator.js';
 import { adoptTerm, becomeFollower } from '../roles.js';
 import { isInstalling } from './snapshots.js';
-import type { RaftState } from '../state.js';
+import type { Leadership, RaftState } from '../state.js';
 import { rankSuccessors } from '../extensions/succession.js';
 import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js';
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
@@ -281,4 +281,11 @@ function acceptsProposals({ state, time }: Turn, leadership: Leadership): boolea
     : Math.min(leadership.refusedMs, time.nowMs);
   if (leadership.refusedMs === Infinity) return true;
   return quorumContactMs(state, time, 'nowMs') >= leadership.refusedMs && isLeaderActive(state, time);
+}
+
+/** Releases held proposals once leadership is settled. A node that is not the leader rejects them. */
+export function releaseProposals(turn: Turn): void {
+  const { waiting } = turn.state;
+  turn.state.waiting = [];
+  handlePropose(turn, waiting);
 }

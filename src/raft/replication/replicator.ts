@@ -20,7 +20,7 @@ import {
 } from '../log.js';
 import type { AppendEntries } from '../messages.js';
 import type { Progress } from './progress.js';
-import type { Leadership, RaftState } from '../state.js';
+import type { Leadership } from '../state.js';
 import { quorumMsOf } from '../extensions/distances.js';
 import { samplesOf } from '../extensions/round-trips.js';
 import { isUpToDate } from '../extensions/succession.js';
