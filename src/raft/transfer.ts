@@ -69,18 +69,11 @@ export function beginTransfer(
   const { state, time } = turn;
   const { distance, id, linkPatienceMs, unapplied } = target;
   // With slow disks or a slow link, the last entries take longer than one election timeout to replicate.
-  const slowMs =
-    2 * Math.max(quorumWriteTimeoutMs(state), writeMsOf(state, state.id)) +
-    linkPatienceMs +
-    (distance?.leaderMs ?? 0);
+  const disksMs = 2 * Math.max(quorumWriteTimeoutMs(state), writeMsOf(state, state.id));
+  const slowMs = disksMs + linkPatienceMs + (distance?.leaderMs ?? 0);
+  const deadlineMs = slowMs + time.runningMs + state.timeoutMs;
   const isProvisional = isForAnyVoter && unapplied === 0;
-  state.transfer = {
-    to: id,
-    reason,
-    isProvisional,
-    requestId,
-    deadlineMs: slowMs + time.runningMs + state.timeoutMs,
-  };
+  state.transfer = { to: id, reason, isProvisional, requestId, deadlineMs };
   observe(turn, { type: 'transferBegun', term: state.currentTerm, to: id, reason });
   // A target that has just restarted obeys only a leader that it has heard.
   // The review's round of heartbeats follows anyway.
@@ -142,12 +135,9 @@ function sendTimeoutNow(turn: Turn, transfer: Transfer, target: Progress): void 
   const { reason, to } = transfer;
   const term = state.currentTerm;
   if (reason === 'unwilling' || reason === 'priority' || reason === 'slow') {
-    const [last, named] = [state.preferredTransfers, reason === 'unwilling' ? null : to];
-    state.preferredTransfers = {
-      times: last?.to === named ? last.times + 1 : 1,
-      lastMs: turn.time.nowMs,
-      to: named,
-    };
+    const named = reason === 'unwilling' ? null : to;
+    const times = state.preferredTransfers?.to === named ? state.preferredTransfers.times + 1 : 1;
+    state.preferredTransfers = { times, lastMs: turn.time.nowMs, to: named };
   }
   holdBackSuccessors(turn, target);
   state.roundCounter += 1;

@@ -12,6 +12,7 @@ import { raftElections } from './raft-elections.js';
 import { raftLeases } from './raft-leases.js';
 import { raftMembership } from './raft-membership.js';
 import { raftNetworks } from './raft-networks.js';
+import { raftPartialFailures } from './raft-partial-failures.js';
 import { raftReplication } from './raft-replication.js';
 import { raftRoles } from './raft-roles.js';
 import { raftStep } from './raft-step.js';
@@ -29,6 +30,7 @@ export const mutants: MutantsByFile = merge([
   raftLeases,
   raftMembership,
   raftNetworks,
+  raftPartialFailures,
   raftReplication,
   raftRoles,
   raftStep,

@@ -40,12 +40,6 @@ export const raftElections: MutantsByFile = {
     ['an inherited backlog counts as own load', 'termAt(log, appliedIndex + 1) === currentTerm', 'true'],
     ['own load counts as an inherited backlog', 'termAt(log, appliedIndex + 1) === currentTerm', 'false'],
     ['a former leader keeps the lead with any backlog', 'state.yieldsLeadership = true;', 'return;'],
-    [
-      'a replaying leader hands over to a replaying peer',
-      'successor?.unapplied === 0',
-      'successor !== undefined',
-    ],
-    ['a chosen leader passes leadership on', ' || !state.yieldsLeadership', ''],
   ],
   'raft/extensions/succession.ts': [
     [
@@ -55,7 +49,7 @@ export const raftElections: MutantsByFile = {
     ],
     ['replicas: hands over to a silent node', 'return !isSilentFor(', 'return true || !isSilentFor('],
     ['replicas: unwilling ones are ranked like the others', 'a.isWilling !== b.isWilling', 'false'],
-    ['a node far behind is preferred', '!isUpToDate(state, a) || !isUpToDate(state, b)', 'false'],
+    ['a node far behind is preferred', 'isHung ? 0 : state.options.maxAppendEntries', 'Infinity'],
     ['priorities are not read', 'preference !== 0', 'false'],
     ['a node that replays ranks like the others', '(a.unapplied === 0) !== (b.unapplied === 0)', 'false'],
     ['the longer replay goes first', 'a.unapplied < b.unapplied', 'a.unapplied > b.unapplied'],

@@ -56,21 +56,6 @@ export const raftNetworks: MutantsByFile = {
   'raft/extensions/slots.ts': [
     ['a nearer successor overtakes a preferred one', 'a.quorumMs - b.quorumMs', '0'],
   ],
-  'raft/extensions/review.ts': [
-    ['replicas: an unwilling leader leads on', "return will === 'unwilling'", 'return false'],
-    ['failed transfers are repeated at the same pace', ' * 2 ** (state.preferredTransfers?.times ?? 0)', ''],
-    ['replicas: the wait of an unwilling leader is never reset', '> 2 * longestWaitMs', '> Infinity'],
-    [
-      'replicas: an unwilling leader hands over to another',
-      "(isWilling ? 'willing' : 'unwilling')",
-      "'willing'",
-    ],
-    ['a lower priority takes over', '> priorityOf(state.options, state.id)', '>= 0'],
-    ['a voter that comes and goes takes over', 'time.nowMs) : null', 'time.nowMs) : peer.fitSinceMs'],
-    ['a higher priority takes over at once', '= steadyTimeouts * state', '= 0 * state'],
-    ['a node that cannot keep the lead gets it', 'canKeepLead(state, peer)', 'true'],
-    ['a successful transfer backs off too', 'ledMs > (', 'false && ledMs > ('],
-  ],
   'raft/extensions/succession.ts': [
     ['lost entries cost no rank', '!isResending &&', ''],
     ['noise swaps ranks', 'Math.max(a.distance.jitterMs, b.distance.jitterMs)', '0'],

@@ -360,7 +360,7 @@ export const raftReplication: MutantsByFile = {
       'onBeatMs',
     ],
     ['no heartbeats', 'sendHeartbeats(turn, state.commitIndex);', ''],
-    ['a leader that commits nothing leads for ever', 'if (isStuck(turn)) {', 'if (false) {'],
+    ['a leader that commits nothing leads for ever', 'if (isStuck(turn))', 'if (false)'],
     ['slow link: a leader that waits for it steps down', ' + Math.max(0, ...linksMs)', ''],
     ['slow link: later entries on it count as progress', 'peer.matchIndex < next ?', 'true ?'],
     [
@@ -376,22 +376,17 @@ export const raftReplication: MutantsByFile = {
       'leadership.stuck?.held !== held',
       'leadership.stuck === null',
     ],
-    [
-      'a leader that committed nothing is the first to stand again',
-      'state.timeoutMs + drawElectionTimeout(state)',
-      '0',
-    ],
     ['what is lost is never sent again', '    resendIfLost(turn, peer);\n', ''],
     ['how long a batch took is forgotten', '    peer.repliedInMs = time.nowMs - message.sent.nowMs;\n', ''],
     [
       'pitfall 10: a leader to which nobody replies goes on',
-      'if (time.runningMs >= deadlineMs) {',
-      'if (false) {',
+      'if (time.runningMs >= deadlineMs)',
+      'if (false)',
     ],
     [
       'at the very end of its patience a leader goes on',
-      'if (time.runningMs >= deadlineMs) {',
-      'if (time.runningMs > deadlineMs) {',
+      'if (time.runningMs >= deadlineMs)',
+      'if (time.runningMs > deadlineMs)',
     ],
     [
       'pitfall 26: a deposed leader arms nothing',
@@ -440,7 +435,7 @@ export const raftReplication: MutantsByFile = {
     ['after a mismatch nothing is sent', ' + 1);\n    replicate(turn, peer);', ' + 1);'],
     [
       'pitfall 18: replies as leader after a stall',
-      'leadership === null || !(state.isReplica || isLeaderConfirmed(state, time))',
+      'leadership === null || !(state.isReplica || acceptsProposals(turn, leadership))',
       'leadership === null',
     ],
     ['a reply from before a node was added counts', '  if (isOutdated(peer, message)) return;\n', ''],
@@ -463,7 +458,7 @@ export const raftReplication: MutantsByFile = {
   ],
   'raft/replication/replicator.ts': [
     ['a settled sole voter commits nothing', ' || voters.length === 1', ''],
-    ['a proposal gets no reply', '    pending.push({ index, requestId });\n', ''],
+    ['a proposal gets no reply', '    pending.push({ index, requestId, atMs: time.nowMs });\n', ''],
     [
       'pitfall 14: new entries wait for the heartbeat',
       '  for (const peer of leadership.peers) replicate(turn, peer);\n',
@@ -479,7 +474,7 @@ export const raftReplication: MutantsByFile = {
     ['nobody is told a rank', 'peer.successorWaitMs', 'null'],
     [
       'under load, a leader waits for a peer with its next snapshot',
-      'isUpToDate(state, peer)',
+      'peer.matchIndex + options.maxAppendEntries >= commitIndex',
       'peer.matchIndex >= commitIndex',
     ],
     [
@@ -501,7 +496,7 @@ export const raftReplication: MutantsByFile = {
       'peer.inFlight[0]?.prevIndex ?? peer.nextIndex - 1',
       'peer.nextIndex - 1',
     ],
-    ['a batch has no bound', 'options.maxAppendEntries', 'Number.MAX_SAFE_INTEGER'],
+    ['a batch has no bound', 'options.maxAppendEntries)', 'Number.MAX_SAFE_INTEGER)'],
     ['heartbeats check the log at next', '? 0 : peer.matchIndex;', '? 0 : peer.nextIndex - 1;'],
     ['entries on a slow link are sent again', ' || contact.nowMs <= oldest.sentMs', ''],
     ['entries on a slow disk are sent again', '> lateMs', '>= 0'],

@@ -3,7 +3,6 @@ import type { MutantsByFile } from './mutant.js';
 
 export const raftRoles: MutantsByFile = {
   'raft/transfer.ts': [
-    ['proposals that waited are forgotten', '  handlePropose(turn, waiting);\n', ''],
     [
       'proposals are refused while their node stands for election',
       " || (role === 'candidate' && options.rules.stepDownOnVoteTimeout)",

@@ -15,7 +15,7 @@ export const raftStep: MutantsByFile = {
     ['refuses a node that missed many elections', 'maxMissedTerms = 2 ** 32', 'maxMissedTerms = 2 ** 20'],
     [
       'a node replies however long its disk hangs',
-      '  if (writingMs >= heartbeatWhileWritingLimitMs(state)) return null;\n',
+      '  if (writingMs >= heartbeatWhileWritingLimitMs(state, time)) return null;\n',
       '',
     ],
     ['a leader with a slow disk has no room for replies', 'writingMs >= state.timeoutMs &&', 'false &&'],
@@ -48,25 +48,6 @@ export const raftStep: MutantsByFile = {
       '!isSameStore(input.message.toStore, state.storeName)',
       'false',
     ],
-  ],
-  'raft/extensions/disks.ts': [
-    [
-      'one slow disk slows its group',
-      '-quorumValue(configuration, (id) => -writeMsOf(state, id))',
-      'Math.max(0, ...Object.values(state.slowWrites))',
-    ],
-    [
-      'followers with slow disks leave their leader',
-      'leaderId === null ? 0 : writeMsOf(state, leaderId)',
-      '0',
-    ],
-    ['a leader with a slow disk leaves its followers', '? quorumWriteTimeoutMs(state)', '? 0'],
-    [
-      'what was told about disks is waited for without end',
-      'Math.min(2 * writeMs, maxTimeouts * timeoutMs)',
-      '2 * writeMs',
-    ],
-    ['nobody tells how slow its disk is', 'writeMs === 0 ? message', 'true ? message'],
   ],
   'raft/turn.ts': [
     ['pitfall 5: sends, then writes', 'if (state.hardStateDirty) persistHardState(turn);', ''],
@@ -110,9 +91,5 @@ export const raftStep: MutantsByFile = {
     ['pitfall 12: heartbeats queue behind bulk', 'message.entries.length === 0', 'false'],
     ['pitfall 12: replies to heartbeats queue behind bulk', 'message.entryCount === 0', 'false'],
     ['bulk overtakes', 'message.entries.length === 0', 'true'],
-  ],
-  'raft/extensions/halt.ts': [
-    ['a halted leader leads on', 'successor !== undefined', 'false'],
-    ['leadership is handed round where all halt', 'time.nowMs - haltedMs < timeoutMs', 'false'],
   ],
 };

@@ -55,9 +55,8 @@ function reasonFor(turn: Turn, { since }: Leadership, peer: Progress): TransferR
   // A backlog of less than T ends sooner than a transfer would pay.
   if (unapplied > 0 && yieldsLeadership && nowMs - since.nowMs >= timeoutMs) return 'behind';
   if (isSteady && isPreferred(turn, peer)) return 'priority';
-  return (peer.isWilling || service.will === 'unwilling') && nowMs - (peer.fasterSinceMs ?? nowMs) >= steadyMs
-    ? 'slow'
-    : null;
+  if (!peer.isWilling && service.will === 'willing') return null;
+  return nowMs - (peer.fasterSinceMs ?? nowMs) >= steadyMs ? 'slow' : null;
 }
 
 function isPreferred({ state }: Turn, peer: Progress): boolean {

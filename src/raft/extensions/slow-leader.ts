@@ -19,12 +19,12 @@ export function sampleDelay({ delay, flushMs, leadership }: RaftState, { nowMs, 
   if (delay.applyMs !== null)
     delay.workMs = smooth(delay.workMs, delay.applyMs + (leadership?.commitMs ?? flushMs));
   [delay.lostMs, delay.applyMs] = [nowMs - runningMs, null];
-  return Math.max(0, delay.stallMs + delay.workMs);
+  return delay.stallMs + delay.workMs;
 }
 
-/** A moving average that no single sample raises far. */
+/** A moving average that no single sample raises far. Below 0, the cap on samples would make it diverge. */
 function smooth(meanMs: number, sampleMs: number): number {
-  return meanMs + (Math.min(sampleMs, 8 * meanMs + 2 * minGainMs) - meanMs) / 16;
+  return Math.max(0, meanMs + (Math.min(sampleMs, 8 * meanMs + 2 * minGainMs) - meanMs) / 16);
 }
 
 /** Whether a peer would commit in less than half the leader's `delayMs`, with a quorum that excludes the leader. */

@@ -47,8 +47,9 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress, over
   const silent = isSilentFor(state.timeoutMs, time, a);
   if (silent !== isSilentFor(state.timeoutMs, time, b)) return !silent;
   if (a.isHalted !== b.isHalted) return b.isHalted;
+  if (isUpToDate(state, a) !== isUpToDate(state, b)) return isUpToDate(state, a);
   if (a.isUnfit !== b.isUnfit) return b.isUnfit;
-  if (!isUpToDate(state, a) || !isUpToDate(state, b)) return hasMore(a, b);
+  if (!isUpToDate(state, a)) return hasMore(a, b);
   if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
   if (a.isWilling !== b.isWilling) return a.isWilling;
   const preference = priorityOf(state.options, a.id) - priorityOf(state.options, b.id);
@@ -105,9 +106,14 @@ function keepsUp({ commitIndex, options }: RaftState, time: Time, peer: Progress
   );
 }
 
-/** Whether the peer lacks at most one batch of committed entries, which may be in flight. */
-export function isUpToDate({ commitIndex, options }: RaftState, { matchIndex }: Progress): boolean {
-  return matchIndex + options.maxAppendEntries >= commitIndex;
+/**
+ * Whether the peer lacks at most one batch of committed entries, which may be in flight. A peer whose disk may be hung
+ * must lack none: it keeps replying, but a transfer would wait for it in vain.
+ */
+export function isUpToDate(state: RaftState, { id, matchIndex }: Progress): boolean {
+  const writeMs = writeMsOf(state, id);
+  const isHung = writeMs >= 2 * state.timeoutMs && writeMs > quorumWriteTimeoutMs(state);
+  return matchIndex + (isHung ? 0 : state.options.maxAppendEntries) >= state.commitIndex;
 }
 
 /**

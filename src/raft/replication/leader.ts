@@ -276,10 +276,9 @@ export function handlePropose(turn: Turn, requests: readonly ProposalRequest[]):
  * or slow replies, it may be unconfirmed whenever a client retries.
  */
 function acceptsProposals({ state, time }: Turn, leadership: Leadership): boolean {
-  leadership.refusedMs = isLeaderConfirmed(state, time)
-    ? Infinity
-    : Math.min(leadership.refusedMs, time.nowMs);
-  if (leadership.refusedMs === Infinity) return true;
+  const isConfirmed = isLeaderConfirmed(state, time);
+  leadership.refusedMs = isConfirmed ? Infinity : Math.min(leadership.refusedMs, time.nowMs);
+  if (isConfirmed) return true;
   return quorumContactMs(state, time, 'nowMs') >= leadership.refusedMs && isLeaderActive(state, time);
 }
 

@@ -23,7 +23,6 @@ import type { Progress } from './progress.js';
 import type { Leadership } from '../state.js';
 import { quorumMsOf } from '../extensions/distances.js';
 import { samplesOf } from '../extensions/round-trips.js';
-import { isUpToDate } from '../extensions/succession.js';
 import { addressTo, observe, persistLog, reply, send, type Turn } from '../turn.js';
 
 /**
@@ -51,8 +50,8 @@ export function replicate(turn: Turn, peer: Progress): void {
   const { commitIndex, log, options } = state;
   // End the catch-up when the peer is nearly up to date. Under load it never has everything, because more is
   // always being committed.
-  if (peer.receipt !== null && peer.matchIndex >= peer.receipt.index && isUpToDate(state, peer))
-    peer.receipt = null;
+  const isNear = peer.matchIndex + options.maxAppendEntries >= commitIndex;
+  if (peer.receipt !== null && peer.matchIndex >= peer.receipt.index && isNear) peer.receipt = null;
   const lastIndex = lastIndexOf(log);
   while (peer.nextIndex <= lastIndex && hasRoom(turn, peer)) {
     if (peer.nextIndex <= log.base.index) {
@@ -179,9 +178,8 @@ export function resendIfLost(turn: Turn, peer: Progress): void {
   const typicalMs = Math.min(timeoutMs, Math.max(repliedInMs, ...samplesOf(turn.state, peer.id)));
   // A reply waits for two writes: the peer's before it is sent, and the leader's before it is read.
   const writesMs = writeMsOf(turn.state, peer.id) + writeMsOf(turn.state, turn.state.id);
-  const lateMs =
-    2 * Math.max(typicalMs, Math.min(writesMs, 2 * quorumWriteTimeoutMs(turn.state) + timeoutMs)) +
-    oldest.bytes / slowestBytesPerMs;
+  const disksMs = Math.min(writesMs, 2 * quorumWriteTimeoutMs(turn.state) + timeoutMs);
+  const lateMs = 2 * Math.max(typicalMs, disksMs) + oldest.bytes / slowestBytesPerMs;
   if (turn.time.nowMs - oldest.sentMs > lateMs + peer.linkPatienceMs) resume(turn, peer);
 }
 

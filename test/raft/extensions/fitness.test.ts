@@ -1,0 +1,126 @@
+/** Which leaderships make a node unfit, for how long, and what it does meanwhile. */
+import assert from 'node:assert/strict';
+import test from 'ava';
+import type { StepDownReason } from '../../../src/raft/events.js';
+import {
+  extraWaitMs,
+  isUnfit,
+  judgeLeadership,
+  longestWaitMs,
+  takeHoldBackMs,
+} from '../../../src/raft/extensions/fitness.js';
+import type { Leadership, RaftState } from '../../../src/raft/state.js';
+import { commands, followerOf, leader, T, type Setup, type TestNode } from '../harness.js';
+
+/** Defaults to a leader that has committed, and loses its quorum after T. */
+interface Ending {
+  readonly setup?: Setup;
+  readonly state?: Partial<RaftState>;
+  readonly led?: Partial<Leadership>;
+  readonly ledMs?: number;
+  readonly reason?: StepDownReason;
+}
+
+function judge(
+  { setup, state, led, ledMs = T, reason = 'quorumLost' }: Ending,
+  node = leader(setup),
+): TestNode {
+  Object.assign(node.state, state);
+  assert.ok(node.state.leadership !== null);
+  const stuck = { held: 0, sinceMs: node.runningMs };
+  node.advance(ledMs);
+  judgeLeadership(node.state, { ...node.state.leadership, ready: true, stuck, ...led }, reason, node.time);
+  return node;
+}
+
+const failed = { led: { ready: false } };
+const preferred = { setup: { options: { priorities: { n1: 1 } } }, led: { isByTransfer: true } };
+const unfit = { failures: 1, forMs: 100 * T, untilMs: Infinity, heldTerm: 0 };
+const expired = { ...unfit, untilMs: 0 };
+
+const endings: readonly [title: string, ending: Ending, forMs: number][] = [
+  ['has committed', { state: { unfit } }, 0],
+  ['has not committed', failed, 20 * T],
+  ['has not committed for long', { ...failed, ledMs: 9 * T }, 20 * T],
+  ['is deposed within T', { ...failed, ledMs: T - 1 }, 0],
+  ['has no quorum check', { ...failed, setup: { rules: { quorumCheck: false, lease: false } } }, 0],
+  ['loses its leader lease', { ...failed, reason: 'mandateEnded' }, 0],
+  ['hands over', { ...preferred, reason: 'handedOver' }, 0],
+  ['makes no progress', { reason: 'noProgress', ledMs: 10 * T }, 40 * T],
+  ['had a slow write', { state: { flushMs: T } }, 20 * T],
+  ['had a slow vote', { state: { roundTripMs: 2 * T } }, 40 * T],
+  ['is preferred and lasts T', preferred, 20 * T],
+  ['is preferred and lasts 5 T', { ...preferred, ledMs: 5 * T }, 2.5 * T],
+  ['is preferred and lasts 50 T', { ...preferred, ledMs: 50 * T }, 0],
+  [
+    'is preferred and was unfit for longer than it lasts',
+    { ...preferred, ledMs: 50 * T, state: { unfit: expired } },
+    200 * T,
+  ],
+  ['is preferred and got no transfer', { setup: preferred.setup }, 0],
+  ['got a transfer and is not preferred', { led: preferred.led }, 0],
+  ['fails while unfit', { ...failed, state: { unfit } }, 100 * T],
+  ['fails again later', { ...failed, state: { unfit: expired } }, 200 * T],
+  ['keeps failing', { ...failed, state: { unfit: { ...expired, forMs: longestWaitMs } } }, longestWaitMs],
+];
+
+for (const [title, ending, forMs] of endings) {
+  test(`a leader that ${title} is unfit for ${forMs / T} T`, (t) => {
+    const node = judge(ending);
+    node.advance(forMs - 1);
+    t.is(isUnfit(node.state, node.time), forMs > 0);
+    node.advance(2);
+    t.false(isUnfit(node.state, node.time));
+    t.is(extraWaitMs(node.state, node.time), 0);
+  });
+}
+
+test('the extra wait grows with each failure, up to 15 T', (t) => {
+  const node = leader();
+  for (const timeouts of [1, 3, 7, 15, 15])
+    t.is(extraWaitMs(judge(failed, node).state, node.time), timeouts * T);
+});
+
+test('a leader that has failed lets the others campaign first, once', (t) => {
+  const node = leader();
+  node.advance(2 * T);
+  node.fire('quorumCheck');
+  t.deepEqual(node.fire('election').sent, []);
+  t.is(node.fire('election').all('preVoteRequest').length, 2);
+});
+
+test('an unfit node holds back unless another leader has committed in this term', (t) => {
+  for (const [commit, hasLed, ms] of [
+    [0, false, T],
+    [1, false, 0],
+    [1, true, T],
+  ] as const) {
+    const node = followerOf('n2');
+    node.state.unfit = unfit;
+    t.true(
+      node
+        .peer('n2')
+        .appends({ entries: commands([1]), commit })
+        .message('appendEntriesReply').isUnfit,
+    );
+    if (hasLed) node.state.termLeader = node.state.id;
+    t.is(takeHoldBackMs(node.state, node.time), ms);
+  }
+});
+
+test('an unconfirmed leader accepts proposals once a later message has a reply, while it is active', (t) => {
+  const node = leader();
+  const isAccepted = (): boolean => node.propose(0).writes.length > 0;
+  node.advance(2 * T, 0);
+  t.false(isAccepted());
+  node.advance(1);
+  node.peer('n2').repliesToAppend(node.fire('heartbeat').message('appendEntries', 'n2'));
+  node.advance(2 * T, 0);
+  t.true(isAccepted());
+  node.advance(2 * T);
+  t.false(isAccepted());
+  node.peer('n2').repliesToAppend(node.fire('heartbeat').message('appendEntries', 'n2'));
+  t.true(isAccepted());
+  node.advance(2 * T, 0);
+  t.false(isAccepted(), 'a new stall needs a new reply');
+});

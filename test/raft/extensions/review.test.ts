@@ -1,0 +1,200 @@
+/** When the leader's review starts a transfer, to whom, and why. */
+import test from 'ava';
+import { asNodeId } from '../../../src/raft/brands.js';
+import type { AppendEntriesReply } from '../../../src/raft/messages.js';
+import type { RaftState } from '../../../src/raft/state.js';
+import { stepWhileWriting } from '../../../src/raft/step.js';
+import { commands, followerOf, leader, Outcome, T, type Setup, type TestNode } from '../harness.js';
+
+/** What a peer adds to its replies. With `storesNothing` it replies only to heartbeats, and with `isMute` never. */
+type Report = Partial<AppendEntriesReply> & { readonly storesNothing?: boolean; readonly isMute?: boolean };
+
+interface Situation {
+  readonly setup?: Setup;
+  readonly state?: Partial<RaftState>;
+  readonly n2?: Report;
+  readonly n3?: Report;
+  readonly delayMs?: number;
+  readonly isHalted?: boolean;
+  readonly isWriting?: boolean;
+}
+
+function start(situation: Situation): TestNode {
+  const node = leader(situation.setup);
+  Object.assign(node.state, situation.state);
+  if (situation.isHalted) node.step({ type: 'halted', id: 0 });
+  answer(node, new Outcome(node.effects), situation);
+  return node;
+}
+
+function answer(node: TestNode, outcome: Outcome, { n2 = {}, n3 = {} }: Situation): void {
+  for (const request of outcome.all('appendEntries')) {
+    const { storesNothing, isMute, ...report } = request.to === 'n2' ? n2 : n3;
+    if (isMute || (storesNothing && request.entries.length > 0)) continue;
+    node.receive({ ...node.peer(request.to).appendReply(request), delayMs: 0, ...report });
+  }
+}
+
+function beatWhileWriting(node: TestNode): Outcome {
+  node.advance(node.state.timers.heartbeat.deadlineMs - node.nowMs);
+  const { generation } = node.timer('heartbeat');
+  const input = { type: 'timer', id: 0, timer: 'heartbeat', generation, waitingContact: null } as const;
+  // The harness follows only `step`, so the write happens on a copy.
+  const effects = stepWhileWriting(structuredClone(node.state), input, node.time, 1);
+  node.fire('heartbeat');
+  return new Outcome(effects ?? []);
+}
+
+/** Describes the first transfer that begins within `timeouts`. */
+function run(situation: Situation, node = start(situation), timeouts = 22): string {
+  const startMs = node.nowMs;
+  while (node.nowMs < startMs + timeouts * T) {
+    node.state.delay.workMs = situation.delayMs ?? 0;
+    const outcome = situation.isWriting ? beatWhileWriting(node) : node.fire('heartbeat');
+    if (outcome.has('transferBegun')) {
+      const { reason, to } = outcome.event('transferBegun');
+      return `${reason} to ${to} after ${Math.round((node.nowMs - startMs) / T)} T`;
+    }
+    answer(node, outcome, situation);
+  }
+  return 'none';
+}
+
+const both = (report: Report): Situation => ({ n2: report, n3: report });
+const backoff = (to: string, lastMs = 0): Situation => ({
+  state: { preferredTransfers: { times: 1, lastMs, to: asNodeId(to) } },
+});
+const halted = { isHalted: true };
+const behind = { state: { unapplied: 500, yieldsLeadership: true } };
+const priority = { setup: { options: { priorities: { n3: 1 } } } };
+const slow = { setup: { isReplica: true, rules: { slowLeaderHandover: true } }, delayMs: 50 };
+const unwilling = {
+  setup: { isReplica: true },
+  state: { service: { will: 'unwilling', endedTerm: 0 } },
+} as const;
+const hungDisk = { n2: { storesNothing: true, writeMs: 3 * T }, n3: { isWilling: false } };
+
+const situations: readonly [title: string, situation: Situation, transfer: string][] = [
+  ['a healthy replica', { setup: { isReplica: true } }, 'none'],
+  ['a halted leader', halted, 'halted to n2 after 1 T'],
+  ['a halted leader that is writing', { ...halted, isWriting: true }, 'halted to n2 after 1 T'],
+  ['a halted leader with halted peers', { ...halted, ...both(halted) }, 'none'],
+  [
+    'a halted leader with unfit peers that lag',
+    { ...halted, ...both({ isUnfit: true, unapplied: 9 }) },
+    'halted to n2 after 1 T',
+  ],
+  ['a halted leader with one unfit peer', { ...halted, n2: { isUnfit: true } }, 'halted to n3 after 1 T'],
+  [
+    'a halted leader that shuts down',
+    { ...halted, state: { service: { will: 'shuttingDown', endedTerm: 0 } } },
+    'none',
+  ],
+  [
+    'a halted leader whose peers have not reported',
+    { state: { haltedMs: 0 }, ...both({ isMute: true }) },
+    'none',
+  ],
+  [
+    'regression: a halted leader whose willing peer has a hung disk',
+    { ...halted, ...hungDisk },
+    'halted to n3 after 1 T',
+  ],
+  ['a leader with a backlog', behind, 'behind to n2 after 1 T'],
+  ['a leader with a backlog that is writing', { ...behind, isWriting: true }, 'behind to n2 after 1 T'],
+  ['a leader with a backlog like its peers', { ...behind, ...both({ unapplied: 9 }) }, 'none'],
+  ['a leader that fell behind later', { state: { unapplied: 500, yieldsLeadership: false } }, 'none'],
+  ['an unwilling leader', { ...unwilling, n2: { isWilling: false } }, 'unwilling to n3 after 10 T'],
+  ['an unwilling leader with unwilling peers', { ...unwilling, ...both({ isWilling: false }) }, 'none'],
+  [
+    'an unwilling leader with an unwilling preferred peer',
+    { ...unwilling, ...priority, ...both({ isWilling: false }) },
+    'priority to n3 after 10 T',
+  ],
+  ['an unwilling leader whose peers lag', { ...unwilling, ...both({ unapplied: 9 }) }, 'none'],
+  [
+    'an unwilling leader that lags like its peers',
+    { ...unwilling, state: { ...unwilling.state, unapplied: 9 }, ...both({ unapplied: 9 }) },
+    'unwilling to n2 after 10 T',
+  ],
+  [
+    'regression: an unwilling leader whose willing peer has a hung disk',
+    { ...unwilling, ...hungDisk },
+    'none',
+  ],
+  ['a preferred peer', priority, 'priority to n3 after 10 T'],
+  ['an unfit preferred peer', { ...priority, n3: { isUnfit: true } }, 'none'],
+  ['an unwilling preferred peer', { ...priority, n3: { isWilling: false } }, 'none'],
+  ['a preferred peer with a slow disk', { ...priority, n3: { writeMs: T } }, 'none'],
+  ['a preferred peer that has failed', { ...priority, ...backoff('n3') }, 'priority to n3 after 20 T'],
+  [
+    'a preferred peer that failed hours ago',
+    { ...priority, ...backoff('n3', -1e7) },
+    'priority to n3 after 10 T',
+  ],
+  [
+    'a preferred peer after another has failed',
+    { ...priority, ...backoff('n2') },
+    'priority to n3 after 10 T',
+  ],
+  ['a slow leader', slow, 'slow to n2 after 10 T'],
+  [
+    'a slow leader without the rule',
+    { setup: { options: { priorities: { n3: 1 } } }, n3: { isUnfit: true }, delayMs: 50 },
+    'none',
+  ],
+  ['a slow leader with slow peers', { ...slow, ...both({ delayMs: 20 }) }, 'none'],
+  ['a slow, willing leader with unwilling peers', { ...slow, ...both({ isWilling: false }) }, 'none'],
+];
+
+for (const [title, situation, transfer] of situations)
+  test(`${title}: the transfer is ${transfer}`, (t) => void t.is(run(situation), transfer));
+
+for (const [reason, situation] of Object.entries<Situation>({ priority, slow })) {
+  test(`an interruption restarts the wait for the reason ${reason}`, (t) => {
+    const node = start(situation);
+    run(situation, node, 6);
+    run(both(halted), node, 1);
+    t.regex(run(situation, node), /after 10 T/u);
+  });
+}
+
+test('a failed transfer is retried only after another wait', (t) => {
+  const situation = { ...priority, n3: { storesNothing: true } };
+  const node = start(situation);
+  run(situation, node);
+  t.is(run(situation, node), 'priority to n3 after 10 T');
+});
+
+test('the review does not replace a transfer in progress', (t) => {
+  const situation = { ...halted, ...both({ storesNothing: true }) };
+  const node = start(situation);
+  run(situation, node);
+  t.false(node.fire('heartbeat').has('transferBegun'));
+});
+
+test('a leader that hands over for its speed is unfit for 200 T, without a failure', (t) => {
+  const node = start(slow);
+  run(slow, node);
+  t.like(node.state.unfit, { forMs: 200 * T, failures: 0 });
+});
+
+test('the backoff ends when the target commits', (t) => {
+  const node = followerOf('n2');
+  Object.assign(node.state, backoff('n2').state);
+  node.peer('n2').appends();
+  t.not(node.state.preferredTransfers, null);
+  node.peer('n2').appends({ entries: commands([1]), commit: 1 });
+  t.is(node.state.preferredTransfers, null);
+});
+
+test('regression: a transfer to any voter takes an unfit one before one that lacks the log', (t) => {
+  const situation = {
+    setup: { term: 1, log: [1, 1, 1, 1] },
+    n2: { storesNothing: true },
+    n3: { isUnfit: true },
+  };
+  const node = start(situation);
+  run(situation, node, 1);
+  t.like(node.transfer().replies[0], { type: 'handedOver', to: 'n3' });
+});

@@ -1,0 +1,57 @@
+/** The measure of the rule `slowLeaderHandover`. */
+import assert from 'node:assert/strict';
+import test from 'ava';
+import { isMuchFaster, sampleDelay } from '../../../src/raft/extensions/slow-leader.js';
+import type { RaftState } from '../../../src/raft/state.js';
+import { leader, stateOf } from '../harness.js';
+
+/** Returns the rounded delay after many equal samples. */
+function steadyMs(state: RaftState, stallMs: number, applyMs: number | null): number {
+  let delayMs = 0;
+  for (let beat = 1; beat <= 3000; beat += 1) {
+    state.delay.applyMs = applyMs;
+    delayMs = sampleDelay(state, { nowMs: beat * stallMs, runningMs: 0 });
+  }
+  return Math.round(delayMs);
+}
+
+test("the delay is the sum of stalls, the state machine, and a follower's write or a leader's commit", (t) => {
+  t.is(steadyMs({ ...stateOf(), flushMs: 40 }, 10, 20), 70);
+  const { state } = leader();
+  assert.ok(state.leadership !== null);
+  state.leadership.commitMs = 80;
+  t.is(steadyMs({ ...state, flushMs: 40 }, 10, 20), 110);
+});
+
+test('one slow call barely raises the delay, and counts once', (t) => {
+  const state = stateOf();
+  const time = { nowMs: 0, runningMs: 0 };
+  state.delay.applyMs = 60_000;
+  const delayMs = sampleDelay(state, time);
+  t.true(delayMs > 0 && delayMs < 1);
+  t.is(sampleDelay(state, time), delayMs);
+});
+
+test('regression: a running clock that starts ahead does not turn the delay into NaN', (t) => {
+  const state = stateOf();
+  sampleDelay(state, { nowMs: 0, runningMs: 1000 });
+  t.is(steadyMs(state, 10, null), 10);
+});
+
+for (const [ownMs, otherMs, linkMs, limitMs] of [
+  [0, 0, 0, 5],
+  [10, 0, 0, 25],
+  [0, 10, 0, 25],
+  [0, 0, 10, 25],
+] as const) {
+  test(`a peer with ${ownMs} ms, ${linkMs} ms from one with ${otherMs} ms, beats a leader above ${limitMs} ms`, (t) => {
+    const { state } = leader();
+    const [peer, other] = state.leadership?.peers ?? [];
+    assert.ok(peer !== undefined && other !== undefined);
+    peer.distance = other.distance = { leaderMs: linkMs, jitterMs: 0, quorumMs: linkMs };
+    t.false(isMuchFaster(state, peer, 1e9), 'an older release reports no delay');
+    [peer.delayMs, other.delayMs] = [ownMs, otherMs];
+    t.false(isMuchFaster(state, peer, limitMs));
+    t.true(isMuchFaster(state, peer, limitMs + 1));
+  });
+}
