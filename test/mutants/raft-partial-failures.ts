@@ -27,7 +27,7 @@ export const raftPartialFailures: MutantsByFile = {
     ['the unfit time has no limit', 'Math.min(longestWaitMs', 'Math.min(Infinity'],
     ['a node is unfit for ever', ' && time.nowMs < unfit.untilMs', ''],
     ['the extra wait outlasts the unfit time', 'return isUnfit(state, time) ?', 'return true ?'],
-    ['the extra wait has no limit', 'Math.min(4, ', 'Math.min(Infinity, '],
+    ['the extra wait has no limit', 'Math.min(limit, ', 'Math.min(Infinity, '],
     ['an unfit node never campaigns', ' || unfit.heldTerm === currentTerm', ''],
     ['a failed leader that once committed campaigns first', 'termLeader !== id && ', ''],
     ['an unfit node delays an ordinary failover', 'termAt(log, commitIndex) === currentTerm', 'false'],

@@ -8,7 +8,13 @@ import { tierOf } from '../runner/tiers.js';
  * tiers `quick`, `deep` and `real`.
  */
 const suites: Readonly<Record<string, readonly string[]>> = {
-  raft: ['raft/', 'scenarios/', 'cluster/simulator/slow-elections.', 'core-simulator/'],
+  raft: [
+    'raft/',
+    'scenarios/',
+    'cluster/simulator/slow-elections.',
+    'cluster/simulator/faults-in-turn.',
+    'core-simulator/',
+  ],
   actor: ['actor/', 'replica/joining/replacement.'],
   base: ['actor/'],
   lease: ['lease/', 'core-simulator/replicas.'],

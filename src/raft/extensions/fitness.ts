@@ -46,9 +46,12 @@ export function isUnfit({ unfit }: RaftState, time: Time): boolean {
   return unfit !== null && time.nowMs < unfit.untilMs;
 }
 
-/** Returns how much longer an unfit node waits: T after one failure, and up to 15 T after several in a row. */
-export function extraWaitMs(state: RaftState, time: Time): number {
-  return isUnfit(state, time) ? (2 ** Math.min(4, state.unfit?.failures ?? 0) - 1) * state.timeoutMs : 0;
+/**
+ * Returns how much longer an unfit node waits: T after one failure in a row, then 3, 7 and 15 T. By default, it stops at
+ * 3 T, which covers a round trip and a stall. A leader that waited longer for its quorum would only delay a failover.
+ */
+export function extraWaitMs(state: RaftState, time: Time, limit = 2): number {
+  return isUnfit(state, time) ? (2 ** Math.min(limit, state.unfit?.failures ?? 0) - 1) * state.timeoutMs : 0;
 }
 
 /**
@@ -59,5 +62,5 @@ export function takeHoldBackMs(state: RaftState, time: Time): number {
   const { commitIndex, currentTerm, id, log, termLeader, unfit } = state;
   if (unfit === null || unfit.heldTerm === currentTerm) return 0;
   state.unfit = { ...unfit, heldTerm: currentTerm };
-  return termLeader !== id && termAt(log, commitIndex) === currentTerm ? 0 : extraWaitMs(state, time);
+  return termLeader !== id && termAt(log, commitIndex) === currentTerm ? 0 : extraWaitMs(state, time, 4);
 }

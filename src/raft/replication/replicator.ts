@@ -176,9 +176,10 @@ export function resendIfLost(turn: Turn, peer: Progress): void {
   // Cap the estimate at the election timeout, because a longer time is due to a stall or a slow disk.
   const { timeoutMs } = turn.state;
   const typicalMs = Math.min(timeoutMs, Math.max(repliedInMs, ...samplesOf(turn.state, peer.id)));
-  // A reply waits for two writes: the peer's before it is sent, and the leader's before it is read.
+  // A reply waits for two writes: the peer's before it is sent, and the leader's before it is read. An early
+  // copy would cost a slow peer one more write. The cap is for a latency that a past stall has left.
   const writesMs = writeMsOf(turn.state, peer.id) + writeMsOf(turn.state, turn.state.id);
-  const disksMs = Math.min(writesMs, 2 * quorumWriteTimeoutMs(turn.state) + timeoutMs);
+  const disksMs = Math.min(writesMs, 2 * quorumWriteTimeoutMs(turn.state) + 10 * timeoutMs);
   const lateMs = 2 * Math.max(typicalMs, disksMs) + oldest.bytes / slowestBytesPerMs;
   if (turn.time.nowMs - oldest.sentMs > lateMs + peer.linkPatienceMs) resume(turn, peer);
 }

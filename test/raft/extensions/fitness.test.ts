@@ -78,7 +78,7 @@ for (const [title, ending, forMs] of endings) {
 test('the extra wait grows with each failure, up to 15 T', (t) => {
   const node = leader();
   for (const timeouts of [1, 3, 7, 15, 15])
-    t.is(extraWaitMs(judge(failed, node).state, node.time), timeouts * T);
+    t.is(extraWaitMs(judge(failed, node).state, node.time, 4), timeouts * T);
 });
 
 test('a leader that has failed lets the others campaign first, once', (t) => {
