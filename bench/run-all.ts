@@ -32,6 +32,7 @@ const alone = new Set([
   'overload.js',
   'peers.js',
   'replicas.js',
+  'slow-leader.js',
   'soak.js',
   'cpu-starvation.js',
   'starved-replicas.js',

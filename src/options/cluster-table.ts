@@ -3,8 +3,8 @@ import { memoryStoreMb } from '../base/limits.js';
 
 export const clusterTable = {
   /**
-   * The set of protocol features. `'standard'` enables all of `rules`. `'vanilla'` is Raft as described in
-   * the paper.
+   * The set of protocol features. `'standard'` enables all of `rules` but `slowLeaderHandover`. `'vanilla'` is
+   * Raft as described in the paper.
    *
    * @default 'standard'
    */

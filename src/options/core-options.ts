@@ -178,7 +178,8 @@ export const coreTable = {
    * Number of election timeouts that a leader waits without replies from a quorum before it steps down. At
    * least 1. After one timeout the follower leases have expired and it yields to any candidate, so a higher value
    * delays failover only if no other node can campaign. It prevents false elections when a busy CPU or disk delays
-   * replies beyond a short timeout.
+   * replies beyond a short timeout. A leader waits longer if its quorum needs a slow disk, or if it was elected again
+   * after it failed as leader.
    *
    * @default 1; 3 if the election timeout is adaptive or below 75 ms
    */
@@ -234,7 +235,8 @@ export const coreTable = {
   /**
    * Leadership priority by voter id, such as `{ n1: 2, n2: 1 }`. The leader transfers leadership to a voter
    * with a higher priority once that voter has been up to date for ten election timeouts, unless its links or its disk
-   * are too slow to keep the lead. The wait doubles each time that the voter loses the lead at once.
+   * are too slow to keep the lead. A voter that has failed as leader is passed over, for a time that doubles with each
+   * failure.
    *
    * @default 0 for every voter
    */

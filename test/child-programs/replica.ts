@@ -4,7 +4,7 @@
  * It prints `ready`, `leads TERM MS`, `lost TERM MS REASON`, and `follows NODE MS` when a node finds a leader. Times
  * are on the clock that all processes share. With `"counts": true` it keeps writing and prints
  * `acknowledged CLIENT NUMBER MS`. With `"shutdownMs"` it runs a `lead` callback, which prints `done TERM MS` that long
- * after its signal aborts.
+ * after its signal aborts. With `"onlyVotes": true` it never asks for a leader lease.
  *
  * It reads commands from stdin: `block MS` blocks the main thread, `status` prints `status JSON`, `members JSON` changes
  * the membership and prints `changed`, `calendar MS` sets the wall clock forward, `fail` makes the `lead` callback
@@ -22,10 +22,12 @@ import type InOrder from '../state-machines/in-order.js';
 
 const {
   counts = false,
+  onlyVotes = false,
   shutdownMs,
   ...options
 } = JSON.parse(process.argv[2] ?? '') as ReplicaOptions & {
   counts?: boolean;
+  onlyVotes?: boolean;
   shutdownMs?: number;
 };
 
@@ -71,6 +73,7 @@ async function work(mandate: Mandate): Promise<void> {
 }
 
 async function lead(): Promise<void> {
+  if (onlyVotes) return;
   if (shutdownMs === undefined) for await (const mandate of replica.leadership()) report(mandate);
   else await replica.lead(work).catch(({ message }: Error) => say('failed', message));
 }

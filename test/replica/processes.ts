@@ -25,6 +25,7 @@ export interface Leadership {
 
 type Options = Partial<ReplicaOptions> & {
   readonly counts?: boolean;
+  readonly onlyVotes?: boolean;
   readonly shutdownMs?: number;
   /** The program to run, for a replica of another version. */
   readonly program?: string;
@@ -52,7 +53,7 @@ export const endlessLeases = {
 
 export class Processes implements AsyncDisposable {
   static readonly ids: readonly string[] = ['a', 'b', 'c'];
-  readonly ids: readonly string[] = Processes.ids;
+  readonly ids: readonly string[];
   readonly path: string;
   /** A start can add several, because a competing candidate's term may depose the first leader. */
   readonly leaderships: Leadership[] = [];
@@ -73,6 +74,7 @@ export class Processes implements AsyncDisposable {
     credentials: ReadonlyMap<string, Credentials>,
     folder: Awaited<ReturnType<typeof temporaryFolder>>,
   ) {
+    this.ids = [...credentials.keys()];
     this.#options = options;
     this.#places = places;
     this.credentials = credentials;
@@ -85,13 +87,13 @@ export class Processes implements AsyncDisposable {
     return Object.fromEntries(Processes.ids.map((id, at) => [id, { address: `127.0.0.1:${ports[at]}` }]));
   }
 
-  /** Prepares three processes with mutual TLS, without starting them. */
+  /** Prepares a process for each place, three by default, with mutual TLS, without starting them. */
   static async create(options: Options = {}, places?: Readonly<Record<string, Place>>): Promise<Processes> {
     const authority = await makeAuthority('g', 1);
     const credentials = new Map<string, Credentials>();
-    for (const id of Processes.ids)
-      credentials.set(id, await makeCredentials(authority, { group: 'g', id, days: 1 }));
     const found = places ?? (await Processes.onThisMachine());
+    for (const id of Object.keys(found))
+      credentials.set(id, await makeCredentials(authority, { group: 'g', id, days: 1 }));
     return new Processes(options, found, credentials, await temporaryFolder());
   }
 
