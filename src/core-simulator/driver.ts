@@ -81,13 +81,18 @@ export class Driver {
     node.stalledUntilNs = 0;
     if (!rules.drainBeforeSuspect) this.#expireFirst(node);
     const seen = node.port.splice(0);
+    const isWritten = seen.some(({ type }) => type === 'written');
     for (const event of seen) {
-      if (event.type === 'deliver' || event.type === 'exitNotice') node.mailbox.offer(this.arrivalOf(event));
+      if (event.type === 'deliver' || event.type === 'exitNotice') {
+        // Heartbeats overtake a write that is still pending, as in the actor.
+        if (node.suspended === null || isWritten) node.mailbox.offer(this.arrivalOf(event));
+        else this.accept(node, this.arrivalOf(event));
+      }
       if (event.type === 'timer' && event.timer !== null) node.timers[event.timer].queuedNs = -1;
     }
     for (const { wanted } of Object.values(node.timers)) if (wanted !== null) this.#arm(node, wanted);
     for (const event of seen) if (event.type === 'saved') this.finishSaving(event);
-    if (seen.some(({ type }) => type === 'written')) this.finishWrite(node);
+    if (isWritten) this.finishWrite(node);
     else if (node.suspended === null) this.#takeTurns(node, node.mailbox.take());
   }
 

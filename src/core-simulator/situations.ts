@@ -124,9 +124,9 @@ export const situations: readonly Situation[] = [
     shape: 'the leader is cut off, and the only node that reaches a quorum lacks a committed entry',
     source: omniPaxos,
     nodes: 5,
-    // No Raft variant recovers here: the node that reaches a quorum lacks an entry, and the nodes that have
+    // Only `voterSendsEntries` helps: the node that reaches a quorum lacks an entry, and the nodes that have
     // it reach no quorum.
-    expected: row('livelock', 'deadlock', 'deadlock', 'deadlock'),
+    expected: row('livelock', 'deadlock', 'deadlock', 'recover'),
     prepare: (world, leader, [hub]) => {
       if (hub === undefined) return;
       cut(world, leader, hub);

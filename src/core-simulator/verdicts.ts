@@ -15,10 +15,16 @@ type Profile = keyof NonNullable<Situation['expected']>;
 /** The protocol profiles that are compared under partial partitions. */
 export const comparedProfiles: Readonly<Record<Profile, Rules>> = Object.freeze({
   vanilla: vanillaRules,
-  'pre-vote only': { ...standardRules, lease: false, quorumCheck: false, exitNotice: false },
+  'pre-vote only': {
+    ...standardRules,
+    lease: false,
+    quorumCheck: false,
+    exitNotice: false,
+    voterSendsEntries: false,
+  },
   // This profile can leave a group without a leader forever, which the comparison demonstrates. Option
   // validation rejects it elsewhere.
-  'pre-vote + lease': { ...standardRules, quorumCheck: false, exitNotice: false },
+  'pre-vote + lease': { ...standardRules, quorumCheck: false, exitNotice: false, voterSendsEntries: false },
   standard: { ...standardRules, exitNotice: false },
 });
 

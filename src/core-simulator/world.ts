@@ -285,7 +285,8 @@ export class World {
     if (this.#interceptor !== null && event.message !== null)
       event.message = this.#interceptor.receive(node, event.message);
     if (node.stalledUntilNs === 0 && type !== 'resume') this.#lag(node);
-    if (node.stalledUntilNs > this.#timeline.nowNs) node.port.push(event);
+    // An event at the very end of a stall waits for `resume` too, or the running clock would jump back after it.
+    if (node.stalledUntilNs > (type === 'resume' ? this.#timeline.nowNs : 0)) node.port.push(event);
     else if (type === 'resume') this.#driver.resume(node);
     else if (type === 'written') this.#driver.finishWrite(node);
     else if (type === 'saved') this.#driver.finishSaving(event);

@@ -53,3 +53,13 @@ for (const fault of causes) {
     t.is(run({ faults: [fault, [2, 'crash']] }, 8000, true).leaders.length, 1);
   });
 }
+
+for (const [what, seed] of [
+  ['a fast voter refuses, so that the vote needs a slow disk', 1_314_049_662],
+  ['the election of the healthy nodes takes longer than 15 T', 1_314_049_002],
+  ['the needed follower stalls during its slow writes', 1_314_048_893],
+  ['a timer is due at the very end of a stall', 1_314_049_964],
+] as const)
+  test(`regression: writes resume if ${what}`, (t) => {
+    t.true(run(drawPartialCase(seed), 90_000).writes.length > 10);
+  });

@@ -197,7 +197,7 @@ test('the headline of the partial partitions counts the deadlocks and livelocks 
   const [headline] = partitionsReport(judged).blocks;
   t.regex(
     headline?.type === 'sentence' ? headline.text : '',
-    /^In 48 cases, the simulation found 9 deadlocks and 4 livelocks\. The standard profile recovers from 11 of 12 /u,
+    /^In 48 cases, the simulation found 8 deadlocks and 4 livelocks\. The standard profile recovers from 12 of 12 /u,
   );
 });
 

@@ -51,7 +51,7 @@ export function quorumWriteTimeoutMs(state: RaftState): number {
   if (state.slowWrites === null) return 0;
   const { currentTerm, leadership, log, options, responsive, role, timeoutMs } = state;
   const slowestMs = options.rules.preVote ? Math.max(...Object.values(state.slowWrites)) : 0;
-  // A follower cannot tell who replies, so it waits longer after each further term that has brought no entry.
+  // A voter that replies may refuse, and a follower cannot tell who replies. Each term without an entry adds to the wait.
   const grownMs = Math.min(slowestMs, timeoutMs * (3 ** (currentTerm - lastPositionOf(log).term - 1) - 1));
   if (role === 'follower') return timeoutOf(state, () => grownMs);
   const newestMs = Math.max(...(leadership?.peers ?? []).map(({ contact }) => contact?.nowMs ?? 0));
@@ -59,7 +59,7 @@ export function quorumWriteTimeoutMs(state: RaftState): number {
     ({ contact }) => (contact ?? leadership.since).nowMs > newestMs - timeoutMs,
   );
   const replying = peers?.map(({ id }) => id) ?? responsive;
-  return timeoutOf(state, (id) => (id === state.id || replying.includes(id) ? 0 : slowestMs));
+  return timeoutOf(state, (id) => (id === state.id || replying.includes(id) ? grownMs : slowestMs));
 }
 
 /**

@@ -47,7 +47,7 @@ export function isUnfit({ unfit }: RaftState, time: Time): boolean {
 }
 
 /**
- * Returns how much longer an unfit node waits: T after one failure in a row, then 3, 7 and 15 T. By default, it stops at
+ * Returns how much longer an unfit node waits: T after one failure in a row, then 3 T, 7 T and so on. By default, it stops at
  * 3 T, which covers a round trip and a stall. A leader that waited longer for its quorum would only delay a failover.
  */
 export function extraWaitMs(state: RaftState, time: Time, limit = 2): number {
@@ -62,5 +62,7 @@ export function takeHoldBackMs(state: RaftState, time: Time): number {
   const { commitIndex, currentTerm, id, log, termLeader, unfit } = state;
   if (unfit === null || unfit.heldTerm === currentTerm) return 0;
   state.unfit = { ...unfit, heldTerm: currentTerm };
-  return termLeader !== id && termAt(log, commitIndex) === currentTerm ? 0 : extraWaitMs(state, time, 4);
+  // Beside a slow disk, the others need longer for their election.
+  const waitMs = extraWaitMs(state, time, state.slowWrites === null ? 4 : 6);
+  return termLeader !== id && termAt(log, commitIndex) === currentTerm ? 0 : waitMs;
 }

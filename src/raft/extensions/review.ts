@@ -20,13 +20,11 @@ export function reviewLeadership(turn: Turn, leadership: Leadership): void {
   const { state, time } = turn;
   if (time.nowMs - (state.preferredTransfers?.lastMs ?? 0) > 2 * longestWaitMs)
     state.preferredTransfers = null;
-  const delayMs = state.options.rules.slowLeaderHandover ? sampleDelay(state, time) : 0;
+  if (state.options.rules.slowLeaderHandover) sampleDelay(state, time);
   for (const peer of leadership.peers) {
     // The wait of a willing replica runs in advance, because this node's service can become unwilling at any time.
     const isWanted = (state.isReplica && peer.isWilling) || isPreferred(turn, peer);
     peer.readySinceMs = isWanted && isReady(turn, peer) ? (peer.readySinceMs ?? time.nowMs) : null;
-    peer.fasterSinceMs =
-      delayMs > 0 && isMuchFaster(state, peer, delayMs) ? (peer.fasterSinceMs ?? time.nowMs) : null;
   }
   if (state.transfer !== null || state.service.will === 'shuttingDown') return;
   if (!leadership.peers.some((peer) => reasonFor(turn, leadership, peer))) return;
@@ -34,7 +32,7 @@ export function reviewLeadership(turn: Turn, leadership: Leadership): void {
     const reason = reasonFor(turn, leadership, peer);
     if (reason === null || peer.heartbeatsAnswered === 0 || !isReady(turn, peer)) continue;
     // Restart the waits, so that a failed transfer is not retried at once. Proposals are held during each attempt.
-    peer.readySinceMs = peer.fasterSinceMs = null;
+    [peer.readySinceMs, state.delay.slowMs] = [null, 0];
     return beginTransfer(turn, peer, null, reason);
   }
 }
@@ -56,7 +54,7 @@ function reasonFor(turn: Turn, { since }: Leadership, peer: Progress): TransferR
   if (unapplied > 0 && yieldsLeadership && nowMs - since.nowMs >= timeoutMs) return 'behind';
   if (isSteady && isPreferred(turn, peer)) return 'priority';
   if (!peer.isWilling && service.will === 'willing') return null;
-  return nowMs - (peer.fasterSinceMs ?? nowMs) >= steadyMs ? 'slow' : null;
+  return turn.state.delay.slowMs >= steadyMs && isMuchFaster(turn.state, peer) ? 'slow' : null;
 }
 
 function isPreferred({ state }: Turn, peer: Progress): boolean {

@@ -13,12 +13,17 @@ import { roundTripBetween } from './distances.js';
 const minGainMs = 5;
 
 /** Updates this node's delay with a heartbeat, and returns it. */
-export function sampleDelay({ delay, flushMs, leadership }: RaftState, { nowMs, runningMs }: Time): number {
-  delay.stallMs = smooth(delay.stallMs, nowMs - runningMs - delay.lostMs);
+export function sampleDelay(state: RaftState, time: Time): number {
+  const { delay, flushMs, leadership, timeoutMs } = state;
+  const passedMs = time.nowMs - delay.at.nowMs;
+  delay.stallMs = smooth(delay.stallMs, passedMs - (time.runningMs - delay.at.runningMs));
   // Only finished work is a sample, so one slow call counts once, however long it takes.
   if (delay.applyMs !== null)
     delay.workMs = smooth(delay.workMs, delay.applyMs + (leadership?.commitMs ?? flushMs));
-  [delay.lostMs, delay.applyMs] = [nowMs - runningMs, null];
+  // The time counts down instead of starting over, because a throttled replica loses its lease and is elected again.
+  const sign = leadership?.peers.some((peer) => isMuchFaster(state, peer)) ? 1 : -1;
+  delay.slowMs = leadership === null ? 0 : Math.max(0, delay.slowMs + sign * Math.min(passedMs, timeoutMs));
+  [delay.at, delay.applyMs] = [time, null];
   return delay.stallMs + delay.workMs;
 }
 
@@ -27,11 +32,11 @@ function smooth(meanMs: number, sampleMs: number): number {
   return Math.max(0, meanMs + (Math.min(sampleMs, 8 * meanMs + 2 * minGainMs) - meanMs) / 16);
 }
 
-/** Whether a peer would commit in less than half the leader's `delayMs`, with a quorum that excludes the leader. */
-export function isMuchFaster({ leadership, log }: RaftState, peer: Progress, delayMs: number): boolean {
+/** Whether a peer would commit in less than half the leader's time, with a quorum that excludes the leader. */
+export function isMuchFaster({ delay, leadership, log }: RaftState, peer: Progress): boolean {
   const quorumMs = -quorumValue(configurationInForce(log).configuration, (id) => {
     const other = leadership?.peers.find((each) => each.id === id);
     return other === peer ? 0 : -roundTripBetween(peer, other) - (other?.delayMs ?? 0);
   });
-  return 2 * (peer.delayMs + quorumMs) + minGainMs < delayMs;
+  return 2 * (peer.delayMs + quorumMs) + minGainMs < delay.stallMs + delay.workMs;
 }

@@ -78,9 +78,8 @@ export interface Progress {
   isUnfit: boolean;
   /** The delay that the peer adds to a write (`slow-leader.ts`), or infinity if it reports none. */
   delayMs: number;
-  /** Since when the peer has been ready to lead, and much faster than the leader, on the `now` clock (`review.ts`). */
+  /** Since when the peer has been ready to lead, on the `now` clock (`review.ts`). */
   readySinceMs: number | null;
-  fasterSinceMs: number | null;
   /** The worst heartbeat gap that the peer has reported. Used only with an adaptive election timeout. */
   heard: Peak;
   /** The number of heartbeats of this term that the peer has replied to. */
@@ -133,7 +132,6 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     isUnfit: false,
     delayMs: Infinity,
     readySinceMs: null,
-    fasterSinceMs: null,
     heard: noPeak,
     heartbeatsAnswered: 0,
     successorWaitMs: null,

@@ -56,6 +56,8 @@ const ruleRows: Readonly<Record<string, Omit<Row, 'set'>>> = {
   restartWait: world,
   drainBeforeSuspect: world,
   controlLane: world,
+  voterSendsEntries: world,
+  slowLeaderHandover: world,
 };
 
 export const rows: Readonly<Record<string, Row>> = {
@@ -120,7 +122,10 @@ export const rows: Readonly<Record<string, Row>> = {
   ...Object.fromEntries(
     Object.keys(standardRules).map((rule) => [
       `rules.${rule}`,
-      inCluster({ rules: { [rule]: rule === 'exitNotice' } }, ruleRows[rule] ?? { shows: 'crash' }),
+      inCluster(
+        { rules: { [rule]: rule === 'exitNotice' || rule === 'slowLeaderHandover' } },
+        ruleRows[rule] ?? { shows: 'crash' },
+      ),
     ]),
   ),
   profile: inCluster(

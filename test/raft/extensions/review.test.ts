@@ -143,6 +143,11 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
     { setup: { options: { priorities: { n3: 1 } } }, n3: { isUnfit: true }, delayMs: 50 },
     'none',
   ],
+  [
+    'a slow leader with one faster peer',
+    { ...slow, n2: { delayMs: 1, isUnfit: true } },
+    'slow to n3 after 10 T',
+  ],
   ['a slow leader with slow peers', { ...slow, ...both({ delayMs: 20 }) }, 'none'],
   ['a slow, willing leader with unwilling peers', { ...slow, ...both({ isWilling: false }) }, 'none'],
 ];
@@ -150,12 +155,15 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
 for (const [title, situation, transfer] of situations)
   test(`${title}: the transfer is ${transfer}`, (t) => void t.is(run(situation), transfer));
 
-for (const [reason, situation] of Object.entries<Situation>({ priority, slow })) {
-  test(`an interruption restarts the wait for the reason ${reason}`, (t) => {
+for (const [reason, situation, timeouts] of [
+  ['priority', priority, 10],
+  ['slow', slow, 5],
+] as const) {
+  test(`an interruption sets back the wait for the reason ${reason}`, (t) => {
     const node = start(situation);
     run(situation, node, 6);
     run(both(halted), node, 1);
-    t.regex(run(situation, node), /after 10 T/u);
+    t.regex(run(situation, node), new RegExp(`after ${timeouts} T`, 'u'));
   });
 }
 
@@ -197,4 +205,17 @@ test('regression: a transfer to any voter takes an unfit one before one that lac
   const node = start(situation);
   run(situation, node, 1);
   t.like(node.transfer().replies[0], { type: 'handedOver', to: 'n3' });
+});
+
+test('regression: a slow leader that is elected again does not start its wait over', (t) => {
+  const first = start(slow);
+  run(slow, first, 6);
+  const again = start(slow);
+  again.state.delay.slowMs = first.state.delay.slowMs;
+  t.regex(run(slow, again), /^slow to n2 after [45] T/u);
+});
+
+test('a slow leader passes over a first successor that is no faster', (t) => {
+  const setup = { ...slow.setup, voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
+  t.is(run({ ...slow, setup, n2: { delayMs: 40 } }), 'slow to n3 after 10 T');
 });

@@ -49,9 +49,10 @@ for (const [ownMs, otherMs, linkMs, limitMs] of [
     const [peer, other] = state.leadership?.peers ?? [];
     assert.ok(peer !== undefined && other !== undefined);
     peer.distance = other.distance = { leaderMs: linkMs, jitterMs: 0, quorumMs: linkMs };
-    t.false(isMuchFaster(state, peer, 1e9), 'an older release reports no delay');
+    const beats = (workMs: number) => isMuchFaster({ ...state, delay: { ...state.delay, workMs } }, peer);
+    t.false(beats(1e9), 'an older release reports no delay');
     [peer.delayMs, other.delayMs] = [ownMs, otherMs];
-    t.false(isMuchFaster(state, peer, limitMs));
-    t.true(isMuchFaster(state, peer, limitMs + 1));
+    t.false(beats(limitMs));
+    t.true(beats(limitMs + 1));
   });
 }
