@@ -9,6 +9,7 @@ import { optionLines, refuseOption, type OptionLine, type OptionTable } from '..
 import { stderrLine } from './exit.js';
 import { parseFlagValue } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';
+import { parseRules } from './rule-flag.js';
 
 /** The definition of one subcommand. */
 export interface CommandSpec extends HelpSpec {
@@ -61,7 +62,7 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
             ? `to be called as \`electorate ${usage}\``
             : 'to be followed only by flags (separate list values with commas and no spaces, as in --nodes 3,5, and quote a value with spaces)',
         );
-      const typed = takesLists === true ? combinationsOf(command.opts()) : [command.opts()];
+      const typed = takesLists === true ? combinationsOf(withRules(command.opts())) : [command.opts()];
       const [options = {}, ...others] = typed.map((flags) => typedOptions(table, flags));
       await spec.run([options, ...others], command.args);
     } catch (error) {
@@ -141,6 +142,20 @@ class ValueList {
     this.flag = flag;
     this.values = values;
   }
+}
+
+/** Replaces `--rule` with one entry per rule, as if each rule had a flag of its own. */
+function withRules(flags: Options): Options {
+  return Object.fromEntries(
+    Object.entries(flags).flatMap(([flag, value]) =>
+      flag === 'rule'
+        ? [...parseRules(value as string[], flags)].map(([name, values]) => [
+            name,
+            values.length === 1 ? values[0] : new ValueList(`--rule ${name}`, values),
+          ])
+        : [[flag, value]],
+    ),
+  ) as Options;
 }
 
 /**

@@ -16,6 +16,7 @@ import { measureSystems } from '../systems/measure.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
 import { csvOption, outputTable } from './output/output.js';
+import { ruleOption } from './rule-flag.js';
 import { runAndReport } from './run-experiment.js';
 
 interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {
@@ -83,6 +84,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     glossary: { 'Faults (what --fault does to the leader)': faultGlossary },
     options: {
       ...benchTable,
+      rule: ruleOption,
       system: systemOption,
       page: pageOption,
       failAbove: limitsOption('200ms (the p50) or p99=250ms'),
@@ -109,10 +111,12 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
   stress: {
     description:
       'Creates CPU, memory or disk contention, counts false elections (a healthy leader is replaced), ' +
-      'and identifies the thread that caused each one. Takes under three minutes. Options accept comma-separated lists, such as --election-timeout 50,150.',
+      'and identifies the thread that caused each one. Takes under three minutes. Options accept comma-separated lists, such as --election-timeout 50,150. ' +
+      'With @leader, @follower, @n1 or @all, the loads quota, burners and stop hit each node separately.',
     examples: [
       'stress',
-      'stress --contention quota:50 --election-timeout 25,50,100,200',
+      'stress --contention quota:10@leader+burners:1@leader --election-timeout 50,150',
+      'stress --contention stop:90/100@leader --rule slowLeaderHandover=off,on',
       'stress --contention burners:4x --fail-above false-elections=0',
       'stress --contention burners:4x,stop:400/2000 --runs 5 --recovery',
       'stress --contention quota:50+burners:2 --fault crash',
@@ -121,12 +125,11 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'Contention types (combine them with +)': Object.values(contentions).map(
         ({ forms, about }) => [forms.join(', '), about] as const,
       ),
-      'Faults (what --fault does to the leader)': faultGlossary.filter(
-        ([name]) => name !== 'kill' && !faults[name].bringsNodes,
-      ),
+      'Faults (what --fault does to the leader)': faultGlossary.filter(([name]) => !faults[name].bringsNodes),
     },
     options: {
       ...stressOptionTable,
+      rule: ruleOption,
       name: cellOptionTable['name'] as OptionSpec,
       failAbove: limitsOption('false-elections=0,client-wait=500ms'),
       csv: csvOption,
@@ -195,7 +198,7 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
     return {
       ...experiment,
       usage: name,
-      cumulative: ['--fail-above'],
+      cumulative: ['--fail-above', '--rule'],
       options: { ...table, ...('cluster' in table ? clusterTable : {}), ...outputTable },
       defaultTexts: {
         '--exit-notice': 'off',

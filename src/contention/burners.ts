@@ -57,7 +57,7 @@ export async function burnInThreads(count: number, nice: number): Promise<Runnin
 }
 
 /** Like {@link burnInThreads}, with one process per burner. */
-export function burnInProcesses(count: number, nice: number): Promise<RunningLoad> {
+export function burnInProcesses(count: number, nice: number): Promise<Neighbours> {
   return startNeighbours(count, { type: 'burn', forMs: spinMs, restMs: 0 }, nice);
 }
 
@@ -65,6 +65,7 @@ export function burnInProcesses(count: number, nice: number): Promise<RunningLoa
 type Priority = number | 'realtime';
 
 export interface Neighbours extends RunningLoad {
+  readonly pids: readonly number[];
   /** Returns the total number of flushes by all of the processes. */
   readonly flushes: () => number;
 }
@@ -101,7 +102,7 @@ export async function startNeighbours(
       stdout.on('data', ({ length }: Buffer) => (flushes += length));
       stdin.write('begin\n');
     }
-    return { end, flushes: () => flushes };
+    return { end, pids: children.flatMap(({ pid }) => pid ?? []), flushes: () => flushes };
   } catch (error) {
     await end();
     throw error;

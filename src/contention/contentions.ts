@@ -12,6 +12,7 @@ import type { NodeId } from '../raft/brands.js';
 import { counted, inMs } from '../text/format.js';
 import { spin } from './burn.js';
 import { burnInProcesses, burnInThreads, startNeighbours, type Neighbours } from './burners.js';
+import { burnersOn } from './containers/container-loads.js';
 import { allHave, eachOf, minShare, minBusyMs, waitEvidence, writeEvidence } from './evidence.js';
 import type { LoadGenerator } from './load-generator.js';
 import {
@@ -24,6 +25,7 @@ import {
   refuse,
   dutyCycleOf,
   dutyCycleText,
+  targetText,
   untargeted,
   type Level,
 } from './level.js';
@@ -53,7 +55,13 @@ export const contentions: Readonly<Record<string, Kind>> = {
   burners: {
     forms: ['burners:4', 'burners:2x@nice5'],
     about: 'busy-looping threads in the same process; 2x means two per CPU',
-    read: (level) => burners('burners', burnInThreads, level),
+    read: (level) => {
+      if (level.target === null || /^nice[-+.\d]*$/u.test(level.target))
+        return burners('burners', burnInThreads, level);
+      const [count, nodes] = [countOf(level), nodesOf(level, null)];
+      const text = `burners:${count}${targetText(nodes)}`;
+      return { kind: 'burners', text, takes: 'processor', ...burnersOn(nodes, count) };
+    },
   },
   processes: {
     forms: ['processes:2x'],
@@ -103,7 +111,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
         );
       return {
         kind: 'starve',
-        text: `starve:${count}${nodes === 'all' ? '@all' : nodesText(nodes)}`,
+        text: `starve:${count}${targetText(nodes)}`,
         nodes,
         takes: 'processor',
         refusal: async () =>
@@ -121,7 +129,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
       const [cycle, nodes] = [dutyCycleOf(level), nodesOf(level, null)];
       return {
         kind: 'hog',
-        text: `hog:${dutyCycleText(cycle)}${nodes === 'all' ? '@all' : nodesText(nodes)}`,
+        text: `hog:${dutyCycleText(cycle)}${targetText(nodes)}`,
         nodes,
         takes: 'processor',
         begin: ({ cluster, nodes: ids }) => burden(cluster, ids, { type: 'hog', ...cycle }),
@@ -322,7 +330,23 @@ export function readContention(text: string, cores: number = availableParallelis
       refuseOption('contention', written, `to have \`${generator.kind}\` at most once per target`);
     }
   }
+  const [shared, own] = ['hold', 'beginIn'].map((way) =>
+    generators.find((each) => way in each && each.kind !== 'stop'),
+  );
+  if (shared !== undefined && own !== undefined) {
+    const remedy = shared.kind === 'quota' ? 'give the quota a target too' : 'use stop instead of freeze';
+    refuseOption(
+      'contention',
+      written,
+      `not to combine ${own.text} with one cgroup around all nodes (${remedy})`,
+    );
+  }
   return { text: written, generators };
+}
+
+/** Whether a load acts on the processes of single nodes, so that each node needs its own. */
+export function needsProcesses({ generators }: Contention): boolean {
+  return generators.some((generator) => 'beginIn' in generator);
 }
 
 /**

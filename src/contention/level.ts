@@ -95,6 +95,29 @@ export function nodesText(nodes: NodeChoice): string {
   return `@${typeof nodes === 'string' ? nodes : nodes.join(':')}`;
 }
 
+/** Like {@link nodesText}, for a load whose default is not `@all`. */
+export function targetText(nodes: NodeChoice): string {
+  return nodes === 'all' ? '@all' : nodesText(nodes);
+}
+
+/** Resolves a target to node ids. `follower` is the first node that is not the leader. */
+export function chosenNodes(
+  choice: Exclude<NodeChoice, 'current-leader'>,
+  leader: NodeId,
+  ids: readonly NodeId[],
+): readonly NodeId[] {
+  switch (choice) {
+    case 'all':
+      return ids;
+    case 'leader':
+      return [leader];
+    case 'follower':
+      return ids.filter((id) => id !== leader).slice(0, 1);
+    default:
+      return choice;
+  }
+}
+
 export function amountOf(level: Level, unit: string, max: number): number {
   const amount = numberOf(level.amount);
   return amount > 0 && amount <= max ? amount : refuse(level, `to be above 0 and up to ${max} ${unit}`);

@@ -1,12 +1,13 @@
 /** The type of one part of a contention: a load that competes with a cluster for CPU time, memory or disk. */
 import type { Cluster } from '../cluster/cluster.js';
 import type { NodeId } from '../raft/brands.js';
+import type { NodeContainer } from './containers/node-container.js';
 import type { NodeChoice } from './level.js';
 import type { RunningLoad } from './running-load.js';
 import type { Pressure, Evidence } from './pressure.js';
 import type { Watchdog } from '../cluster/watchdog.js';
 
-/** The resource that a load takes away. `all` means that the whole process is paused. */
+/** The resource that a load takes away. `all` means that a process is paused. */
 export type Resource = 'processor' | 'disk' | 'all';
 
 export type LoadGenerator = {
@@ -35,7 +36,30 @@ export type LoadGenerator = {
    * process starts its threads.
    */
   | { readonly hold: (held: HeldProcess) => Promise<ExternalLoad> }
+  | ContainerLoad
 );
+
+/** A load that acts from outside on single nodes, each of which needs a process of its own. */
+export interface ContainerLoad {
+  readonly nodes: NodeChoice;
+  /** Starts the load on one node. */
+  readonly beginIn: (container: NodeContainer, context: ContainerContext) => Promise<RunningLoad>;
+  /** Decides whether the load took effect on its `targets`, after it has ended. */
+  readonly evaluateIn: (run: {
+    readonly targets: readonly NodeContainer[];
+    readonly all: readonly NodeContainer[];
+    readonly durationMs: number;
+  }) => Evidence;
+}
+
+interface ContainerContext {
+  /** The seed for random intervals. */
+  readonly seed: number;
+  /** The position of this node among the targets, from 0 to below 1. */
+  readonly phase: number;
+  /** Aborts when the whole contention ends. */
+  readonly ended: AbortSignal;
+}
 
 interface LoadContext {
   readonly cluster: Cluster;

@@ -1,8 +1,8 @@
 /**
- * Samples the scheduler statistics of this process's threads. It runs in its own thread, so that it keeps
+ * Samples the scheduler statistics of the cluster's threads. It runs in its own thread, so that it keeps
  * sampling while the main thread is blocked.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../base/time/clock.js';
@@ -71,6 +71,8 @@ export function runSampler(port: MessagePort): void {
 interface Watched {
   readonly threadId: number;
   readonly reading: Reading;
+  /** The run-queue waits of the other threads of the node's process, if it has its own. */
+  readonly siblings: readonly Counter[];
   last: ThreadTimes;
   /** The thread's CPU time, including that of earlier threads with the same name. */
   ranMs: number;
@@ -105,24 +107,32 @@ export class PressureSampler {
 
   /**
    * Starts tracking a thread. Its times count from the start of the sampler, or from its own start if that is
-   * later.
+   * later. The times of a thread in another process count from this call.
    */
   name(thread: string, threadId: number): void {
     const earlier = this.#watched.get(thread);
     if (earlier?.threadId === threadId) return;
     earlier?.reading[Symbol.dispose]();
+    for (const counter of earlier?.siblings ?? []) counter[Symbol.dispose]();
     this.#others.get(threadId)?.[Symbol.dispose]();
     this.#others.delete(threadId);
     const { ranMs, waitedMs } = earlier ?? none;
+    const isOwn = existsSync(join(this.#files.tasks, String(threadId)));
+    // `/proc/TID/task` lists all threads of that thread's process.
+    const tasks = isOwn ? this.#files.tasks : join(this.#files.tasks, '../..', String(threadId), 'task');
+    const foreign = isOwn ? null : readTasks(tasks);
     this.#watched.set(thread, {
       threadId,
-      reading: new Reading(join(this.#files.tasks, String(threadId), 'schedstat')),
-      last: this.#before?.get(threadId) ?? none,
+      reading: new Reading(join(tasks, String(threadId), 'schedstat')),
+      siblings: [...(foreign?.keys() ?? [])]
+        .filter((id) => id !== threadId)
+        .map((id) => new Counter(join(tasks, String(id), 'schedstat'), parseWaitedMs)),
+      last: (foreign ?? this.#before)?.get(threadId) ?? none,
       ranMs,
       waitedMs,
     });
     // A restarted node has also started a new thread that writes its log.
-    if (this.#before?.has(threadId) === false) this.#watchOthers(readTasks(this.#files.tasks));
+    if (isOwn && this.#before?.has(threadId) === false) this.#watchOthers(readTasks(this.#files.tasks));
   }
 
   sample(): void {
@@ -149,7 +159,7 @@ export class PressureSampler {
     this.#samples.push({
       atMs,
       threads,
-      othersWaitedMs: Math.max(0, ...[...this.#others.values()].map((counter) => counter.step() ?? 0)),
+      othersWaitedMs: Math.max(0, ...this.#unnamed().map((counter) => counter.step() ?? 0)),
       throttledMs: throttledMs.length === 0 ? null : Math.max(...throttledMs),
       stillMs: stillMs > sampleMs + graceMs ? stillMs : 0,
       stealMs: isStealDue ? this.#steal.step() : this.#steal.isThere ? 0 : null,
@@ -161,7 +171,7 @@ export class PressureSampler {
     this.sample();
     const durationMs = sharedNowMs() - this.#startedMs;
     const readings = [...this.#watched.values()].map(({ reading }) => reading);
-    const counters = [this.#own, ...this.#throttling, this.#steal, ...this.#others.values()];
+    const counters = [this.#own, ...this.#throttling, this.#steal, ...this.#unnamed()];
     for (const each of [...counters, ...readings]) each[Symbol.dispose]();
     return {
       durationMs,
@@ -171,6 +181,10 @@ export class PressureSampler {
           : [...this.#watched].map(([thread, { ranMs, waitedMs }]) => ({ thread, ranMs, waitedMs })),
       samples: this.#samples,
     };
+  }
+
+  #unnamed(): Counter[] {
+    return [...this.#others.values(), ...[...this.#watched.values()].flatMap(({ siblings }) => siblings)];
   }
 
   /** Adds the unnamed ones of these threads, and forgets the unnamed threads that have exited. */

@@ -46,6 +46,14 @@ export interface PressureSample {
   readonly stealMs: number | null;
 }
 
+/** A span in which a load kept the process of one node from running, on the shared clock. */
+export interface NodePause {
+  readonly node: string;
+  readonly cause: 'throttled' | 'suspended';
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 /** The totals of one measurement. */
 export interface Pressure {
   readonly durationMs: number;

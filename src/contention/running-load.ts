@@ -20,18 +20,24 @@ export async function endAll(all: readonly RunningLoad[]): Promise<PromiseSettle
  *
  * @param seed The seed for random pauses, which have the same mean as fixed ones.
  * @param act Should take the cycle's `forMs`, and end early when the signal aborts.
+ * @param firstRestMs The length of the first pause, unless pauses are random.
  */
 export function repeat(
   { forMs, everyMs, random }: DutyCycle,
   seed: number,
   act: (signal: AbortSignal) => void | Promise<void>,
+  firstRestMs: number = everyMs - forMs,
 ): RunningLoad {
   const ended = new AbortController();
   const { signal } = ended;
   const restMs = everyMs - forMs;
   const drawn = random ? createRandom(seed) : null;
   const run = async (): Promise<void> => {
-    while (await passed(drawn === null ? restMs : drawGapMs(restMs, drawn), signal)) await act(signal);
+    let fixedMs = firstRestMs;
+    while (await passed(drawn === null ? fixedMs : drawGapMs(restMs, drawn), signal)) {
+      await act(signal);
+      fixedMs = restMs;
+    }
   };
   const done = run();
   done.catch(() => {});

@@ -5,7 +5,7 @@ import type { NodeId } from '../raft/brands.js';
 import type { Contention } from './contentions.js';
 import { waitEvidence } from './evidence.js';
 import { followLeader } from './follow-leader.js';
-import type { NodeChoice } from './level.js';
+import { chosenNodes } from './level.js';
 import type { Pressure, Evidence } from './pressure.js';
 import { endAll, type RunningLoad } from './running-load.js';
 
@@ -59,22 +59,4 @@ export async function startContention(
       );
     },
   };
-}
-
-/** Resolves a target to node ids. `follower` is the first node that is not the leader. */
-function chosenNodes(
-  choice: Exclude<NodeChoice, 'current-leader'>,
-  leader: NodeId,
-  ids: readonly NodeId[],
-): readonly NodeId[] {
-  switch (choice) {
-    case 'all':
-      return ids;
-    case 'leader':
-      return [leader];
-    case 'follower':
-      return ids.filter((id) => id !== leader).slice(0, 1);
-    default:
-      return choice;
-  }
 }

@@ -8,7 +8,8 @@ import { inMs } from '../text/format.js';
 import { minShare, minBusyMs } from './evidence.js';
 import type { LoadGenerator, HeldProcess } from './load-generator.js';
 import { holdInCgroup, refusalOf } from './cgroup/hold-in-cgroup.js';
-import { dutyCycleOf, dutyCycleText, untargeted, type Level } from './level.js';
+import { stopOn } from './containers/container-loads.js';
+import { dutyCycleOf, dutyCycleText, nodesOf, refuse, targetText, type Level } from './level.js';
 import { passed, repeat, type RunningLoad } from './running-load.js';
 
 interface Suspender {
@@ -51,13 +52,19 @@ const suspenders: Readonly<Record<'stop' | 'freeze', Suspender>> = {
 
 /** @throws {ElectorateError} `invalidOption` */
 export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenerator {
-  const cycle = dutyCycleOf(untargeted(level));
+  const cycle = dutyCycleOf(level);
+  const text = `${kind}:${dutyCycleText(cycle)}`;
+  const common = { kind, takes: 'all', refusal: suspenders[kind].refusal } as const;
+  if (level.target !== null) {
+    if (kind === 'freeze')
+      refuse(level, 'to have no @target, because it applies to the whole process (stop takes a target)');
+    const nodes = nodesOf(level, null);
+    return { ...common, text: text + targetText(nodes), ...stopOn(nodes, cycle) };
+  }
   return {
-    kind,
-    text: `${kind}:${dutyCycleText(cycle)}`,
+    ...common,
+    text,
     nodes: null,
-    takes: 'all',
-    refusal: suspenders[kind].refusal,
     hold: async (process) => {
       const held = await suspenders[kind].hold(process);
       let running: RunningLoad | null = null;

@@ -85,6 +85,12 @@ export class NodeSupervisor {
     return asTerm(Math.max(this.#endedTerm, current?.begun?.term ?? 0, sent));
   }
 
+  /** The id of the node's own process on this machine, or null if it has none or has not started. */
+  get pid(): number | null {
+    const { current } = this.#state;
+    return current?.begun ? (current.thread.pid ?? null) : null;
+  }
+
   get status(): SupervisedNode {
     const { name, current } = this.#state;
     const { failure } = this.#health;

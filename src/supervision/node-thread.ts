@@ -52,6 +52,8 @@ export interface NodeThreadListener {
 /** One incarnation of a node, whether it runs on a thread or in a process. */
 export type NodeIncarnation = Omit<NodeThread, 'counters' | 'join' | 'keep' | 'setService'> & {
   readonly keep?: NodeThread['keep'];
+  /** The id of the node's own process, if it has one on this machine. */
+  readonly pid?: number | undefined;
   readonly counters: Pick<SharedCounters, 'highestSentTerm' | 'sentDirect'>;
 };
 

@@ -2,6 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { readResult } from '../../src/lab/result/read.js';
 import { cellOf, electionOf, resultOf } from '../report/fixture.js';
 import type { Ended } from './electorate.js';
 import { inProcess } from './in-process.js';
@@ -25,6 +26,17 @@ const hundred = Array.from({ length: 100 }, (_, at) => at + 100).join(',');
 for (const [line, message] of [
   ['$electorate help bnech', /^error: unknown command 'bnech'\n\(Did you mean bench\?\)\n$/u],
   ['$electorate bench --duration 3', /got 3\. A number without a unit is in milliseconds: .* write 3s/u],
+  ['$electorate stress --fault kill', /needs `--placement <where>` to be 'processes'/u],
+  ['$electorate stress --contention stop:1/2@n1 --store memory', /'disk' with stop:1\/2@n1, which runs/u],
+  ['$electorate stress --contention quota:9@all --placement threads', /'processes' with quota:9@all/u],
+  ['$electorate stress --contention quota:9+burners:1@n1', /give the quota a target too/u],
+  ['$electorate stress --contention freeze:1/2+quota:9@n1', /use stop instead of freeze/u],
+  ['$electorate stress --contention burners:1@n9', /only nodes of the cluster/u],
+  ['$electorate bench --rule prevot=on', /`--rule <name=on\|off>` to name one of preVote, /u],
+  ['$electorate bench --rule lease', /like lease=on or lease=off,on/u],
+  ['$electorate bench --rule lease=on,maybe', /`--rule lease` to be on or off, got 'maybe'/u],
+  ['$electorate stress --rule lease=on --rule lease=off', /set lease only once/u],
+  ['$electorate bench --rule exitNotice=on --exit-notice off', /same rule as `--exit-notice/u],
   ['$electorate advise --watch 5', /write 5s/u],
   ['$electorate stress --duration 3600 --runs 0', /^error: Expected `--runs/u],
   ['$electorate stress --duration 3600ms --runs 0', /^error: Expected `--runs/u],
@@ -74,12 +86,19 @@ for (const [which, elections] of [
 test.serial('regression: the help of stress lists only the faults that stress accepts', async (t) => {
   const { stdout } = await inProcess(['help', 'stress']);
   const listed = /to the leader\):(.*?)\n\n/su.exec(stdout)?.[1]?.match(/[\w-]+/gu);
-  t.is(listed?.join(' '), 'crash transfer shutdown hang isolate cut-out cut-in disk-stall');
+  t.is(listed?.join(' '), 'crash kill transfer shutdown hang isolate cut-out cut-in disk-stall');
 });
 
-for (const flags of ['--fault kill', '--fault kill --placement processes'])
-  test.serial(`regression: stress ${flags} does not advise a placement that stress refuses`, async (t) => {
-    const { code, stderr } = await inProcess(['stress', ...flags.split(' ')]);
-    t.regex(stderr, /to be 'crash' with `--contention <list>`, which only acts on threads, got 'kill'/u);
-    t.is(code, 2);
-  });
+test.serial('--rule sets some rules and sweeps others', async (t) => {
+  const file = join(await folderOf(t), 'rules.json');
+  const rules = '--rule slowLeaderHandover=off,on,early-loss=off --rule exitNotice=on';
+  await inProcess([...`bench --engine simulation --elections 2 ${rules} --json`.split(' '), file]);
+  t.like(
+    (await readResult(file)).cells.map(({ cell }) => cell),
+    [false, true].map((slowLeaderHandover) => ({
+      name: `slow leader handover ${slowLeaderHandover ? 'on' : 'off'}`,
+      varied: { slowLeaderHandover },
+      cluster: { rules: { slowLeaderHandover, earlyLoss: false, exitNotice: true } },
+    })),
+  );
+});

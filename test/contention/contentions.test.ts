@@ -25,6 +25,8 @@ test('a contention keeps its original text, and its parts have a canonical form'
     ['realtime:5/100+flushes:2', 'realtime:5/100+flushes:2'],
     ['stop:400/~2000', 'stop:400/~2000'],
     ['memory:50@follower', 'memory:50@follower'],
+    ['quota:10%/100@all+burners:1x@leader', 'quota:10@all+burners:2@leader'],
+    ['stop:1/2@n1:n2+burners:1@nicer', 'stop:1/2@n1:n2+burners:1@nicer'],
     ['disk:20@all', 'disk:20'],
     ['quota:50+burners:2 + burners:1@nice5', 'quota:50+burners:2+burners:1@nice5'],
     ['disk:5+disk:100/500', 'disk:5+disk:100/500'],
@@ -65,7 +67,7 @@ test('an invalid contention is rejected with the rule that it breaks', (t) => {
     [/from 1 to 200 percent/, 'quota:0.5', 'quota:201', 'quota:50/100/3'],
     [/1 to 1000 ms/, 'quota:50/0.5', 'quota:50/2000'],
     [/at least 1 ms of each period/, 'quota:5/10'],
-    [/whole process/, 'quota:50@n1', 'stop:1/2@all', 'main:1/2@leader', 'flood:1x@n1'],
+    [/whole process/, 'freeze:1/2@all', 'main:1/2@leader', 'flood:1x@n1'],
     [/above 0 and up to/, 'memory:0', 'disk:0'],
     [/multiple of the mailbox capacity/, 'flood:1', 'flood:0x', 'flood:11x'],
     [

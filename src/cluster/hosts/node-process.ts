@@ -33,6 +33,8 @@ export type Signal = (typeof signals)[number];
 
 /** The process that runs the node, on this machine or on a host. */
 interface HostingProcess {
+  /** Absent on a host. */
+  readonly pid?: number | undefined;
   readonly connected: boolean;
   send(message: ToHosted, done: () => void): unknown;
   kill(signal: Signal): unknown;
@@ -60,6 +62,7 @@ export interface Hosting {
 export class NodeProcess implements NodeIncarnation {
   readonly id: NodeId;
   readonly incarnation: number;
+  readonly pid: number | undefined;
   readonly controlPort: MessagePort;
   readonly requestPort: MessagePort;
   readonly eventPort: MessagePort;
@@ -96,6 +99,7 @@ export class NodeProcess implements NodeIncarnation {
     this.eventPort = events.port1;
     this.#ports = { control: control.port2, requests: requests.port2, events: events.port2 };
     this.#child = child;
+    this.pid = child.pid;
     this.deliver = windowedPipe(new SendWindow(settings, 'from'), (messages, done) =>
       this.#post({ type: 'call', verb: 'deliver', values: [messages] }, done),
     );

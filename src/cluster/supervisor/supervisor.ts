@@ -180,6 +180,11 @@ export class Supervisor {
     this.#node(id).keepThread();
   }
 
+  /** Returns the process of each node, for contention that acts on single nodes. */
+  processIds(ids: readonly NodeId[]): [NodeId, number | null][] {
+    return ids.map((id) => [id, this.#node(id).pid]);
+  }
+
   async shutDown(id: NodeId): Promise<Injection> {
     const node = this.#node(id);
     const { incarnation } = node.status;

@@ -22,7 +22,7 @@ interface Need {
 }
 
 /** Disposal throws `leftBehind` if the cgroup cannot be removed. */
-interface HeldGroup extends AsyncDisposable {
+export interface HeldGroup extends AsyncDisposable {
   /** The cgroup to limit or freeze. Read it at each use, because a later load may move the process. */
   readonly group: TemporaryCgroup;
 }

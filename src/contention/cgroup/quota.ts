@@ -1,8 +1,9 @@
-/** The `quota` contention: limits the CPU time of the cluster's process per period, as in a container. */
+/** The `quota` contention: limits the CPU time of the cluster or of single nodes per period, as in a container. */
 import { counted, inMs } from '../../text/format.js';
 import type { LoadGenerator, HeldProcess, ExternalLoad } from '../load-generator.js';
 import { failure, holdInCgroup, refusalOf, type Place } from './hold-in-cgroup.js';
-import { numberOf, refuse, type Level } from '../level.js';
+import { quotaOn } from '../containers/container-loads.js';
+import { nodesOf, numberOf, refuse, targetText, type Level } from '../level.js';
 import type { TemporaryCgroup } from './temporary-cgroup.js';
 import type { Throttling } from '../readings.js';
 
@@ -21,8 +22,7 @@ export function quota(level: Level): LoadGenerator {
   const limit = { percent: numberOf(first), periodMs: numberOf(second), isAbove: target === 'pod' };
   const { percent, periodMs } = limit;
   const max = 100 * cores;
-  if (target !== null && target !== 'pod')
-    refuse(level, 'to have no target other than @pod, because it applies to the whole process');
+  const nodes = target === null || limit.isAbove ? null : nodesOf(level, null);
   if (rest.length > 0 || !(percent >= 1 && percent <= max)) {
     refuse(level, `to be from 1 to ${max} percent of one CPU`);
   }
@@ -30,14 +30,27 @@ export function quota(level: Level): LoadGenerator {
   if (!(periodMs >= 1 && periodMs <= 1000)) refuse(level, 'to have a period of 1 to 1000 ms');
   if ((percent / 100) * periodMs < 1)
     refuse(level, 'to allow the process to run for at least 1 ms of each period');
+  const onNodes = nodes === null ? '' : targetText(nodes);
   return {
     kind: 'quota',
-    text: `quota:${percent}${periodMs === 100 ? '' : `/${periodMs}`}${limit.isAbove ? '@pod' : ''}`,
-    nodes: null,
+    text: `quota:${percent}${periodMs === 100 ? '' : `/${periodMs}`}${limit.isAbove ? '@pod' : onNodes}`,
     takes: 'processor',
-    refusal: () => refusalOf('cpu', (group) => group.limit(percent, periodMs)),
-    hold: (held) => holdInQuota(limit, held),
+    refusal: async () => {
+      const reason = await refusalOf('cpu', (group) => group.limit(percent, periodMs));
+      return reason && `${reason}. The nearest load that works here is \`${nearestLoad(limit, onNodes)}\``;
+    },
+    ...(nodes === null
+      ? { nodes, hold: (held: HeldProcess) => holdInQuota(limit, held) }
+      : quotaOn(nodes, percent, periodMs)),
   };
+}
+
+/** Returns a load that needs no privileges, and pauses for as long as the fewest busy threads that exhaust the quota. */
+function nearestLoad({ percent, periodMs }: Limit, target: string): string {
+  const threads = Math.floor(percent / 100) + 1;
+  const pausedMs = Math.max(0.001, Number((periodMs * (1 - percent / 100 / threads)).toFixed(3)));
+  const cycle = `${pausedMs}/${periodMs}`;
+  return process.platform === 'win32' ? `hog:${cycle}${target || '@all'}` : `stop:${cycle}${target}`;
 }
 
 /**

@@ -3,6 +3,7 @@
  * their causes.
  */
 import type { Resource } from '../../contention/load-generator.js';
+import type { NodePause } from '../../contention/pressure.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { EventOf, KeptEvent } from './recorder.js';
 import type { Span } from './spans.js';
@@ -21,6 +22,8 @@ export interface WatchedRun {
    * overlaps them.
    */
   readonly suspensions: readonly Span[];
+  /** The spans in which a load throttled or suspended a single node. */
+  readonly pauses?: readonly NodePause[];
   /** The number of CPUs over which steal time is summed: all of the machine's, whatever the process may use. */
   readonly cores: number;
   /**

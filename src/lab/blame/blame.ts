@@ -247,7 +247,7 @@ function delayCauses(delays: readonly ThreadDelays[], senders: readonly string[]
     return [
       {
         cause,
-        thread: isShared ? null : worst.thread,
+        thread: isShared && !worst.ownCauses.includes(cause) ? null : worst.thread,
         forMs: isShared ? worst.ms[cause] : involved.reduce((sum, { ms }) => sum + ms[cause], 0),
         sinceMs: sinces.length > 0 ? Math.min(...sinces) : null,
         words: describeDelay(cause, worst, involved),
@@ -259,11 +259,12 @@ function delayCauses(delays: readonly ThreadDelays[], senders: readonly string[]
 function describeDelay(cause: DelayCause, worst: ThreadDelays, involved: readonly ThreadDelays[]): string {
   const ms = inMs(worst.ms[cause]);
   const purpose = worst.injectedMs > 0 ? `, ${inMs(worst.injectedMs)} of it injected` : '';
+  const isOwn = worst.ownCauses.includes(cause);
   switch (cause) {
     case 'suspended':
-      return `the whole process was suspended for ${ms}`;
+      return `${isOwn ? worst.thread : 'the whole process'} was suspended for ${ms}`;
     case 'throttled':
-      return `the CPU quota was exhausted for ${ms}`;
+      return `the CPU quota${isOwn ? ` of ${worst.thread}` : ''} was exhausted for ${ms}`;
     case 'steal':
       return `the hypervisor stole ${ms} of CPU time`;
     case 'runQueue': {

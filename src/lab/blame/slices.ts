@@ -2,9 +2,9 @@
  * Converts the operating system's CPU samples into time slices, moving each delay to the slice in which it
  * happened. No side effects.
  */
-import { samplesPerSteal, type PressureSample } from '../../contention/pressure.js';
-import type { Span } from '../analysis/spans.js';
-import type { Slice } from '../analysis/watched-run.js';
+import { samplesPerSteal, type NodePause, type PressureSample } from '../../contention/pressure.js';
+import { commonOf, lengthOf, unionOf, type Span } from '../analysis/spans.js';
+import { partitionPoint, type Slice } from '../analysis/watched-run.js';
 
 /**
  * Builds one slice per pair of consecutive samples. The kernel accounts a run-queue wait only when it ends,
@@ -43,6 +43,18 @@ export function suspensionsOf(samples: readonly PressureSample[]): Span[] {
   return samples.flatMap(({ stillMs }, at) => {
     const fromMs = samples[at - 1]?.atMs;
     return stillMs === 0 || fromMs === undefined ? [] : [{ fromMs, untilMs: fromMs + stillMs }];
+  });
+}
+
+/** Adds the time in which any node's own quota was exhausted, for a chart that has one row for all quotas. */
+export function withThrottledNodes(slices: readonly Slice[], pauses: readonly NodePause[]): Slice[] {
+  const spans = unionOf(pauses.filter(({ cause }) => cause === 'throttled'));
+  return slices.map((slice) => {
+    const near = spans.slice(
+      partitionPoint(spans, ({ untilMs }) => untilMs > slice.fromMs),
+      partitionPoint(spans, ({ fromMs }) => fromMs >= slice.untilMs),
+    );
+    return { ...slice, throttledMs: Math.max(slice.throttledMs, lengthOf(commonOf([slice], near))) };
   });
 }
 

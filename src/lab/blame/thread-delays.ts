@@ -21,6 +21,8 @@ export type DelayCause =
 export interface ThreadDelays {
   readonly thread: string;
   readonly ms: Readonly<Record<DelayCause, number>>;
+  /** The causes that hit the process of this node alone. */
+  readonly ownCauses: readonly DelayCause[];
   /** When the first delay began, or null if there was none. */
   readonly sinceMs: number | null;
   /** The part of `runQueue` in which the thread waited for another thread that was starved of CPU. */
@@ -43,17 +45,21 @@ interface LoopGap extends Span {
  */
 export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly Span[]): ThreadDelays {
   const allStalls = stallsOf(run, thread);
-  const suspended = commonOf(commonOf(run.suspensions, allStalls), during);
-  const running = without(during, suspended);
+  // These count without a stall, because a node that is still paused at the end of the run has reported none.
+  const pauses = (run.pauses ?? []).filter((pause) => pause.node === thread && touch(pause, during));
+  const pausedBy = (cause: DelayCause): Span[] => pauses.filter((pause) => pause.cause === cause);
+  const suspended = commonOf([...commonOf(run.suspensions, allStalls), ...pausedBy('suspended')], during);
+  const throttled = without(commonOf(pausedBy('throttled'), during), suspended);
+  const running = without(during, [...suspended, ...throttled]);
   const slices = run.slices.filter((slice) => touch(slice, running));
   const stalls = allStalls.filter((stall) => touch(stall, [...slices, ...running]));
   const stalled = commonOf(stalls, running);
 
-  const ms = { runQueue: 0, throttled: 0, steal: 0, suspended: lengthOf(suspended) };
+  const ms = { runQueue: 0, throttled: lengthOf(throttled), steal: 0, suspended: lengthOf(suspended) };
   // Before the first slice there is no sample that says whether the thread ran or waited.
   const watched = { fromMs: run.slices[0]?.fromMs ?? -Infinity, untilMs: Infinity };
   let [unexplainedMs, behindMs] = [lengthOf(commonOf(stalled, [watched])), 0];
-  let sinceMs = Math.min(suspended[0]?.fromMs ?? Infinity, stalled[0]?.fromMs ?? Infinity);
+  let sinceMs = Math.min(...[suspended, throttled, stalled].map(([first]) => first?.fromMs ?? Infinity));
   for (const slice of slices) {
     const part = partOf(run, slice, { thread, running, stalls });
     ms.runQueue += part.runQueueMs + part.behindMs;
@@ -78,7 +84,7 @@ export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly
     slices.reduce((sum, slice) => {
       return sum + Math.min(slice.waitedMs['others'] ?? 0, lengthOf(commonOf([slice], flushes)));
     }, 0),
-    Math.max(0, lengthOf(running) - ms.runQueue - ms.throttled - ms.steal),
+    Math.max(0, lengthOf([...running, ...throttled]) - ms.runQueue - ms.throttled - ms.steal),
   );
   sinceMs = Math.min(sinceMs, flushes[0]?.fromMs ?? Infinity, waits[0]?.fromMs ?? Infinity);
   return {
@@ -91,6 +97,7 @@ export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly
       flush: lengthOf(flushes) - unwrittenMs,
       mailbox: lengthOf(waits),
     },
+    ownCauses: pauses.map(({ cause }) => cause),
     sinceMs: Number.isFinite(sinceMs) ? sinceMs : null,
     behindMs: behindMs + unwrittenMs,
     injectedMs: Math.min(ownMs, shareOf(stalls, 'burdenMs', running)),

@@ -1,9 +1,11 @@
 /**
  * The stress test: measures a baseline and then each contention scenario, and diagnoses the false elections.
  */
+import { readContention } from '../../contention/contentions.js';
 import { readScenarios } from '../../contention/scenarios.js';
 import { checkNames, checkValue, refuseOption, type OptionTable } from '../../options/option-table.js';
-import { cellOptionTable, type CellOptions } from '../run/cell-options.js';
+import { placedFor } from '../run/cell.js';
+import { cellOptionTable, readCellOptions, type CellOptions } from '../run/cell-options.js';
 import { resolveCells, runExperiment, type ExperimentRun } from '../run/experiment.js';
 import type { Result } from '../result/result.js';
 
@@ -33,7 +35,8 @@ type CellOption = 'runs' | 'durationMs' | 'fault' | 'recovery' | 'clients' | 'cl
 interface StressOptions extends Pick<CellOptions, CellOption> {
   /**
    * The contention scenarios to run, such as `['burners:4x', 'stop:400/2000']`. `+` combines several in one
-   * scenario. The baseline `none` always runs first.
+   * scenario. The baseline `none` always runs first. If `quota`, `burners` or `stop` has a target, as in
+   * `'stop:400/2000@leader'`, all scenarios run with one process per node.
    *
    * @default ten common scenarios
    */
@@ -99,7 +102,13 @@ export async function stress(
   run: ExperimentRun = {},
 ): Promise<Result> {
   const cells = isList(options) ? cellsOfVariants(options) : cellsOf(options);
-  return await runExperiment('stress', cells, run);
+  return await runExperiment('stress', placedAlike(cells), run);
+}
+
+/** Gives all cells the placement that any of them needs, so that they stay comparable with the baseline. */
+function placedAlike(cells: readonly CellOptions[]): CellOptions[] {
+  const contentions = cells.map(({ contention }) => readContention(contention ?? 'none'));
+  return cells.map((cell) => ({ ...cell, cluster: placedFor(contentions, readCellOptions(cell).cluster) }));
 }
 
 function isList(options: StressOptions | StressVariants): options is StressVariants {
@@ -130,7 +139,8 @@ function cellsOfVariants(variants: readonly StressVariant[]): CellOptions[] {
     return { name: checkValue('name', { type: 'text' }, name || ' ').trim(), cells: cellsOf(options) };
   });
   // The baselines differ in exactly the options in which the variants do.
-  const baselines = resolveCells(groups.flatMap(({ cells }) => cells.slice(0, 1)));
+  const placed = placedAlike(groups.flatMap(({ cells }) => cells));
+  const baselines = resolveCells(placed.filter(({ contention }) => contention === 'none'));
   const named = groups.flatMap(({ name, cells }, at) => {
     const varied = Object.entries(baselines[at]?.varied ?? {});
     const label = name || varied.map(([option, value]) => `${option} ${value}`).join(', ');

@@ -255,7 +255,7 @@ export const blameCauses = [
   'runQueue',
   /** The cgroup's CPU quota was exhausted. */
   'throttled',
-  /** The whole process was suspended. */
+  /** The process of the cluster or of one node was suspended. */
   'suspended',
   /** The hypervisor gave the CPU to another guest. */
   'steal',

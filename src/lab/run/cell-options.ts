@@ -217,7 +217,8 @@ const table = {
   /**
    * The CPU, memory or disk contention to apply, such as `'burners:4x'`. Each run then gets its own process,
    * and false elections are attributed to a cause. `'none'` monitors the cluster in the same way without
-   * applying any contention.
+   * applying any contention. `quota`, `burners` and `stop` with a target, as in `'quota:10@leader'`, set
+   * `cluster.placement` to `'processes'`.
    *
    * @default null
    */

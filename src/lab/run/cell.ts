@@ -1,7 +1,7 @@
 /** Resolves the options of a cell (one benchmark case), and refuses those that conflict. */
 import { isDeepStrictEqual } from 'node:util';
 import { checkNiceness } from '../../supervision/priority.js';
-import { checkNodes, readContention } from '../../contention/contentions.js';
+import { checkNodes, needsProcesses, readContention, type Contention } from '../../contention/contentions.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../options/delay.js';
 import { refuseOption } from '../../options/option-table.js';
 import {
@@ -25,7 +25,8 @@ export function resolveCell(options: CellOptions): Cell {
   const { name, engine, logs, recovery } = given;
   const isSimulated = engine === 'simulation';
   const contention = given.contention === null ? null : readContention(given.contention);
-  const cluster = resolveClusterOptions(withoutNotice(withNodesOfRegions(given.cluster, given.regions)));
+  const placed = placedFor(contention === null || isSimulated ? [] : [contention], given.cluster);
+  const cluster = resolveClusterOptions(withoutNotice(withNodesOfRegions(placed, given.regions)));
   const writes = given.writes
     ? {
         clients: given.clients ?? 64,
@@ -41,8 +42,6 @@ export function resolveCell(options: CellOptions): Cell {
       'to be at least 3, so that a quorum survives the loss of the leader',
     );
   }
-  if (contention !== null && fault === 'kill')
-    refuseOption('fault', fault, "to be 'crash' with `contention`, which only acts on threads");
   const definition = fault === null ? null : faults[fault];
   const refusal =
     definition?.refusal?.(cluster) ||
@@ -50,12 +49,8 @@ export function resolveCell(options: CellOptions): Cell {
       definition?.bringsNodes &&
       'to be a fault that starts no new nodes when `contention` is set');
   if (refusal) refuseOption('fault', fault, refusal);
-  if (contention !== null && cluster.placement !== 'threads')
-    refuseOption(
-      'placement',
-      cluster.placement,
-      "to be 'threads' with `contention`, which only acts on threads",
-    );
+  if (contention !== null && cluster.hosts !== null)
+    refuseOption('hosts', cluster.hosts, 'to be omitted with `contention`, which only acts on this machine');
   if (isSimulated) checkSimulated(cluster);
   else checkNiceness(cluster.niceness);
   if (writes !== null) checkWrites(writes, given.durationMs, cluster);
@@ -103,6 +98,20 @@ export function resolveCell(options: CellOptions): Cell {
     recovery,
     cluster,
   };
+}
+
+/**
+ * Gives each node its own process if one of the contentions needs that.
+ * @throws {ElectorateError} `invalidOption` if another option rules that out.
+ */
+export function placedFor(contentions: readonly Contention[], cluster: ClusterOptions): ClusterOptions {
+  const needing = contentions.find(needsProcesses);
+  if (needing === undefined) return cluster;
+  const { placement = 'processes', store } = cluster;
+  const why = `with ${needing.text}, which runs each node in its own process`;
+  if (placement === 'threads') refuseOption('placement', placement, `to be omitted or 'processes' ${why}`);
+  if (store === 'memory') refuseOption('store', store, `to be 'disk' ${why}`);
+  return { ...cluster, placement };
 }
 
 function withoutNotice(cluster: ClusterOptions): ClusterOptions {

@@ -5,9 +5,11 @@
 import { cpus } from 'node:os';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { Cluster } from '../../cluster/cluster.js';
-import { readContention } from '../../contention/contentions.js';
+import type { NodeProcesses } from '../../contention/containers/node-containers.js';
+import { followProcesses } from '../../contention/containers/follow-processes.js';
+import { needsProcesses, readContention } from '../../contention/contentions.js';
 import { startContention } from '../../contention/start-contention.js';
-import type { Evidence } from '../../contention/pressure.js';
+import type { Evidence, NodePause } from '../../contention/pressure.js';
 import { PressureWatch } from '../../contention/watch-pressure.js';
 import type { NodeId } from '../../raft/brands.js';
 import { Clients } from '../faults/clients.js';
@@ -23,7 +25,7 @@ import type { Run } from '../result/run.js';
 import type { Costs } from '../result/result.js';
 import { RunWatch } from './run-watch.js';
 import { settle } from '../faults/settle.js';
-import { slicesOf, suspensionsOf } from '../blame/slices.js';
+import { slicesOf, suspensionsOf, withThrottledNodes } from '../blame/slices.js';
 import { heartbeatGapsOf } from '../blame/heartbeat-gaps.js';
 import { seriesOf, type NodeSpan } from '../analysis/run-series.js';
 import { injectLeaderFaults } from './leader-faults.js';
@@ -48,12 +50,17 @@ export interface ContendedReport {
  * and SIGSTOP.
  */
 export interface ParentProcess {
+  /** Reports the nodes' processes, before `exert` and after each change, if a load acts on them. */
+  readonly locate: (processes: NodeProcesses) => void;
   /** Resolves when the external contention has started. */
   exert(): Promise<void>;
   /** Called when all contention has started. From then on, an interrupted run is worth keeping. */
   began(): void;
   /** Resolves when the external contention has ended, with the evidence of its effect. */
-  relieve(): Promise<readonly (Evidence & { readonly text: string })[]>;
+  relieve(): Promise<{
+    readonly evidence: readonly (Evidence & { readonly text: string })[];
+    readonly pauses: readonly NodePause[];
+  }>;
 }
 
 /** How long leader faults are injected after the contention has ended. */
@@ -93,8 +100,9 @@ export async function runUnderContention(
   // Start the clients before the contention. Starting CPU burners takes seconds, which would otherwise have
   // no writes.
   using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader);
-  await parent.exert();
   const contention = readContention(cell.contention ?? 'none', cores);
+  const followed = needsProcesses(contention) ? await followProcesses(cluster, leader, parent.locate) : null;
+  await parent.exert();
   const exerted = await startContention(contention, cluster, { leader, seed });
   parent.began();
   const schedule = { forMs: durationMs ?? 0, seed, signal, interrupted };
@@ -108,21 +116,23 @@ export async function runUnderContention(
   watch.stop();
   clients?.[Symbol.dispose]();
   await exerted.end();
-  const counted = await watch.end();
+  await followed?.end();
   const outside = await parent.relieve();
+  const counted = await watch.end();
   const relievedMs = sharedNowMs();
   const recovers = cell.recovery && !interrupted.aborted;
   const recovered = recovers
     ? await injectLeaderFaults(cluster, fault ?? defaultFault, { ...schedule, forMs: recoveryMs })
     : [];
 
-  const shown = [...exerted.evaluate({ ...system, ...counted }), ...outside];
+  const shown = [...exerted.evaluate({ ...system, ...counted }), ...outside.evidence];
   const seen: WatchedRun = {
     cluster: cluster.options,
     measured: { fromMs, untilMs: recovers ? sharedNowMs() : untilMs },
     events: [...recorder.events],
     slices: slicesOf(samples),
     suspensions: suspensionsOf(samples),
+    pauses: outside.pauses,
     cores: cpus().length || 1,
     taken: new Set(contention.generators.map(({ takes }) => takes)),
   };
@@ -135,6 +145,7 @@ export async function runUnderContention(
   const { long: gaps, ...gapFigures } = heartbeatGapsOf(during, counted.heartbeats, injected);
   const stalls = counted.stalls.filter((stall) => !isInjected(stall, injected));
   const writes = { dueMs: clients?.dueMs ?? [], ackedMs: acknowledged?.map(({ ackedMs }) => ackedMs) ?? [] };
+  const charted = { ...during, slices: withThrottledNodes(during.slices, outside.pauses) };
   return {
     found: withTimelines(found.filter(({ isHandover }) => !isHandover)),
     run: {
@@ -161,7 +172,7 @@ export async function runUnderContention(
       ...gapFigures,
       timeouts: timeoutsOf(during),
       ...stallFigures(stalls),
-      series: seriesOf(during, {
+      series: seriesOf(charted, {
         stalls,
         writes: counted.writes,
         gaps,

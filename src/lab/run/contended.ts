@@ -13,6 +13,7 @@ import { killTree } from '../../base/process/process-tree.js';
 import { seedOf } from '../../base/random-streams.js';
 import { makeProcessFolder } from '../../data-dir/process-folder.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
+import { NodeContainers } from '../../contention/containers/node-containers.js';
 import type { ExternalLoad } from '../../contention/load-generator.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
@@ -88,6 +89,7 @@ class RunProcess {
   readonly #watchdog: Watchdog;
   readonly #exited: Promise<void>;
   readonly #outside: { readonly text: string; readonly held: ExternalLoad }[] = [];
+  #containers: NodeContainers | null = null;
   #stderrTail = '';
   #relieved: Promise<Extract<ToRun, { type: 'relieved' }>> | null = null;
   /** Whether all contention has started, so that the run has something to report. */
@@ -143,6 +145,7 @@ class RunProcess {
     { generators: exertions }: Contention,
     signal: AbortSignal,
   ): Promise<ContendedReport> {
+    this.#containers = new NodeContainers(exertions, this.#watchdog, task.seed);
     for (const exertion of exertions) {
       if (!('hold' in exertion)) continue;
       const held = await exertion.hold({ pid: this.#pid, watchdog: this.#watchdog });
@@ -170,7 +173,8 @@ class RunProcess {
         // Node.js may use the channel too, so a message of no known type is ignored.
         if (message.type === 'analysed') return message.report;
         if (message.type === 'failed') throw failed(message.reason);
-        if (message.type === 'settled') {
+        if (message.type === 'located') await this.#containers.update(message.processes);
+        else if (message.type === 'settled') {
           for (const { text, held } of this.#outside) held.begin(seedOf(task.seed, text));
           this.#send({ type: 'exerted' });
         } else if (message.type === 'began') this.hasBegun = !signal.aborted;
@@ -206,6 +210,7 @@ class RunProcess {
         await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
         this.#watchdog.releaseFolder(this.#folder);
       },
+      async () => await this.#containers?.[Symbol.asyncDispose](),
       ...this.#outside.map(
         ({ held }) =>
           async () =>
@@ -221,9 +226,13 @@ class RunProcess {
 
   /** Ends the external contention once, and returns the message with its evidence. */
   #relieve(): Promise<Extract<ToRun, { type: 'relieved' }>> {
-    this.#relieved ??= Promise.all(
-      this.#outside.map(async ({ text, held }) => ({ text, ...(await held.end()) })),
-    ).then((outside) => ({ type: 'relieved', outside }));
+    this.#relieved ??= Promise.all([
+      this.#containers?.end() ?? [],
+      ...this.#outside.map(async ({ text, held }) => ({ text, ...(await held.end()) })),
+    ]).then((parts) => ({
+      type: 'relieved',
+      outside: { evidence: parts.flat(), pauses: this.#containers?.pauses ?? [] },
+    }));
     return this.#relieved;
   }
 

@@ -2,6 +2,7 @@
  * The options that have no effect in a case, but that a release has accepted there. They cause a warning, and the
  * result still records them.
  */
+import { readContention } from '../../contention/contentions.js';
 import { resolveClusterOptions } from '../../options/cluster-options.js';
 import { listed } from '../../text/format.js';
 import { faults } from '../faults/faults.js';
@@ -28,6 +29,11 @@ export function ineffectiveOptions({ engine, fault, logs, clients, contention, c
     [
       fault !== null && faults[fault].leader === 'none' && preferredLeader({ cluster }) !== null,
       "`priorities` has no effect with the fault 'start', because priorities do not affect the first election",
+    ],
+    [
+      cluster.placement === 'processes' &&
+        readContention(contention ?? 'none').generators.some(({ kind }) => kind === 'pool'),
+      'The load pool only competes for CPU time when nodes are processes, because each has its own thread pool',
     ],
     [logs === 'different' && contention !== null, '`logs` has no effect under contention'],
     [

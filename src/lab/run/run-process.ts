@@ -5,6 +5,7 @@ import { on } from 'node:events';
 import { ignoreInterruptions } from '../../base/process/child-process.js';
 import { messageOf } from '../../base/errors.js';
 import { sendSignal, treeOf } from '../../base/process/process-tree.js';
+import type { NodeProcesses } from '../../contention/containers/node-containers.js';
 import { invariant } from '../../raft/invariant.js';
 import {
   runUnderContention,
@@ -24,6 +25,8 @@ export type ToRun =
   | { readonly type: 'relieved'; readonly outside: Awaited<ReturnType<ParentProcess['relieve']>> };
 
 export type FromRun =
+  /** The first of these starts the loads on single nodes, and the later ones keep them in place. */
+  | { readonly type: 'located'; readonly processes: NodeProcesses }
   /** The cluster is stable, so the parent can start the external contention. */
   | { readonly type: 'settled' }
   /** All contention has started. */
@@ -56,6 +59,7 @@ export async function serveRun(): Promise<void> {
     return message as Extract<ToRun, { type: K }>;
   };
   const parent: ParentProcess = {
+    locate: (processes) => send({ type: 'located', processes }),
     exert: async () => {
       send({ type: 'settled' });
       await receive('exerted');

@@ -38,6 +38,21 @@ const cases: Readonly<Record<string, Case>> = {
     more: { slices: slices(1340, 1500, { waitedMs: { n1: 15, supervisor: 15, n3: 15 }, throttledMs: 15 }) },
     blame: ['throttled', null, 120, 340],
   },
+  'the CPU quota of n1 was exhausted for 120 ms': {
+    events: [stalled(1480, n1, 120)],
+    more: { pauses: [{ node: n1, cause: 'throttled', fromMs: 1360, untilMs: 1480 }] },
+    blame: ['throttled', 'n1', 120, 360],
+  },
+  // n1 has not reported its stall yet, and n2 has no part in the gap.
+  'n1 was suspended for 150 ms': {
+    more: {
+      pauses: [
+        { node: n1, cause: 'suspended', fromMs: 1350, untilMs: 1750 },
+        { node: n2, cause: 'throttled', fromMs: 1300, untilMs: 1500 },
+      ],
+    },
+    blame: ['suspended', 'n1', 150, 350],
+  },
   'the hypervisor stole 160 ms of CPU time': {
     events: [stalled(1480, n1, 120)],
     more: { slices: slices(1340, 1500, { stealMs: 40 }) },

@@ -33,6 +33,22 @@ test('the cells of a single entry are named after their scenarios', async (t) =>
     t.deepEqual(cells.map(({ name }) => name), ['none', 'quota:50']); // prettier-ignore
 });
 
+test('a load on the process of one node gives all cells, and the baseline, a process per node', async (t) => {
+  for (const [placement, ...loads] of [
+    ['processes', 'quota:10@leader', 'burners:1@all', 'stop:1/2@n2'],
+    ['threads', 'quota:10@pod', 'burners:1@nice5', 'stop:1/2', 'hog:1/2@leader'],
+  ]) {
+    for (const load of loads) {
+      const cells = await planned([{ contentions: ['disk:5', load] }]);
+      t.deepEqual(
+        cells.map(({ cluster }) => cluster.placement),
+        [placement, placement, placement],
+        load,
+      );
+    }
+  }
+});
+
 test('stress refuses an empty list, equal entries, and entries that are no options', async (t) => {
   for (const options of [[], [{}, {}], [null], [{ name: 5 }], [{ nodes: 3 }]])
     await t.throwsAsync(planned(options as never), { code: 'invalidOption' }, JSON.stringify(options));

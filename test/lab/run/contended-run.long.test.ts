@@ -3,20 +3,25 @@ import { existsSync } from 'node:fs';
 import test from 'ava';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { runUnderContention, type ContendedReport } from '../../../src/lab/run/contended-run.js';
+import { stress } from '../../../src/lab/experiments/stress.js';
 import { pause } from '../../../src/lab/faults/waiting.js';
 import { reportOf } from '../../../src/report/report.js';
 import { quick } from '../../cluster/support.js';
+import { testRequiring } from '../../support/requirements.js';
 import { cellOf, resultOf } from '../../report/fixture.js';
+
+const idleParent = {
+  locate: () => {},
+  exert: async () => {},
+  began: () => {},
+  relieve: async () => ({ evidence: [], pauses: [] }),
+};
 
 async function run(contention: string, durationMs: number, beginningMs = 0): Promise<ContendedReport> {
   const clients = { clients: 2, clientIntervalMs: 20 };
   const cell = resolveCell({ contention, durationMs, ...clients, cluster: quick });
   const { signal } = new AbortController();
-  const holder = {
-    exert: () => pause(beginningMs, signal),
-    began: () => {},
-    relieve: () => Promise.resolve([]),
-  };
+  const holder = { ...idleParent, exert: () => pause(beginningMs, signal) };
   return await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, holder, signal);
 }
 
@@ -53,7 +58,7 @@ test.serial('the warning about a combined contention names the part that had no 
   const contention = 'main:50/100+quota:50';
   const cell = resolveCell({ contention, durationMs: 500, cluster: quick });
   const outside = [{ text: 'quota:50', exerted: false, evidence: 'throttled in 0 of 3 periods' }];
-  const holder = { exert: async () => {}, began: () => {}, relieve: async () => outside };
+  const holder = { ...idleParent, relieve: async () => ({ evidence: outside, pauses: [] }) };
   const report = await runUnderContention(
     { cell, run: 1, seed: 7, cores: 2 },
     holder,
@@ -78,10 +83,9 @@ test.serial(
   async (t) => {
     const cluster = { nodes: 3, store: 'memory', electionTimeoutMs: 100 } as const;
     const cell = resolveCell({ contention: 'hog:400/500@current-leader', durationMs: 4000, cluster });
-    const holder = { exert: async () => {}, began: () => {}, relieve: async () => [] };
     const report = await runUnderContention(
       { cell, run: 1, seed: 7, cores: 2 },
-      holder,
+      idleParent,
       new AbortController().signal,
     );
     const { exerted, evidence, heartbeatGaps, series } = report.run;
@@ -89,5 +93,15 @@ test.serial(
     t.true(report.found.filter(({ election }) => election.outcome === 'elected').length >= 2);
     t.true((heartbeatGaps?.max ?? 0) >= 1);
     t.true(series?.timedOutMs.some((ms) => ms !== null));
+  },
+);
+
+testRequiring('posix').serial(
+  'a leader that alone is suspended is replaced, and is blamed for it',
+  async (t) => {
+    const cluster = { nodes: 3, electionTimeoutMs: 500 };
+    const { cells } = await stress({ contentions: ['stop:2500/2600@leader'], durationMs: 3000, cluster });
+    t.true(cells[1]?.runs[0]?.exerted);
+    t.regex(cells[1]?.elections[0]?.blame?.evidence ?? '', /n\d was suspended for/u);
   },
 );

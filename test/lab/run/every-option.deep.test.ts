@@ -25,7 +25,7 @@ const contexts = (['threads', 'simulation'] as const).flatMap((engine) =>
 
 function isPossible({ engine, placement, kind, fault }: Context): boolean {
   if (engine === 'simulation' && (kind !== 'elections' || placement === 'processes')) return false;
-  if (kind === 'contention' && (placement === 'processes' || fault === 'remove')) return false;
+  if (kind === 'contention' && fault === 'remove') return false;
   return fault === 'kill' ? placement === 'processes' : fault !== 'start' || kind === 'elections';
 }
 

@@ -1,0 +1,81 @@
+/** The forms of `quota`, `burners` and `stop` that target nodes, and the evidence of each. */
+import { counted, inMs, listed } from '../../text/format.js';
+import { allHave, eachOf, minBusyMs, minShare } from '../evidence.js';
+import type { DutyCycle, NodeChoice } from '../level.js';
+import type { ContainerLoad } from '../load-generator.js';
+import { repeat } from '../running-load.js';
+
+/** A separate CPU quota for each of the nodes. It has an effect if it throttles any of them. */
+export function quotaOn(nodes: NodeChoice, percent: number, periodMs: number): ContainerLoad {
+  return {
+    nodes,
+    beginIn: async (container) => container.limit(percent, periodMs),
+    evaluateIn: ({ targets, all }) => {
+      const counters = all.flatMap(({ id, throttling }) =>
+        throttling === null ? [] : { id, ...throttling },
+      );
+      if (counters.length < all.length)
+        return { exerted: false, evidence: 'the throttling statistics of a cgroup could not be read' };
+      const throttled = counters
+        .filter(({ id, throttledPeriods }) => throttledPeriods > 0 && targets.some((each) => each.id === id))
+        .map(
+          ({ id, throttledPeriods, periods, throttledMs }) =>
+            `${id} in ${throttledPeriods} of ${counted(periods, 'period')} (${inMs(throttledMs)} summed over all CPUs)`,
+        );
+      if (throttled.length === 0)
+        return {
+          exerted: false,
+          evidence: `the CPU quota never throttled ${listed(targets.map(({ id }) => id))}`,
+        };
+      const spared = counters.filter(({ throttledPeriods }) => throttledPeriods === 0).map(({ id }) => id);
+      const others = spared.length === 0 ? '' : `, and never ${listed(spared)}`;
+      return { exerted: true, evidence: `the CPU quota throttled ${throttled.join(', ')}${others}` };
+    },
+  };
+}
+
+/** `count` CPU burners for each of the nodes, which share its quota and its pauses. */
+export function burnersOn(nodes: NodeChoice, count: number): ContainerLoad {
+  return {
+    nodes,
+    beginIn: (container) => container.burn(count),
+    evaluateIn: ({ targets }) => {
+      if (process.platform !== 'linux')
+        return { exerted: false, evidence: "this operating system does not report the burners' CPU time" };
+      const burned = targets.map(({ id, burnedMs }) => ({ node: id, amount: burnedMs }));
+      const isLimited = targets.every(({ wasLimited }) => wasLimited);
+      const note = isLimited ? '' : ' (without a quota on their node, burners compete with all nodes)';
+      return {
+        exerted: allHave(burned, nodes, Number.MIN_VALUE),
+        evidence: `CPU time of the burners: ${eachOf(burned, inMs)}${note}`,
+      };
+    },
+  };
+}
+
+/** Suspends the nodes in turn. If they paused together, none would miss another's heartbeats. */
+export function stopOn(nodes: NodeChoice, cycle: DutyCycle): ContainerLoad {
+  const { forMs, everyMs } = cycle;
+  return {
+    nodes,
+    beginIn: async (container, { seed, phase, ended }) => {
+      const firstRestMs = (everyMs - forMs + (1 - phase) * everyMs) % everyMs;
+      // Only the end of the run cuts a pause short. A move to the next leader does not.
+      return repeat(cycle, seed, () => container.suspend(forMs, ended), firstRestMs);
+    },
+    evaluateIn: ({ targets, durationMs }) => {
+      const suspended = targets.map(({ id, pauses }) => ({
+        node: id,
+        amount: pauses
+          .filter(({ cause }) => cause === 'suspended')
+          .reduce((sum, { fromMs, untilMs }) => sum + untilMs - fromMs, 0),
+      }));
+      // At each new leader the cycle starts over.
+      const expectedMs = nodes === 'current-leader' ? forMs : minBusyMs(cycle, durationMs);
+      return {
+        exerted: allHave(suspended, nodes, minShare * Math.min(expectedMs, durationMs)),
+        evidence: `time suspended: ${eachOf(suspended, inMs)}`,
+      };
+    },
+  };
+}

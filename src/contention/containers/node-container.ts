@@ -1,0 +1,171 @@
+/** Everything that belongs to one node, and is throttled or paused together: its process and its CPU burners. */
+import { sendSignal, stopTree, treeOf } from '../../base/process/process-tree.js';
+import { sharedNowMs } from '../../base/time/clock.js';
+import { heldInterval } from '../../base/time/held-timers.js';
+import type { Watchdog } from '../../cluster/watchdog.js';
+import type { NodeId } from '../../raft/brands.js';
+import { invariant } from '../../raft/invariant.js';
+import { burnInProcesses } from '../burners.js';
+import { codeOf } from '../cgroup/cgroup-folders.js';
+import { failure, holdInCgroup, type HeldGroup } from '../cgroup/hold-in-cgroup.js';
+import { ownQuota } from '../cgroup/own-quota.js';
+import type { NodePause } from '../pressure.js';
+import { parseSchedstat, Reading, type Throttling } from '../readings.js';
+import { passed, type RunningLoad } from '../running-load.js';
+
+/** How often the counters of a limited cgroup are read. A throttled span is recorded up to this much too late. */
+const sampleMs = 5;
+
+/** It outlives the node's restarts. Dispose of it after its loads have ended. */
+export class NodeContainer implements AsyncDisposable {
+  readonly id: NodeId;
+  readonly pauses: NodePause[] = [];
+  /** The kernel's counters of the node's cgroup since the run began, or null if they are unavailable. */
+  throttling: Throttling | null = null;
+  /** The CPU time of the burners that have ended. It stays 0 if the system does not report it. */
+  burnedMs = 0;
+  /** Whether the node has had a quota of its own. */
+  wasLimited = false;
+  /** The command's own quota, under which a node runs if it has no cgroup of its own. */
+  readonly #inherited = ownQuota();
+  readonly #inheritedAtStart = this.#inherited?.throttling();
+  readonly #watchdog: Watchdog;
+  readonly #burners = new Set<number>();
+  #pid: number | null = null;
+  #cgroup: HeldGroup | null = null;
+  /** The suspended processes, or null outside a suspension. */
+  #stopped: number[] | null = null;
+
+  constructor(id: NodeId, watchdog: Watchdog) {
+    this.id = id;
+    this.#watchdog = watchdog;
+  }
+
+  /** Sets the node's current process, or null while the node is down. */
+  setProcess(pid: number | null): void {
+    if (pid === this.#pid) return;
+    this.#pid = pid;
+    if (pid !== null) this.#admit(pid);
+  }
+
+  /** Gives the node a cgroup of its own, without a quota. */
+  async makeCgroup(): Promise<void> {
+    const pid = this.#pid;
+    if (pid === null) throw failure('startFailed', `${this.id} can't be put into a cgroup`, 'it is down');
+    const need = { controller: 'cpu', isAbove: false } as const;
+    this.#cgroup = await holdInCgroup({ pid, watchdog: this.#watchdog }, need);
+    this.#admit(pid);
+  }
+
+  /** Updates `throttling`, and returns the throttled time since the previous call, summed over all CPUs. */
+  readThrottling(): number {
+    const beforeMs = this.throttling?.throttledMs ?? 0;
+    try {
+      this.throttling = this.#cgroup === null ? this.#inheritedThrottling() : this.#cgroup.group.read();
+    } catch {
+      // The evidence reports that the counters are missing.
+      this.throttling = null;
+    }
+    return (this.throttling?.throttledMs ?? beforeMs) - beforeMs;
+  }
+
+  /** Sets a quota of `percent` of one CPU per period, and records when it throttles the node. */
+  limit(percent: number, periodMs: number): RunningLoad {
+    invariant(this.#cgroup !== null, 'a node has a cgroup before it is limited');
+    const { group } = this.#cgroup;
+    group.limit(percent, periodMs);
+    this.wasLimited = true;
+    const sample = (): void => {
+      // The kernel accounts throttling when it ends, and the sum over several CPUs can exceed the period.
+      const forMs = Math.min(this.readThrottling(), periodMs);
+      if (forMs > 0) this.#record('throttled', sharedNowMs() - forMs);
+    };
+    const stopSampling = heldInterval(sampleMs, sample);
+    return {
+      end: async () => {
+        stopSampling();
+        group.lift();
+        sample();
+      },
+    };
+  }
+
+  /** Starts CPU burners. They join the cgroup once they run, because a quota would slow their start. */
+  async burn(count: number): Promise<RunningLoad> {
+    const burners = await burnInProcesses(count, 0);
+    // A suspended burner cannot notice that the command has died.
+    const held = burners.pids.map((pid) => ({
+      pid,
+      release: this.#watchdog.holdProcess(pid),
+      startupMs: cpuTimeMs(pid),
+    }));
+    const end = async (): Promise<void> => {
+      for (const { pid, startupMs } of held) {
+        this.burnedMs += Math.max(0, cpuTimeMs(pid) - startupMs);
+        this.#burners.delete(pid);
+      }
+      await burners.end();
+      for (const { release } of held) release();
+    };
+    try {
+      for (const { pid } of held) {
+        this.#burners.add(pid);
+        this.#admit(pid);
+      }
+    } catch (error) {
+      await end();
+      throw error;
+    }
+    return { end };
+  }
+
+  /** Suspends the node and its burners for `forMs`, or until the signal aborts. */
+  async suspend(forMs: number, signal: AbortSignal): Promise<void> {
+    const pid = this.#pid;
+    if (pid === null || this.#stopped !== null) return void (await passed(forMs, signal));
+    const stopped = [pid, ...this.#burners].flatMap(stopTree);
+    this.#stopped = stopped;
+    const fromMs = sharedNowMs();
+    await passed(forMs, signal);
+    this.#record('suspended', fromMs);
+    this.#stopped = null;
+    for (const each of stopped.toReversed()) sendSignal(each, 'SIGCONT');
+  }
+
+  /** @throws {ElectorateError} `leftBehind` */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#cgroup?.[Symbol.asyncDispose]();
+  }
+
+  #inheritedThrottling(): Throttling {
+    const now = this.#inherited?.throttling();
+    const since = (name: keyof Throttling): number =>
+      (now?.[name] ?? 0) - (this.#inheritedAtStart?.[name] ?? 0);
+    return {
+      periods: since('periods'),
+      throttledPeriods: since('throttledPeriods'),
+      throttledMs: since('throttledMs'),
+    };
+  }
+
+  #admit(root: number): void {
+    this.#stopped?.push(...stopTree(root));
+    for (const pid of treeOf(root)) {
+      try {
+        this.#cgroup?.group.admit(pid);
+      } catch (error) {
+        // An injected fault may have killed the process already.
+        if (codeOf(error) !== 'ESRCH') throw error;
+      }
+    }
+  }
+
+  #record(cause: NodePause['cause'], fromMs: number): void {
+    this.pauses.push({ node: this.id, cause, fromMs, untilMs: sharedNowMs() });
+  }
+}
+
+function cpuTimeMs(pid: number): number {
+  using reading = new Reading(`/proc/${pid}/schedstat`);
+  return parseSchedstat(reading.read() ?? '')?.ranMs ?? 0;
+}
