@@ -115,8 +115,9 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'With @leader, @follower, @n1 or @all, the loads quota, burners and stop hit each node separately.',
     examples: [
       'stress',
-      'stress --contention quota:10@leader+burners:1@leader --election-timeout 50,150',
-      'stress --contention stop:90/100@leader --rule slowLeaderHandover=off,on',
+      'stress --contention quota:10@leader+burners:1@leader',
+      'stress --contention stop:90/100@leader --election-timeout 50,150',
+      'stress --contention disk:50@leader --rule slowLeaderHandover=off,on',
       'stress --contention burners:4x --fail-above false-elections=0',
       'stress --contention burners:4x,stop:400/2000 --runs 5 --recovery',
       'stress --contention quota:50+burners:2 --fault crash',
