@@ -74,7 +74,8 @@ export type ErrorCode =
   | 'stateMachineFailed'
   /**
    * The state machine's `apply` threw for this command. The command is committed and counts as applied on
-   * every node. `cause` has the name, code, stack and other fields of the thrown error.
+   * every node, at `details.index` in `details.term`. `cause` has the name, code, stack and other fields of the
+   * thrown error.
    */
   | 'commandFailed'
   /**

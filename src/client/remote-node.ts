@@ -198,7 +198,12 @@ export class RemoteNode {
     if (reply.type === 'done') {
       const { index, term } = reply;
       if (proposal.type === 'command') this.#onResult?.(lengthOf(reply.result));
-      const { value: result, lost } = resultOf(this.#id, 'commandFailed', reply.result as MachineResult);
+      const { value: result, lost } = resultOf(
+        this.#id,
+        'commandFailed',
+        reply.result as MachineResult,
+        reply,
+      );
       return lost === undefined ? { index, term, result } : { index, term, result, resultLost: lost };
     }
     const { ended } = this.#pending;
@@ -411,18 +416,21 @@ export function outcomeUnknown(id: NodeId, why: string, cause?: unknown): Electo
 /**
  * Parses the state machine's result.
  *
+ * @param entry The log entry of a command.
  * @throws {ElectorateError} `code` if the state machine threw; `outcomeUnknown` if the session has expired.
  */
 function resultOf(
   id: NodeId,
   code: 'commandFailed' | 'queryFailed',
   result: MachineResult,
+  entry?: { readonly index: number; readonly term: number },
 ): ReturnType<typeof readResult> {
   if (result === null || typeof result === 'string') return readResult(result);
   if ('error' in result) {
     if (isRefusedResult(result)) return { value: undefined, lost: result.error };
-    if (result.isStuck === true) throw new ElectorateError(code, result.error, { details: { node: id } });
-    const context = { details: { node: id }, cause: readThrown(result) };
+    const details = { node: id, ...(entry && { index: entry.index, term: entry.term }) };
+    if (result.isStuck === true) throw new ElectorateError(code, result.error, { details });
+    const context = { details, cause: readThrown(result) };
     const what = result.isFatal === true ? 'died while it ran this query' : 'threw';
     throw new ElectorateError(code, `The state machine ${what}: ${result.error}`, context);
   }

@@ -2,6 +2,7 @@
  * The open-loop client behind the live page: it writes at a fixed interval without waiting for earlier
  * writes.
  */
+import { ElectorateError } from '../base/errors.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { EventFeed } from './feed.js';
 import { clockOf } from './watch-elections.js';
@@ -27,8 +28,9 @@ export function startWriteLoad(cluster: Cluster, feed: EventFeed): () => void {
     try {
       await cluster.propose({ from: 'client' }, { signal: ended.signal });
       answeredMs.push(feed.nowMs());
-    } catch {
-      // A failed write appears on the page as an outage.
+    } catch (error) {
+      // A command that the state machine rejects was committed. Any other failure appears on the page as an outage.
+      if (error instanceof ElectorateError && error.code === 'commandFailed') answeredMs.push(feed.nowMs());
     }
     waiting -= 1;
   };

@@ -3,9 +3,12 @@ import type { Advice } from '../lab/result/advice.js';
 import { minElectionsToValidate } from '../lab/analysis/validate-advice.js';
 import type { Result } from '../lab/result/result.js';
 import { inMs } from '../text/format.js';
+import { inTwoLines } from '../text/two-lines.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, warnings } from './setup/conditions.js';
 import { cellCurves } from './shared.js';
+import { judge } from './stress-cases.js';
+import { perNodeForm, sharedPauses, slowLeaderNote } from './stress-loads.js';
 import { counted, percent } from './words.js';
 
 type Facts = Extract<Block, { type: 'facts' }>['facts'];
@@ -24,19 +27,18 @@ export function adviceReport(result: Result): Report {
   const advised = cells.filter(({ cell }) => cell.cluster.electionTimeoutMs === electionTimeoutMs);
   const contention = cells.map(({ cell }) => cell.contention ?? 'none').find((text) => text !== 'none');
   const subject = advice.given.length === 0 ? 'this machine' : 'the given values';
-  const where = `Recommended for ${subject}${contention === undefined ? '' : ` under ${contention}`}`;
+  const values = `election timeout ${electionTimeoutMs} ms, heartbeat ${heartbeatMs} ms, for an expected election latency of ${inMs(predicted.meanMs)}`;
+  const places = contention === undefined ? [''] : [` under ${contention}`, ' under load'];
   return {
     title,
     cells,
     blocks: [
       ...warnings(result),
       ...idleLoadWarning(cells),
-      say(
-        `${where}: election timeout ${electionTimeoutMs} ms, heartbeat ${heartbeatMs} ms. Expected election latency: ${inMs(predicted.meanMs)}.`,
-        'answer',
-      ),
+      say(inTwoLines(...places.map((place) => `Recommended for ${subject}${place}: ${values}.`)), 'answer'),
       verdictOf(advice, cells),
       { type: 'paste', text: configSnippet(advice) },
+      ...stressNotes(cells),
       {
         type: 'heading',
         text: 'Settings for other Raft implementations (latency computed, not measured)',
@@ -57,6 +59,18 @@ function idleLoadWarning(cells: Result['cells']): Block[] {
   if (idle === undefined) return [];
   const text = `The contention ${cell?.contention} did not fully take effect, so these timeouts may be too short for a load that does: ${idle.evidence}.`;
   return [say(text, 'warning')];
+}
+
+/** Says why `stress` can name a shorter timeout under the same load, and what the advice costs with a slow leader. */
+function stressNotes(cells: Result['cells']): Block[] {
+  const sampled = cells.filter(({ cell }) => cell.name === 'stalls').map(judge);
+  if (sampled.length === 0) return [];
+  const [shared] = sharedPauses(sampled);
+  const text =
+    shared === undefined
+      ? 'The advice lets a leader survive stalls that are too rare for a short run, so `stress` may name a shorter timeout.'
+      : `The load paused all nodes together, which does not test the timeout, so \`stress\` may see no false election with a much shorter one. The advice covers such a pause of the leader alone, as in separate containers. To test that, run \`stress --contention ${perNodeForm(shared)}\`.`;
+  return [say(text), ...slowLeaderNote(sampled)];
 }
 
 function verdictOf(

@@ -44,6 +44,22 @@ function verdictOf(
   return runs.every((run) => testsContention(cell.contention, run)) ? 'held' : 'ineffective';
 }
 
+/** Whether a case broke, or ran in full under its load. */
+export function isTested({ verdict }: Contended): boolean {
+  return verdict === 'held' || verdict === 'broke';
+}
+
+/** Returns the longest gap that exceeded the timeout without counting, because the follower was stalled, or 0. */
+export function hiddenGapMs({ of, runs }: Contended): number {
+  const hidden = runs.map(({ series }) => {
+    const [ms = 0, countedMs = 0] = [series?.sharedGapMs, series?.gapMs].map((all = []) =>
+      Math.max(0, ...all.map((each) => each ?? 0)),
+    );
+    return ms > Math.max(of.cell.cluster.electionTimeoutMs, 1.1 * countedMs) ? ms : 0;
+  });
+  return Math.max(0, ...hidden);
+}
+
 /** Orders false elections from the worst: leader changes first, then by how long the cause lasted. */
 export function worstFirst(a: Election, b: Election): number {
   return rankOf(a) - rankOf(b);
@@ -90,6 +106,6 @@ export function describeProof(minutes: number): string {
   const isLong = minutes >= 180;
   const bound =
     minutes > 3 ? `${formatRate(180 / minutes)} per hour` : `${formatRate(3 / minutes)} per minute`;
-  const longer = ' To show fewer than one per hour, a case must run for 3 hours (`--duration 1h --runs 3`).';
-  return `No false election in ${formatDuration(minutes)} shows${isLong ? '' : ' only'} that the rate is below ${bound}, with 95 % confidence.${isLong ? '' : longer}`;
+  const longer = '; `--duration 1h --runs 3` can show 1 per hour';
+  return `Where a case had no false election in ${formatDuration(minutes)}, its rate is below ${bound} with 95 % confidence${isLong ? '' : longer}.`;
 }

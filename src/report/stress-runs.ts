@@ -2,7 +2,7 @@
 import type { Run } from '../lab/result/run.js';
 import { inMs } from '../text/format.js';
 import { say, type Block } from './blocks.js';
-import type { Contended } from './stress-cases.js';
+import { isTested, type Contended } from './stress-cases.js';
 import { counted } from './words.js';
 
 /** A chart adds about 50 kB to the page. Beyond this number, only the worst cases get one. */
@@ -31,7 +31,7 @@ export function runBlocks(cells: readonly Contended[]): {
     worst: worstChart,
     others: cells.map((each) => ({
       type: 'fold',
-      label: `${each.name}: ${counted(each.of.summary.falseElections, 'false election')}${each.verdict === 'ineffective' || each.verdict === 'unmeasured' ? ', not fully tested' : ''}`,
+      label: `${each.name}: ${counted(each.of.summary.falseElections, 'false election')}${isTested(each) ? '' : ', not fully tested'}`,
       blocks: [
         ...(each === worst && worstChart.length > 0
           ? [say('The chart of this case is shown above.', 'quiet')]

@@ -125,7 +125,7 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   ],
   stress: [
     'Nothing was measured.',
-    'No false elections (no contention was in effect).',
+    'No false elections without contention.',
     'No false elections under burners:4x.',
     '2 false elections, 1 of them under hog:100/500@leader.',
   ],

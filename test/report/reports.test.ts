@@ -215,13 +215,26 @@ test('advice begins with its values, and repeats them below ready to paste', (t)
   const [answer] = blocksOf(report, 'sentence');
   t.regex(
     answer?.text ?? '',
-    /election timeout 44 ms, heartbeat 8\.8 ms\. Expected election latency: 47\.0 ms/u,
+    /election timeout 44 ms, heartbeat 8\.8 ms, for an expected election latency of 47\.0 ms/u,
     'what was tried',
   );
   t.regex(
     blocksOf(report, 'paste')[0]?.text ?? '',
     /Cluster\.start\(\{.*electionTimeoutMs: 44,.*heartbeatMs: 8\.8,/su,
   );
+});
+
+test('advice says why stress can name a shorter timeout, under a headline of two lines', (t) => {
+  for (const [contention, reason] of [
+    ['none', /too rare for a short run/u],
+    ['hog:100/500@current-leader+disk:200/1000@current-leader', /too rare for a short run/u],
+    ['stop:400/2000', /all nodes together.*`stress --contention stop:400\/2000@leader`/u],
+  ] as const) {
+    const cells = [cellOf({ name: 'stalls', contention }, [], [runOf()])];
+    const report = advised({ delayMs: 1, writeMs: 2.4, stalls: null }, { cells });
+    t.regex(renderText(report, { columns: 1000 }), reason);
+    t.regex(renderText(report), /^Recommended.*\n.*\n\n/u);
+  }
 });
 
 test('the chart of an advice shows elections with the advised timeouts, and no others', (t) => {

@@ -55,7 +55,8 @@ const contended = (changes: Partial<Result> = {}): Report =>
   );
 
 test('contention: false elections are counted separately from those that pre-vote prevented', (t) => {
-  t.deepEqual(rowsOf(contended(), /near misses/u)['burners:4x'], ['2', '1', '8', '', '200']);
+  t.deepEqual(rowsOf(contended(), /false elections/u)['burners:4x'], ['2', '1', '', '200']);
+  t.deepEqual(rowsOf(contended(), /near misses/u)['burners:4x'], ['8']);
   t.true(blocksOf(contended(), 'sentence')[0]?.text.includes('burners:4x'));
 });
 
@@ -65,8 +66,8 @@ test('the longest client wait is shown however short, and as below the timeout i
   const cells = all.map((each, at) =>
     cellOf({ contention: `burners:${at + 1}`, clients: 1 }, [], [runOf({ clients: each })]),
   );
-  const rows = Object.values(rowsOf(reportOf(resultOf('stress', cells)), /near misses/u));
-  t.deepEqual(rows.map((row) => row.at(-1)), ['<150', '300', '12']); // prettier-ignore
+  const rows = Object.values(rowsOf(reportOf(resultOf('stress', cells)), /client wait/u));
+  t.deepEqual(rows.map((row) => row[1]), ['<150', '300', '12']); // prettier-ignore
 });
 
 test('each run shows its own longest stall and measured effect', (t) => {
@@ -97,7 +98,7 @@ test('false elections are not counted as injected losses, and every table counts
   t.deepEqual([cell.summary.electedMs?.p50, cell.summary.recoveredMs?.p50], [160, 170]);
   t.is(curveOf(elections, '').points.length, 4);
   const report = reportOf(resultOf('stress', [cell]));
-  t.is(rowsOf(report, /near misses/u)['burners:4x']?.[0], '4');
+  t.is(rowsOf(report, /false elections/u)['burners:4x']?.[0], '4');
   const told = blocksOf(report, 'sentence').map(({ text }) => text);
   t.true(told.some((text) => text.includes('suspected 4 times')));
   t.true(told.some((text) => text.includes('1 of 5')));
@@ -164,8 +165,8 @@ function headlineFor(letters: string): string {
 test('the headline claims no false elections only for loads that were fully tested', (t) => {
   t.is(headlineFor('h'), 'No false elections under burners:1.');
   for (const letter of 'isf') {
-    t.is(headlineFor(letter), 'Inconclusive. Not fully tested: burners:1.');
-    t.is(headlineFor(`h${letter}`), 'No false elections under burners:1. Not fully tested: burners:2.');
+    t.is(headlineFor(letter), 'Inconclusive; not fully tested: burners:1.');
+    t.is(headlineFor(`h${letter}`), 'No false elections under burners:1; not fully tested: burners:2.');
   }
 });
 
@@ -186,19 +187,19 @@ function sweepOf(letters: string, changes: Partial<Result> = {}, contention = 'd
 
 test('a timeout held only if it and all larger ones ran under their load without a false election', (t) => {
   for (const [letters, expected] of [
-    ['hhhh', /held under disk:20 is 25 ms/u],
-    ['bbhh', /held under disk:20 is 100 ms/u],
-    ['hbhh', /held under disk:20 is 100 ms/u],
-    ['hhsh', /held under disk:20 is 200 ms/u],
-    ['hfhh', /held under disk:20 is 100 ms/u],
-    ['ihhh', /held under disk:20 is 50 ms/u],
-    ['hhhb', /^No election timeout up to 200 ms held under disk:20/u],
-    ['ssss', /^No election timeout is confirmed under disk:20/u],
-    ['iiii', /^No false elections under disk:20 from 25 ms up, but the load never took effect/u],
-    ['bhii', /^No false elections under disk:20 from 50 ms up, but .* no timeout is confirmed/u],
+    ['hhhh', /stable timeout under disk:20 is 25 ms/u],
+    ['bbhh', /stable timeout under disk:20 is 100 ms/u],
+    ['hbhh', /stable timeout under disk:20 is 100 ms/u],
+    ['hhsh', /stable timeout under disk:20 is 200 ms/u],
+    ['hfhh', /stable timeout under disk:20 is 100 ms/u],
+    ['ihhh', /stable timeout under disk:20 is 50 ms/u],
+    ['hhhb', /^No timeout is confirmed under disk:20: 200 ms still had 1 false election/u],
+    ['ssss', /^Inconclusive; not fully tested: 4 cases/u],
+    ['iiii', /^Inconclusive; not fully tested: 4 cases/u],
+    ['bhii', /^No timeout is confirmed under disk:20: 200 ms was not fully tested/u],
   ] as const)
     t.regex(headlineOf(sweepOf(letters)), expected, letters);
-  t.regex(headlineOf(sweepOf('bhh ', { complete: false })), /^No election timeout is confirmed/u);
+  t.regex(headlineOf(sweepOf('bhh ', { complete: false })), /^No timeout is confirmed/u);
 });
 
 test('the grid has false elections per minute by timeout, and marks what was not tested', (t) => {
@@ -208,15 +209,18 @@ test('the grid has false elections per minute by timeout, and marks what was not
   const tiles = grid?.rows.find(({ label }) => label === 'disk:20')?.tiles ?? [];
   t.deepEqual(tiles.map(({ value, text }) => [value, text]), [[3, '3'], [0, '0'], [null, '0*'], [null, '–']]); // prettier-ignore
   const text = renderText(report);
-  t.regex(text, /^disk:20 +3 +0 +0\* +–$/mu);
+  t.regex(text, /^disk:20 +25 +1\b.*\ndisk:20 +50 +0 .*\ndisk:20 +100 +– /mu);
   t.true(text.split('\n').every(({ length }) => length <= 80));
-  t.regex(text.replaceAll('\n', ' '), /in 20 s shows only that the rate is below 9 per minute.*3 hours/u);
+  t.regex(text.replaceAll('\n', ' '), /in 20 s, its rate is below 9 per minute.*1 per hour/u);
 });
 
 test('a timeout holds under a quota that the cluster never used up, and the report says so', (t) => {
-  const report = sweepOf('bhii', {}, 'quota:50');
-  t.regex(headlineOf(report), /held under quota:50 is 50 ms/u);
-  t.regex(renderText(report, { columns: 1000 }), /in 2 of 4 runs.*--contention quota:50\+burners:2/u);
+  const report = sweepOf('iiii', {}, 'quota:50');
+  t.regex(headlineOf(report), /stable timeout under quota:50 is 25 ms/u);
+  t.regex(
+    renderText(report, { columns: 1000 }),
+    /in 4 of 4 runs.*--contention quota:50@leader\+burners:1@leader/u,
+  );
 });
 
 function gridFor(variants: readonly Record<string, string | number>[]): string[][] {
@@ -273,10 +277,10 @@ test('the worst run is charted over time, the other cases are folded, and all ar
 test('a gap above the timeout is named even if the stalled follower did not count it', (t) => {
   const [hidden = '', counted] = [[30, 420, null], series.gapMs].map((sharedGapMs) => {
     const run = runOf({ series: { ...series, sharedGapMs } });
-    const report = reportOf(resultOf('stress', [cellOf({ contention: 'stop:400/2000' }, [], [run])]));
+    const report = reportOf(resultOf('stress', [cellOf({ contention: 'hog:400/2000@follower' }, [], [run])]));
     return blocksOf(report, 'table')[0]?.note;
   });
-  t.regex(hidden, /420 ms \(stop:400\/2000\)/u);
+  t.regex(hidden, /420 ms \(hog:400\/2000@follower\)/u);
   t.notRegex(counted ?? '', /own stalls/u);
 });
 
@@ -296,22 +300,117 @@ test('a timeout that held says so if a heartbeat gap came close to it', (t) => {
     );
     return reportOf(resultOf('stress', cells));
   };
-  const narrow = gridWith([1.2, 0.98, 0.5]);
   t.regex(
-    headlineOf(narrow),
-    /is 50 ms\. 50 ms held only narrowly under burners:1: .* 98 % of the timeout\.$/u,
+    textOf(gridWith([1.2, 0.98, 0.5])),
+    /is 50 ms .*\n\nThe margin was small: .* 98 % .*\(burners:1, 50\)/u,
   );
-  t.deepEqual(rowsOf(narrow, /that held/u)['burners:1'], [
-    '50 ms; a heartbeat gap reached 98 % of the timeout',
+  t.notRegex(textOf(gridWith([1.2, 0.79, 0.5])), /margin/u);
+  t.regex(textOf(gridWith([1.2, 0.5, 0.9])), /is 50 ms .*\n\nThe margin .*\(burners:1, 100\)/u);
+  t.regex(textOf(gridWith([0.99, 0.5], [1.2, 0.85], [0.5, 0.3])), /margin .* 85 % .*\(burners:2, 50\)/u);
+  t.regex(textOf(reportOf(resultOf('stress', [withGap(caseOf('burners:1', 'h'), 0.98)]))), /margin .* 98 %/u);
+});
+
+function textOf(report: Report): string {
+  return renderText(report, { columns: 1000 });
+}
+
+type Served = readonly [letter: string, longestWaitMs: number, acknowledgedOf1000: number];
+
+function servedCase(
+  load: string,
+  [letter, longestWaitMs, acknowledged]: Served,
+  varied: CellResult['cell']['varied'],
+): CellResult {
+  const of = caseOf(load, letter, varied);
+  const clients = { sent: 1000, acknowledged, outages: 0, outageMs: 0, longestOutageMs: 0, longestWaitMs };
+  return { ...of, runs: of.runs.map((run) => ({ ...run, clients })) };
+}
+
+/** Reports the timeouts 50 and 300 ms under each load. */
+function servedSweep(loads: readonly string[], short: Served, long: Served): Report {
+  const cells = loads.flatMap((load) => [
+    servedCase(load, short, { electionTimeoutMs: 50 }),
+    servedCase(load, long, { electionTimeoutMs: 300 }),
   ]);
-  t.regex(headlineOf(gridWith([1.2, 0.79, 0.5])), /is 50 ms\.$/u);
-  t.regex(headlineOf(gridWith([1.2, 0.5, 0.9])), /is 50 ms\. 100 ms held only narrowly/u);
-  t.regex(
-    headlineOf(gridWith([0.99, 0.5], [1.2, 0.85], [0.5, 0.3])),
-    /50 ms held only narrowly under burners:2: .* 85 %/u,
+  return reportOf(resultOf('stress', cells));
+}
+
+const verdicts: readonly (readonly [Served, Served, RegExp])[] = [
+  [['b', 120, 980], ['h', 2873, 140], /with 50 ms \(1 false election, .* 120 ms, 98 % .*\) than with 300 ms \(0, 2,?873 ms, 14 %\)/u],
+  [['b', 70, 990], ['h', 400, 1000], /better.* with 50 ms/u],
+  [['b', 70, 500], ['h', 400, 1000], /300 ms avoided false elections.*but not an outage/u],
+  [['h', 2873, 990], ['h', 2900, 990], /50 ms avoided .*but not an outage .*2,?873 ms, 99 %/u],
+  [['h', 900, 600], ['h', 20, 1000], /better.* with 300 ms/u],
+  [['b', 20, 1000], ['h', 60, 999], /stable timeout .* is 300 ms \(0 false elections, .* 60.0 ms, 99.9 %/u],
+  [['i', 5, 1000], ['h', 900, 0], /300 ms avoided .* 0 % of writes/u],
+  [['b', 300, 900], ['b', 400, 900], /^No timeout is confirmed.* 400 ms, 90 %/u],
+]; // prettier-ignore
+
+test('regression: the verdict of a sweep weighs false elections against what clients got', (t) => {
+  for (const [short, long, expected] of verdicts)
+    t.regex(headlineOf(servedSweep(['disk:20'], short, long)), expected);
+});
+
+test('a sweep has a headline of one sentence in two lines, one table, and one definition of a false election', (t) => {
+  const combined = 'hog:100/500@current-leader+disk:200/1000@current-leader+memory:200@leader';
+  for (const loads of [
+    ['none'],
+    [combined],
+    [`stop:400/2000+${combined}`],
+    [combined, 'disk:20', 'stop:1/2'],
+  ])
+    for (const [short, long] of verdicts) {
+      const report = servedSweep(loads, short, long);
+      t.regex(renderText(report), /^.+\n(?:.+\n)?\n/u);
+      t.notRegex(headlineOf(report), /\. /u);
+      t.is(renderText(report).match(/^─+$/gmu)?.length, 1);
+      t.is(JSON.stringify(report.blocks).match(/with no fault injected/gu)?.length, 1);
+    }
+});
+
+test('the verdict of a sweep of a rule names the value that served clients better', (t) => {
+  const cells = [
+    servedCase('disk:20', ['h', 900, 400], { slowLeaderHandover: false }),
+    servedCase('disk:20', ['h', 200, 950], { slowLeaderHandover: true }),
+  ];
+  t.regex(headlineOf(reportOf(resultOf('stress', cells))), /with slow leader handover on \(0 false.* 95 %/u);
+});
+
+test('regression: a pause of all nodes confirms no timeout, and the report names the load that does', (t) => {
+  const quiet: Served = ['h', 20, 1000];
+  for (const [load, perNode] of [
+    ['stop:400/2000', 'stop:400/2000@leader'],
+    ['freeze:400/2000', 'stop:400/2000@leader'],
+    ['realtime:400/1000', 'stop:400/1000@leader'],
+    ['quota:50@pod', 'quota:50@leader'],
+    ['burners:2+quota:50+disk:20', 'burners:2@leader+quota:50@leader+disk:20'],
+  ] as const) {
+    const report = servedSweep([load], quiet, quiet);
+    t.regex(headlineOf(report), /^No timeout is confirmed, because .* paused all nodes together/u);
+    t.true(textOf(report).includes(`\`--contention ${perNode}\`. \`advise\``), load);
+    t.notRegex(textOf(report), /confidence/u);
+    t.regex(headlineOf(reportOf(resultOf('stress', [caseOf(load, 'h')]))), /paused together/u);
+    t.regex(headlineOf(servedSweep([load, 'disk:5'], quiet, quiet)), /timeout under disk:5 is 50 ms/u);
+  }
+  t.notRegex(
+    textOf(servedSweep(['hog:400/2000@leader', 'hog:400/2000@all', 'main:400/2000'], quiet, quiet)),
+    /together/u,
   );
-  t.is(
-    headlineOf(reportOf(resultOf('stress', [withGap(caseOf('burners:1', 'h'), 0.98)]))),
-    'No false elections under burners:1, but a heartbeat gap reached 98 % of the timeout.',
-  );
+});
+
+test('slowLeaderHandover is suggested only if a loaded leader stays, writes are slow and the rule is off', (t) => {
+  for (const [target, leaders, ms, slowLeaderHandover, expected] of [
+    ['leader', 'n1 n1 n1', 90, false, true],
+    ['n2', 'n1 n2 n2', 90, false, true],
+    ['leader', 'n1 n2 n2', 90, false, false],
+    ['leader', 'n1 n1 n1', 3, false, false],
+    ['leader', 'n1 n1 n1', 90, true, false],
+    ['follower', 'n1 n1 n1', 90, false, false],
+    ['all', 'n1 n1 n1', 90, false, false],
+  ] as const) {
+    const run = runOf({ series: { ...series, leader: leaders.split(' '), clientMs: [ms, ms, ms] } });
+    const options = { contention: `hog:90/100@${target}`, cluster: { rules: { slowLeaderHandover } } };
+    const text = textOf(reportOf(resultOf('stress', [cellOf(options, [], [run])])));
+    t.is(text.includes('--rule slowLeaderHandover=off,on'), expected, `${target}, ${leaders}, ${ms} ms`);
+  }
 });

@@ -103,7 +103,7 @@ export class Clients implements Disposable {
     const sentMs = sharedNowMs();
     const to = guess.ask(sentMs);
     try {
-      const { term } = await this.#cluster.node(to).propose(null, { signal });
+      const term = await commitWrite(this.#cluster.node(to), signal);
       guess.acknowledged(to);
       this.#acknowledged.push({ sentMs, ackedMs: sharedNowMs(), term });
       this.#replies.emit('news');
@@ -115,6 +115,21 @@ export class Clients implements Disposable {
       const { leaderId } = error.details;
       guess.refused(to, typeof leaderId === 'string' ? (leaderId as NodeId) : null);
     }
+  }
+}
+
+/**
+ * Writes `null`, and resolves with the term in which the write was committed. A state machine may well reject that
+ * command, but only after the commit, which is what a measurement waits for.
+ * @throws Any error of `propose` but `commandFailed`.
+ */
+export async function commitWrite(node: Pick<NodeHandle, 'propose'>, signal: AbortSignal): Promise<number> {
+  try {
+    return (await node.propose(null, { signal })).term;
+  } catch (error) {
+    if (error instanceof ElectorateError && error.code === 'commandFailed')
+      return Number(error.details['term']);
+    throw error;
   }
 }
 

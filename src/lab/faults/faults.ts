@@ -13,6 +13,7 @@ import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import type { NodeId } from '../../raft/brands.js';
 import { configurationInForce } from '../../raft/log.js';
 import type { World } from '../../core-simulator/world.js';
+import { commitWrite } from './clients.js';
 import type { InjectedSettings } from './injected-settings.js';
 import type { FaultName } from './names.js';
 import { electionLimitMs } from './waiting.js';
@@ -281,7 +282,7 @@ async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFaul
 async function writeUntilStalled(cluster: Cluster, leader: NodeId, until: AbortSignal): Promise<void> {
   while (!until.aborted) {
     try {
-      await cluster.node(leader).propose(null, { signal: until });
+      await commitWrite(cluster.node(leader), until);
     } catch (error) {
       if (until.aborted) return;
       if (!(error instanceof ElectorateError)) throw error;

@@ -36,7 +36,7 @@ export interface Run {
   readonly clients: {
     /** The number of writes sent. */
     readonly sent: number;
-    /** The number of writes acknowledged. */
+    /** The number of writes acknowledged as committed, even if the state machine then rejected the command. */
     readonly acknowledged: number;
     /**
      * The number of periods longer than 150 ms in which writes were due but none was acknowledged. Results

@@ -187,7 +187,7 @@ function checkStarts(check: Check, { elections }: CellResult, logs: readonly Log
 
 function checkRun(
   check: Check,
-  { csv, report, result }: Observed,
+  { csv, report, result, scenario }: Observed,
   measured: CellResult,
   log: Log,
   counted: readonly Failover[],
@@ -213,7 +213,8 @@ function checkRun(
   );
   const ms = run?.withoutLeaderMs ?? 0;
   const table = /─ [^─]* False election: an/u.exec(report)?.[0] ?? '';
-  if (ms >= 1)
+  // A sweep of timeouts leaves this figure to the page.
+  if (ms >= 1 && scenario.timeouts === undefined)
     check.equal(
       `${cell.name}: whether the report shows ${ms} ms without a leader`,
       table.split(' ').some((word) => Math.abs(Number(word) - ms) <= 0.51),

@@ -22,6 +22,8 @@ export interface Scenario {
   readonly factors: readonly Factor[];
   /** A contention of `stress` other than a pause. */
   readonly contention?: string;
+  /** The election timeouts that `stress` sweeps. */
+  readonly timeouts?: string;
 }
 
 export interface Observed {
@@ -111,6 +113,7 @@ function argumentsOf(scenario: Scenario): string[] {
     stress: [
       `stress --duration 2s --contention ${contention} --clients ${has('clients') ? 2 : 0}`,
       limit,
+      scenario.timeouts !== undefined && `--election-timeout ${scenario.timeouts}`,
       // A handover takes ten timeouts, which must fit between two faults.
       has('priorities') && '--election-timeout 40',
     ],

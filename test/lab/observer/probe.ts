@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
-import type { Cluster, ClusterEvent } from '../../../src/index.js';
+import type { Cluster, ClusterEvent, NodeHandle } from '../../../src/index.js';
 
 /** A call of a method that injects a fault. */
 export interface Injection {
@@ -22,12 +22,19 @@ export interface Request {
   readonly doneMs: number;
 }
 
+/** A write of a measuring client, which chooses the node itself. */
+export interface ClientWrite {
+  readonly sentMs: number;
+  committedMs: number | null;
+}
+
 /** What happened to one cluster. All times are on the clock of `process.hrtime`, as those of events are. */
 export interface Log {
   readonly events: ClusterEvent[];
   readonly injections: Injection[];
   readonly writes: Request[];
   readonly reads: Request[];
+  readonly clientWrites: ClientWrite[];
   /** The first leader that the observer saw, which may have been elected before it could subscribe. */
   first: { readonly id: string; readonly term: number } | null;
 }
@@ -66,7 +73,7 @@ function watchClusters(methods: Record<string, Method>, folder: string): void {
   // Every measurement subscribes to its cluster as soon as that has started.
   wrap('subscribe', (cluster) => {
     if (logs.has(cluster)) return;
-    const log: Log = { events: [], injections: [], writes: [], reads: [], first: null };
+    const log: Log = { events: [], injections: [], writes: [], reads: [], clientWrites: [], first: null };
     logs.set(cluster, log);
     cluster.subscribe((event) => {
       if (event.type !== 'committed' && event.type !== 'written') log.events.push(event);
@@ -97,6 +104,23 @@ function watchClusters(methods: Record<string, Method>, folder: string): void {
     wrap(method, (cluster, _result, _args, sentMs) =>
       logs.get(cluster)?.[kind].push({ sentMs, doneMs: nowMs() }),
     );
+  // The clients write first, and share a signal. The writes with which a fault stalls a disk have another.
+  const clientSignals = new Map<Cluster, AbortSignal | undefined>();
+  wrap('node', (cluster, result) => {
+    const node = result as NodeHandle;
+    const { propose } = node;
+    node.propose = (value, options) => {
+      if (!clientSignals.has(cluster)) clientSignals.set(cluster, options?.signal);
+      const write: ClientWrite = { sentMs: nowMs(), committedMs: null };
+      if (clientSignals.get(cluster) === options?.signal) logs.get(cluster)?.clientWrites.push(write);
+      const reply = propose(value, options);
+      reply.then(
+        () => (write.committedMs = nowMs()),
+        (error: { code?: unknown }) => (write.committedMs = error.code === 'commandFailed' ? nowMs() : null),
+      );
+      return reply;
+    };
+  });
   wrap('stop', (cluster) => {
     const name = `${String(process.hrtime.bigint()).padStart(24, '0')}.json`;
     writeFileSync(join(folder, name), JSON.stringify(logs.get(cluster)));

@@ -1,0 +1,148 @@
+/** The table of the `stress` report, with one row for each case. */
+import type { Run } from '../lab/result/run.js';
+import type { Block } from './blocks.js';
+import { hiddenGapMs, isTested, type Contended } from './stress-cases.js';
+import { formatShare, serviceOf } from './stress-clients.js';
+import { textOf, type Grid } from './stress-grid.js';
+import { sharedPauses } from './stress-loads.js';
+import { digits, optionWords } from './words.js';
+
+/** A column of the table of figures. Without `isKept`, it is left out if it is 0 or empty in every case. */
+interface Column {
+  readonly head: string;
+  readonly note: string;
+  readonly of: (each: Contended) => string;
+  readonly isKept?: true;
+  /** Whether the column is left to the page's details, so that the table fits a terminal. */
+  readonly isDetail?: (isSweep: boolean, hasFaults: boolean) => boolean;
+}
+
+function sumOf({ runs }: Contended, part: (run: Run) => number): string {
+  return digits(runs.reduce((all, run) => all + part(run), 0));
+}
+
+const columns: readonly Column[] = [
+  {
+    head: 'false elections',
+    note: 'False election: an election with no fault injected.',
+    of: (each) => (isTested(each) ? digits(each.of.summary.falseElections) : '–'),
+    isKept: true,
+  },
+  {
+    head: 'max client wait, ms',
+    note: 'Wait: writes were due and none was acknowledged (acked).',
+    of: longestWait,
+  },
+  { head: 'writes acked', note: '', of: acknowledgedShare },
+  {
+    head: 'averted by pre-vote',
+    note: 'Averted by pre-vote: a follower timed out, but its pre-vote failed.',
+    of: ({ of }) => digits(of.summary.saved),
+    isDetail: (isSweep) => isSweep,
+  },
+  {
+    head: 'handovers',
+    note: 'Handover: the leader transferred leadership of its own accord.',
+    of: (each) => sumOf(each, (run) => run.handovers ?? 0),
+  },
+  {
+    head: 'near misses',
+    note: 'Near miss: a heartbeat arrived in time, but after 80 % or more of the election timeout.',
+    of: (each) => sumOf(each, (run) => run.nearMisses),
+    isDetail: () => true,
+  },
+  {
+    head: 'max gap, % of timeout',
+    note: 'Gap: how long a follower ran without hearing from the leader; * if it timed out, which need not cause an election.',
+    of: longestGap,
+  },
+  {
+    head: 'no leader, ms',
+    note: 'No leader: total time in which no leader could reach a quorum.',
+    of: (each) => sumOf(each, (run) => run.withoutLeaderMs),
+    isDetail: (isSweep, hasFaults) => isSweep && !hasFaults,
+  },
+];
+
+/** Tabulates the figures of each case: the main ones, and the others in a fold of the page. */
+export function figureTables(
+  cells: readonly Contended[],
+  grid: Grid | null,
+): { readonly main: Block[]; readonly details: Block[] } {
+  if (cells.length === 0) return { main: [], details: [] };
+  const hasFaults = cells.some(({ of }) => of.cell.fault !== null);
+  const shown = columns.filter(
+    ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
+  );
+  const further = shown.filter(({ isDetail }) => isDetail?.(grid !== null, hasFaults));
+  const main = shown.filter((column) => !further.includes(column));
+  const notes = [
+    ...(cells.every(isTested) ? [] : ['–: none, but the case was not fully tested.']),
+    ...hiddenGapNote(cells),
+    ...(hasFaults
+      ? [
+          'The injected faults count in the client figures and the time without a leader, but not in the gaps.',
+        ]
+      : []),
+  ];
+  return {
+    main: [tableOf(cells, grid, main, notes)],
+    details:
+      further.length === 0
+        ? []
+        : [{ type: 'fold', label: 'Further figures', blocks: [tableOf(cells, grid, further, [])] }],
+  };
+}
+
+function tableOf(
+  cells: readonly Contended[],
+  grid: Grid | null,
+  shown: readonly Column[],
+  notes: readonly string[],
+): Block {
+  const figuresOf = (each: Contended): string[] => shown.map(({ of }) => of(each));
+  const swept =
+    grid === null ? [] : [`${optionWords(grid.option).words}${grid.option.endsWith('Ms') ? ', ms' : ''}`];
+  return {
+    type: 'table',
+    head: ['Contention', ...swept, ...shown.map(({ head }) => head)],
+    rows:
+      grid?.rows.flatMap(({ label, cases }) =>
+        cases.flatMap((each, at) =>
+          each !== undefined && cells.includes(each)
+            ? [[label, textOf(grid.values[at] ?? null), ...figuresOf(each)]]
+            : [],
+        ),
+      ) ?? cells.map((each) => [each.name, ...figuresOf(each)]),
+    note: [...shown.map(({ note }) => note).filter((note) => note !== ''), ...notes].join(' '),
+  };
+}
+
+/** Names the longest gap that a stalled follower did not count. A shared pause has a note of its own. */
+function hiddenGapNote(cells: readonly Contended[]): string[] {
+  const shared = sharedPauses(cells);
+  const [longest] = cells
+    .filter((each) => each.verdict === 'held' && hiddenGapMs(each) > 0 && !shared.includes(each.contention))
+    .toSorted((a, b) => hiddenGapMs(b) - hiddenGapMs(a));
+  if (longest === undefined) return [];
+  return [
+    `A follower's own stalls do not count toward its timeout; with them, a gap lasted ${digits(hiddenGapMs(longest))} ms (${longest.name}).`,
+  ];
+}
+
+function longestGap({ runs, suspicions }: Contended): string {
+  // Earlier releases left out the gaps that ended in a timeout.
+  if (suspicions.length > 0 && runs.some(({ timedOutGaps }) => timedOutGaps === undefined)) return '';
+  const share = Math.max(...runs.map(({ heartbeatGaps }) => heartbeatGaps?.max ?? 0));
+  return `${Math.round(100 * share)}${runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0) ? '*' : ''}`;
+}
+
+function longestWait(each: Contended): string {
+  const service = serviceOf([each]);
+  return service === null ? '' : `${service.isBound ? '<' : ''}${digits(service.waitMs)}`;
+}
+
+function acknowledgedShare(each: Contended): string {
+  const service = serviceOf([each]);
+  return service === null ? '' : `${formatShare(service)} %`;
+}
