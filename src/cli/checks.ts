@@ -35,7 +35,8 @@ import type { CommandSpec } from './command.js';
 import { untilInterrupted } from './exit.js';
 import { reserveStreams } from './output/destination.js';
 import { outputTable, resolveOutputs, writeResult } from './output/output.js';
-import { print, showProgress } from './output/terminal.js';
+import { maxQuietMs, print, showProgress } from './output/terminal.js';
+import { situations } from '../core-simulator/situations.js';
 
 const count = (flag: string, [least, most]: readonly [number, number], defaultValue: number, about: string) =>
   ({
@@ -295,9 +296,10 @@ const exploration: CommandSpec = {
     const signal = untilInterrupted();
     const beganMs = performance.now();
     const parts = exploreInParts({ ...defaultBounds, ...bounds, rules });
-    let [part, depth] = [parts.next(false), 0];
+    let [part, depth, printedMs] = [parts.next(false), 0, beganMs];
     while (part.done !== true) {
-      if (part.value.depth > depth) {
+      if (part.value.depth > depth || performance.now() >= printedMs + maxQuietMs) {
+        printedMs = performance.now();
         ({ depth } = part.value);
         process.stderr.write(`depth ${depth}: ${counted(part.value.states, 'state')}\n`);
       }
@@ -328,11 +330,15 @@ const scenarios: CommandSpec = {
     const { seeds, seed = randomInt(2 ** 32) } = resolveOptions(scenarioTable, given);
     const signal = untilInterrupted();
     const cells: JudgedPartition[] = [];
+    const all = situations.flatMap(({ expected }) => Object.keys(expected ?? {})).length;
+    const progress = showProgress(process.stderr);
     for (const judged of judgeInParts({ seed, seeds })) {
       if (judged !== null) cells.push(judged);
+      progress.update(cells.length / all, () => `${cells.length} of ${all} cases`);
       await setImmediate();
       if (signal.aborted) break;
     }
+    progress.stop();
     if (cells.length === 0) signal.throwIfAborted();
     print(partitionsReport(cells));
     process.stdout.write(`\nSeed ${seed}, ${counted(seeds, 'run')} per scenario and profile.\n`);

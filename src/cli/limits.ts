@@ -95,7 +95,7 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
         : null;
     case 'falseElections':
       if (engine === 'simulation' || system !== undefined)
-        return 'to limit false elections only on threads and without `system`, where they are counted';
+        return 'to limit false elections only on threads and without `system`';
       return limit.per !== null && !isStress
         ? 'to be a count such as false-elections=0 (only `electorate stress` has a rate)'
         : null;

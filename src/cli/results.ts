@@ -162,16 +162,17 @@ const comparison: CommandSpec = {
     const all: Result[] = [];
     for (const file of files) all.push(await readResult(file));
     const [ofA, ofB] = [all.slice(0, all.length / 2), all.slice(all.length / 2)];
-    const { cells, problems } = compareCases(ofA, ofB, maxRegression / 100);
+    const found = compareCases(ofA, ofB, maxRegression / 100);
+    const { cells, problems } = found;
     const differing = setupDifferences(ofA, ofB);
-    const compared = comparisonReport({ cells, problems }, maxRegression / 100, differing);
+    const compared = comparisonReport(found, maxRegression / 100, differing);
     const report = {
       ...compared,
       blocks: [...compared.blocks, ...preparedDataNotes(...all), ...flushWarnings(...all)],
     };
     const regressed = cells.some(({ figures }) => figures.some((figure) => figure.regressed));
     const passed = !regressed && problems.every(({ type }) => type === 'note');
-    const { text: verdict } = verdictOf({ cells, problems }, maxRegression / 100);
+    const { text: verdict } = verdictOf(found, maxRegression / 100);
     if (format === 'text') {
       print(report);
       repeatHeadline(report);

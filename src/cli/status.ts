@@ -82,7 +82,8 @@ function blocksOf(found: GroupStatus): Block[] {
       ].map((cell) => String(cell ?? '–')),
   );
   return [
-    say(`${headlineOf(found)}${isJobDown(found) ? ' No replica runs the job.' : ''}`),
+    say(headlineOf(found)),
+    ...(isJobDown(found) ? [say('No replica runs the job.')] : []),
     {
       type: 'table',
       head: ['replica', 'role', 'connected', 'log', 'applied', 'version', 'cert expires', 'job'],

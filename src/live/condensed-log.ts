@@ -4,7 +4,7 @@ import type { NodeId, Term } from '../raft/brands.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { listed, refusalClause } from '../text/format.js';
 import { describeLatency, eventDescriber, hasText } from './event-text.js';
-import { describeLinks, isLinkChange } from './link-text.js';
+import { describeLinks, isLinkChange, knownCutFilter } from './link-text.js';
 
 export interface LogLine {
   /** The time on the cluster's clock. */
@@ -35,7 +35,9 @@ export function condensedLog(
   const describe = eventDescriber();
   const groups: { readonly first: ClusterEvent; readonly text: string; readonly all: ClusterEvent[] }[] = [];
   const open = new Map<string, (typeof groups)[number]>();
-  for (const event of events) {
+  const withoutKnownCut = knownCutFilter();
+  const ids = [...new Set(events.filter(isLinkChange).flatMap(({ from, to }) => [from, to]))];
+  for (const event of events.flatMap((each) => withoutKnownCut(each, ids))) {
     const text = describe(event);
     if (text === null && !isLinkChange(event)) continue;
     // Link changes must not move past another line, which may be a `heal()`.

@@ -1,14 +1,35 @@
 /** Describes changes of links in few lines. A call with `'*'` emits one event for each link. */
 import type { Delay } from '../options/delay.js';
+import type { NodeId } from '../raft/brands.js';
 import { percent } from '../report/words.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 import { inMs, listed } from '../text/format.js';
+import { ActiveFaults, linkEventTypes } from '../client/active-faults.js';
 
 export type LinkChange = Extract<ClusterEvent, { type: 'linkSet' | 'linkCut' }>;
 
 export function isLinkChange(event: ClusterEvent): event is LinkChange {
   return event.type === 'linkSet' || event.type === 'linkCut';
+}
+
+/**
+ * Returns a filter for all events of one log, in order. A `linkSet` event has the whole policy of its link, so a change
+ * of the delay would read as a new cut if the link is cut already. The filter removes that cut, and drops the event if
+ * no other fault remains.
+ */
+export function knownCutFilter(): (event: ClusterEvent, ids: readonly NodeId[]) => ClusterEvent[] {
+  const faults = new ActiveFaults();
+  const isCut = new Map<string, boolean>();
+  return (event, ids) => {
+    if (!linkEventTypes.some((type) => type === event.type)) return [event];
+    const staysCut =
+      event.type === 'linkSet' && event.policy.cut && isCut.get(`${event.from} ${event.to}`) === true;
+    for (const { from, to, policy } of faults.see(event, ids).links) isCut.set(`${from} ${to}`, policy.cut);
+    if (event.type !== 'linkSet' || !staysCut) return [event];
+    const policy = { ...event.policy, cut: false };
+    return isPerfect(policy) ? [] : [{ ...event, policy }];
+  };
 }
 
 /** Returns one line for each run of changes that set the same faults. */

@@ -3,7 +3,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { WatchedElection } from '../lab/analysis/election-history.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { describeLatency, eventDescriber, timeColumn } from './event-text.js';
-import { describeLinks, isLinkChange, type LinkChange } from './link-text.js';
+import { describeLinks, isLinkChange, knownCutFilter, type LinkChange } from './link-text.js';
 import { clockOf, watchElections } from './watch-elections.js';
 
 /** How long a link change waits for others that can share its line, in ms. */
@@ -28,6 +28,7 @@ export function logEvents(
     onLine(timeColumn(atMs - startMs) + text, atMs, election);
   };
   const describe = eventDescriber();
+  const withoutKnownCut = knownCutFilter();
   const links: LinkChange[] = [];
   let linkTimer: NodeJS.Timeout | undefined;
   const logLinks = (): void => {
@@ -44,7 +45,8 @@ export function logEvents(
   const stops = [
     cluster.subscribe((event) => {
       if (event.type === 'elected') newestTerm = Math.max(newestTerm, event.term);
-      if (isLinkChange(event) && links.push(event) === 1) linkTimer = setTimeout(logLinks, linkWaitMs);
+      const change = withoutKnownCut(event, cluster.nodeIds).find(isLinkChange);
+      if (change !== undefined && links.push(change) === 1) linkTimer = setTimeout(logLinks, linkWaitMs);
       const text = describe(event);
       if (text === null) return;
       logLinks();

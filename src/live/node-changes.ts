@@ -146,7 +146,8 @@ export function followNodes(
         id,
         heartbeatTimesOf(status, requestedMs, atMs, lastHeardMs.get(id) ?? 0),
       );
-      if (change.length === 0 && heardMs.length === 0) return;
+      const heartbeats = status.peers.reduce((sum, peer) => sum + peer.heartbeatsAnswered, 0);
+      if (change.length === 0 && heardMs.length === 0 && heartbeats === 0) return;
       emit({
         atMs: since(atMs),
         node: id,
@@ -154,6 +155,7 @@ export function followNodes(
         // Always set, even if empty: this field distinguishes a status from replication events, which may be
         // dropped.
         heardMs,
+        ...(heartbeats === 0 ? {} : { heartbeats }),
       });
     } catch {
       // The next poll asks the node again.

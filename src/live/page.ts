@@ -16,6 +16,7 @@ const liveScripts = [
   'draw-scene.js',
   'gestures.js',
   'time-bar.js',
+  'headline.js',
   'main.js',
 ];
 
@@ -26,6 +27,14 @@ const legend = [
   ['granted', 'vote granted'],
   ['refused', 'vote rejected'],
   ['broken', 'broken link'],
+] as const;
+
+/** The marks of the time bar, as SVG, and their meanings. */
+const timeLegend = [
+  ['<g class="nobody"><rect x="10" width="8" height="12" /></g>', 'no leader'],
+  ['<path class="outage" d="M1 6H27" />', 'write outage'],
+  ['<path class="writes" d="M6 2v8m5-8v8m5-8v8m5-8v8" />', 'acknowledged writes'],
+  ['<path class="done" d="M14 11l-5-9h10z" />', 'action'],
 ] as const;
 
 /** Each slider's name, label, maximum, step and unit. */
@@ -80,6 +89,7 @@ export async function livePage(methods: readonly string[] = [], speed = 1): Prom
           <ul class="legend">${legend.map(([kind, label]) => markup`<li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true"><g class="${kind}"><line x1="1" y1="6" x2="${kind === 'link' || kind === 'broken' ? 27 : 21}" y2="6" />${kind === 'link' || kind === 'broken' ? markup`` : markup`<circle cx="22" cy="6" r="4" />`}</g></svg> ${label}</li>`)}
             <li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true"><circle class="lease" cx="14" cy="6" r="6" pathLength="100" stroke-dasharray="70 100" /></svg> election timeout remaining</li>
             <li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true"><g class="disk" transform="translate(3 2)"><rect width="22" height="8" /><rect class="done" width="12" height="8" /></g></svg> disk write</li>
+            ${timeLegend.map(([mark, label]) => markup`<li><svg class="swatch" viewBox="0 0 28 12" aria-hidden="true">${trusted(mark)}</svg> ${label}</li>`)}
           </ul>
         </section>
         <section aria-label="Controls and event log">

@@ -172,7 +172,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
     },
     async log() {
       await catchUp();
-      const { wrap } = await engine.freeze(() => import('../report/render/text.js'));
+      const { wrap } = await engine.freeze(() => import('../report/render/wrap.js'));
       const indent = `\n${' '.repeat(timeWidth)}`;
       const timed = lines()
         .toSpliced(1, 0, { atMs: startMs, text: origin })

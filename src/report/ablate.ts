@@ -8,8 +8,10 @@ import { differenceOf, type Difference } from '../lab/result/difference.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './setup/conditions.js';
-import { byTime } from './shared.js';
+import { byTime, unstableCases } from './shared.js';
 import { counted, formatDifference, digits } from './words.js';
+import { inTwoLines } from '../text/two-lines.js';
+import { isUnstable } from '../lab/result/stability.js';
 
 export function ablationReport(result: Result): Report {
   const { cells, complete } = result;
@@ -37,6 +39,7 @@ export function ablationReport(result: Result): Report {
       ...missing,
       ...warnings(result),
       say(headline(sides, complete), 'answer'),
+      ...unstableCases(cells),
       say(describeFault(cells)),
       {
         type: 'table',
@@ -92,11 +95,13 @@ function headline(sides: readonly Variant[], complete: boolean): string {
     .slice(0, 3)
     .map(
       ({ side, difference: { difference: ms } }) =>
-        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}`,
+        `${inMs(Math.abs(ms))} ${ms < 0 ? 'lower' : 'higher'} ${side.cell.name}${isUnstable(side) ? ' (unstable)' : ''}`,
     );
   if (largest.length === 0)
     return `No feature${complete ? '' : ' that was fully measured'} changed election latency significantly.`;
-  return `Mean election latency is ${listed(largest)}.`;
+  return inTwoLines(
+    ...[3, 2, 1].map((count) => `Mean election latency is ${listed(largest.slice(0, count))}.`),
+  );
 }
 
 /**

@@ -18,8 +18,17 @@ import { inMs } from '../text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
 import { describeFault, conditions, titleOf, warnings } from './setup/conditions.js';
 import { campaignDrift } from './setup/drift.js';
-import { timedInOrder, cellCurves, formatLatency, timesTable, falseElectionsNote } from './shared.js';
+import {
+  timedInOrder,
+  cellCurves,
+  formatLatency,
+  timesTable,
+  describeFalseElections,
+  formatMedianInterval,
+} from './shared.js';
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
+import { inTwoLines } from '../text/two-lines.js';
+import { isUnstable } from '../lab/result/stability.js';
 
 export function benchReport(result: Result, measured: CellResult): Report {
   const { cell, elections } = measured;
@@ -31,7 +40,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
     cells: [measured],
     blocks: [
       ...warnings(result),
-      say([headline(measured), falseElectionsNote([measured])].filter(Boolean).join('. '), 'answer'),
+      say(headline(measured), 'answer'),
       ...excludingStalls(measured),
       ...campaignDrift([measured]),
       say(describeFault([measured])),
@@ -118,7 +127,12 @@ function headline(measured: CellResult): string {
   const latency = latencySummary(measured);
   if (latency === null || summary.electedMs === null) return 'No leader was elected.';
   const isNew = cell.fault !== null && faults[cell.fault].leader === 'none';
-  return `Election latency${isNew ? ' at cold start' : ''}: ${formatLatency(latency)}`;
+  const subject = `Election latency${isNew ? ' at cold start' : ''}`;
+  const unstable = isUnstable(measured) ? `, but unstable: ${describeFalseElections(measured)}` : '';
+  return inTwoLines(
+    `${subject}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
+    `${subject}: ${formatLatency(latency)}${unstable}`,
+  );
 }
 
 /**

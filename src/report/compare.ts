@@ -9,6 +9,7 @@ import { listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import type { SetupDifference } from './setup/setup-differences.js';
 import { counted, formatDifference, digits, percent, phaseWords } from './words.js';
+import { inTwoLines } from '../text/two-lines.js';
 
 /**
  * Builds the report that compares two results.
@@ -17,10 +18,11 @@ import { counted, formatDifference, digits, percent, phaseWords } from './words.
  * @param differing the differences in options and machine between the results
  */
 export function comparisonReport(
-  { cells, problems }: Comparison,
+  comparison: Comparison,
   maxRegression: number,
   differing: readonly SetupDifference[] = [],
 ): Report {
+  const { cells, problems } = comparison;
   const level = cells[0]?.level ?? comparisonLevel;
   const method = `Each difference has a ${Number((100 * level).toFixed(Math.ceil(-Math.log10(1 - level)) - 1))} % confidence interval, so that equal results fail the whole comparison at most ${percent(1 - comparisonLevel)} of the time.`;
   return {
@@ -36,7 +38,7 @@ export function comparisonReport(
               rows: differing.map(({ name, first, second }) => [name, first, second]),
             } as const,
           ]),
-      verdictOf({ cells, problems }, maxRegression),
+      verdictOf(comparison, maxRegression),
       ...problems.map(({ text, type }) => say(text, type === 'note' ? 'warning' : 'bad')),
       ...undecided(cells),
       ...cells.flatMap(cellBlocks),
@@ -74,7 +76,7 @@ function sameWords(
 
 /** The sentence that sums up a comparison, with its reservations. */
 export function verdictOf(
-  { cells, problems }: Comparison,
+  { cells, problems, isSecondUnstable }: Comparison,
   maxRegression: number,
 ): Extract<Block, { type: 'sentence' }> {
   const bound = maxRegression === 0 ? '' : ` by more than ${Number((100 * maxRegression).toFixed(6))} %`;
@@ -82,15 +84,14 @@ export function verdictOf(
   const regressed = deciding.filter((figure) => figure.regressed);
   if (regressed.length > 0) {
     const where = namesOf(cells.filter(({ figures }) => figures.some((figure) => figure.regressed)));
-    return say(`The second result is ${describeChange(regressed, 0)}${bound}${where}.`, 'bad');
+    return say(describeChange(regressed, 0, `${bound}${where}`, bound), 'bad');
   }
   if (problems.some(({ type }) => type !== 'note'))
     return say('The comparison does not pass, because these results cannot be fully compared.', 'bad');
   const [worse = [], better = []] = ['worse', 'better'].map((side) =>
     deciding.filter(({ shown }) => shown === side),
   );
-  if (worse.length > 0)
-    return say(`The second result is ${describeChange(worse, 0)}, but not significantly${bound}.`, 'answer');
+  if (worse.length > 0) return say(describeChange(worse, 0, `, but not significantly${bound}`), 'answer');
   if (deciding.some(isUndecided))
     return say('These results have too few samples to tell whether the second is worse.', 'answer');
   // A latency leaves out the faults that never ended, so more of those can make it look better.
@@ -102,8 +103,10 @@ export function verdictOf(
       'More faults in the second result were never recovered from, but too few to show a regression.',
       'warning',
     );
+  if (better.length > 0 && isSecondUnstable)
+    return say(describeChange(better, 1, ', but it has false elections'), 'warning');
   return better.length > 0
-    ? say(`The second result is ${describeChange(better, 1)}.`, 'good')
+    ? say(describeChange(better, 1, ''), 'good')
     : say(
         `The second result is not significantly worse${bound}${describeReach(cells, maxRegression)}.`,
         'answer',
@@ -149,15 +152,31 @@ function namesOf(cells: readonly ComparedCells[]): string {
 }
 
 /**
- * Describes how these metrics changed.
+ * Says in a headline how these metrics changed, and names as many as fit.
  *
  * @param side 0 for a regression, 1 for an improvement
+ * @param endings the rest of the sentence, from the most detailed wording to the shortest
  */
-function describeChange(figures: readonly ComparedFigure[], side: 0 | 1): string {
+function describeChange(
+  figures: readonly ComparedFigure[],
+  side: 0 | 1,
+  ...endings: readonly string[]
+): string {
   const names = new Set(figures.map(({ figure }) => figure));
   // The first commit follows the election, so it needs no mention of its own then.
   if (names.has('elected')) names.delete('committed');
-  return listed([...new Set([...names].map((figure) => verdictWords[figure]?.[side] ?? ''))]);
+  const all = [...new Set([...names].map((figure) => verdictWords[figure]?.[side] ?? ''))];
+  const lists = all.map((_, omitted) =>
+    omitted === 0
+      ? all
+      : [
+          ...all.slice(0, -omitted),
+          `${side === 0 ? 'worse' : 'better'} in ${counted(omitted, 'other respect')}`,
+        ],
+  );
+  return inTwoLines(
+    ...endings.flatMap((ending) => lists.map((list) => `The second result is ${listed(list)}${ending}.`)),
+  );
 }
 
 function cellBlocks({ a, b, sampled, turns, figures, distanceP, undisturbed }: ComparedCells): Block[] {

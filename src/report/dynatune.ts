@@ -33,7 +33,7 @@ export function dynatuneReport(result: Result): Report {
       say(
         base === undefined || adaptive === undefined
           ? 'There are too few elections to compare with Dynatune.'
-          : `With all rules and the adaptive timeout: detection ${change(adaptive, 'detection')}, outage ${change(adaptive, 'outage')}. ` +
+          : `With all rules and the adaptive timeout: detection ${change(adaptive, 'detection')}, outage ${change(adaptive, 'outage')}; ` +
               `Dynatune reports ${detection} and ${outage}.`,
         'answer',
       ),

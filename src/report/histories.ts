@@ -17,7 +17,7 @@ import { digits } from './words.js';
  * @param gap A sentence on the seeds that should have run and did not, or null if all ran.
  */
 export function historiesReport(result: HistoriesResult, gap: string | null = null): Report {
-  const rest = gap === null ? '' : ` ${gap}`;
+  const rest = gap === null ? '' : ', but not all seeds ran';
   const { options, seeds, elapsedMs, steps, failedSeeds, failures } = result;
   const [first, last, seconds] = [options.firstSeed, options.firstSeed + seeds - 1, elapsedMs / 1000];
   const range = seeds === 0 ? 'No seeds' : seeds === 1 ? `Seed ${first}` : `Seeds ${first} to ${last}`;
@@ -29,13 +29,17 @@ export function historiesReport(result: HistoriesResult, gap: string | null = nu
     blocks: [
       failedSeeds.length === 0
         ? say(
-            `No invariant violations in ${counted(seeds, 'seed')}.${rest}`,
+            `No invariant violations in ${counted(seeds, 'seed')}${rest}.`,
             gap === null ? 'good' : 'warning',
           )
         : say(
-            `INVARIANT VIOLATED in ${failedSeeds.length} of ${counted(seeds, 'seed')}: ${failedSeeds.slice(0, 20).join(', ')}.${rest}`,
+            `INVARIANT VIOLATED in ${failedSeeds.length} of ${counted(seeds, 'seed')}: ${failedSeeds.slice(0, 5).join(', ')}${failedSeeds.length > 5 ? ' and others' : ''}.`,
             'bad',
           ),
+      ...(failedSeeds.length > 5
+        ? [say(`Further failed seeds: ${failedSeeds.slice(5, 20).join(', ')}.`)]
+        : []),
+      ...(gap === null ? [] : [say(gap, 'warning')]),
       say(
         `${range}, ${options.profile} profile, ${sizes}: ${counted(result.faults, 'fault')}, ` +
           `${counted(result.operations, 'client operation')} and ${counted(result.committed, 'committed entry')} in ` +
@@ -90,7 +94,7 @@ export function explorationReport(result: ExplorationResult, seconds: number): R
               `No invariant violations in ${counted(states, 'state')}` +
                 (exhausted
                   ? ' (all reachable states).'
-                  : '. The search ended before it had visited all reachable states.'),
+                  : ', but the search ended before it had visited all reachable states.'),
               exhausted ? 'good' : 'warning',
             ),
           ]
@@ -129,7 +133,8 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
   const profiles = Object.keys(comparedProfiles);
   const all = partitions.flatMap(({ expected }) => Object.keys(expected ?? {})).length;
   const place = cells.length === all ? `In ${all} cases` : `Ended early: in ${cells.length} of ${all} cases`;
-  const findings = `${place}, ${partitionFindings(cells)}`;
+  const [totals, recoveries] = partitionFindings(cells);
+  const findings = `${place}, ${totals}`;
   const unexpected = cells
     .filter(({ outcome, expected }) => outcome !== expected)
     .map(({ scenario, profile }) => `${scenario} (${profile})`);
@@ -146,9 +151,14 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
       ...(unexpected.length === 0
         ? [
             say(findings, 'answer'),
-            say("Each outcome is the known consequence of the profile's rules, so none indicates a bug."),
+            say(
+              `${recoveries} Each outcome is the known consequence of the profile's rules, so none indicates a bug.`,
+            ),
           ]
-        : [say(`Unexpected outcome: ${unexpected.join(', ')}. ${findings}`, 'bad')]),
+        : [
+            say(`Unexpected outcome in ${counted(unexpected.length, 'case')}.`, 'bad'),
+            say(`Affected: ${unexpected.join(', ')}. ${findings} ${recoveries}`),
+          ]),
       {
         type: 'table',
         head: ['Partition', ...profiles],
@@ -164,7 +174,7 @@ export function partitionsReport(cells: readonly JudgedPartition[]): Report {
 }
 
 /** Counts the deadlocks and livelocks, and the recoveries of each profile, starting with the best. */
-function partitionFindings(cells: readonly JudgedPartition[]): string {
+function partitionFindings(cells: readonly JudgedPartition[]): [totals: string, recoveries: string] {
   const total = (outcome: 'deadlock' | 'livelock'): string =>
     counted(cells.filter((cell) => cell.outcome === outcome).length, outcome);
   const recoveries = [...new Set(cells.map(({ profile }) => profile))]
@@ -182,5 +192,8 @@ function partitionFindings(cells: readonly JudgedPartition[]): string {
         ? `${profile} profile recovers from ${recovered} of ${counted(of, 'partial partition')}`
         : `${profile} from ${recovered} of ${of}`,
     );
-  return `the simulation found ${total('deadlock')} and ${total('livelock')}. The ${listed(recoveries)}.`;
+  return [
+    `the simulation found ${total('deadlock')} and ${total('livelock')}.`,
+    `The ${listed(recoveries)}.`,
+  ];
 }

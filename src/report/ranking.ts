@@ -2,12 +2,25 @@
 import { comparisonLevel } from '../lab/comparison/compare.js';
 import { differenceOf } from '../lab/result/difference.js';
 import { median } from '../lab/result/statistics.js';
-import { listed } from '../text/format.js';
+import { counted, listed } from '../text/format.js';
+import type { Block } from './blocks.js';
+import { headlineBlocks } from './shared.js';
 
 /** One case, with the samples of the figure by which it is ranked. */
 interface Entry {
   readonly name: string;
   readonly samples: readonly number[];
+  readonly isUnstable: boolean;
+}
+
+/** The figure by which cases are ranked. */
+interface Figure {
+  readonly name: string;
+  readonly better: 'lower' | 'higher';
+  /** Formats a median with its unit. Cases whose medians look equal are tied too. */
+  readonly format: (median: number) => string;
+  /** The word before a median, such as `p50`. */
+  readonly label: string;
 }
 
 /** The fewest samples per case that can show a difference. */
@@ -16,24 +29,44 @@ const maxNames = 3;
 /** Medians that are further apart than this factor are no tie, even if their samples are too few to show it. */
 const maxTieRatio = 1.1;
 
-/**
- * Ranks at least two cases by their median.
- * @param format Formats a median with its unit. Cases whose medians look equal are tied too.
- * @param label The word before a median, such as `p50`.
- * @returns A phrase such as `best p50 136 ms (tie of a and b), worst p50 256 ms (c)`.
- */
-export function describeRanking(
-  entries: readonly Entry[],
-  better: 'lower' | 'higher',
-  format: (median: number) => string,
-  label: string,
-): string {
+/** Returns the headline of a sweep with at least two cases. Only the stable cases are ranked. */
+export function rankingHeadline(entries: readonly Entry[], figure: Figure): Block[] {
+  const { name, label, format } = figure;
+  const stable = entries.filter(({ isUnstable }) => !isUnstable);
+  const unstable = entries.length - stable.length;
+  const rest =
+    unstable === 0
+      ? ''
+      : `; ${counted(unstable, 'unstable case')} ${unstable === 1 ? 'is' : 'are'} not ranked`;
+  const sentence = (isNamed: boolean): string => {
+    const [first, second] = stable;
+    if (first === undefined) return `${name}: ${rangeOf(entries, figure)}, but every case is unstable.`;
+    if (second === undefined)
+      return `${name}: ${label} ${format(median(first.samples))} in the only stable case${isNamed ? ` (${first.name})` : ''}${rest}.`;
+    return `${name}: ${describeRanking(stable, figure, isNamed)}${rest}.`;
+  };
+  return headlineBlocks(sentence(true), sentence(false));
+}
+
+/** Formats the ratio of two medians, or returns an empty string if it is not finite. */
+export function formatRatio(value: number, base: number): string {
+  return Number.isFinite(value / base) && Number.isFinite(base) ? (value / base).toFixed(2) : '';
+}
+
+function rangeOf(entries: readonly Entry[], { label, format }: Figure): string {
+  const medians = entries.map(({ samples }) => median(samples));
+  return `${label} ${[...new Set([Math.min(...medians), Math.max(...medians)].map(format))].join(' to ')}`;
+}
+
+/** Returns a phrase such as `best p50 136 ms (tie of a and b), worst p50 256 ms (c), a ratio of 1.88`. */
+function describeRanking(entries: readonly Entry[], figure: Figure, isNamed: boolean): string {
+  const { better, format, label } = figure;
   const sorted = entries
     .map((entry) => ({ ...entry, median: median(entry.samples) }))
     .toSorted((a, b) => (better === 'lower' ? a.median - b.median : b.median - a.median));
   type Ranked = (typeof sorted)[number];
   const [best, worst] = [sorted[0], sorted.at(-1)] as [Ranked, Ranked];
-  const range = `${label} ${[...new Set([best.median, worst.median].toSorted((a, b) => a - b).map(format))].join(' to ')}`;
+  const range = rangeOf(entries, figure);
   const unranked = `${range}, from too few samples to rank the ${entries.length} cases`;
   if (entries.some(({ samples }) => samples.length < minSamples)) return unranked;
   // The best of many equal cases would otherwise often differ from the worst by chance.
@@ -45,7 +78,9 @@ export function describeRanking(
   if (first.includes(worst))
     return `${range}, a tie of ${entries.length === 2 ? 'both' : `all ${entries.length}`} cases`;
   const last = sorted.filter((entry) => !first.includes(entry) && isTie(entry, worst));
-  return `best ${label} ${format(best.median)} (${namesOf(first, entries)}), worst ${label} ${format(worst.median)} (${namesOf(last, entries)})`;
+  const [ofBest, ofWorst] = [first, last].map((tied) => (isNamed ? ` (${namesOf(tied, entries)})` : ''));
+  const ratio = formatRatio(Math.max(best.median, worst.median), Math.min(best.median, worst.median));
+  return `best ${label} ${format(best.median)}${ofBest}, worst ${label} ${format(worst.median)}${ofWorst}${ratio && `, a ratio of ${ratio}`}`;
 }
 
 /**

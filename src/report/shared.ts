@@ -1,6 +1,5 @@
 /** Tables and charts used by the reports of several experiments. */
 import {
-  countOrNull,
   isFaultInduced,
   isTimed,
   isWon,
@@ -9,9 +8,12 @@ import {
   type TimedElection,
 } from '../lab/result/election.js';
 import type { CellResult } from '../lab/result/result.js';
-import { minSamplesForP99, type Summary } from '../lab/result/statistics.js';
-import type { Block, Chart, Line } from './blocks.js';
+import { medianInterval, minSamplesForP99, type Summary } from '../lab/result/statistics.js';
+import { say, type Block, type Chart, type Line } from './blocks.js';
 import { counted, digits, latencyInMs } from './words.js';
+import { latenciesOf } from '../lab/result/latency.js';
+import { inTwoLines } from '../text/two-lines.js';
+import { isUnstable } from '../lab/result/stability.js';
 
 /** The minimum number of elections for a comparison with a published figure. */
 export const minSamplesToCompare = 30;
@@ -52,11 +54,14 @@ export function timesTable(
 /** The p90 of a smaller sample is too noisy to report. */
 const minSamplesForP90 = 30;
 
-/** Formats a latency summary, e.g. `p50 137 ms, p90 150 ms, max 152 ms (60 elections)`. Small samples omit p90 and p99. */
-export function formatLatency({ count, p50, p90, p99, max }: Summary): string {
+/**
+ * Formats a latency summary, e.g. `p50 137 ms, p90 150 ms, max 152 ms (60 elections)`. Small samples omit p90 and p99.
+ * @param interval The result of {@link formatMedianInterval}.
+ */
+export function formatLatency({ count, p50, p90, p99, max }: Summary, interval = ''): string {
   if (count === 1) return `${latencyInMs(p50)} (1 election)`;
   const figures = [
-    `p50 ${latencyInMs(p50)}`,
+    `p50 ${latencyInMs(p50)}${interval && ` (95 % CI ${interval})`}`,
     ...(count >= minSamplesForP90 ? [`p90 ${latencyInMs(p90)}`] : []),
     ...(count >= minSamplesForP99 ? [`p99 ${latencyInMs(p99)}`] : []),
     `max ${latencyInMs(max)}`,
@@ -64,13 +69,27 @@ export function formatLatency({ count, p50, p90, p99, max }: Summary): string {
   return `${figures.join(', ')} (${counted(count, 'election')})`;
 }
 
-/**
- * Returns a sentence for the headline that counts the false elections, or an empty string if there were none.
- */
-export function falseElectionsNote(cells: readonly CellResult[]): string {
-  const lost = cells.reduce((sum, { summary }) => sum + (countOrNull(summary.falseElections) ?? 0), 0);
-  if (lost === 0) return '';
-  return `There ${lost === 1 ? 'was' : 'were'} also ${counted(lost, 'false election')} (no fault injected).`;
+/** Formats the 95 % confidence interval of a case's p50 latency. It is empty if the elections are too few. */
+export function formatMedianInterval(measured: CellResult): string {
+  const interval = medianInterval(latenciesOf(measured));
+  return interval === null || interval[0] === Infinity ? '' : interval.map(digits).join('–');
+}
+
+/** Counts the false elections of a case, with the virtual time in which a simulation saw them. */
+export function describeFalseElections({ summary, stability }: CellResult): string {
+  const time = stability === undefined ? '' : ` in ${Number((stability.durationMs / 1000).toPrecision(2))} s`;
+  return `${counted(summary.falseElections, 'false election')}${time}`;
+}
+
+/** Lists the cases that had false elections. */
+export function unstableCases(cells: readonly CellResult[]): Block[] {
+  const rows = cells.filter(isUnstable).map((each) => [each.cell.name, describeFalseElections(each)]);
+  return rows.length === 0 ? [] : [{ type: 'table', head: ['Unstable', 'without an injected fault'], rows }];
+}
+
+/** Returns a headline. If `full` is too long for one, `brief` takes its place and `full` follows. */
+export function headlineBlocks(full: string, brief: string): Block[] {
+  return inTwoLines(full, brief) === full ? [say(full, 'answer')] : [say(brief, 'answer'), say(full)];
 }
 
 /** Returns the elections that followed an injected fault and had a winner, sorted by latency. */

@@ -1,5 +1,4 @@
 /** The report for a parameter sweep: compares election latency across several benchmark cases. */
-import { countOrNull } from '../lab/result/election.js';
 import { latenciesOf, latencySummary } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { minSamplesForP99 } from '../lab/result/statistics.js';
@@ -8,10 +7,19 @@ import { caseDetails } from './bench.js';
 import { isChart, onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, describeExitNotice, titleOf, warnings } from './setup/conditions.js';
 import { campaignDrift } from './setup/drift.js';
-import { describeRanking } from './ranking.js';
-import { cellCurves, formatLatency, rangesChart, timesTable, falseElectionsNote } from './shared.js';
+import { formatRatio, rankingHeadline } from './ranking.js';
+import {
+  cellCurves,
+  formatLatency,
+  rangesChart,
+  timesTable,
+  unstableCases,
+  formatMedianInterval,
+  headlineBlocks,
+} from './shared.js';
 import { trendCharts } from './trends.js';
 import { counted, latencyInMs } from './words.js';
+import { isUnstable } from '../lab/result/stability.js';
 
 /** With more cases, each gets only its tables and timelines, because drawing their charts would take minutes. */
 const maxChartedCases = 60;
@@ -35,7 +43,10 @@ export function sweepReport(result: Result): Report {
     cells,
     blocks: [
       ...warnings(result),
-      say(`${headline(cells)} ${falseElectionsNote(cells)}`.trim(), 'answer'),
+      ...headline(cells),
+      ...unstableCases(cells),
+      ...casesWithoutLeader(cells),
+      ...longestTail(cells),
       ...campaignDrift(cells),
       say(
         fault === null
@@ -43,10 +54,7 @@ export function sweepReport(result: Result): Report {
           : describeFault(cells),
       ),
       ...trends,
-      ...timesTable(
-        'Election latency, ms',
-        rows.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
-      ),
+      ...latencyTable(cells),
       ...timesTable(
         'Client write outage, ms',
         cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
@@ -72,33 +80,72 @@ export function sweepReport(result: Result): Report {
   };
 }
 
-function headline(cells: readonly CellResult[]): string {
+function headline(cells: readonly CellResult[]): Block[] {
   const elected = cells.filter(({ summary }) => summary.electedMs !== null);
   const [first] = elected;
-  if (first === undefined) return 'No leader was elected.';
-  const without = cells.filter((each) => !elected.includes(each)).map(({ cell }) => cell.name);
-  const nobody = without.length === 0 ? '' : ` No leader was elected with ${listed(without)}.`;
+  if (first === undefined) return [say('No leader was elected.', 'answer')];
   const only = elected.length === 1 ? latencySummary(first) : null;
-  if (only !== null) return `Election latency with ${first.cell.name}: ${formatLatency(only)}.${nobody}`;
+  if (only !== null) {
+    const figures = `${formatLatency(only)}${isUnstable(first) ? ', but unstable' : ''}.`;
+    return headlineBlocks(
+      `Election latency with ${first.cell.name}: ${figures}`,
+      `Election latency in one case: ${figures}`,
+    );
+  }
   const entries = elected.map((each) => ({
     name: each.cell.name,
     samples: latenciesOf(each),
+    isUnstable: isUnstable(each),
   }));
-  return `Election latency: ${describeRanking(entries, 'lower', latencyInMs, 'p50')}.${describeTail(elected)}${nobody}`;
+  return rankingHeadline(entries, {
+    name: 'Election latency',
+    better: 'lower',
+    format: latencyInMs,
+    label: 'p50',
+  });
+}
+
+function casesWithoutLeader(cells: readonly CellResult[]): Block[] {
+  const names = cells.filter(({ summary }) => summary.electedMs === null).map(({ cell }) => cell.name);
+  return names.length === 0 || names.length === cells.length
+    ? []
+    : [say(`No leader was elected with ${listed(names)}.`, 'warning')];
+}
+
+/** Builds the main table, with the uncertainty of each p50 and its ratio to that of the best case. */
+function latencyTable(cells: readonly CellResult[]): Block[] {
+  const shown = cells.flatMap((of) => {
+    const latency = latencySummary(of);
+    return latency === null || latency.max === 0 ? [] : [{ of, latency }];
+  });
+  const stable = shown.filter(({ of, latency }) => !isUnstable(of) && latency.p50 < Infinity);
+  const baseMs = Math.min(...(stable.length > 0 ? stable : shown).map(({ latency }) => latency.p50));
+  const [table] = timesTable(
+    'Election latency, ms',
+    shown.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
+    `CI: the 95 % confidence interval of the p50. Ratio: to the lowest ${stable.length > 0 ? 'stable ' : ''}p50.`,
+  );
+  if (table?.type !== 'table') return [];
+  const rows = shown.map(({ of, latency }, at) => [
+    ...(table.rows[at] ?? []),
+    formatMedianInterval(of),
+    formatRatio(latency.p50, baseMs),
+  ]);
+  return [{ ...table, head: [...table.head, 'CI', 'ratio'], rows }];
 }
 
 /** Message loss and split votes lengthen the tail long before they move the median. */
 const notableTailRatio = 2;
 
 /** Names the case with the longest tail, if the medians do not already tell that story. */
-function describeTail(cells: readonly CellResult[]): string {
+function longestTail(cells: readonly CellResult[]): Block[] {
   const summaries = cells.flatMap((each) => {
     const summary = latencySummary(each);
     return summary === null || summary.count < minSamplesForP99 ? [] : [{ ...summary, name: each.cell.name }];
   });
   const [longest] = summaries.toSorted((a, b) => b.p99 - a.p99);
-  if (longest === undefined || longest.p99 <= notableTailRatio * longest.p50) return '';
-  return ` The p99 reaches ${latencyInMs(longest.p99)} (${longest.name}).`;
+  if (cells.length < 2 || longest === undefined || longest.p99 <= notableTailRatio * longest.p50) return [];
+  return [say(`The p99 reaches ${latencyInMs(longest.p99)} (${longest.name}).`)];
 }
 
 /** Charts the election latency and, with clients, the write outage against each swept number. */
@@ -123,18 +170,10 @@ function latencyTrends(cells: readonly CellResult[]): Block[] {
   );
 }
 
-/** Says in which cases something went wrong. Returns nothing if nothing did. */
+/** Says in which cases a fault got no leader. */
 function incidentsTable(cells: readonly CellResult[]): Block[] {
-  const columns = (
-    [
-      ['faults without a leader', ({ summary }) => summary.unelected],
-      ['false elections', ({ summary }) => countOrNull(summary.falseElections) ?? 0],
-    ] satisfies [string, (measured: CellResult) => number][]
-  ).filter(([, count]) => cells.some((each) => count(each) > 0));
   const rows = cells
-    .filter((each) => columns.some(([, count]) => count(each) > 0))
-    .map((each) => [each.cell.name, ...columns.map(([, count]) => String(count(each)))]);
-  return rows.length === 0
-    ? []
-    : [{ type: 'table', head: ['Incidents', ...columns.map(([head]) => head)], rows }];
+    .filter(({ summary }) => summary.unelected > 0)
+    .map(({ cell, summary }) => [cell.name, String(summary.unelected)]);
+  return rows.length === 0 ? [] : [{ type: 'table', head: ['Incidents', 'faults without a leader'], rows }];
 }

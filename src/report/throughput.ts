@@ -5,10 +5,11 @@ import { median, summarize, type Summary } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, describeExitNotice, warnings } from './setup/conditions.js';
-import { describeRanking } from './ranking.js';
+import { rankingHeadline } from './ranking.js';
 import { rangesChart } from './shared.js';
 import { trendCharts } from './trends.js';
 import { counted, digits } from './words.js';
+import { isUnstable, unplannedTerms } from '../lab/result/stability.js';
 
 export function throughputReport(result: Result): Report {
   const cells = result.cells.filter(({ throughput }) => throughput.length > 0);
@@ -21,7 +22,7 @@ export function throughputReport(result: Result): Report {
       ...warnings(result),
       ...cells.flatMap((cell) => pauses(cell, cells.length > 1)),
       ...cells.flatMap((cell) => leaderChanges(cell, cells.length > 1)),
-      say(headline(cells), 'answer'),
+      ...headline(cells),
       ...gapsOf(cells),
       ...cells.flatMap((cell) => overloadOf(cell, cells.length > 1)),
       ...throughputTrends(cells),
@@ -66,18 +67,27 @@ export function throughputReport(result: Result): Report {
   };
 }
 
-function headline(cells: readonly CellResult[]): string {
+function headline(cells: readonly CellResult[]): Block[] {
   const [first] = cells;
-  if (first === undefined) return 'Nothing was written.';
+  if (first === undefined) return [say('Nothing was written.', 'answer')];
   if (cells.length === 1) {
     const { writes, reads } = first.summary;
-    return `Throughput: ${rounded(rateOf(writes))} writes/s, ${rounded(rateOf(reads))} reads/s. Write latency: p50 ${inMs(writes?.p50Ms.p50 ?? 0)}.`;
+    const { count = 0, min = 0, max = 0 } = writes?.perSecond ?? {};
+    const range = count < 2 ? '' : ` (${rounded(min)}–${rounded(max)} in ${count} runs)`;
+    const text = `Throughput: ${rounded(rateOf(writes))} writes/s${range}, ${rounded(rateOf(reads))} reads/s, write latency p50 ${inMs(writes?.p50Ms.p50 ?? 0)}.`;
+    return [say(text, 'answer')];
   }
   const entries = cells.map((each) => ({
     name: nameOf(each),
     samples: each.throughput.map(({ writes }) => writes.perSecond),
+    isUnstable: isUnstable(each),
   }));
-  return `Throughput: ${describeRanking(entries, 'higher', (rate) => `${rounded(rate)} writes/s`, 'median')}.`;
+  return rankingHeadline(entries, {
+    name: 'Throughput',
+    better: 'higher',
+    format: (rate) => `${rounded(rate)} writes/s`,
+    label: 'median',
+  });
 }
 
 /** The load of the benchmark itself delays an idle thread by some tens of milliseconds. */
@@ -96,17 +106,15 @@ function pauses({ cell, throughput }: CellResult, isNamed: boolean): Block[] {
 }
 
 /** Warns of the terms that began beyond the one that an injected fault causes, and names handovers apart. */
-function leaderChanges({ cell, throughput }: CellResult, isNamed: boolean): Block[] {
-  const expected = cell.fault === null ? 0 : 1;
+function leaderChanges(measured: CellResult, isNamed: boolean): Block[] {
+  const { cell, throughput } = measured;
   const name = isNamed ? `${nameOf({ cell })}: ` : '';
   const planned = throughput.reduce((sum, { handovers = 0 }) => sum + handovers, 0);
   const notes =
     planned === 0
       ? []
       : [say(`${name}The figures include ${counted(planned, 'handover')} to a node with a higher priority.`)];
-  const extra = throughput
-    .map(({ newTerms = 0, handovers = 0 }) => newTerms - handovers - expected)
-    .filter((terms) => terms > 0);
+  const extra = unplannedTerms(measured);
   if (extra.length === 0) return notes;
   const terms = counted(
     extra.reduce((sum, each) => sum + each, 0),

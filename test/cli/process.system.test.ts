@@ -101,7 +101,7 @@ test('closing the terminal ends the command by SIGHUP, after all exit hooks', as
 test('on Ctrl-C, explore prints its findings so far', async (t) => {
   const { code, stdout } = await electorate(['explore'], { at: 'depth 4', by: 'SIGINT' });
   t.is(code, 130);
-  t.regex(stdout, /^No invariant violations in [\d,]+ states\. The search ended before/u);
+  t.regex(stdout, /^No invariant violations in [\d,]+ states, but the search ended before/u);
 });
 
 testRequiring('linux', { program: 'script' })('Ctrl-C is acknowledged on a terminal', async (t) => {

@@ -34,7 +34,12 @@ async function storyOf(
         },
         node: () => ({
           status: async () =>
-            ({ strain: { heartbeatGaps: [] }, lastContactMs: null, ...current }) as unknown as NodeStatus,
+            ({
+              peers: [],
+              strain: { heartbeatGaps: [] },
+              lastContactMs: null,
+              ...current,
+            }) as unknown as NodeStatus,
         }),
       },
       { nowMs: () => (nowMs += 1) },

@@ -76,7 +76,7 @@ for (const width of [1400, 390]) {
           await page.waitForSelector(`.node.down[data-node=${first}]`);
           await page.waitForSelector(`.node.leader:not([data-node=${first}])`);
           await page.getByRole('button', { name: 'Replay in slow motion' }).click();
-          t.regex((await page.textContent('#answer')) ?? '', new RegExp(`Election latency .*${first}`, 'u'));
+          t.regex((await page.textContent('#answer')) ?? '', new RegExp(`was elected .*${first}`, 'u'));
           await page.locator('#now', { hasText: '1/100' }).waitFor();
           t.regex(
             (await page.textContent('#script')) ?? '',
@@ -175,7 +175,7 @@ inBrowser.serial(
     await using shown = await openPage(pathToFileURL(file).href, { offline: true });
     const { page, errors } = shown;
     await page.locator('#now', { hasText: '1/100' }).waitFor();
-    t.regex((await page.textContent('#answer')) ?? '', new RegExp(`Election latency .*${first.id}`, 'u'));
+    t.regex((await page.textContent('#answer')) ?? '', new RegExp(`was elected .*${first.id}`, 'u'));
     await page.waitForSelector(`.node.down[data-node=${first.id}]`);
     t.true(await page.locator('#next').isHidden());
     t.deepEqual(errors, []);

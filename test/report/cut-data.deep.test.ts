@@ -108,20 +108,20 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   bench: [
     'Nothing was measured.',
     'Election latency: 120 ms (1 election)',
-    'Election latency: p50 136 ms, p90 154 ms, max 159 ms (100 elections)',
-    'Election latency: p50 137 ms, p90 152 ms, max 155 ms (36 elections)',
+    'Election latency: p50 136 ms (95 % CI 133–140), p90 154 ms, max 159 ms (100 elections)',
+    'Election latency: p50 137 ms (95 % CI 131–144), p90 152 ms, max 155 ms (36 elections)',
   ],
   sweep: [
     'Nothing was measured.',
     'Election latency with nodes 3: 120 ms (1 election).',
-    'Election latency: best p50 136 ms (nodes 3), worst p50 146 ms (nodes 5).',
-    'Election latency: best p50 139 ms (nodes 3), worst p50 167 ms (tie of nodes 7 and nodes 9).',
+    'Election latency: best p50 136 ms (nodes 3), worst p50 146 ms (nodes 5), a ratio of 1.07.',
+    'Election latency: best p50 139 ms (nodes 3), worst p50 167 ms (tie of nodes 7 and nodes 9), a ratio of 1.20.',
   ],
   writes: [
     'Nothing was measured.',
-    'Throughput: 100 writes/s, 200 reads/s. Write latency: p50 640 ms.',
-    'Throughput: best median 220 writes/s (clients 8), worst median 110 writes/s (clients 1).',
-    'Throughput: best median 440 writes/s (one of clients 64 and clients 512), worst median 110 writes/s (clients 1).',
+    'Throughput: 100 writes/s, 200 reads/s, write latency p50 640 ms.',
+    'Throughput: best median 220 writes/s (clients 8), worst median 110 writes/s (clients 1), a ratio of 2.00.',
+    'Throughput: best median 440 writes/s (one of clients 64 and clients 512), worst median 110 writes/s (clients 1), a ratio of 4.00.',
   ],
   stress: [
     'Nothing was measured.',
@@ -194,10 +194,9 @@ test('partial partitions that were not checked do not count as passed', (t) => {
 });
 
 test('the headline of the partial partitions counts the deadlocks and livelocks in its table', (t) => {
-  const [headline] = partitionsReport(judged).blocks;
   t.regex(
-    headline?.type === 'sentence' ? headline.text : '',
-    /^In 48 cases, the simulation found 8 deadlocks and 4 livelocks\. The standard profile recovers from 12 of 12 /u,
+    renderText(partitionsReport(judged)),
+    /^In 48 cases, the simulation found 8 deadlocks and 4 livelocks\.\n\nThe standard profile recovers from 12 of 12 /u,
   );
 });
 

@@ -21,10 +21,10 @@ test('the headline of a simulation with missing seeds says so and is not green',
     failedSeeds: [],
     failures: [],
   } as const;
-  t.like(historiesReport(result, 'Missing seeds: 2 to 3.').blocks[0], {
-    text: 'No invariant violations in 5 seeds. Missing seeds: 2 to 3.',
-    tone: 'warning',
-  });
+  t.like(historiesReport(result, 'Missing seeds: 2 to 3.').blocks, [
+    { text: 'No invariant violations in 5 seeds, but not all seeds ran.', tone: 'warning' },
+    { text: 'Missing seeds: 2 to 3.' },
+  ]);
 });
 
 test('the timeline or stack of a violation is not wrapped like prose', (t) => {

@@ -36,7 +36,7 @@ const times = (count: number): number[] => Array.from({ length: count }, (_, at)
 
 test('the latency headline shows p90 from 30 elections and p99 from 300', (t) => {
   const headlines = [29, 30, 299, 300].map((count) =>
-    blocksOf(benchOf(times(count)), 'sentence')[0]?.text.replaceAll(/ \d+ ms/gu, ''),
+    blocksOf(benchOf(times(count)), 'sentence')[0]?.text.replaceAll(/ \d+ ms| \(95 % CI \d+–\d+\)/gu, ''),
   );
   t.deepEqual(headlines, [
     'Election latency: p50, max (29 elections)',

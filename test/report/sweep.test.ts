@@ -49,7 +49,7 @@ test('cases that the data cannot tell apart are called a tie', (t) => {
     [{ name: 'a' }, around(137, 300)],
     [{ name: 'b' }, [...around(137, 290), ...around(700, 10)]],
   );
-  t.regex(textOf(tailed), /a tie of both cases\. The p99 reaches 700 ms \(b\)/u);
+  t.regex(textOf(tailed), /a tie of both cases\.\n\nThe p99 reaches 700 ms \(b\)/u);
   const few = sweepOf([{ name: 'a' }, around(100, 2)], [{ name: 'b' }, around(200, 2)]);
   t.regex(textOf(few), /too few samples to rank/u);
   const rates = [1000, 1010].map((rate, at) =>
@@ -72,7 +72,7 @@ test('a case that mostly elects no leader is not the best, however fast its few 
   t.regex(textOf(result), /faults without a leader\n─+\nlossy +30\n/u);
   t.regex(
     textOf(sweepOf([{}, [...around(20, 2), ...lost(8)]])),
-    /^Election latency: p50 ∞, max ∞ \(10 elections\)/mu,
+    /^Election latency: p50 ∞ \(95 % CI 20–∞\), max ∞ \(10 elections\)/mu,
   );
 });
 

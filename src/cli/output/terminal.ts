@@ -24,6 +24,9 @@ export function repeatHeadline(report: Report, stream: NodeJS.WriteStream = proc
 /** Erases the terminal's line from the cursor on. */
 const eraseRest = '\u001B[K';
 
+/** The longest time without a line of progress. It leaves room for a busy thread to stay below 30 s. */
+export const maxQuietMs = 20_000;
+
 interface ProgressLine {
   /**
    * Sets the progress, from 0 to 1. `latest` returns the status text, and is called only when that text is
@@ -35,20 +38,29 @@ interface ProgressLine {
 
 /**
  * Shows a progress bar with the estimated time left. Without a terminal, prints a line for every 10% instead,
- * except during the first second.
+ * except during the first second, and whenever it has printed none for {@link maxQuietMs}.
  */
 export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
   const startMs = performance.now();
   const endOf = (share: number): number => startMs + (performance.now() - startMs) / share;
   if (!stream.isTTY) {
     let tenths = 0;
+    let last = { share: 0, latest: (): string => 'starting' };
+    // A single run can take hours without an update, so these lines give the elapsed time and no estimate.
+    const remind = (): void =>
+      void stream.write(
+        `${Math.floor(100 * last.share)} % after ${Math.round((performance.now() - startMs) / 1000)} s: ${last.latest()}\n`,
+      );
+    const reminder = setInterval(remind, maxQuietMs).unref();
     return {
       update: (share, latest) => {
+        last = { share: Math.min(1, share), latest };
         if (Math.floor(10 * share) <= tenths || performance.now() < startMs + 1000) return;
         tenths = Math.floor(10 * share);
         stream.write(`${10 * tenths} %, ${timeUntil(endOf(share))} left: ${latest()}\n`);
+        reminder.refresh();
       },
-      stop: () => {},
+      stop: () => clearInterval(reminder),
     };
   }
   let share = 0;

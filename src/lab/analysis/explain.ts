@@ -8,12 +8,13 @@ import type { CellResult } from '../result/result.js';
 import { mainCauses, splitVotesOf } from './main-cause.js';
 import { stepsOf, type Step } from './steps.js';
 import { inMs, named, refusalClause, describeSilence, wallSilenceMs } from '../../text/format.js';
+import { inTwoLines } from '../../text/two-lines.js';
 
 /** A readable explanation of one election. */
 interface Explanation {
   /**
-   * One short sentence with the outcome and its main cause: the part of the election that took longest or,
-   * for a false election, the diagnosed cause.
+   * One short sentence with the outcome and its main cause: the part of the election that exceeds its median by most,
+   * or else the longest part. For a false election, it is the diagnosed cause.
    */
   readonly sentence: string;
   /** All clauses of the explanation, including those that the sentence omits. */
@@ -28,7 +29,7 @@ interface Explanation {
  *
  * @param election An election from a result.
  * @param cellResult The result of the election's benchmark case. Its `costs` define which messages and writes
- * count as slow.
+ * count as slow, and its `summary` which phase is unusual.
  * @example
  * ```js
  * import { explain, runExperiment } from 'electorate/lab';
@@ -39,7 +40,10 @@ interface Explanation {
  * for (const { atMs, node, text } of steps) console.log(atMs, node, text);
  * ```
  */
-export function explain(election: Election, { costs }: Pick<CellResult, 'costs'>): Explanation {
+export function explain(
+  election: Election,
+  { costs, summary }: Pick<CellResult, 'costs'> & Partial<Pick<CellResult, 'summary'>>,
+): Explanation {
   const { timeline } = election;
   const hasDetails = timeline !== null && isWon(election);
   const trigger = triggerOf(election, timeline);
@@ -48,7 +52,7 @@ export function explain(election: Election, { costs }: Pick<CellResult, 'costs'>
     ? electionDelays(election, timeline, costs)
     : { wait: [], timer: [], voting: [], stalls: [] };
   const outcome = outcomeOf(election);
-  const causes = mainCauses(election, { trigger, campaigns, delays });
+  const causes = mainCauses(election, { trigger, campaigns, delays, summary });
   // A node id keeps its letter case.
   const opening = outcome.replace(
     /^(?:no|the) (?!was )/u,
@@ -57,8 +61,11 @@ export function explain(election: Election, { costs }: Pick<CellResult, 'costs'>
   const sentences = causes.map((cause) => `${opening}; ${cause}.`);
   const { blame, fault } = election;
   return {
-    sentence:
-      sentences.find((text) => text.split(' ').length <= maxWords) ?? sentences.at(-1) ?? `${opening}.`,
+    sentence: inTwoLines(
+      ...sentences.filter((text) => text.split(' ').length <= maxWords),
+      ...sentences.slice(-1),
+      `${opening}.`,
+    ),
     findings: [
       ...[...trigger, ...(blame === null || fault !== null ? [] : [blame.evidence])].map(clause),
       ...campaigns,
@@ -74,7 +81,7 @@ export function explain(election: Election, { costs }: Pick<CellResult, 'costs'>
   };
 }
 
-/** The sentence has the most detailed wording of the main cause that keeps it within this many words. */
+/** The sentence has the most detailed wording of the main cause that keeps it within this many words and two lines. */
 const maxWords = 32;
 
 function outcomeOf({ outcome, winner, leader, fault, electedMs }: Election): string {

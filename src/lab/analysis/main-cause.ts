@@ -3,6 +3,7 @@ import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../text/format.js';
 import { losses } from '../faults/losses.js';
 import { countOrNull, type Blame, type Election, type Phases } from '../result/election.js';
+import type { CellSummary } from '../result/result.js';
 import type { ElectionDelays } from './election-delays.js';
 import type { Finding } from './lost-campaigns.js';
 
@@ -11,6 +12,8 @@ interface Evidence {
   readonly trigger: readonly string[];
   readonly campaigns: readonly Finding[];
   readonly delays: ElectionDelays;
+  /** The summary of the election's case. A single election of a running cluster has none. */
+  readonly summary: CellSummary | undefined;
 }
 
 /** Returns clauses that name the main cause, from the most detailed wording to the shortest. */
@@ -22,7 +25,7 @@ export function mainCauses(election: Election, evidence: Evidence): string[] {
   // The time of a false election says nothing about why it began.
   const isFalse = fault === null && (election.timeline?.takeovers.length ?? 0) === 0;
   if (isFalse && evidence.trigger.length > 0) return [...evidence.trigger];
-  return phases === null ? refusalsOf(election) : longestPart(election, phases, evidence);
+  return phases === null ? refusalsOf(election) : mainPart(election, phases, evidence);
 }
 
 /** Counts the split votes, or returns nothing if there were none. */
@@ -59,13 +62,20 @@ function refusalsOf({ refusals }: Election): string[] {
     );
 }
 
-/** Names the part that took the largest share of the election latency, and what happened in it. */
-function longestPart(election: Election, phases: Phases, { trigger, campaigns, delays }: Evidence): string[] {
+/** Names the unusual part of the election, or else the longest, and what happened in it. */
+function mainPart(
+  election: Election,
+  phases: Phases,
+  { trigger, campaigns, delays, summary }: Evidence,
+): string[] {
   const { detect, lostRounds } = phases;
   const voting = phases.preVote + phases.vote;
-  if (detect >= Math.max(lostRounds, voting))
-    return part(detectionName(election), detect, [...largestOf(delays.timer, detect), ...trigger]);
-  if (voting >= lostRounds) return part('voting', voting, largestOf(delays.voting, voting));
+  const weights = excessOf(election, phases, summary) ?? { detect, lostRounds, voting };
+  if (weights.detect >= Math.max(weights.lostRounds, weights.voting))
+    return part(detectionName(election), detect, [...largestOf(delays.timer, weights.detect), ...trigger]);
+  // The candidate and a voter can write one after the other, so each write may explain only half of the time.
+  if (weights.voting >= weights.lostRounds)
+    return part('voting', voting, largestOf(delays.voting, weights.voting / 2));
   if (election.rounds <= 1 || delays.wait.length > 0)
     return part('the wait before the winning campaign', lostRounds, largestOf(delays.timer, lostRounds));
   const splits = splitVotesOf(election);
@@ -75,9 +85,29 @@ function longestPart(election: Election, phases: Phases, { trigger, campaigns, d
   ]);
 }
 
+/**
+ * Returns by how much each part exceeds the median of its case, or null if none is unusual. A millisecond counts in an
+ * election that is slower than most, and otherwise a tenth of its latency.
+ */
+function excessOf(
+  { fault, electedMs }: Election,
+  phases: Phases,
+  summary: Evidence['summary'],
+): Record<'detect' | 'lostRounds' | 'voting', number> | null {
+  // The summary covers only the elections after a fault.
+  if (fault === null || electedMs === null || !summary?.phases) return null;
+  const of = (name: keyof Phases): number => phases[name] - (summary.phases?.[name]?.p50 ?? 0);
+  const excess = { detect: of('detect'), lostRounds: of('lostRounds'), voting: of('preVote') + of('vote') };
+  const minMs = electedMs > (summary.electedMs?.p50 ?? 0) ? 1 : electedMs / 10;
+  return Math.max(...Object.values(excess)) >= minMs ? excess : null;
+}
+
 function part(name: string, ms: number, details: readonly string[]): string[] {
-  const share = `${name} took ${inMs(ms)} of that`;
-  return [...details.map((detail) => `${share}: ${detail}`), share];
+  const share = `${name} took ${inMs(ms)}`;
+  return [
+    ...details.flatMap((detail) => [`${share} of that: ${detail}`, `${share}: ${detail}`]),
+    `${share} of that`,
+  ];
 }
 
 function detectionName({ fault }: Election): string {

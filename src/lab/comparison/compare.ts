@@ -15,6 +15,7 @@ import { effectiveOptions } from '../run/varied.js';
 import { caseProblems, problemOf, type CaseProblem } from '../analysis/case-problems.js';
 import { electionSamples, runSamples, type Figure, type Samples } from './figure-samples.js';
 import { incidentalOptions, pairCases, type CasePair } from './pair-cases.js';
+import { isUnstable } from '../result/stability.js';
 
 /**
  * The confidence level of a whole comparison: two measurements of the same thing fail it at most once in a hundred
@@ -30,7 +31,7 @@ export interface ComparedFigure extends Difference {
    * - Elections: `elected` is the election latency, `campaign` the part of it after failure detection, `committed` the
    * time until the first commit, `outage` the client write outage, and `recovered` the latency after a contention has
    * ended. `unelected` is the fraction of faults that no election followed, `unanswered` the fraction after which a leader
-   * acknowledged no write, and `falseElections` is per fault.
+   * acknowledged no write, and `falseElections` is per fault. A simulation has `needless`, per minute, instead.
    * - Throughput runs: `longestGap` is the longest write outage, `refused` the percentage of refused requests, and
    * `newTerms` is per run.
    * - Contention runs: `needless` (false elections), `nearMisses`, `leaderless` (ms) and `unserved` (client outage, ms)
@@ -149,6 +150,8 @@ export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegr
 export interface Comparison {
   readonly cells: ComparedCells[];
   readonly problems: readonly CaseProblem[];
+  /** Whether the second result has false elections without contention. This alone fails no comparison. */
+  readonly isSecondUnstable: boolean;
 }
 
 /**
@@ -189,7 +192,14 @@ export function compareCases(a: readonly Result[], b: readonly Result[], maxRegr
     ...suspicionOf(each, maxRegression),
     ...hiddenByDrift(tables[at] as Table, each, maxRegression),
   ]);
-  return { cells, problems: [...unfinished, ...problems, ...tables.flatMap(oneSidedFigures), ...doubts] };
+  const isSecondUnstable = b
+    .flatMap((result) => result.cells)
+    .some((each) => each.runs.length === 0 && isUnstable(each));
+  return {
+    cells,
+    isSecondUnstable,
+    problems: [...unfinished, ...problems, ...tables.flatMap(oneSidedFigures), ...doubts],
+  };
 }
 
 /** Cases at the same position are taken for one case before and after a change. Others are a guess, which cannot pass. */

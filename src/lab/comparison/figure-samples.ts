@@ -68,7 +68,7 @@ const electionFigures: readonly ElectionFigure[] = [
 ];
 
 /** Returns the samples of each figure that the elections after a fault have. */
-export function electionSamples({ cell, elections, runs }: CellResult): Map<Figure, Samples> {
+export function electionSamples({ cell, elections, runs, stability }: CellResult): Map<Figure, Samples> {
   const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
   // The end of a contention run can cut off the wait for a write.
   const awaitsWrites = cell.clients !== null && runs.length === 0;
@@ -96,7 +96,12 @@ export function electionSamples({ cell, elections, runs }: CellResult): Map<Figu
     }
   }
   const samples = new Map<Figure, Samples>(columns.map(({ figure, values }) => [figure, { values }]));
-  // A contention run has its own figure for false elections, and the other kinds of case cannot observe them.
+  // Earlier releases did not measure this, so the 0 in their summary is no sample.
+  if (stability !== undefined && falseElections.length > 0) {
+    const minutes = stability.durationMs / 60_000;
+    samples.set('needless', { values: [stability.falseElections / minutes], exposure: minutes });
+  }
+  // A contention run has its own figure for false elections, and those of an external system are not visible.
   if (
     cell.engine === 'threads' &&
     cell.system === undefined &&

@@ -310,6 +310,7 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   summary,
   failure: maybe(object({ code: string, message: string })),
   hasPreparedData: maybe(boolean),
+  stability: maybe(object({ durationMs: number, falseElections: number })),
   reusedThreads: maybe(boolean),
 });
 

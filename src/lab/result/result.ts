@@ -75,6 +75,11 @@ export interface CellResult {
    * fault restarts no node, for other kinds of case, and in results of earlier releases.
    */
   readonly reusedThreads?: boolean | undefined;
+  /**
+   * The false elections of a simulated cluster that ran without a fault for `durationMs` of virtual time. They are not
+   * in `elections`. Absent on threads, if that cluster got no leader, and in results of earlier releases.
+   */
+  readonly stability?: { readonly durationMs: number; readonly falseElections: number } | undefined;
 }
 
 /** Samples of the operations that make up an election, in ms. */
@@ -189,7 +194,7 @@ export interface CellSummary {
   readonly splitVotes: number;
   /** The number of injected faults after which no leader was elected before the measurement ended. */
   readonly unelected: number;
-  /** The number of false elections, which happened without an injected fault. */
+  /** The number of false elections, which happened without an injected fault. A simulation takes it from `stability`. */
   readonly falseElections: number;
   /** The number of false elections that a stall of the host explains, rather than the injected contention. */
   readonly byHost: number;

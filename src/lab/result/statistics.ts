@@ -63,6 +63,21 @@ export function median(samples: readonly number[]): number {
   return nearestRank(inOrder(samples), 0.5);
 }
 
+/**
+ * The 95 % confidence interval of the median, or null with fewer than six samples. It holds for any distribution,
+ * because the number of samples below the true median is binomial.
+ */
+export function medianInterval(samples: readonly number[]): Interval | null {
+  const sorted = inOrder(samples);
+  const count = sorted.length;
+  let [rank, logChance] = [0, -count * Math.LN2];
+  for (let tail = Math.exp(logChance); tail <= 0.025; tail += Math.exp(logChance)) {
+    rank += 1;
+    logChance += Math.log((count - rank + 1) / rank);
+  }
+  return rank === 0 ? null : [sorted[rank - 1] as number, sorted[count - rank] as number];
+}
+
 export function medianOrZero(samples: readonly number[]): number {
   return samples.length === 0 ? 0 : median(samples);
 }

@@ -29,6 +29,7 @@ export function summarizeCell({
   runs,
   throughput,
   costs,
+  stability,
 }: Omit<CellResult, 'summary'>): CellSummary {
   const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
   const isRecovered = ({ run, atMs }: Election): boolean => atMs >= (relievedMs.get(run) ?? Infinity);
@@ -70,7 +71,7 @@ export function summarizeCell({
     marks: countMarks(faultInduced),
     splitVotes: ifSeen(faultInduced.reduce((sum, { splitVotes }) => sum + splitVotes, 0)),
     unelected: faultInduced.length - won.length,
-    falseElections: ifSeen(falseElections.length),
+    falseElections: stability?.falseElections ?? ifSeen(falseElections.length),
     byHost: ifSeen(falseElections.filter(({ blame }) => blame?.byHost === true).length),
     saved: ifSeen(elections.filter(({ outcome }) => outcome === 'saved').length),
     ideal: hasIdeal(cell) && phased.length > 0 ? idealElection(idealInput(cell, costs)) : null,

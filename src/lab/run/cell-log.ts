@@ -36,6 +36,8 @@ export interface Task {
   readonly began: (cluster: Cluster) => void;
   /** Called if the fault restarts nodes, with whether they restart on their old threads. */
   readonly restarts?: (reusesThreads: boolean) => void;
+  /** Called with the stability of a simulated case, before its elections. */
+  readonly watched?: (stability: CellResult['stability']) => void;
   readonly found: (found: Found) => void;
   /** Called with the measurements of a contention run, after its elections. */
   readonly ran: (run: Run) => void;
@@ -61,6 +63,7 @@ export class CellLog {
   readonly throughput: Throughput[] = [];
   hasPreparedData = false;
   reusedThreads: boolean | undefined;
+  stability: CellResult['stability'];
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
   /** The time spent in completed turns, and the start of the current turn (null between turns). */
@@ -146,7 +149,14 @@ export class CellLog {
     const [message, candidateWrite, voterWrite] = [all('message'), all('candidateWrite'), all('voterWrite')];
     const costs = { message, candidateWrite, voterWrite, logWrite: all('logWrite'), notice: all('notice') };
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
-    const found = { cell: this.cell, elections, runs, throughput, costs };
+    const found = {
+      cell: this.cell,
+      elections,
+      runs,
+      throughput,
+      costs,
+      ...(this.stability && { stability: this.stability }),
+    };
     const failure = this.#failure && {
       failure: { code: this.#failure.code, message: this.#failure.message },
     };

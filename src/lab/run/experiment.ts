@@ -223,6 +223,7 @@ export async function runCells(
             onElection?.(found.election, progress(), () => resultSoFar(false));
           },
           restarts: (reusesThreads) => void (log.reusedThreads = reusesThreads),
+          watched: (stability) => void (log.stability = stability),
           ran: (run) => void log.runs.push(run),
           wrote: (throughput) => void log.throughput.push(throughput),
           giveUp: (error) => log.fail(error),

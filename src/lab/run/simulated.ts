@@ -36,6 +36,7 @@ import type { Cell } from '../result/cell.js';
 import { SimulatedClients } from '../faults/simulated-clients.js';
 import { timelineOf } from '../analysis/timeline.js';
 import { electionLimitMs } from '../faults/waiting.js';
+import { simulateStability } from './simulated-stability.js';
 
 /** The time from a thread's exit until its peers are notified: a port's `close` event plus one message. */
 const exitNoticeDelayMs = 0.3;
@@ -71,6 +72,7 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
     cell.logs === 'equal' &&
     seeds.length > first.length &&
     !first.some((seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
+  task.watched?.(simulateStability(cell, (observer) => createWorld(cell, task.seed, observer)));
   const work = { setting: { cell, run: task.run }, inputs: isHopeless ? first : seeds };
   await pool.run(electionJob, work, task.signal, (election, seed) =>
     task.found({

@@ -16,6 +16,7 @@ import { attachSliders } from './sliders.js';
 import { drawTimeBar } from './time-bar.js';
 import { unusedName, actions } from './actions.js';
 import type { Call, Action } from './actions.js';
+import { headlineOf } from './headline.js';
 
 /** The time span of the time bar in live mode, and the margin around a replayed election, in ms. */
 const [barMs, marginMs] = [30_000, 25];
@@ -81,7 +82,7 @@ function openLivePage(): void {
   };
   const showElection = (event: TimelineEvent | null): void => {
     watched = event;
-    if (event?.text !== undefined) find('answer').textContent = failure ?? event.text;
+    if (event?.text !== undefined) find('answer').textContent = failure ?? headlineOf(event.text);
     find('steps').hidden = event === null;
   };
   const resetSliders = attachSliders(allowedMethods, call);
@@ -133,7 +134,8 @@ function openLivePage(): void {
     if (event.node !== undefined) used.add(event.node);
     if (event.text !== undefined) appendLogLine(event);
     if (event.origin !== undefined) find('origin').textContent = ` · ${event.origin}`;
-    if (isRecording && event.failure !== undefined) find('answer').textContent = failure ??= event.failure;
+    if (isRecording && event.failure !== undefined)
+      find('answer').textContent = failure ??= headlineOf(event.failure);
     if (event.script !== undefined) {
       const line = document.createElement('code');
       line.textContent = `${event.script}\n`;
@@ -245,10 +247,13 @@ function openLivePage(): void {
     const label = now?.text ?? heard ?? recent.findLast(({ text }) => text !== undefined)?.text ?? '';
     const beats = heartbeatsPerSecond(timeline, clock.atMs);
     const acknowledged = timeline.acknowledgedWrites(clock.atMs - 1000, clock.atMs).length;
-    const writes = allowedMethods.size === 0 ? '' : `, ${acknowledged} client writes/s`;
+    const rates = [
+      beats !== null && `${beats} heartbeats/s`,
+      allowedMethods.size > 0 && `${acknowledged} client writes/s`,
+    ];
     find('now').textContent =
       clock.mode !== 'paused' && speed >= 1
-        ? `${beats} heartbeats/s${writes}`
+        ? rates.filter(Boolean).join(', ')
         : `${(clock.atMs / 1000).toFixed(4)} s${clock.mode === 'paused' ? '' : `, at 1/${Math.round(1 / speed)} speed`}  ${label}`;
     find('play').textContent = clock.mode === 'paused' ? 'Play' : 'Pause';
     find('slowly').hidden = (watched?.election?.lostMs ?? -1) < timeline.firstMs;

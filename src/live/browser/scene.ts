@@ -202,9 +202,20 @@ function writeMarkup(
   return `<g class="disk" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})"><rect width="22" height="8"/><rect class="done" width="${(22 * share).toFixed(1)}" height="8"/></g>`;
 }
 
-/** Counts the heartbeats that all followers received in the second before `atMs`. */
-export function heartbeatsPerSecond(timeline: ClusterTimeline, atMs: number): number {
-  const leader = timeline.viewAt(atMs).leader;
-  const ids = Object.keys(timeline.viewAt(atMs).nodes).filter((id) => id !== leader);
-  return ids.reduce((sum, id) => sum + timeline.heartbeatTimes(id, atMs - 1000, atMs).length, 0);
+/**
+ * Returns the rate at which followers acknowledged heartbeats in the two seconds before `atMs`. It is null until the
+ * leader has been polled twice, and in recordings of earlier releases.
+ */
+export function heartbeatsPerSecond(timeline: ClusterTimeline, atMs: number): number | null {
+  const { leader } = timeline.viewAt(atMs);
+  if (leader === null) return 0;
+  const polls = timeline.events
+    .slice(timeline.indexAfter(atMs - 2000), timeline.indexAfter(atMs))
+    .filter(({ node, heartbeats }) => node === leader && heartbeats !== undefined);
+  const spanMs = (polls.at(-1)?.atMs ?? 0) - (polls[0]?.atMs ?? 0);
+  // The count falls with a new term, and when a peer is removed.
+  const added = polls
+    .slice(1)
+    .reduce((sum, { heartbeats = 0 }, at) => sum + Math.max(0, heartbeats - (polls[at]?.heartbeats ?? 0)), 0);
+  return spanMs === 0 ? null : Math.round((1000 * added) / spanMs);
 }

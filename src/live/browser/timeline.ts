@@ -27,6 +27,8 @@ export interface TimelineEvent {
   readonly wroteMs?: number;
   /** The times at which the node heard from its leader since the previous poll. */
   readonly heardMs?: readonly number[];
+  /** The heartbeats that this leader's peers have acknowledged in its term. Messages with entries do not count. */
+  readonly heartbeats?: number;
   /** The times at which client writes were acknowledged since the previous such event. */
   readonly answeredMs?: readonly number[];
   /** All links that are cut from this event on, e.g. `n1>n2`. */

@@ -2,10 +2,10 @@
 import * as Plot from '../../base/libraries/plot.cjs';
 import type { Chart } from '../blocks.js';
 import type { Plan } from './plan.js';
+import { extraLabelHeight, wrapLabel } from './labels.js';
 
 /** Heights in pixels: the axis above the rows, the name of a row, and its tiles. */
-const [headHeight, nameHeight, tileHeight] = [40, 24, 30];
-const rowHeight = nameHeight + tileHeight;
+const [headHeight, minNameHeight, tileHeight] = [40, 24, 30];
 
 const fills = {
   good: ['var(--good)', 0.18, 'no false election'],
@@ -17,6 +17,8 @@ export function drawGrid(
   { x, columns, rows }: Extract<Chart, { readonly type: 'grid' }>,
   width: number,
 ): Plan {
+  const nameHeight = minNameHeight + extraLabelHeight(rows, width);
+  const rowHeight = nameHeight + tileHeight;
   const height = headHeight + rows.length * rowHeight;
   const most = Math.max(...rows.flatMap(({ tiles }) => tiles.map(({ value }) => value ?? 0)));
   const tiles = rows.flatMap((row, at) =>
@@ -30,7 +32,10 @@ export function drawGrid(
     }),
   );
   const heads = columns.map((text, column) => ({ text, x: column + 0.5 }));
-  const names = rows.map(({ label }, at) => ({ label, y: headHeight + at * rowHeight + nameHeight - 9 }));
+  const names = rows.map(({ label }, at) => ({
+    label: wrapLabel(label, width),
+    y: headHeight + at * rowHeight + nameHeight - 5,
+  }));
   // A character is about 0.55 em wide.
   const longest = Math.max(...columns.map(({ length }) => length), ...tiles.map(({ text }) => text.length));
   const fontSize = Math.min(13, (width / columns.length - 4) / (0.55 * longest));
@@ -60,8 +65,7 @@ export function drawGrid(
           y: 'y',
           text: 'label',
           fontWeight: 600,
-          lineWidth: width / 14,
-          textOverflow: 'ellipsis-middle',
+          lineAnchor: 'bottom',
         }),
         Plot.rect(tiles, {
           x1: (tile: { x: number }) => tile.x - 0.5,

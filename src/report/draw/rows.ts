@@ -5,6 +5,7 @@ import { scaleOf } from '../render/text-plot.js';
 import { digits } from '../words.js';
 import { styleOf } from './palette.js';
 import type { Plan } from './plan.js';
+import { extraLabelHeight, wrapLabel } from './labels.js';
 
 /** The minimum width, in pixels, at which a bar segment shows its letter. */
 const letterWidth = 14;
@@ -46,7 +47,7 @@ export function drawBars({ parts, bars, x }: Extract<Chart, { readonly type: 'ba
       .map((part) => ({ label: styleOf(part).words, swatch: styleOf(part).swatch })),
     points: drawn,
     options: {
-      ...rowOptions(bars.length),
+      ...rowOptions(bars, width),
       marginRight: 44,
       x: {
         domain: [0, most],
@@ -115,7 +116,7 @@ export function drawRanges({ rows, x }: Extract<Chart, { readonly type: 'ranges'
     ],
     points: drawn,
     options: {
-      ...rowOptions(rows.length),
+      ...rowOptions(rows, width),
       x: {
         ...scaleOf(drawn.flatMap(({ min, p50, max, expected = p50 }) => [min, p50, max, expected])),
         label: x,
@@ -138,23 +139,23 @@ function swatchOf(path: string, style: string): string {
   return `<path d="${path}" style="fill:none;${style}"/>`;
 }
 
-function rowOptions(count: number): Plot.PlotOptions {
-  return { height: 66 + 40 * count, marginLeft: 8, y: { domain: [count, 0], axis: null } };
+function rowOptions(rows: readonly { readonly label: string }[], width: number): Plot.PlotOptions {
+  // A label has the upper half of its row.
+  const rowHeight = 40 + 2 * extraLabelHeight(rows, width);
+  return { height: 66 + rowHeight * rows.length, marginLeft: 8, y: { domain: [rows.length, 0], axis: null } };
 }
 
-/** Draws the row labels. Long labels, such as contention names on a phone, are truncated with an ellipsis. */
+/** Draws each label above its row. */
 function rowLabels(
   rows: readonly { readonly label: string; readonly y: number }[],
   width: number,
 ): Plot.Text {
   return Plot.text(rows, {
     frameAnchor: 'left',
-    y: 'y',
-    dy: -17,
-    text: 'label',
-    // Plot measures this width in ems.
-    lineWidth: (width - 30) / 11,
-    textOverflow: 'ellipsis',
+    y: ({ y }: { readonly y: number }) => y - 0.2,
+    dy: -5,
+    lineAnchor: 'bottom',
+    text: ({ label }: { readonly label: string }) => wrapLabel(label, width),
     fill: 'var(--ink)',
     textAnchor: 'start',
     stroke: 'var(--paper)',

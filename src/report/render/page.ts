@@ -10,7 +10,8 @@ import { drawTimeline, signDefs } from '../draw/timeline.js';
 import { patternDefs } from '../draw/palette.js';
 import { markup, trusted, type Markup } from './markup.js';
 import { pageStyle } from './style.js';
-import { holdsFigures, withUnits } from './text.js';
+import { holdsFigures } from './text.js';
+import { withUnits } from './wrap.js';
 import { electionTitle, explanationBlocks } from '../explain.js';
 
 /** The browser scripts, in dependency order. */

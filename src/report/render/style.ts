@@ -54,7 +54,7 @@ code { font: .9em ui-monospace, monospace; white-space: nowrap; }
 dl.facts { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 290px), 1fr)); gap: 0 32px; margin: 0; font-size: .9rem; }
 dl.facts div { display: flex; justify-content: space-between; gap: 12px; border-bottom: 1px solid var(--grid); padding: 3px 0; }
 dl.long { grid-template-columns: minmax(0, 75ch); } dl.long div { justify-content: start; } dl.long dt { flex: 0 0 11em; } dl.long dd { text-align: left; }
-dt { color: var(--muted); } dd { margin: 0; text-align: right; overflow-wrap: anywhere; min-width: 3.2em; }
+dt { color: var(--muted); } dd { margin: 0; text-align: right; overflow-wrap: break-word; max-width: 70%; }
 dialog { width: min(900px, calc(100vw - 24px)); max-height: calc(100vh - 24px); padding: 0; color: inherit; background: var(--paper); border: 1px solid var(--muted); border-radius: 10px; }
 dialog::backdrop { background: rgb(0 0 0 / .5); }
 dialog header { position: sticky; top: 0; display: flex; gap: 8px; align-items: center; padding: 12px 16px; background: var(--panel); border-bottom: 1px solid var(--grid); }

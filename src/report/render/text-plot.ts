@@ -1,5 +1,6 @@
 /** Draws charts with text characters for the terminal. */
 import type { Chart, Line } from '../blocks.js';
+import { wrap } from './wrap.js';
 
 /** The height of a line chart, in text rows. */
 const height = 11;
@@ -74,7 +75,7 @@ function legendOf(items: readonly string[], columns: number): string[] {
   const rows: string[] = [];
   for (const item of items) {
     const last = rows.at(-1);
-    if (last === undefined || last.length + 3 + item.length > columns) rows.push(item);
+    if (last === undefined || last.length + 3 + item.length > columns) rows.push(...wrap(item, columns));
     else rows[rows.length - 1] = `${last}   ${item}`;
   }
   return rows;
@@ -91,14 +92,15 @@ export function plotRanges(
   const along = (value: number): number => (type === 'log' ? Math.log(Math.max(value, domain[0])) : value);
   const columnOf = (value: number): number =>
     Math.round(((along(value) - along(domain[0])) / (along(domain[1]) - along(domain[0]))) * (width - 1));
-  const drawn = rows.map(({ label, summary: { min, p50, p90, max } }) => {
+  const drawn = rows.flatMap(({ label, summary: { min, p50, p90, max } }) => {
     const cells = Array.from({ length: width }, (_, at) => {
       if (at === columnOf(p50)) return '●';
       if (at > columnOf(p50) && at <= columnOf(p90)) return '━';
       if (at >= columnOf(min) && at <= columnOf(max)) return '─';
       return ' ';
     });
-    return `${label.slice(0, names).padEnd(names)}  ${cells.join('').trimEnd()}`;
+    const [first = '', ...others] = wrap(label, Math.max(1, names));
+    return [`${first.padEnd(names)}  ${cells.join('').trimEnd()}`, ...others];
   });
   const middle = type === 'log' ? Math.sqrt(domain[0] * domain[1]) : (domain[0] + domain[1]) / 2;
   const indent = ' '.repeat(names + 2);

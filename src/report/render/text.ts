@@ -5,6 +5,7 @@
 import { styleText } from 'node:util';
 import type { Block, Report } from '../blocks.js';
 import { plotLines, plotRanges } from './text-plot.js';
+import { withUnits, wordsOf, wrap } from './wrap.js';
 
 type Format = Parameters<typeof styleText>[0];
 
@@ -53,6 +54,17 @@ function linesOf(
     case 'sentence':
       return wrap(block.text, columns).map((line) => paint(formats[block.tone], line));
     case 'table': {
+      const count = fittingColumns([block.head, ...block.rows], columns);
+      if (count < block.head.length) {
+        // The other columns continue below, and repeat the names of the rows.
+        const left = (row: readonly string[]): string[] => row.slice(0, count);
+        const right = (row: readonly string[]): string[] => row.toSpliced(1, count - 1);
+        return [
+          ...linesOf({ type: 'table', head: left(block.head), rows: block.rows.map(left) }, columns, paint),
+          '',
+          ...linesOf({ ...block, head: right(block.head), rows: block.rows.map(right) }, columns, paint),
+        ];
+      }
       const [head = [], ...rows] = layTable([block.head, ...block.rows], columns);
       const rule = (head[0] ?? '').replaceAll(/./gu, '─');
       const note = block.note === undefined ? [] : wrap(block.note, columns);
@@ -88,18 +100,14 @@ function linesOf(
   }
 }
 
-/**
- * Wraps text between words, keeping each number with its unit. A word longer than a line is split, before a
- * `+` if it has one.
- */
-export function wrap(text: string, width: number): string[] {
-  const line = new RegExp(`.{1,${width}}(?: |$)|.{1,${width}}(?=\\+)|.{1,${width}}`, 'gu');
-  return (withUnits(text).match(line) ?? ['']).map((part) => part.trimEnd().replaceAll('\u00A0', ' '));
-}
-
-/** Joins each number to its unit with a non-breaking space. */
-export function withUnits(text: string): string {
-  return text.replaceAll(/(\d) (ms|s|%)(?!\w)/gu, '$1\u00A0$2');
+/** Counts the leading columns that fit without splitting a word. These are at least two. */
+function fittingColumns(rows: readonly (readonly string[])[], columns: number): number {
+  let width = -2;
+  const fitting = (rows[0] ?? []).filter((_, column) => {
+    width += 2 + longest(rows.flatMap((row) => wordsOf(row[column] ?? '')));
+    return width <= columns;
+  });
+  return Math.max(2, fitting.length);
 }
 
 /** Whether a column is numeric and should be right-aligned. */
@@ -113,10 +121,13 @@ function layTable(rows: readonly (readonly string[])[], columns: number): string
   const cellsOf = (column: number): string[] => body.map((row) => row[column] ?? '');
   const widths = head.map((name, column) => longest([name, ...cellsOf(column)]));
   const availableWidth = columns - 2 * (widths.length - 1);
-  // Shrink in three passes: wrap the headers, then wrap the cells between words, and finally split words.
+  // Shrink in passes: wrap the headers, then the cells at spaces, then at punctuation, and finally anywhere.
   const limits = [
-    head.map((name, column) => longest([...name.split(' '), ...cellsOf(column)])),
-    head.map((name, column) => longest([name, ...cellsOf(column)].flatMap((cell) => cell.split(' ')))),
+    head.map((name, column) => longest([...withUnits(name).split(' '), ...cellsOf(column)])),
+    head.map((name, column) =>
+      longest([name, ...cellsOf(column)].flatMap((cell) => withUnits(cell).split(' '))),
+    ),
+    head.map((name, column) => longest([name, ...cellsOf(column)].flatMap(wordsOf))),
     head.map(() => 1),
   ];
   for (const limit of limits) {

@@ -42,10 +42,7 @@ test('Dynatune’s setting: each mean follows from its timeouts, and the changes
     t.true(Math.abs(Number(detection) / detectionMs - 1) < 0.05, detection);
     t.true(Math.abs(Number(outage) / (detectionMs + 200) - 1) < 0.05, outage);
   }
-  t.regex(
-    textOf(result),
-    /detection −(69|70|71) %, outage −(59|60|61) %\. Dynatune reports −80 % and −45 %/u,
-  );
+  t.regex(textOf(result), /detection −(69|70|71) %, outage −(59|60|61) %; Dynatune reports −80 % and −45 %/u);
 });
 
 test('an aborted wide-area run compares only the settings that have enough elections', async (t) => {

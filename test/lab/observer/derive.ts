@@ -1,5 +1,6 @@
 /** Derives the figures of a measurement from the observer's log. It shares no code with the lab. */
 import type { ClusterEvent } from '../../../src/index.js';
+import type { Election } from '../../../src/lab.js';
 import type { Injection, Log, Request } from './probe.js';
 
 /** One injected fault and what followed it. */
@@ -202,6 +203,21 @@ function gapsOf(
 
 function longestPendingMs(gaps: ReturnType<typeof gapsOf>): number {
   return gaps.reduce((longest, { pendingMs }) => Math.max(longest, pendingMs), 0);
+}
+
+/** Returns the slowest election, and the words for the phase in which it is furthest above the median. */
+export function unusualPhaseOf(elections: readonly Election[]): { slowest: Election; words: RegExp } {
+  const slowest = elections.reduce((a, b) => ((b.electedMs ?? 0) > (a.electedMs ?? 0) ? b : a));
+  const above = (name: keyof NonNullable<Election['phases']>): number => {
+    const all = elections.flatMap(({ phases }) => phases?.[name] ?? []).toSorted((a, b) => a - b);
+    return (slowest.phases?.[name] ?? 0) - (all[Math.ceil(all.length / 2) - 1] ?? 0);
+  };
+  const { words } = [
+    { ms: above('detect'), words: /; failure detection took/u },
+    { ms: above('preVote') + above('vote'), words: /; voting took/u },
+    { ms: above('lostRounds'), words: /; (?:failed rounds|the wait before the winning campaign) took/u },
+  ].reduce((a, b) => (b.ms > a.ms ? b : a));
+  return { slowest, words };
 }
 
 /** Counts the handovers to a node with a higher priority. */

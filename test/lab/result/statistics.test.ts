@@ -8,6 +8,7 @@ import {
   median,
   shareBound,
   studentQuantile,
+  medianInterval,
   summarize,
 } from '../../../src/lab/result/statistics.js';
 import { createRandom, drawBetween } from '../../../src/raft/random.js';
@@ -189,5 +190,14 @@ test('the bounds of counts and shares match their tables', (t) => {
   t.deepEqual(
     [0, 1, 5, 10].map((count) => shareBound(count, 10).toFixed(3)),
     ['0.259', '0.394', '0.778', '1.000'],
+  );
+});
+
+test('the confidence interval of a median lies between the ranks of the sign test', (t) => {
+  t.deepEqual(
+    [0, 5, 6, 10, 100, 10_000].map((length) =>
+      medianInterval(Array.from({ length }, (_, at) => length - at)),
+    ),
+    [null, null, [1, 6], [2, 9], [40, 61], [4902, 5099]],
   );
 });

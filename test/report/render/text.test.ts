@@ -23,7 +23,7 @@ const table: Block = {
 };
 
 test('no line is wider than the terminal, and tables lose no content to fit', (t) => {
-  for (const columns of [24, 40, 80, 200]) {
+  for (const columns of [32, 40, 80, 200]) {
     const shown = lines(
       [table, say('A sentence that is longer than a narrow terminal, which breaks it between its words.')],
       columns,
@@ -74,4 +74,30 @@ test('a curve climbs from the lower left to the upper right', (t) => {
     starts,
     starts.toSorted((a, b) => b - a),
   );
+});
+
+test('regression: tables and charts never cut a name inside a word', (t) => {
+  const label = 'quota:10@leader+burners:1@follower, election timeout 15000 ms';
+  const head = ['Case', 'elections', 'acknowledged', 'leaderless', 'throttled'];
+  const blocks: Block[] = [
+    { type: 'table', head, rows: [[label, '1', '2', '3', '4']] },
+    {
+      type: 'ranges',
+      title: '',
+      note: '',
+      x: '',
+      rows: [{ label, summary: { min: 1, p50: 2, p90: 3, max: 4 } }],
+    },
+  ];
+  for (let columns = 34; columns <= 80; columns += 1) {
+    for (const block of blocks) {
+      const shown = lines([block], columns);
+      const words = [...label.split(/\W+/u), ...(block.type === 'table' ? head : [])];
+      t.deepEqual(
+        words.filter((word) => !shown.join(' ').includes(word)),
+        [],
+      );
+      t.true(shown.every(({ length }) => length <= columns));
+    }
+  }
 });

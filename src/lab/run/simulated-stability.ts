@@ -1,0 +1,57 @@
+/**
+ * Counts the false elections of a simulated case. Its trials are too short to see them, and start over if the leader
+ * changes. A cluster of its own therefore runs without a fault, which leaves the seeded elections as they are.
+ */
+import type { WorldObserver } from '../../core-simulator/observer.js';
+import type { World } from '../../core-simulator/world.js';
+import { hasPlainLinks } from '../faults/network.js';
+import { SimulatedClients } from '../faults/simulated-clients.js';
+import { electionLimitMs } from '../faults/waiting.js';
+import type { Cell } from '../result/cell.js';
+import type { CellResult } from '../result/result.js';
+
+/** Bounds the cost of frequent messages. It allows an idle cluster at least 2,000 rounds of heartbeats. */
+const maxStepsPerNode = 4000;
+
+/** Returns the stability from the first leader's first commit on, or undefined if no leader gets that far. */
+export function simulateStability(
+  cell: Cell,
+  createWorld: (observer: WorldObserver) => World,
+): CellResult['stability'] {
+  let clients: SimulatedClients | null = null;
+  let hasLed = false;
+  let falseElections = 0;
+  /** The term in which the target of a leadership transfer campaigns, until the next election. */
+  let plannedTerm: number | null = null;
+  const world = createWorld({
+    observed: (_node, { event }) => {
+      if (event.type === 'ready') hasLed = true;
+      if (event.type === 'handedOver') plannedTerm = event.term + 1;
+      if (event.type !== 'elected') return;
+      if (hasLed && event.term !== plannedTerm) falseElections += 1;
+      plannedTerm = null;
+    },
+    replied: (_node, requestId, outcome) => clients?.replied(requestId, outcome),
+  });
+  world.run(electionLimitMs(cell.cluster), () => hasLed);
+  const leader = world.leader();
+  if (!hasLed || leader === undefined) return undefined;
+  if (cell.clients !== null) {
+    const times = { delay: world.options.linkDelay, exitMs: 0 };
+    clients = new SimulatedClients(world, cell.clients, leader.id, times, world.random);
+  }
+  const beganMs = world.nowMs;
+  // Writes make each trial several times as costly too.
+  const lastStep = world.steps + maxStepsPerNode * world.nodes.length * (clients === null ? 1 : 4);
+  (clients ?? world).run(durationOf(cell), () => world.steps >= lastStep);
+  // A leader that was lost counts even if it has no successor yet.
+  if (world.leader() === undefined && plannedTerm === null) falseElections += 1;
+  return { durationMs: Math.max(1, Math.round(world.nowMs - beganMs)), falseElections };
+}
+
+/** Without loss or random delays, each round of heartbeats repeats the last, so a longer run would show nothing new. */
+function durationOf(cell: Cell): number {
+  const { linkDelay, storeDelay, cluster } = cell;
+  const isPeriodic = hasPlainLinks(cell) && linkDelay?.type === 'fixed' && storeDelay?.type === 'fixed';
+  return isPeriodic ? 20 * cluster.electionTimeoutMs : Math.max(60_000, 400 * cluster.electionTimeoutMs);
+}

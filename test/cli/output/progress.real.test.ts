@@ -1,0 +1,20 @@
+import { mock } from 'node:test';
+import test from 'ava';
+import { showProgress } from '../../../src/cli/output/terminal.js';
+
+test('regression: without a terminal, a run without updates prints a line in every 30 s until it ends', (t) => {
+  const lines: string[] = [];
+  mock.timers.enable({ apis: ['setInterval'] });
+  t.teardown(() => mock.timers.reset());
+  const progress = showProgress({
+    write: (line: string) => lines.push(line),
+  } as unknown as NodeJS.WriteStream);
+  progress.update(0.03, () => 'under none');
+  for (let round = 0; round < 3; round += 1) {
+    mock.timers.tick(30_000);
+    t.regex(lines.splice(0).join(''), /^3 % after \d+ s: under none\n/u);
+  }
+  progress.stop();
+  mock.timers.tick(60_000);
+  t.deepEqual(lines, []);
+});

@@ -1,0 +1,68 @@
+/** Tests how rankings and comparisons treat cases with false elections. */
+import test from 'ava';
+import { compareCases } from '../../src/lab/comparison/compare.js';
+import { parseResult } from '../../src/lab/result/read.js';
+import type { CellResult, Result } from '../../src/lab/result/result.js';
+import { summarizeCell } from '../../src/lab/result/summary.js';
+import { verdictOf } from '../../src/report/compare.js';
+import { renderText } from '../../src/report/render/text.js';
+import { reportOf } from '../../src/report/report.js';
+import { cellOf, electionOf, needlessOf, resultOf, throughputOf } from './fixture.js';
+
+const around = (ms: number): CellResult['elections'] =>
+  Array.from({ length: 30 }, (_, at) => electionOf(ms - 1 + (at % 3)));
+
+function simulated(name: string, ms: number, falseElections?: number): CellResult {
+  const stability = falseElections === undefined ? undefined : { durationMs: 60_000, falseElections };
+  const found = { ...cellOf({ name, engine: 'simulation' }, around(ms)), stability };
+  return { ...found, summary: summarizeCell(found) };
+}
+
+const kinds: Record<string, (name: string, ms: number, lost: number) => CellResult> = {
+  simulated,
+  threaded: (name, ms, lost) =>
+    cellOf({ name }, [...around(ms), ...Array.from({ length: lost }, () => needlessOf('link'))]),
+  throughput: (name, ms, newTerms) =>
+    cellOf(
+      { name, writes: true },
+      [],
+      [],
+      [-1, 0, 1].map((more) => ({ ...throughputOf(1e6 / ms + more), newTerms })),
+    ),
+};
+
+for (const [kind, caseOf] of Object.entries(kinds)) {
+  test(`regression: the fastest ${kind} case is not the best if it is unstable`, (t) => {
+    const textOf = (...others: CellResult[]): string =>
+      renderText(reportOf(resultOf('bench', [caseOf('a', 50, 2), ...others])), { columns: 1000 });
+    t.regex(
+      textOf(caseOf('b', 100, 0), caseOf('c', 200, 0)),
+      /best [^(]*\(b\), worst [^(]*\(c\), a ratio of 2\.00; 1 unstable case is not ranked/u,
+    );
+    t.regex(textOf(caseOf('b', 100, 0)), /the only stable case \(b\)/u);
+    t.regex(textOf(caseOf('b', 100, 1)), /every case is unstable/u);
+  });
+}
+
+test('an ablation marks a faster variant that is unstable', (t) => {
+  const result = resultOf('ablate', [simulated('all', 100, 0), simulated('without leases', 50, 9)]);
+  t.regex(renderText(reportOf(result)), /lower without leases \(unstable\).*9 false elections in 60 s/su);
+});
+
+const stored = (cell: CellResult): Result[] => [
+  parseResult(JSON.stringify(resultOf('bench', [cell])), 'a.json'),
+];
+
+test('simulated false elections fail a comparison only if the baseline has measured them', (t) => {
+  const after = stored(simulated('a', 50, 20));
+  const older = compareCases(stored(simulated('a', 100)), after, 0);
+  t.deepEqual(older.problems, []);
+  t.like(verdictOf(older, 0), {
+    text: 'The second result is faster to elect a leader, but it has false elections.',
+    tone: 'warning',
+  });
+  t.like(verdictOf(compareCases(stored(simulated('a', 100, 0)), after, 0), 0), {
+    text: 'The second result is less stable (a).',
+    tone: 'bad',
+  });
+});
