@@ -5,7 +5,7 @@ import type { NodeContainer } from './containers/node-container.js';
 import type { NodeChoice } from './level.js';
 import type { RunningLoad } from './running-load.js';
 import type { Pressure, Evidence } from './pressure.js';
-import type { Watchdog } from '../cluster/watchdog.js';
+import type { HeldProcess } from './cgroup/hold-in-cgroup.js';
 
 /** The resource that a load takes away. `all` means that a process is paused. */
 export type Resource = 'processor' | 'disk' | 'all';
@@ -67,13 +67,6 @@ interface LoadContext {
   readonly nodes: readonly NodeId[];
   /** The seed for random intervals. */
   readonly seed: number;
-}
-
-/** The cluster's process. A load also applies to the processes that it starts. */
-export interface HeldProcess {
-  readonly pid: number;
-  /** Tracks the cgroups that must be cleaned up if the command dies. */
-  readonly watchdog: Pick<Watchdog, 'holdCgroup' | 'releaseCgroup'>;
 }
 
 /** A load that is applied from outside the cluster's process. Dispose of it after that process has exited. */

@@ -8,7 +8,8 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readContention } from '../../src/contention/contentions.js';
-import type { HeldProcess, ExternalLoad } from '../../src/contention/load-generator.js';
+import type { HeldProcess } from '../../src/contention/cgroup/hold-in-cgroup.js';
+import type { ExternalLoad } from '../../src/contention/load-generator.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 
 /** The child burns CPU, as do its two children, which notice its exit only while they run. */

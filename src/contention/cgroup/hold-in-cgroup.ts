@@ -4,9 +4,15 @@ import { ElectorateError, messageOf } from '../../base/errors.js';
 import { ownCgroup, type Cgroup, type Controller } from './cgroup.js';
 import { codeOf, systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { enableCpu, parentFor } from './cgroup-v2.js';
-import type { HeldProcess } from '../load-generator.js';
 import { TemporaryCgroup, removeGroup } from './temporary-cgroup.js';
 import { Watchdog } from '../../cluster/watchdog.js';
+
+/** The process of a cluster or a node. A load also applies to the processes that it starts. */
+export interface HeldProcess {
+  readonly pid: number;
+  /** Tracks the cgroups that must be cleaned up if the command dies. */
+  readonly watchdog: Pick<Watchdog, 'holdCgroup' | 'releaseCgroup'>;
+}
 
 /** Access to the machine's cgroups. Tests substitute a fake. */
 export interface Place {

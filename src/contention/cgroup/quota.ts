@@ -1,7 +1,7 @@
 /** The `quota` contention: limits the CPU time of the cluster or of single nodes per period, as in a container. */
 import { counted, inMs } from '../../text/format.js';
-import type { LoadGenerator, HeldProcess, ExternalLoad } from '../load-generator.js';
-import { failure, holdInCgroup, refusalOf, type Place } from './hold-in-cgroup.js';
+import type { LoadGenerator, ExternalLoad } from '../load-generator.js';
+import { failure, holdInCgroup, refusalOf, type HeldProcess, type Place } from './hold-in-cgroup.js';
 import { quotaOn } from '../containers/container-loads.js';
 import { nodesOf, numberOf, refuse, targetText, type Level } from '../level.js';
 import type { TemporaryCgroup } from './temporary-cgroup.js';

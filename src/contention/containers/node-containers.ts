@@ -96,14 +96,16 @@ export class NodeContainers implements AsyncDisposable {
     const isFirst = this.#containers.size === 0;
     const ids = [...pids.keys()];
     // The other nodes stay where they are. On a busy machine, a cgroup would give them more CPU than in the baseline.
-    const limited = this.#parts.flatMap(({ generator: { kind, nodes } }) =>
-      kind === 'quota' ? chosenNodes(nodes === 'current-leader' ? 'all' : nodes, leader, ids) : [],
+    const limited = new Set(
+      this.#parts.flatMap(({ generator: { kind, nodes } }) =>
+        kind === 'quota' ? chosenNodes(nodes === 'current-leader' ? 'all' : nodes, leader, ids) : [],
+      ),
     );
     for (const [id, pid] of pids) {
       const container = this.#containers.get(id) ?? new NodeContainer(id, this.#watchdog);
       this.#containers.set(id, container);
       container.setProcess(pid);
-      if (isFirst && limited.includes(id)) await container.makeCgroup();
+      if (isFirst && limited.has(id)) await container.makeCgroup();
     }
     for (const part of this.#parts) {
       const { nodes } = part.generator;

@@ -1,7 +1,8 @@
 /** A quota on a system whose cgroup calls fail. */
 import { join } from 'node:path';
 import test from 'ava';
-import type { HeldProcess, ExternalLoad } from '../../../src/contention/load-generator.js';
+import type { HeldProcess } from '../../../src/contention/cgroup/hold-in-cgroup.js';
+import type { ExternalLoad } from '../../../src/contention/load-generator.js';
 import type { CgroupFolders } from '../../../src/contention/cgroup/cgroup-folders.js';
 import { holdInQuota } from '../../../src/contention/cgroup/quota.js';
 import { membersOf, removeGroup, TemporaryCgroup } from '../../../src/contention/cgroup/temporary-cgroup.js';
