@@ -69,7 +69,8 @@ export function sharedPauseNote(cases: readonly Contended[]): Block[] {
 export function slowLeaderNote(cases: readonly Contended[]): Block[] {
   if (cases.some(({ of }) => of.cell.cluster.rules.slowLeaderHandover === true)) return [];
   const controls = cases.filter(({ contention }) => contention === 'none').flatMap(({ runs }) => runs);
-  const idleMs = meanOf(controls.flatMap(({ series }) => series?.clientMs ?? []));
+  // The fastest control is the one that the machine disturbed least.
+  const [idleMs = 0] = controls.map(({ series }) => meanOf(series?.clientMs ?? [])).toSorted((a, b) => a - b);
   const slowMs = Math.max(slow.ms, slow.factor * idleMs);
   const shared = sharedPauses(cases);
   const found = cases.filter(

@@ -41,6 +41,7 @@ export function stressReport(result: Result): Report {
       ...warnings(result),
       ...verdictBlocks(cells, grid, result.complete),
       ...untestedWarnings(cells),
+      ...controlWarning(cells),
       ...main,
       ...sharedPauseNote(measured),
       ...slowLeaderNote(measured),
@@ -62,6 +63,16 @@ export function stressReport(result: Result): Report {
       ...conditions(result),
     ],
   };
+}
+
+/** The verdict of a sweep covers only the loads, so an unstable control must be named. */
+function controlWarning(cells: readonly Contended[]): Block[] {
+  const judged = withoutControls(cells);
+  const count = cells
+    .filter((each) => !judged.includes(each))
+    .reduce((sum, { of }) => sum + of.summary.falseElections, 0);
+  const text = `The control without contention had ${counted(count, 'false election')}, so the load alone does not explain these figures.`;
+  return count === 0 ? [] : [say(text, 'warning')];
 }
 
 /** Says how many false elections the machine caused. A sweep also names the main cause, in place of two tables. */

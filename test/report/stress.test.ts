@@ -414,3 +414,12 @@ test('slowLeaderHandover is suggested only if a loaded leader stays, writes are 
     t.is(text.includes('--rule slowLeaderHandover=off,on'), expected, `${target}, ${leaders}, ${ms} ms`);
   }
 });
+
+test('a sweep warns if its control had false elections', (t) => {
+  const cells = [50, 300].flatMap((electionTimeoutMs) => [
+    caseOf('none', 'b', { electionTimeoutMs }),
+    caseOf('disk:20', 'h', { electionTimeoutMs }),
+  ]);
+  t.regex(textOf(reportOf(resultOf('stress', cells))), /control without contention had 2 false elections/u);
+  t.notRegex(textOf(sweepOf('bhhh')), /control/u);
+});
