@@ -16,7 +16,7 @@ interface Part {
 }
 
 /** A leader is slow if clients wait this long on average, and this many times as long as without contention. */
-const slow = { ms: 15, factor: 3 };
+const slow = { ms: 15, factor: 2 };
 /** The number of election timeouts after which `slowLeaderHandover` acts. */
 const handoverTimeouts = 10;
 
