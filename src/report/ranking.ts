@@ -3,7 +3,7 @@ import { comparisonLevel } from '../lab/comparison/compare.js';
 import { differenceOf } from '../lab/result/difference.js';
 import { median } from '../lab/result/statistics.js';
 import { counted, listed } from '../text/format.js';
-import type { Block } from './blocks.js';
+import { say, type Block } from './blocks.js';
 import { headlineBlocks } from './shared.js';
 
 /** One case, with the samples of the figure by which it is ranked. */
@@ -38,14 +38,18 @@ export function rankingHeadline(entries: readonly Entry[], figure: Figure): Bloc
     unstable === 0
       ? ''
       : `; ${counted(unstable, 'unstable case')} ${unstable === 1 ? 'is' : 'are'} not ranked`;
-  const sentence = (isNamed: boolean): string => {
-    const [first, second] = stable;
-    if (first === undefined) return `${name}: ${rangeOf(entries, figure)}, but every case is unstable.`;
-    if (second === undefined)
-      return `${name}: ${label} ${format(median(first.samples))} in the only stable case${isNamed ? ` (${first.name})` : ''}${rest}.`;
-    return `${name}: ${describeRanking(stable, figure, isNamed)}${rest}.`;
-  };
-  return headlineBlocks(sentence(true), sentence(false));
+  const [first, second] = stable;
+  if (first === undefined)
+    return [say(`${name}: ${rangeOf(entries, figure)}, but every case is unstable.`, 'answer')];
+  const only = `${label} ${format(median(first.samples))} in the only stable case`;
+  const {
+    full,
+    brief = full,
+    omitted = '',
+  } = second === undefined
+    ? { full: `${only} (${first.name})`, brief: only, omitted: `Stable: ${first.name}.` }
+    : describeRanking(stable, figure);
+  return headlineBlocks(`${name}: ${full}${rest}.`, `${name}: ${brief}${rest}.`, omitted);
 }
 
 /** Formats the ratio of two medians, or returns an empty string if it is not finite. */
@@ -58,8 +62,11 @@ function rangeOf(entries: readonly Entry[], { label, format }: Figure): string {
   return `${label} ${[...new Set([Math.min(...medians), Math.max(...medians)].map(format))].join(' to ')}`;
 }
 
-/** Returns a phrase such as `best p50 136 ms (tie of a and b), worst p50 256 ms (c), a ratio of 1.88`. */
-function describeRanking(entries: readonly Entry[], figure: Figure, isNamed: boolean): string {
+/** Returns a phrase such as `best p50 136 ms (tie of a and b), worst p50 256 ms (c), a ratio of 1.88`, and one without names. */
+function describeRanking(
+  entries: readonly Entry[],
+  figure: Figure,
+): { full: string; brief?: string; omitted?: string } {
   const { better, format, label } = figure;
   const sorted = entries
     .map((entry) => ({ ...entry, median: median(entry.samples) }))
@@ -68,19 +75,25 @@ function describeRanking(entries: readonly Entry[], figure: Figure, isNamed: boo
   const [best, worst] = [sorted[0], sorted.at(-1)] as [Ranked, Ranked];
   const range = rangeOf(entries, figure);
   const unranked = `${range}, from too few samples to rank the ${entries.length} cases`;
-  if (entries.some(({ samples }) => samples.length < minSamples)) return unranked;
+  if (entries.some(({ samples }) => samples.length < minSamples)) return { full: unranked };
   // The best of many equal cases would otherwise often differ from the worst by chance.
   const level = 1 - (1 - comparisonLevel) / (entries.length - 1);
   const isTie = (a: Ranked, b: Ranked): boolean =>
     format(a.median) === format(b.median) || !differ(a, b, level);
   const first = sorted.filter((entry) => isTie(best, entry));
-  if (first.includes(worst) && areFarApart(best, worst)) return unranked;
+  if (first.includes(worst) && areFarApart(best, worst)) return { full: unranked };
   if (first.includes(worst))
-    return `${range}, a tie of ${entries.length === 2 ? 'both' : `all ${entries.length}`} cases`;
+    return { full: `${range}, a tie of ${entries.length === 2 ? 'both' : `all ${entries.length}`} cases` };
   const last = sorted.filter((entry) => !first.includes(entry) && isTie(entry, worst));
-  const [ofBest, ofWorst] = [first, last].map((tied) => (isNamed ? ` (${namesOf(tied, entries)})` : ''));
+  const [ofBest, ofWorst] = [first, last].map((tied) => namesOf(tied, entries));
   const ratio = formatRatio(Math.max(best.median, worst.median), Math.min(best.median, worst.median));
-  return `best ${label} ${format(best.median)}${ofBest}, worst ${label} ${format(worst.median)}${ofWorst}${ratio && `, a ratio of ${ratio}`}`;
+  const [top, bottom] = [best, worst].map((entry) => `${label} ${format(entry.median)}`);
+  const end = ratio && `, a ratio of ${ratio}`;
+  return {
+    full: `best ${top} (${ofBest}), worst ${bottom} (${ofWorst})${end}`,
+    brief: `best ${top}, worst ${bottom}${end}`,
+    omitted: `Best: ${ofBest}. Worst: ${ofWorst}.`,
+  };
 }
 
 /**

@@ -87,9 +87,9 @@ export function unstableCases(cells: readonly CellResult[]): Block[] {
   return rows.length === 0 ? [] : [{ type: 'table', head: ['Unstable', 'without an injected fault'], rows }];
 }
 
-/** Returns a headline. If `full` is too long for one, `brief` takes its place and `full` follows. */
-export function headlineBlocks(full: string, brief: string): Block[] {
-  return inTwoLines(full, brief) === full ? [say(full, 'answer')] : [say(brief, 'answer'), say(full)];
+/** Returns a headline. If `full` is too long for one, `brief` takes its place and `omitted` follows. */
+export function headlineBlocks(full: string, brief: string, omitted: string): Block[] {
+  return inTwoLines(full, brief) === full ? [say(full, 'answer')] : [say(brief, 'answer'), say(omitted)];
 }
 
 /** Returns the elections that followed an injected fault and had a winner, sorted by latency. */

@@ -90,6 +90,7 @@ function headline(cells: readonly CellResult[]): Block[] {
     return headlineBlocks(
       `Election latency with ${first.cell.name}: ${figures}`,
       `Election latency in one case: ${figures}`,
+      `That case is ${first.cell.name}.`,
     );
   }
   const entries = elected.map((each) => ({

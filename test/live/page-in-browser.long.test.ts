@@ -76,7 +76,8 @@ for (const width of [1400, 390]) {
           await page.waitForSelector(`.node.down[data-node=${first}]`);
           await page.waitForSelector(`.node.leader:not([data-node=${first}])`);
           await page.getByRole('button', { name: 'Replay in slow motion' }).click();
-          t.regex((await page.textContent('#answer')) ?? '', new RegExp(`was elected .*${first}`, 'u'));
+          t.regex((await page.textContent('#answer')) ?? '', /^n\d was elected .* after the fault/u);
+          t.regex((await page.textContent('#told')) ?? '', new RegExp(`Election latency .*${first}`, 'u'));
           await page.locator('#now', { hasText: '1/100' }).waitFor();
           t.regex(
             (await page.textContent('#script')) ?? '',
@@ -175,7 +176,8 @@ inBrowser.serial(
     await using shown = await openPage(pathToFileURL(file).href, { offline: true });
     const { page, errors } = shown;
     await page.locator('#now', { hasText: '1/100' }).waitFor();
-    t.regex((await page.textContent('#answer')) ?? '', new RegExp(`was elected .*${first.id}`, 'u'));
+    t.regex((await page.textContent('#answer')) ?? '', /^n\d was elected .* after the fault/u);
+    t.regex((await page.textContent('#told')) ?? '', new RegExp(`Election latency .*${first.id}`, 'u'));
     await page.waitForSelector(`.node.down[data-node=${first.id}]`);
     t.true(await page.locator('#next').isHidden());
     t.deepEqual(errors, []);

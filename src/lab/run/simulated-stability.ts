@@ -10,9 +10,6 @@ import { electionLimitMs } from '../faults/waiting.js';
 import type { Cell } from '../result/cell.js';
 import type { CellResult } from '../result/result.js';
 
-/** Bounds the cost of frequent messages. It allows an idle cluster at least 2,000 rounds of heartbeats. */
-const maxStepsPerNode = 4000;
-
 /** Returns the stability from the first leader's first commit on, or undefined if no leader gets that far. */
 export function simulateStability(
   cell: Cell,
@@ -41,8 +38,7 @@ export function simulateStability(
     clients = new SimulatedClients(world, cell.clients, leader.id, times, world.random);
   }
   const beganMs = world.nowMs;
-  // Writes make each trial several times as costly too.
-  const lastStep = world.steps + maxStepsPerNode * world.nodes.length * (clients === null ? 1 : 4);
+  const lastStep = world.steps + maxStepsPerNode(cell) * world.nodes.length;
   (clients ?? world).run(durationOf(cell), () => world.steps >= lastStep);
   // A leader that was lost counts even if it has no successor yet.
   if (world.leader() === undefined && plannedTerm === null) falseElections += 1;
@@ -54,4 +50,13 @@ function durationOf(cell: Cell): number {
   const { linkDelay, storeDelay, cluster } = cell;
   const isPeriodic = hasPlainLinks(cell) && linkDelay?.type === 'fixed' && storeDelay?.type === 'fixed';
   return isPeriodic ? 20 * cluster.electionTimeoutMs : Math.max(60_000, 400 * cluster.electionTimeoutMs);
+}
+
+/**
+ * Keeps the cost below a tenth of that of 1,000 trials, which lossy links and clients make costlier too. A round of
+ * heartbeats takes about two steps per node.
+ */
+function maxStepsPerNode(cell: Cell): number {
+  if (cell.clients !== null) return 8000;
+  return hasPlainLinks(cell) ? 1500 : 4000;
 }
