@@ -77,7 +77,8 @@ export interface CellResult {
   readonly reusedThreads?: boolean | undefined;
   /**
    * The false elections of a simulated cluster that ran without a fault for `durationMs` of virtual time. They are not
-   * in `elections`. Absent on threads, if that cluster got no leader, and in results of earlier releases.
+   * in `elections`. Absent on threads, if that cluster got no leader, while the experiment is running, and in
+   * results of earlier releases.
    */
   readonly stability?: { readonly durationMs: number; readonly falseElections: number } | undefined;
 }

@@ -36,8 +36,11 @@ export interface Task {
   readonly began: (cluster: Cluster) => void;
   /** Called if the fault restarts nodes, with whether they restart on their old threads. */
   readonly restarts?: (reusesThreads: boolean) => void;
-  /** Called with the stability of a simulated case, before its elections. */
-  readonly watched?: (stability: CellResult['stability']) => void;
+  /**
+   * Called with a function that returns the stability of a simulated case. It runs only for the final result,
+   * because elections that follow it in the same thread are slower.
+   */
+  readonly watched?: (stability: () => CellResult['stability']) => void;
   readonly found: (found: Found) => void;
   /** Called with the measurements of a contention run, after its elections. */
   readonly ran: (run: Run) => void;
@@ -63,7 +66,7 @@ export class CellLog {
   readonly throughput: Throughput[] = [];
   hasPreparedData = false;
   reusedThreads: boolean | undefined;
-  stability: CellResult['stability'];
+  stability: (() => CellResult['stability']) | undefined;
   readonly #sampled: Costs[] = [];
   readonly #timelines: number;
   /** The time spent in completed turns, and the start of the current turn (null between turns). */
@@ -137,8 +140,8 @@ export class CellLog {
     if (this.#slowest.length > 2 * this.#timelines) this.#dropFastest();
   }
 
-  /** Returns the cell's result so far. */
-  result(): CellResult {
+  /** Returns the cell's result so far. Only a final one has the stability. */
+  result(isFinal = true): CellResult {
     this.#dropFastest();
     const elections = [...this.#elections];
     for (const { at, timeline } of this.#slowest) {
@@ -149,13 +152,14 @@ export class CellLog {
     const [message, candidateWrite, voterWrite] = [all('message'), all('candidateWrite'), all('voterWrite')];
     const costs = { message, candidateWrite, voterWrite, logWrite: all('logWrite'), notice: all('notice') };
     const [runs, throughput] = [[...this.runs], [...this.throughput]];
+    const stability = isFinal ? this.stability?.() : undefined;
     const found = {
       cell: this.cell,
       elections,
       runs,
       throughput,
       costs,
-      ...(this.stability && { stability: this.stability }),
+      ...(stability && { stability }),
     };
     const failure = this.#failure && {
       failure: { code: this.#failure.code, message: this.#failure.message },

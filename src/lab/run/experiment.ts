@@ -185,7 +185,7 @@ export async function runCells(
     experiment,
     machine: { ...machine, ...withheldCpu() },
     complete,
-    cells: logs.map((log) => log.result()),
+    cells: logs.map((log) => log.result(complete || signal.aborted)),
     advice: null,
   });
   for (let turn = 0; logs.some(({ share }) => share < 1); turn += 1) {

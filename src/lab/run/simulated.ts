@@ -72,7 +72,10 @@ export async function simulateElections(cell: Cell, task: Task, pool: Simulation
     cell.logs === 'equal' &&
     seeds.length > first.length &&
     !first.some((seed) => simulate(seed, new WorldLog(false)).analysis.hasWinner);
-  task.watched?.(simulateStability(cell, (observer) => createWorld(cell, task.seed, observer)));
+  let stability: ReturnType<typeof simulateStability>;
+  task.watched?.(
+    () => (stability ??= simulateStability(cell, (observer) => createWorld(cell, task.seed, observer))),
+  );
   const work = { setting: { cell, run: task.run }, inputs: isHopeless ? first : seeds };
   await pool.run(electionJob, work, task.signal, (election, seed) =>
     task.found({
