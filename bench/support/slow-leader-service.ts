@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { burnInProcesses } from '../../src/contention/burners.js';
-import { Replica, type ReplicaOptions } from '../../src/index.js';
+import type { ReplicaOptions } from '../../src/replica/options.js';
+import { Replica } from '../../src/replica/replica.js';
 import { sendReport, serveCalls } from './replica-child.js';
 import type { JobReport } from './replica-group.js';
 
