@@ -57,17 +57,29 @@ export async function burnInThreads(count: number, nice: number): Promise<Runnin
 }
 
 /** Like {@link burnInThreads}, with one process per burner. */
-export function burnInProcesses(count: number, nice: number): Promise<Neighbours> {
-  return startNeighbours(count, { type: 'burn', forMs: spinMs, restMs: 0 }, nice);
+export function burnInProcesses(count: number, nice: number): Promise<RunningLoad> {
+  return startNeighbours(count, steadyBurn, nice);
 }
+
+/** Starts burner processes that stay idle until `begin`. */
+export function prepareBurners(count: number): Promise<IdleNeighbours> {
+  return prepareNeighbours(count, steadyBurn, 0);
+}
+
+const steadyBurn: NeighbourLoad = { type: 'burn', forMs: spinMs, restMs: 0 };
 
 /** A niceness, or `realtime` for SCHED_FIFO, which preempts all normal processes. */
 type Priority = number | 'realtime';
 
 export interface Neighbours extends RunningLoad {
-  readonly pids: readonly number[];
   /** Returns the total number of flushes by all of the processes. */
   readonly flushes: () => number;
+}
+
+/** Processes that have started, so that their load can begin without delay. */
+export interface IdleNeighbours extends Neighbours {
+  readonly pids: readonly number[];
+  readonly begin: () => void;
 }
 
 /**
@@ -81,6 +93,16 @@ export async function startNeighbours(
   load: NeighbourLoad,
   priority: Priority = 0,
 ): Promise<Neighbours> {
+  const neighbours = await prepareNeighbours(count, load, priority);
+  neighbours.begin();
+  return neighbours;
+}
+
+async function prepareNeighbours(
+  count: number,
+  load: NeighbourLoad,
+  priority: Priority,
+): Promise<IdleNeighbours> {
   const entry = fileURLToPath(new URL('../../workers/neighbour.js', import.meta.url));
   const children = Array.from({ length: count }, () =>
     spawn(process.execPath, [entry, JSON.stringify(load)], {
@@ -98,11 +120,13 @@ export async function startNeighbours(
   };
   try {
     await Promise.all(children.map((child) => isReady(child, priority)));
-    for (const { stdin, stdout } of children) {
-      stdout.on('data', ({ length }: Buffer) => (flushes += length));
-      stdin.write('begin\n');
-    }
-    return { end, pids: children.flatMap(({ pid }) => pid ?? []), flushes: () => flushes };
+    const begin = (): void => {
+      for (const { stdin, stdout } of children) {
+        stdout.on('data', ({ length }: Buffer) => (flushes += length));
+        stdin.write('begin\n');
+      }
+    };
+    return { begin, end, pids: children.flatMap(({ pid }) => pid ?? []), flushes: () => flushes };
   } catch (error) {
     await end();
     throw error;

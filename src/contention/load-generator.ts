@@ -1,6 +1,7 @@
 /** The type of one part of a contention: a load that competes with a cluster for CPU time, memory or disk. */
 import type { Cluster } from '../cluster/cluster.js';
 import type { NodeId } from '../raft/brands.js';
+import type { IdleNeighbours } from './burners.js';
 import type { NodeContainer } from './containers/node-container.js';
 import type { NodeChoice } from './level.js';
 import type { RunningLoad } from './running-load.js';
@@ -42,6 +43,8 @@ export type LoadGenerator = {
 /** A load that acts from outside on single nodes, each of which needs a process of its own. */
 export interface ContainerLoad {
   readonly nodes: NodeChoice;
+  /** Starts the processes that the load needs for one node, ahead of the measurement. */
+  readonly prepare?: () => Promise<IdleNeighbours>;
   /** Starts the load on one node. */
   readonly beginIn: (container: NodeContainer, context: ContainerContext) => Promise<RunningLoad>;
   /** Decides whether the load took effect on its `targets`, after it has ended. */
@@ -53,6 +56,8 @@ export interface ContainerLoad {
 }
 
 interface ContainerContext {
+  /** A result of `prepare`, which the load must end. A later leader gets none. */
+  readonly prepared: IdleNeighbours | undefined;
   /** The seed for random intervals. */
   readonly seed: number;
   /** The position of this node among the targets, from 0 to below 1. */

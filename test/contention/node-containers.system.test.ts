@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';
+import { treeOf } from '../../src/base/process/process-tree.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 import { findCgroup } from '../../src/contention/cgroup/cgroup.js';
 import { membersOf } from '../../src/contention/cgroup/temporary-cgroup.js';
@@ -92,6 +93,34 @@ withSignals.serial(
     t.false([first, second].map(stateOf).includes('T'));
   },
 );
+
+for (const [target, count] of [
+  ['leader', 1],
+  ['current-leader', 1],
+  ['n1:n2', 2],
+  ['all', 2],
+] as const) {
+  withSignals.serial(
+    `regression: burners@${target} start before the run, and end even if it never begins`,
+    async (t) => {
+      const pids = new Map([n1, n2].map((id) => [id, idleProcess(t)]));
+      await using watchdog = await Watchdog.start();
+      const before = treeOf(process.pid);
+      const burners = (): number[] => treeOf(process.pid).filter((pid) => !before.includes(pid));
+      for (const begins of [true, false]) {
+        const containers = new NodeContainers(readContention(`burners:1@${target}`).generators, watchdog, 1);
+        t.teardown(async () => void (await containers.end()));
+        await containers.prepare(pids.size);
+        const prepared = burners();
+        t.is(prepared.length, count);
+        if (begins) await containers.update({ leader: n1, pids });
+        t.deepEqual(burners(), prepared);
+        await containers.end();
+        t.deepEqual(burners(), []);
+      }
+    },
+  );
+}
 
 withSignals.serial('stop@all suspends the nodes in turn', async (t) => {
   const { first, second } = await start(t, 'stop:30000/60000@all');

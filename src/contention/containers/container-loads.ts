@@ -1,5 +1,6 @@
 /** The forms of `quota`, `burners` and `stop` that target nodes, and the evidence of each. */
 import { counted, inMs, listed } from '../../text/format.js';
+import { prepareBurners } from '../burners.js';
 import { allHave, eachOf, minBusyMs, minShare } from '../evidence.js';
 import type { DutyCycle, NodeChoice } from '../level.js';
 import type { ContainerLoad } from '../load-generator.js';
@@ -38,7 +39,8 @@ export function quotaOn(nodes: NodeChoice, percent: number, periodMs: number): C
 export function burnersOn(nodes: NodeChoice, count: number): ContainerLoad {
   return {
     nodes,
-    beginIn: (container) => container.burn(count),
+    prepare: () => prepareBurners(count),
+    beginIn: async (container, { prepared }) => container.burn(prepared ?? (await prepareBurners(count))),
     evaluateIn: ({ targets }) => {
       if (process.platform !== 'linux')
         return { exerted: false, evidence: "this operating system does not report the burners' CPU time" };

@@ -5,7 +5,7 @@ import { heldInterval } from '../../base/time/held-timers.js';
 import type { Watchdog } from '../../cluster/watchdog.js';
 import type { NodeId } from '../../raft/brands.js';
 import { invariant } from '../../raft/invariant.js';
-import { burnInProcesses } from '../burners.js';
+import type { IdleNeighbours } from '../burners.js';
 import { codeOf } from '../cgroup/cgroup-folders.js';
 import { failure, holdInCgroup, type HeldGroup } from '../cgroup/hold-in-cgroup.js';
 import { ownQuota } from '../cgroup/own-quota.js';
@@ -90,9 +90,8 @@ export class NodeContainer implements AsyncDisposable {
     };
   }
 
-  /** Starts CPU burners. They join the cgroup once they run, because a quota would slow their start. */
-  async burn(count: number): Promise<RunningLoad> {
-    const burners = await burnInProcesses(count, 0);
+  /** Takes over CPU burners and lets them run. They were started outside the cgroup, whose quota would slow that. */
+  async burn(burners: IdleNeighbours): Promise<RunningLoad> {
     // A suspended burner cannot notice that the command has died.
     const held = burners.pids.map((pid) => ({
       pid,
@@ -116,6 +115,7 @@ export class NodeContainer implements AsyncDisposable {
       await end();
       throw error;
     }
+    burners.begin();
     return { end };
   }
 

@@ -5,6 +5,7 @@
 import { seedOf } from '../../base/random-streams.js';
 import type { Watchdog } from '../../cluster/watchdog.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { IdleNeighbours } from '../burners.js';
 import { failure } from '../cgroup/hold-in-cgroup.js';
 import { chosenNodes } from '../level.js';
 import type { ContainerLoad, LoadGenerator } from '../load-generator.js';
@@ -20,6 +21,7 @@ export interface NodeProcesses {
 
 interface Part {
   readonly generator: LoadGenerator & ContainerLoad;
+  readonly prepared: IdleNeighbours[];
   readonly running: Map<NodeContainer, RunningLoad>;
   /** Every node that has had this load. */
   readonly targets: Set<NodeContainer>;
@@ -41,9 +43,9 @@ export class NodeContainers implements AsyncDisposable {
   constructor(generators: readonly LoadGenerator[], watchdog: Watchdog, seed: number) {
     this.#parts = generators
       .flatMap((generator): Part[] =>
-        'beginIn' in generator ? [{ generator, running: new Map(), targets: new Set() }] : [],
+        'beginIn' in generator ? [{ generator, prepared: [], running: new Map(), targets: new Set() }] : [],
       )
-      // Only burners take time to start. With them first, all loads begin together in whatever order they are listed.
+      // Only a later leader's burners take time to start. With them first, all its loads begin together.
       .toSorted((a, b) => Number(b.generator.kind === 'burners') - Number(a.generator.kind === 'burners'));
     this.#watchdog = watchdog;
     this.#seed = seed;
@@ -51,6 +53,19 @@ export class NodeContainers implements AsyncDisposable {
 
   get pauses(): NodePause[] {
     return [...this.#containers.values()].flatMap(({ pauses }) => pauses);
+  }
+
+  /**
+   * Starts the loads' processes before the run, so that their startup is not measured as time under load.
+   * @throws {ElectorateError} `startFailed`
+   */
+  async prepare(nodeCount: number): Promise<void> {
+    for (const { generator, prepared } of this.#parts) {
+      const { nodes, prepare } = generator;
+      if (prepare === undefined) continue;
+      const count = nodes === 'all' ? nodeCount : typeof nodes === 'string' ? 1 : nodes.length;
+      while (prepared.length < count) prepared.push(await prepare());
+    }
   }
 
   /**
@@ -75,7 +90,9 @@ export class NodeContainers implements AsyncDisposable {
     this.#ended.abort();
     // `update` reports its own failure.
     await this.#updated.catch(() => {});
-    this.#ending.push(endAll(this.#parts.flatMap(({ running }) => [...running.values()])));
+    this.#ending.push(
+      endAll(this.#parts.flatMap(({ prepared, running }) => [...prepared, ...running.values()])),
+    );
     for (const result of (await Promise.all(this.#ending)).flat())
       if (result.status === 'rejected')
         throw failure('leftBehind', "A node's load can't be ended", result.reason);
@@ -115,7 +132,7 @@ export class NodeContainers implements AsyncDisposable {
     if (isFirst) this.#beganMs = performance.now();
   }
 
-  async #moveTo({ generator, running, targets }: Part, ids: readonly NodeId[]): Promise<void> {
+  async #moveTo({ generator, prepared, running, targets }: Part, ids: readonly NodeId[]): Promise<void> {
     for (const [container, load] of running) {
       if (ids.includes(container.id)) continue;
       running.delete(container);
@@ -126,7 +143,7 @@ export class NodeContainers implements AsyncDisposable {
       if (container === undefined || running.has(container)) return;
       const seed = seedOf(this.#seed, `${generator.text} ${this.#starts++}`);
       targets.add(container);
-      const context = { seed, phase: at / ids.length, ended: this.#ended.signal };
+      const context = { prepared: prepared.pop(), seed, phase: at / ids.length, ended: this.#ended.signal };
       running.set(container, await generator.beginIn(container, context));
     });
     // A failure is thrown only when `end` can find all the loads that did start.

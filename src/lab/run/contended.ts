@@ -159,7 +159,8 @@ class RunProcess {
       leftMs -= tickMs;
       if (leftMs <= 0) ended.abort(failed('the child process did not finish in time'));
       // A child that is suspended cannot report. The reply to `measured` throws any error.
-      else if (signal.aborted && leftMs <= reportMs - relieveMs) this.#relieve().catch(() => {});
+      else if (this.hasBegun && signal.aborted && leftMs <= reportMs - relieveMs)
+        this.#relieve().catch(() => {});
     });
     const listener = addAbortListener(signal, () => {
       if (!this.hasBegun) return ended.abort(signal.reason);
@@ -167,8 +168,9 @@ class RunProcess {
       this.#send({ type: 'interrupt' });
     });
     const messages = on(this.#child, 'message', { signal: ended.signal, close: ['close'] });
-    this.#send({ type: 'run', task });
     try {
+      await this.#containers.prepare(cluster.voters.length + cluster.learners.length);
+      this.#send({ type: 'run', task });
       for await (const [message] of messages as AsyncIterable<[FromRun]>) {
         // Node.js may use the channel too, so a message of no known type is ignored.
         if (message.type === 'analysed') return message.report;
