@@ -1,5 +1,6 @@
 /** Tests report pages in a real browser at desktop and phone widths. */
 import { runExperiment } from '../../src/lab/run/experiment.js';
+import { isChart, say } from '../../src/report/blocks.js';
 import { renderPage } from '../../src/report/render/page.js';
 import { reportOf } from '../../src/report/report.js';
 import { showPage } from './browser.js';
@@ -39,6 +40,19 @@ for (const [name, html] of Object.entries(pages)) {
     );
   }
 }
+
+inBrowser.serial('regression: a lone table gets the full width, and a long chart title wraps', async (t) => {
+  const title = 'Over time: quota:10@current-leader+burners:1@follower+stop:400/2000@follower';
+  const report = reportOf(bench);
+  const table = { type: 'table', head: ['case'], rows: [['none']] } as const;
+  const charts = report.blocks.filter(isChart).map((chart) => ({ ...chart, title }));
+  const blocks = [say('Before.'), table, say('After.'), ...charts];
+  await using shown = await showPage(await renderPage({ ...report, blocks }), 1280);
+  const { page } = shown;
+  t.is(await page.evaluate(`document.querySelector('.scroll').clientWidth`), 1240);
+  await page.setViewportSize({ width: 390, height: 800 });
+  t.is(await page.evaluate(`document.querySelector('h3').scrollWidth`), 350);
+});
 
 inBrowser.serial('a chart shows values by pointer and by keyboard, and opens its elections', async (t) => {
   await using shown = await showPage(pages.bench, 1400);

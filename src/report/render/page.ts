@@ -164,7 +164,7 @@ function legendMarkup(legend: Drawn['legend']): Markup {
 
 function chartMarkup({ title, note }: Chart, { legend, drawings }: Drawn): Markup {
   return markup`<figure>
-    <figcaption><h3>${title}</h3><p class="quiet">${note}</p>
+    <figcaption><h3>${textMarkup(title)}</h3><p class="quiet">${note}</p>
       ${legendMarkup(legend)}</figcaption>
     <div class="plot-area" role="img" aria-label="${title}. ${note}">${drawings.map(({ svg }) => trusted(svg.replace(/^<svg /u, '<svg aria-hidden="true" ')))}<p class="tip" hidden></p></div>
   </figure>`;

@@ -23,6 +23,8 @@ section + section { margin-top: 48px; }
 @media (min-width: 1080px) {
   section { grid-template-columns: repeat(2, minmax(0, 1fr)); }
   section > p, section > h1, section > h2, section > pre, section > details, section > .whole, dl.facts { grid-column: 1 / -1; }
+  /* So does a table that has nothing beside it. */
+  :is(h1, h2, p) + .scroll:not(:has(+ figure, + .scroll:not(.whole))) { grid-column: 1 / -1; }
 }
 details { border-top: 1px solid var(--grid); padding-top: 12px; }
 summary { cursor: pointer; font-weight: 600; overflow-wrap: anywhere; }
@@ -50,6 +52,7 @@ th, td { text-align: left; padding: 5px 14px 5px 0; border-bottom: 1px solid var
 thead th { color: var(--muted); font-weight: 600; border-bottom-color: var(--muted); vertical-align: bottom; }
 tbody th { font-weight: 600; overflow-wrap: break-word; }
 code { font: .9em ui-monospace, monospace; white-space: nowrap; }
+@media (max-width: 560px) { p code { display: inline-block; white-space: normal; } }
 @media (max-width: 560px) { table { font-size: .78rem; line-height: 1.35; } th, td { padding-right: 6px; } td.text { overflow-wrap: break-word; } thead th { font-size: .73rem; } table button { white-space: normal; overflow-wrap: normal; padding: 2px 6px; } th:last-child, td:last-child { padding-right: 0; } }
 dl.facts { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 290px), 1fr)); gap: 0 32px; margin: 0; font-size: .9rem; }
 dl.facts div { display: flex; justify-content: space-between; gap: 12px; border-bottom: 1px solid var(--grid); padding: 3px 0; }
