@@ -70,7 +70,8 @@ export function quorumWriteTimeoutMs(state: RaftState): number {
 export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): number {
   const { flushMs, leaderId, role, timeoutMs } = state;
   const isLeader = role === 'leader';
-  const sharedMs = isLeader ? timeoutOf(state, () => 0) : 2 * writeMsOf(state, leaderId ?? state.id);
+  // Slow writes vary widely, and an election among slow disks costs several of them, so a leader allows for more.
+  const sharedMs = isLeader ? 1.5 * timeoutOf(state, () => 0) : 2 * writeMsOf(state, leaderId ?? state.id);
   const ownMs =
     isLeader && extraWaitMs(state, time) === 0 ? timeoutMs : Math.max(10 * timeoutMs, 2 * flushMs);
   return Math.min(Math.max(ownMs, sharedMs), maxTimeouts * timeoutMs);
