@@ -79,7 +79,11 @@ function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: boolean
   const fixed = settings.filter(({ timeoutMs }) => timeoutMs !== null);
   const upFrom = (from: Setting): Setting[] =>
     fixed.slice(fixed.indexOf(from)).filter(({ variant }) => variant === from.variant);
-  const shortest = fixed.find((each) => upFrom(each).every(hasHeld));
+  // A timeout with false elections in its control is not stable, even if its loaded runs had none.
+  const controls = settingsOf(grid, ['none'], isComplete);
+  const failsIdle = ({ name }: Setting): boolean =>
+    controls.some((control) => control.name === name && falseElectionsOf(control.cases) > 0);
+  const shortest = fixed.find((each) => upFrom(each).every((one) => hasHeld(one) && !failsIdle(one)));
   // The setting that false elections alone would select is the one that another has to beat.
   const choice = shortest ?? fixed.at(-1);
   const tradeOff = clientVerdict(settings, choice === undefined ? settings : [choice], places);
@@ -150,6 +154,7 @@ function failureOf({ cases, isComplete }: Setting): string | null {
 }
 
 function flawOf(setting: Setting): string {
+  if (hasHeld(setting)) return 'had false elections without contention';
   return failureOf(setting) ?? `still had ${counted(falseElectionsOf(setting.cases), 'false election')}`;
 }
 

@@ -421,5 +421,6 @@ test('a sweep warns if its control had false elections', (t) => {
     caseOf('disk:20', 'h', { electionTimeoutMs }),
   ]);
   t.regex(textOf(reportOf(resultOf('stress', cells))), /control without contention had 2 false elections/u);
+  t.regex(textOf(reportOf(resultOf('stress', cells))), /^No timeout is confirmed/u);
   t.notRegex(textOf(sweepOf('bhhh')), /control/u);
 });
