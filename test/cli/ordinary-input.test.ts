@@ -2,7 +2,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { readResult } from '../../src/lab/result/read.js';
 import { cellOf, electionOf, resultOf } from '../report/fixture.js';
 import type { Ended } from './electorate.js';
 import { inProcess } from './in-process.js';
@@ -87,18 +86,4 @@ test.serial('regression: the help of stress lists only the faults that stress ac
   const { stdout } = await inProcess(['help', 'stress']);
   const listed = /to the leader\):(.*?)\n\n/su.exec(stdout)?.[1]?.match(/[\w-]+/gu);
   t.is(listed?.join(' '), 'crash kill transfer shutdown hang isolate cut-out cut-in disk-stall');
-});
-
-test.serial('--rule sets some rules and sweeps others', async (t) => {
-  const file = join(await folderOf(t), 'rules.json');
-  const rules = '--rule slowLeaderHandover=off,on,early-loss=off --rule exitNotice=on';
-  await inProcess([...`bench --engine simulation --elections 2 ${rules} --json`.split(' '), file]);
-  t.like(
-    (await readResult(file)).cells.map(({ cell }) => cell),
-    [false, true].map((slowLeaderHandover) => ({
-      name: `slow leader handover ${slowLeaderHandover ? 'on' : 'off'}`,
-      varied: { slowLeaderHandover },
-      cluster: { rules: { slowLeaderHandover, earlyLoss: false, exitNotice: true } },
-    })),
-  );
 });

@@ -51,9 +51,10 @@ export function showProgress(stream: NodeJS.WriteStream): ProgressLine {
       void stream.write(
         `${Math.floor(100 * last.share)} % after ${Math.round((performance.now() - startMs) / 1000)} s: ${last.latest()}\n`,
       );
-    const reminder = setInterval(remind, maxQuietMs).unref();
+    let reminder: NodeJS.Timeout | undefined;
     return {
       update: (share, latest) => {
+        reminder ??= setInterval(remind, maxQuietMs).unref();
         last = { share: Math.min(1, share), latest };
         if (Math.floor(10 * share) <= tenths || performance.now() < startMs + 1000) return;
         tenths = Math.floor(10 * share);
