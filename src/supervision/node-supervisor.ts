@@ -130,19 +130,19 @@ export class NodeSupervisor {
    * Disconnects the node before taking the timestamp and terminating it, so that no message sent after `atMs`
    * is delivered.
    */
-  crash(keepsThread = false): { readonly atMs: number } {
+  crash(): { readonly atMs: number } {
     const current = this.#running();
     this.#disconnect(current);
     const atMs = this.#loop.nowMs();
     // A kept thread only ends its actor, which has all the volatile state of the node.
-    void current.thread[keepsThread && this.keepThread() ? 'stop' : 'terminate']('crash() was called');
+    void current.thread[current.thread.isKept ? 'stop' : 'terminate']('crash() was called');
     this.#planExit(current, this.#emit({ type: 'crashed' }, { atMs }));
     return { atMs };
   }
 
-  /** Keeps the running thread for the next incarnation, and returns whether it can be kept. */
-  keepThread(): boolean {
-    return this.#running().thread.keep?.() ?? false;
+  /** Keeps the running thread for the next incarnation, if it is reusable. */
+  keepThread(): void {
+    this.#running().thread.keep?.();
   }
 
   /**

@@ -50,7 +50,8 @@ export interface NodeThreadListener {
 }
 
 /** One incarnation of a node, whether it runs on a thread or in a process. */
-export type NodeIncarnation = Omit<NodeThread, 'counters' | 'join' | 'keep' | 'setService'> & {
+export type NodeIncarnation = Omit<NodeThread, 'counters' | 'isKept' | 'join' | 'keep' | 'setService'> & {
+  readonly isKept?: boolean;
   readonly keep?: NodeThread['keep'];
   /** The id of the node's own process, if it has one on this machine. */
   readonly pid?: number | undefined;
@@ -224,9 +225,13 @@ export class NodeThread {
     this.#post({ type: 'burden', burden });
   }
 
-  /** Lets a reusable thread outlive `stop`, for the node's next incarnation. Returns whether it is reusable. */
-  keep(): boolean {
-    return (this.#isKept = this.#worker.retire !== undefined);
+  /** Lets a reusable thread outlive `stop`, for the node's next incarnation. */
+  keep(): void {
+    this.#isKept = this.#worker.retire !== undefined;
+  }
+
+  get isKept(): boolean {
+    return this.#isKept;
   }
 
   /** Terminates the thread immediately, without cleanup. */

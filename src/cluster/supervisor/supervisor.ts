@@ -170,12 +170,11 @@ export class Supervisor {
     };
   }
 
-  /** @param keepsThread Only a benchmark's own fault sets this: see {@link Supervisor.keepThread}. */
-  crash(id: NodeId, keepsThread = false): Injection {
-    return this.#register('down', id, this.#node(id).crash(keepsThread).atMs);
+  crash(id: NodeId): Injection {
+    return this.#register('down', id, this.#node(id).crash().atMs);
   }
 
-  /** With `reusesThreads`, keeps the node's thread for its next incarnation, if this one stops gracefully. */
+  /** With `reusesThreads`, keeps the node's thread for its next incarnation. Only a benchmark's fault asks. */
   keepThread(id: NodeId): void {
     this.#node(id).keepThread();
   }

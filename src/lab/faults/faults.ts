@@ -82,7 +82,8 @@ const crash: FaultDefinition = {
   leader: 'ended',
   keepsThread: true,
   inject: async ({ cluster, leader }) => {
-    const { atMs } = await clientOf(cluster).call((supervisor) => supervisor.crash(leader, true));
+    // The calls arrive in order. Waiting for the first would shift the crash against the heartbeats.
+    const [, { atMs }] = await Promise.all([keepThread(cluster, leader), cluster.crash(leader)]);
     return { atMs, end: () => cluster.restart(leader) };
   },
   simulate: (world, leader) => world.crash(leader),
@@ -114,7 +115,7 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     leader: 'givesWay',
     keepsThread: true,
     inject: async ({ cluster, leader }) => {
-      await clientOf(cluster).call((supervisor) => supervisor.keepThread(leader));
+      await keepThread(cluster, leader);
       const atMs = sharedNowMs();
       await cluster.shutDown(leader);
       return { atMs, end: () => cluster.restart(leader) };
@@ -127,7 +128,7 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     leader: 'givesWay',
     keepsThread: true,
     inject: async ({ cluster, leader, settings }) => {
-      await clientOf(cluster).call((supervisor) => supervisor.keepThread(leader));
+      await keepThread(cluster, leader);
       const end = async (): Promise<void> => {
         await addAgain(cluster, leader);
         await settings.restoreNode(leader);
@@ -194,6 +195,10 @@ export const faults: Readonly<Record<FaultName, FaultDefinition>> = {
     bringsNodes: true,
   },
 };
+
+function keepThread(cluster: Cluster, id: NodeId): Promise<void> {
+  return clientOf(cluster).call((supervisor) => supervisor.keepThread(id));
+}
 
 /** A duration longer than any election. */
 const foreverMs = 1e9;
