@@ -118,7 +118,7 @@ export const raftPartialFailures: MutantsByFile = {
   'raft/extensions/succession.ts': [
     ['a voter with a hung disk takes over', 'isHung ? 0', 'false ? 0'],
     ['an unfit voter keeps its rank', 'a.isUnfit !== b.isUnfit', 'false'],
-    ['a stale voter goes before an unfit one', 'isUpToDate(state, a) !== isUpToDate(state, b)', 'false'],
+    ['a stale voter goes before an unfit one', 'upToDate !== isUpToDate(state, b)', 'false'],
   ],
   'raft/election.ts': [
     ['a leader that committed nothing is the first to stand again', 'holdBackMs > 0', 'false'],

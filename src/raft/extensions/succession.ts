@@ -47,9 +47,10 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress, over
   const silent = isSilentFor(state.timeoutMs, time, a);
   if (silent !== isSilentFor(state.timeoutMs, time, b)) return !silent;
   if (a.isHalted !== b.isHalted) return b.isHalted;
-  if (isUpToDate(state, a) !== isUpToDate(state, b)) return isUpToDate(state, a);
+  const upToDate = isUpToDate(state, a);
+  if (upToDate !== isUpToDate(state, b)) return upToDate;
   if (a.isUnfit !== b.isUnfit) return b.isUnfit;
-  if (!isUpToDate(state, a)) return hasMore(a, b);
+  if (!upToDate) return hasMore(a, b);
   if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
   if (a.isWilling !== b.isWilling) return a.isWilling;
   const preference = priorityOf(state.options, a.id) - priorityOf(state.options, b.id);
@@ -111,7 +112,7 @@ function keepsUp({ commitIndex, options }: RaftState, time: Time, peer: Progress
  * must lack none: it keeps replying, but a transfer would wait for it in vain.
  */
 export function isUpToDate(state: RaftState, { id, matchIndex }: Progress): boolean {
-  const writeMs = writeMsOf(state, id);
+  const writeMs = state.slowWrites === null ? 0 : writeMsOf(state, id);
   const isHung = writeMs >= 2 * state.timeoutMs && writeMs > quorumWriteTimeoutMs(state);
   return matchIndex + (isHung ? 0 : state.options.maxAppendEntries) >= state.commitIndex;
 }
