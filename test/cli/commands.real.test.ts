@@ -42,8 +42,15 @@ test.serial('bench measures writes, and explain reports that the result has no e
   t.regex(told.stdout, /no elections/u);
 });
 
+test.serial('bench names a round trip above the timeout, even if a leader commits in the end', async (t) => {
+  const { stdout } = await inProcess(
+    'bench --engine simulation --link-delay 200 --elections 1 --seed 1'.split(' '),
+  );
+  t.regex(stdout.replaceAll('\n', ' '), /round trip .* exceeds the election timeout/u);
+});
+
 test.serial('bench fails if no leader is elected', async (t) => {
-  const slow = ['--link-delay', '200', '--elections', '1'];
+  const slow = ['--link-delay', '400', '--elections', '1'];
   t.is((await inProcess(['bench', '--engine', 'simulation', ...slow])).code, 1);
 });
 

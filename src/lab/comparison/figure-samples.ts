@@ -96,8 +96,8 @@ export function electionSamples({ cell, elections, runs, stability }: CellResult
     }
   }
   const samples = new Map<Figure, Samples>(columns.map(({ figure, values }) => [figure, { values }]));
-  // Earlier releases did not measure this, so the 0 in their summary is no sample.
-  if (stability !== undefined && falseElections.length > 0) {
+  // Earlier releases did not measure this, so the 0 in their summary is no sample. Two elections get no verdict at all.
+  if (stability !== undefined && falseElections.length > 2) {
     const minutes = stability.durationMs / 60_000;
     samples.set('needless', { values: [stability.falseElections / minutes], exposure: minutes });
   }

@@ -39,17 +39,22 @@ export function simulateStability(
   }
   const beganMs = world.nowMs;
   const lastStep = world.steps + maxStepsPerNode(cell) * world.nodes.length;
-  (clients ?? world).run(durationOf(cell), () => world.steps >= lastStep);
+  (clients ?? world).run(durationOf(cell, leader.state.unfit !== null), () => world.steps >= lastStep);
   // A leader that was lost counts even if it has no successor yet.
   if (world.leader() === undefined && plannedTerm === null) falseElections += 1;
   return { durationMs: Math.max(1, Math.round(world.nowMs - beganMs)), falseElections };
 }
 
-/** Without loss or random delays, each round of heartbeats repeats the last, so a longer run would show nothing new. */
-function durationOf(cell: Cell): number {
+/**
+ * Without loss or random delays, each round of heartbeats repeats the last, so a longer run would show nothing new.
+ * An unfit leader is the exception, because it waits longer for its quorum only for a while.
+ */
+function durationOf(cell: Cell, isUnfit: boolean): number {
   const { linkDelay, storeDelay, cluster } = cell;
   const isPeriodic = hasPlainLinks(cell) && linkDelay?.type === 'fixed' && storeDelay?.type === 'fixed';
-  return isPeriodic ? 20 * cluster.electionTimeoutMs : Math.max(60_000, 400 * cluster.electionTimeoutMs);
+  return isPeriodic && !isUnfit
+    ? 20 * cluster.electionTimeoutMs
+    : Math.max(60_000, 400 * cluster.electionTimeoutMs);
 }
 
 /**

@@ -132,7 +132,10 @@ export function warnings(result: Result): Block[] {
     ...found.flatMap(([applies, text, tone]) => (applies ? [say(text, tone)] : [])),
     ...cells.flatMap(({ cell, summary, failure }) => {
       // The message of a failure has the reason already.
-      const why = summary.unelected === 0 || failure !== undefined ? null : whyNoLeader(cell);
+      const hadTrouble =
+        summary.unelected > 0 ||
+        (cell.contention === null && summary.falseElections + (summary.marks.leaderLost ?? 0) > 0);
+      const why = !hadTrouble || failure !== undefined ? null : whyNoLeader(cell);
       return why === null ? [] : [say(cell.name === '' ? why : `${cell.name}: ${why}`, 'warning')];
     }),
   ];
