@@ -322,9 +322,9 @@ export const raftReplication: MutantsByFile = {
       'sendHeartbeats(turn, turn.state.commitIndex)',
     ],
     [
-      'lease: a leader counts on the T it has told',
+      'lease: a leader counts on the longest T',
       ': Math.min(report.electionTimeoutMs, adaptiveTimeout.maxMs)',
-      ': state.timeoutMs',
+      ': adaptiveTimeout.maxMs',
     ],
     [
       'lease: a leader counts on whatever it is told',

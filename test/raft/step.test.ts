@@ -237,3 +237,21 @@ test('during a log write, a leader does not count a reply from before a node was
   t.is(contactAfter(late), null);
   t.deepEqual(contactAfter(timely), n1.time);
 });
+
+test('during a log write, a leader still ranks its successors', (t) => {
+  const node = leader({ rules: { rankedSuccessors: true } });
+  node.peer('n3').repliesToAppend(new Outcome(node.effects).message('appendEntries', 'n3'));
+  const { generation } = node.timer('heartbeat');
+  const beat = { type: 'timer', id: 99, timer: 'heartbeat', generation, waitingContact: null } as const;
+  const sent = new Outcome(stepWhileWriting(node.state, beat, node.time, 1) ?? []);
+  t.is(sent.message('appendEntries', 'n3').successorWaitMs, 0);
+});
+
+test('a cleared timer ignores even an expiry of its current generation', (t) => {
+  const node = leader();
+  const { generation } = node.state.timers.election;
+  t.deepEqual(
+    node.step({ type: 'timer', id: 0, timer: 'election', generation, waitingContact: null }).sent,
+    [],
+  );
+});
