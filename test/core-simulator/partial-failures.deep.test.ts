@@ -59,6 +59,7 @@ for (const [what, seed] of [
   ['the election of the healthy nodes takes longer than 15 T', 1_314_049_002],
   ['the needed follower stalls during its slow writes', 1_314_048_893],
   ['a timer is due at the very end of a stall', 1_314_049_964],
+  ['a fast voter stores nothing, so that the first commit needs two slow writes', 93_978_412],
 ] as const)
   test(`regression: writes resume if ${what}`, (t) => {
     t.true(run(drawPartialCase(seed), 90_000).writes.length > 10);

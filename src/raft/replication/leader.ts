@@ -35,6 +35,7 @@ import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js'
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
 import { armTimerAt, reply, type Turn } from '../turn.js';
+import { extraWaitMs } from '../extensions/fitness.js';
 import { reviewLeadership } from '../extensions/review.js';
 
 /** Sends a heartbeat to all peers at once. */
@@ -142,7 +143,9 @@ function isStuck({ state, time }: Turn): boolean {
   if (commitIndex === lastIndexOf(log) || installs) leadership.stuck = null;
   else if (leadership.stuck?.held !== held) leadership.stuck = { held, sinceMs: time.runningMs };
   const sinceMs = leadership.stuck?.sinceMs ?? time.runningMs;
-  const quorumTimeoutMs = Math.max(options.quorumPatience * timeoutMs, quorumWriteTimeoutMs(state));
+  // A voter that replies may store nothing, so that the quorum needs a slow disk after all.
+  const extraMs = state.slowWrites === null ? 0 : extraWaitMs(state, time);
+  const quorumTimeoutMs = Math.max(options.quorumPatience * timeoutMs + extraMs, quorumWriteTimeoutMs(state));
   // Allow extra time on slow links, where a large entry counts as progress only once it has fully arrived. A
   // connection that keeps dropping gets no extra time.
   const linksMs = leadership.peers.map((peer) => (peer.matchIndex < next ? peer.linkPatienceMs : 0));
