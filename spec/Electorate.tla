@@ -192,6 +192,9 @@ Candidate(s, token) ==
   Asking([InTerm(s, NextTerm(s)) EXCEPT !.role = "candidate", !.vote = s.id], "vote", NextTerm(s), token)
 HasWon(s, phase) == s.round.phase = phase /\ IsQuorum(s.round.yes, s.round.config)
 
+\* An unfit follower gives up its leader some time before it opens a round. This enables no other action.
+Suspect(s) == IsIdle(s) /\ s.follows /\ ~s.lease /\ Become([s EXCEPT !.follows = FALSE])
+
 AskPreVote(s) ==
   /\ IsIdle(s) /\ s.rules.preVote /\ s.role = "follower" /\ ~s.lease
   /\ Become(Asking(s, "preVote", NextTerm(s), 0))

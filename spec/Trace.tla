@@ -25,6 +25,7 @@ Action(s, e) ==
     [] e.action = "AnswerCommand"       -> AnswerCommand(s, e.command, e.index, e.appliedAt)
     [] e.action = "Read"                -> Read(s, e.id, e.stamp)
     [] e.action = "AnswerRead"          -> AnswerRead(s, e.id, e.index)
+    [] e.action = "Suspect"             -> Suspect(s)
     [] e.action = "AskPreVote"          -> AskPreVote(s)
     [] e.action = "Stand"               -> Stand(s, e.token)
     [] e.action = "CloseRound"          -> CloseRound(s)

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { foundPlan } from '../../core-simulator/found.js';
-import { record } from './record.js';
+import { planOf, record } from './record.js';
 import type { Fields } from './values.js';
 
 // In both histories a leader that has removed itself has two proposals pending that no client made.
@@ -22,3 +22,15 @@ for (const name of ['two-proposals-1', 'two-proposals-2']) {
     t.true(checked >= 2);
   });
 }
+
+test('an unfit follower that gives up its leader without opening a round is not recorded as a stutter', (t) => {
+  const states = new Map<string, unknown>();
+  let heldBack = 0;
+  for (const { action, node, state, step } of record(planOf(3_198_014_055, 'mixed')).lines) {
+    if (state === undefined) continue;
+    if (action === 'Stutter') t.deepEqual(state, states.get(node), `step ${step}`);
+    if (action === 'Suspect') heldBack += 1;
+    states.set(node, state);
+  }
+  t.true(heldBack > 0, 'the history of this seed has changed: choose one in which a node holds back');
+});

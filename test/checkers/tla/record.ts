@@ -132,10 +132,9 @@ class Recorder implements WorldObserver {
     this.#add(node, 'Write', { disk });
   }
 
-  sent({ state: { storeName } }: SimulatedNode, message: Message): void {
+  sent(node: SimulatedNode, message: Message): void {
     if (!isSpecified(message)) return;
-    const stamped = storeName === undefined ? message : { ...message, fromStore: storeName };
-    const fields = this.#abstraction.message(stamped);
+    const fields = this.#asSent(node, message);
     if (['preVoteRequest', 'voteRequest', 'timeoutNow'].includes(message.type)) {
       // The specification can deliver a message any number of times, so an identical repeat adds nothing.
       if (this.#requests.has(encode(fields))) return;
@@ -155,6 +154,12 @@ class Recorder implements WorldObserver {
       index: outcome.index,
       appliedAt: isOnce ? Math.abs(Number(result)) : 0,
     });
+  }
+
+  #asSent({ state: { storeName } }: SimulatedNode, message: Exclude<Message, SnapshotPart | Probe>): Fields {
+    return this.#abstraction.message(
+      storeName === undefined ? message : { ...message, fromStore: storeName },
+    );
   }
 
   #crash(node: SimulatedNode): void {
@@ -252,11 +257,8 @@ class Recorder implements WorldObserver {
         count: entries.length,
       });
     } else if (message.type === 'timeoutNow') {
-      const fields = this.#abstraction.message(
-        node.state.storeName === undefined ? message : { ...message, fromStore: node.state.storeName },
-      );
       // An identical repeat is no further transfer.
-      if (!this.#requests.has(encode(fields))) this.#add(node, 'HandOver', { to });
+      if (!this.#requests.has(encode(this.#asSent(node, message)))) this.#add(node, 'HandOver', { to });
     } else if (message.type === 'snapshotPartReply')
       this.#add(node, 'ConfirmSnapshot', { index: message.installed ? message.position.index : 0 });
     else if (message.type === 'appendEntries') {
@@ -272,6 +274,9 @@ class Recorder implements WorldObserver {
 
   #takeEvent(node: SimulatedNode, life: Life, input: Input, time: Time, event: CoreEvent): void {
     switch (event.type) {
+      case 'suspected':
+        this.#add(node, 'Suspect');
+        break;
       case 'roundOpened':
         if (input.type === 'message' && input.message.type === 'timeoutNow') break;
         if (event.phase === 'vote') this.#add(node, 'Stand', { token: 0 });
