@@ -4,7 +4,7 @@ import { fixedDelay } from '../../src/options/delay.js';
 import { coreOptions } from '../../src/options/core-options.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { World } from '../../src/core-simulator/world.js';
-import { commands } from '../raft/harness.js';
+import { commands } from '../raft/setup.js';
 import { createWorld, followersOf, leaderOf } from './worlds.js';
 
 const T = 150;

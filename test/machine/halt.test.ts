@@ -4,7 +4,7 @@ import { StateMachineHost } from '../../src/machine/state-machine-host.js';
 import ReplicatedMap from '../../src/machine/map.js';
 import { isHalt } from '../../src/machine/state-machine.js';
 import Stock from '../state-machines/stock.js';
-import { command } from '../raft/harness.js';
+import { command } from '../raft/setup.js';
 import { snapshotOf } from './support.js';
 
 const entries = ['add', 'remove', 'add'].map((value, place) => command(1, place + 1, value));

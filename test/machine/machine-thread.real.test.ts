@@ -6,7 +6,8 @@ import { MachineThread } from '../../src/machine/machine-thread.js';
 import { digestOf } from '../../src/machine/outcomes.js';
 import { asLogIndex, asTerm } from '../../src/raft/brands.js';
 import type { Entry } from '../../src/raft/log.js';
-import { at, command, follower } from '../raft/harness.js';
+import { follower } from '../raft/harness.js';
+import { at, command } from '../raft/setup.js';
 import { snapshotOf } from './support.js';
 
 const module = new URL('../state-machines/kept-buffer.js', import.meta.url).href;

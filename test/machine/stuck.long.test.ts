@@ -9,7 +9,7 @@ import { isHalt } from '../../src/machine/state-machine.js';
 import type { Command } from '../state-machines/scripted.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
-import { command } from '../raft/harness.js';
+import { command } from '../raft/setup.js';
 import { snapshotOf } from './support.js';
 
 async function start(t: ExecutionContext, module = 'scripted.js'): Promise<MachineThread> {

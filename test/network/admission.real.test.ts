@@ -14,7 +14,7 @@ import { versions } from '../../src/network/versions.js';
 import { asTerm, asNodeId } from '../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../src/raft/log.js';
 import { eventually } from '../cluster/support.js';
-import { at } from '../raft/harness.js';
+import { at } from '../raft/setup.js';
 import { Caller, deliveryOf, End, freePorts, helloOf, membersOf } from './support.js';
 
 /** The members a and b at this log index, where b has this store. */

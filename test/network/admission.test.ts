@@ -9,7 +9,7 @@ import type { Hello } from '../../src/network/hello.js';
 import { PeerHistory } from '../../src/network/peer-history.js';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
-import { members } from '../raft/harness.js';
+import { members } from '../raft/setup.js';
 import { configurationOf } from '../raft/stores.js';
 
 const b = asNodeId('b');

@@ -6,7 +6,7 @@ import test from 'ava';
 import { createBallot, isLost, isQuorum, isWon, quorumValue, recordVote } from '../../src/raft/ballot.js';
 import { asNodeId, type NodeId } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
-import { members } from './harness.js';
+import { members } from './setup.js';
 
 const ids = ['a', 'b', 'c', 'd', 'e'].map(asNodeId);
 const outsider = asNodeId('z');

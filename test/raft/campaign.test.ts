@@ -1,15 +1,8 @@
 /** A script makes a node campaign. */
 import test from 'ava';
 import { step } from '../../src/raft/step.js';
-import {
-  candidate,
-  follower,
-  followerOf,
-  leader,
-  quietFollower,
-  type Outcome,
-  type TestNode,
-} from './harness.js';
+import { candidate, follower, followerOf, leader, quietFollower, type TestNode } from './harness.js';
+import type { Outcome } from './outcome.js';
 
 const campaign = (node: TestNode): Outcome => node.step({ type: 'campaign', id: 1000, requestId: 7 });
 

@@ -8,7 +8,7 @@ import {
   otherMembers,
   otherVoters,
 } from '../../src/raft/configuration.js';
-import { members } from './harness.js';
+import { members } from './setup.js';
 
 const [a, b] = [asNodeId('a'), asNodeId('b')];
 const joint = members(['a', 'b'], ['b', 'c', 'd'], ['e', 'a']);

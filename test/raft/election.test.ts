@@ -5,22 +5,16 @@
 import test from 'ava';
 import { asTerm } from '../../src/raft/brands.js';
 import {
-  at,
   candidate,
   exchange,
-  extremesOf,
   follower,
   followerOf,
-  isNear,
-  isWithin,
   leader,
   quietFollower,
-  r,
-  R,
-  T,
-  type Setup,
   type TestNode,
 } from './harness.js';
+import { extremesOf, isNear, isWithin } from './ranges.js';
+import { at, r, R, T, type Setup } from './setup.js';
 
 const five: Setup = { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
 

@@ -6,7 +6,7 @@ import { baseAt, configurationInForce, createLog, emptyBase, lastIndexOf } from 
 import type { Message, VoteRequest } from '../../src/raft/messages.js';
 import { storedConfiguration } from '../../src/raft/replication/snapshots.js';
 import { stepWhileWriting } from '../../src/raft/step.js';
-import { at, configurationEntry, members, stateOf, T } from './harness.js';
+import { at, configurationEntry, members, stateOf, T } from './setup.js';
 import { configurationOf, Stores, unaddressed } from './stores.js';
 
 const abc = ['a1', 'b1', 'c1'];

@@ -15,7 +15,7 @@ import {
   termAt,
   truncateLog,
 } from '../../src/raft/log.js';
-import { at, command, commands, configurationEntry, members } from './harness.js';
+import { at, command, commands, configurationEntry, members } from './setup.js';
 
 const boot = members(['a', 'b', 'c']);
 

@@ -7,18 +7,9 @@ import type { Configuration } from '../../src/raft/configuration.js';
 import type { MembershipOutcome } from '../../src/raft/effects.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
-import {
-  candidate,
-  configurationEntry,
-  follower,
-  followerOf,
-  h,
-  leader,
-  members,
-  T,
-  type Outcome,
-  type TestNode,
-} from './harness.js';
+import { candidate, follower, followerOf, leader, type TestNode } from './harness.js';
+import type { Outcome } from './outcome.js';
+import { configurationEntry, h, members, T } from './setup.js';
 
 const abc = ['n1', 'n2', 'n3'];
 

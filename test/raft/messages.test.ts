@@ -1,7 +1,8 @@
 /** Which messages take priority over bulk traffic. */
 import test from 'ava';
 import { isControlMessage } from '../../src/raft/messages.js';
-import { command, follower } from './harness.js';
+import { follower } from './harness.js';
+import { command } from './setup.js';
 
 test('pitfall 12: vote requests, empty heartbeats and their replies are control messages; entries and their replies are not', (t) => {
   const peer = follower().peer('n2');

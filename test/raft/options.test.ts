@@ -2,7 +2,8 @@
 import test from 'ava';
 import { asTerm } from '../../src/raft/brands.js';
 import { standardRules, vanillaRules } from '../../src/raft/options.js';
-import { follower, followerOf, leader, R, T, type TestNode } from './harness.js';
+import { follower, followerOf, leader, type TestNode } from './harness.js';
+import { R, T } from './setup.js';
 
 const vanilla = { rules: vanillaRules };
 

@@ -7,24 +7,16 @@ import test from 'ava';
 import { configurationInForce, lastPositionOf, type Snapshot } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import {
-  at,
   candidate,
-  command,
-  commands,
-  configurationEntry,
   exchange,
   follower,
   followerOf,
-  h,
   leader,
-  members,
-  Outcome,
   quietFollower,
-  slot,
-  T,
-  type Setup,
   type TestNode,
 } from './harness.js';
+import { Outcome } from './outcome.js';
+import { at, command, commands, configurationEntry, h, members, slot, T, type Setup } from './setup.js';
 
 const two = ['n1', 'n2'];
 const three = [...two, 'n3'];

@@ -3,7 +3,9 @@
  */
 import test from 'ava';
 import type { AppendEntries } from '../../src/raft/messages.js';
-import { at, followerOf, h, leader, members, type Outcome, type TestNode } from './harness.js';
+import { followerOf, leader, type TestNode } from './harness.js';
+import type { Outcome } from './outcome.js';
+import { at, h, members } from './setup.js';
 
 function heartbeatsIn({ sent }: Outcome): AppendEntries[] {
   return sent.flatMap((message) =>

@@ -15,7 +15,7 @@ import { cloneState } from '../../src/raft/state-copies.js';
 import type { RaftState } from '../../src/raft/state.js';
 import { step } from '../../src/raft/step.js';
 import { seeded } from '../support/seeded.js';
-import { at, commands, configurationEntry, h, members, stateOf, T, type Setup } from './harness.js';
+import { at, commands, configurationEntry, h, members, stateOf, T, type Setup } from './setup.js';
 
 /** The next random input. Its details are derived from the node's state at that point. */
 type Move =

@@ -5,7 +5,8 @@ import { InvariantError } from '../../src/raft/invariant.js';
 import { emptyBase } from '../../src/raft/log.js';
 import { adoptTerm, becomeCandidate, becomeLeader } from '../../src/raft/roles.js';
 import type { Turn } from '../../src/raft/turn.js';
-import { at, candidate, follower, followerOf, members, T, type TestNode } from './harness.js';
+import { candidate, follower, followerOf, type TestNode } from './harness.js';
+import { at, members, T } from './setup.js';
 
 function turnOf(node: TestNode): Turn {
   return { state: node.state, time: node.time, cause: 99, effects: [] };

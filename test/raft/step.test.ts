@@ -10,20 +10,9 @@ import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import type { Effect } from '../../src/raft/effects.js';
 import { stepWhileWriting } from '../../src/raft/step.js';
-import {
-  at,
-  candidate,
-  command,
-  commands,
-  exchange,
-  follower,
-  followerOf,
-  leader,
-  members,
-  Outcome,
-  T,
-  TestNode,
-} from './harness.js';
+import { candidate, exchange, follower, followerOf, leader, TestNode } from './harness.js';
+import { Outcome } from './outcome.js';
+import { at, command, commands, members, T } from './setup.js';
 
 // Before the handlers.
 

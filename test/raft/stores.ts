@@ -13,7 +13,7 @@ import type { Message } from '../../src/raft/messages.js';
 import { createState, type RaftState } from '../../src/raft/state.js';
 import { step } from '../../src/raft/step.js';
 import type { Time } from '../../src/raft/time.js';
-import { members, optionsOf, T } from './harness.js';
+import { members, optionsOf, T } from './setup.js';
 
 type WithoutId<I> = I extends unknown ? Omit<I, 'id'> : never;
 

@@ -3,20 +3,16 @@ import test from 'ava';
 import { asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { AppendEntries } from '../../src/raft/messages.js';
 import {
-  at,
   candidate,
   exchange,
   follower,
   followerOf,
-  h,
   leader,
   quietFollower,
-  slot,
-  T,
-  type Outcome,
-  type Setup,
   type TestNode,
 } from './harness.js';
+import type { Outcome } from './outcome.js';
+import { at, h, slot, T, type Setup } from './setup.js';
 
 const token = { leaderId: asNodeId('n1'), term: asTerm(1), counter: 7 };
 

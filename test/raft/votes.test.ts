@@ -3,23 +3,10 @@ import test, { type ExecutionContext } from 'ava';
 import { asTerm } from '../../src/raft/brands.js';
 import type { Phase } from '../../src/raft/events.js';
 import type { PreVoteReply, RefusalReason, VoteReply } from '../../src/raft/messages.js';
-import {
-  at,
-  candidate,
-  command,
-  configurationEntry,
-  follower,
-  followerOf,
-  isNear,
-  leader,
-  members,
-  quietFollower,
-  R,
-  slot,
-  T,
-  type Outcome,
-  type TestNode,
-} from './harness.js';
+import { candidate, follower, followerOf, leader, quietFollower, type TestNode } from './harness.js';
+import type { Outcome } from './outcome.js';
+import { isNear } from './ranges.js';
+import { at, command, configurationEntry, members, R, slot, T } from './setup.js';
 
 function replyTo(outcome: Outcome): PreVoteReply | VoteReply {
   const [reply, ...more] = [...outcome.all('preVoteReply'), ...outcome.all('voteReply')];

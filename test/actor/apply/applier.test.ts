@@ -8,15 +8,9 @@ import { Outcomes } from '../../../src/machine/outcomes.js';
 import type { Machine } from '../../../src/machine/state-machine.js';
 import { baseAt, emptyBase, lastPositionOf, type Snapshot } from '../../../src/raft/log.js';
 import { createRandom, drawUint32 } from '../../../src/raft/random.js';
-import {
-  at,
-  commands,
-  followerOf,
-  leader,
-  members,
-  type Outcome,
-  type TestNode,
-} from '../../raft/harness.js';
+import { followerOf, leader, type TestNode } from '../../raft/harness.js';
+import type { Outcome } from '../../raft/outcome.js';
+import { at, commands, members } from '../../raft/setup.js';
 import { seedCount } from '../../support/seeded.js';
 
 /** An applier for the node, with a state machine and a store that complete everything immediately. */

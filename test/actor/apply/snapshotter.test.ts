@@ -6,7 +6,8 @@ import { entryBytes } from '../../../src/base/limits.js';
 import { baseAt, type Snapshot } from '../../../src/raft/log.js';
 import type { SnapshotPart } from '../../../src/raft/messages.js';
 import { asLogIndex } from '../../../src/raft/brands.js';
-import { at, follower } from '../../raft/harness.js';
+import { follower } from '../../raft/harness.js';
+import { at } from '../../raft/setup.js';
 import { FakeLoop } from '../fake-loop.js';
 
 const data = new TextEncoder().encode('balance 1000');

@@ -11,21 +11,10 @@ import {
 } from '../../../src/raft/extensions/follower-lease.js';
 import type { AppendEntries, GapReport, Message } from '../../../src/raft/messages.js';
 import { canonicalKey, cloneState } from '../../../src/raft/state-copies.js';
-import {
-  configurationEntry,
-  follower,
-  followerOf,
-  h,
-  isNear,
-  leader,
-  members,
-  slot,
-  stateOf,
-  T,
-  type Outcome,
-  type Setup,
-  type TestNode,
-} from '../harness.js';
+import { follower, followerOf, leader, type TestNode } from '../harness.js';
+import type { Outcome } from '../outcome.js';
+import { isNear } from '../ranges.js';
+import { configurationEntry, h, members, slot, stateOf, T, type Setup } from '../setup.js';
 
 const maxMs = 1000;
 const holdMs = 2000;

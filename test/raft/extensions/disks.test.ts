@@ -6,7 +6,8 @@ import {
   quorumWriteTimeoutMs,
   recordWriteLatency,
 } from '../../../src/raft/extensions/disks.js';
-import { candidate, follower, followerOf, leader, T, type TestNode } from '../harness.js';
+import { candidate, follower, followerOf, leader, type TestNode } from '../harness.js';
+import { T } from '../setup.js';
 
 /** Records the write times of n1, n2 and so on. These helpers count in election timeouts. */
 function withDisks(node: TestNode, disks: readonly number[]): TestNode {

@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'ava';
 import { roundTripBetween } from '../../../src/raft/extensions/distances.js';
-import { leader, Outcome, T } from '../harness.js';
+import { leader } from '../harness.js';
+import { Outcome } from '../outcome.js';
+import { T } from '../setup.js';
 
 function distantLeader() {
   const node = leader();

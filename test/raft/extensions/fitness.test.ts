@@ -10,7 +10,8 @@ import {
   takeHoldBackMs,
 } from '../../../src/raft/extensions/fitness.js';
 import type { Leadership, RaftState } from '../../../src/raft/state.js';
-import { commands, followerOf, leader, T, type Setup, type TestNode } from '../harness.js';
+import { followerOf, leader, type TestNode } from '../harness.js';
+import { commands, T, type Setup } from '../setup.js';
 
 /** Defaults to a leader that has committed, and loses its quorum after T. */
 interface Ending {

@@ -2,7 +2,9 @@
 import test from 'ava';
 import { recordApplyLag } from '../../../src/raft/extensions/apply-lag.js';
 import { successorsOf } from '../../../src/raft/extensions/succession.js';
-import { exchange, follower, h, Outcome, T, type Setup, type TestNode } from '../harness.js';
+import { exchange, follower, type TestNode } from '../harness.js';
+import { Outcome } from '../outcome.js';
+import { h, T, type Setup } from '../setup.js';
 
 /** n1 leads n2 and n3. */
 function group(setup: Setup = {}): { nodes: [TestNode, TestNode, TestNode]; run(ms: number): void } {

@@ -8,7 +8,8 @@ import {
   followerLeaseLeftMs,
   quorumContactMs,
 } from '../../../src/raft/extensions/follower-lease.js';
-import { follower, followerOf, leader, stateOf, T } from '../harness.js';
+import { follower, followerOf, leader } from '../harness.js';
+import { stateOf, T } from '../setup.js';
 
 test('a node starts without a lease; a granted lease has the rest of T left, and expires at exactly T', (t) => {
   const state = stateOf();

@@ -1,7 +1,9 @@
 /** The pacing of a campaign: repeated requests and the backoff. */
 import test from 'ava';
 import { recordWriteLatency } from '../../../src/raft/extensions/disks.js';
-import { candidate, follower, h, isNear, r, slot, T, type Setup, type TestNode } from '../harness.js';
+import { candidate, follower, type TestNode } from '../harness.js';
+import { isNear } from '../ranges.js';
+import { h, r, slot, T, type Setup } from '../setup.js';
 
 const voters = (count: number): string[] => Array.from({ length: count }, (_, place) => `n${place + 1}`);
 

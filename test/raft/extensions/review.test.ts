@@ -4,7 +4,9 @@ import { asNodeId } from '../../../src/raft/brands.js';
 import type { AppendEntriesReply } from '../../../src/raft/messages.js';
 import type { RaftState } from '../../../src/raft/state.js';
 import { stepWhileWriting } from '../../../src/raft/step.js';
-import { commands, followerOf, leader, Outcome, T, type Setup, type TestNode } from '../harness.js';
+import { followerOf, leader, type TestNode } from '../harness.js';
+import { Outcome } from '../outcome.js';
+import { commands, T, type Setup } from '../setup.js';
 
 /** What a peer adds to its replies. With `storesNothing` it replies only to heartbeats, and with `isMute` never. */
 type Report = Partial<AppendEntriesReply> & { readonly storesNothing?: boolean; readonly isMute?: boolean };

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { asNodeId, type NodeId } from '../../../src/raft/brands.js';
 import { Stores } from '../stores.js';
-import { h, T } from '../harness.js';
+import { h, T } from '../setup.js';
 
 const hourMs = 3_600_000;
 

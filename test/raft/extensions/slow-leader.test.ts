@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'ava';
 import { isMuchFaster, sampleDelay } from '../../../src/raft/extensions/slow-leader.js';
 import type { RaftState } from '../../../src/raft/state.js';
-import { leader, stateOf } from '../harness.js';
+import { leader } from '../harness.js';
+import { stateOf } from '../setup.js';
 
 /** Returns the rounded delay after many equal samples. */
 function steadyMs(state: RaftState, stallMs: number, applyMs: number | null): number {

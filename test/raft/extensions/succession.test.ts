@@ -1,25 +1,10 @@
 /** Ranked successors: how the leader assigns ranks, and what a rank does and does not affect. */
 import test from 'ava';
 import type { Message } from '../../../src/raft/messages.js';
-import {
-  candidate,
-  command,
-  configurationEntry,
-  extremesOf,
-  follower,
-  followerOf,
-  h,
-  isNear,
-  leader,
-  members,
-  r,
-  R,
-  slot,
-  T,
-  type Outcome,
-  type Setup,
-  type TestNode,
-} from '../harness.js';
+import { candidate, follower, followerOf, leader, type TestNode } from '../harness.js';
+import type { Outcome } from '../outcome.js';
+import { extremesOf, isNear } from '../ranges.js';
+import { command, configurationEntry, h, members, r, R, slot, T, type Setup } from '../setup.js';
 
 const five: Setup = { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
 

@@ -1,24 +1,9 @@
 /** What starts a campaign: startup, an election timeout, and a notice that the leader's thread has exited. */
 import test from 'ava';
 import { asTerm } from '../../../src/raft/brands.js';
-import {
-  at,
-  candidate,
-  command,
-  configurationEntry,
-  extremesOf,
-  follower,
-  followerOf,
-  isNear,
-  isWithin,
-  leader,
-  members,
-  quietFollower,
-  r,
-  R,
-  T,
-  type Setup,
-} from '../harness.js';
+import { candidate, follower, followerOf, leader, quietFollower } from '../harness.js';
+import { extremesOf, isNear, isWithin } from '../ranges.js';
+import { at, command, configurationEntry, members, r, R, T, type Setup } from '../setup.js';
 
 const sole: Setup = { voters: ['n1'] };
 

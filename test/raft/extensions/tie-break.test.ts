@@ -1,6 +1,8 @@
 /** Rivals that campaign at about the same time. */
 import test from 'ava';
-import { at, follower, h, isNear, slot, T, type Setup, type TestNode } from '../harness.js';
+import { follower, type TestNode } from '../harness.js';
+import { isNear } from '../ranges.js';
+import { at, h, slot, T, type Setup } from '../setup.js';
 
 const voters = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

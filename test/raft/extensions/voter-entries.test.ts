@@ -6,20 +6,8 @@ import { parseMessage } from '../../../src/actor/transport/parse-message.js';
 import { asTerm } from '../../../src/raft/brands.js';
 import { maxBatchBytes } from '../../../src/raft/log.js';
 import { isControlMessage, type PreVoteReply, type PreVoteRequest } from '../../../src/raft/messages.js';
-import {
-  at,
-  candidate,
-  command,
-  commands,
-  configurationEntry,
-  followerOf,
-  members,
-  quietFollower,
-  R,
-  T,
-  type Setup,
-  type TestNode,
-} from '../harness.js';
+import { candidate, followerOf, quietFollower, type TestNode } from '../harness.js';
+import { at, command, commands, configurationEntry, members, R, T, type Setup } from '../setup.js';
 
 const waitMs = 2 * T + R;
 const behind = { term: 2, log: [1] };

@@ -4,23 +4,9 @@
 import test from 'ava';
 import { asNodeId, asTerm } from '../../../src/raft/brands.js';
 import { InvariantError } from '../../../src/raft/invariant.js';
-import {
-  at,
-  candidate,
-  command,
-  commands,
-  configurationEntry,
-  follower,
-  followerOf,
-  isNear,
-  leader,
-  members,
-  quietFollower,
-  R,
-  T,
-  type TestNode,
-  slot,
-} from '../harness.js';
+import { candidate, follower, followerOf, leader, quietFollower, type TestNode } from '../harness.js';
+import { isNear } from '../ranges.js';
+import { at, command, commands, configurationEntry, members, R, T, slot } from '../setup.js';
 
 function termsOf(node: TestNode): number[] {
   return node.state.log.entries.map(({ term }) => term);

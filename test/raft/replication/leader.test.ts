@@ -5,25 +5,10 @@ import { isLeaderActive, isLeaderConfirmed } from '../../../src/raft/extensions/
 import { bytesOf } from '../../../src/raft/log.js';
 import type { AppendEntries } from '../../../src/raft/messages.js';
 import type { Progress } from '../../../src/raft/replication/progress.js';
-import {
-  at,
-  candidate,
-  command,
-  commands,
-  configurationEntry,
-  exchange,
-  follower,
-  h,
-  isNear,
-  leader,
-  members,
-  r,
-  R,
-  T,
-  type Outcome,
-  type Setup,
-  type TestNode,
-} from '../harness.js';
+import { candidate, exchange, follower, leader, type TestNode } from '../harness.js';
+import type { Outcome } from '../outcome.js';
+import { isNear } from '../ranges.js';
+import { at, command, commands, configurationEntry, h, members, r, R, T, type Setup } from '../setup.js';
 
 const five: Setup = { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
 

@@ -5,20 +5,9 @@ import type { Effect } from '../../../src/raft/effects.js';
 import { configurationInForce, lastIndexOf, type Snapshot } from '../../../src/raft/log.js';
 import type { AppendEntries } from '../../../src/raft/messages.js';
 import { mayTakeSnapshot } from '../../../src/raft/replication/snapshots.js';
-import {
-  at,
-  command,
-  commands,
-  configurationEntry,
-  follower,
-  followerOf,
-  h,
-  leader,
-  members,
-  T,
-  type Outcome,
-  type TestNode,
-} from '../harness.js';
+import { follower, followerOf, leader, type TestNode } from '../harness.js';
+import type { Outcome } from '../outcome.js';
+import { at, command, commands, configurationEntry, h, members, T } from '../setup.js';
 
 const three = members(['n1', 'n2', 'n3']);
 
