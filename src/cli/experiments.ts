@@ -68,7 +68,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
   bench: {
     description:
       'Repeatedly fails the leader of a warmed-up cluster, and reports the election latency and its ' +
-      'phases. Takes about 25 seconds. Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
+      'phases. Options accept comma-separated lists: --nodes 3,5 benchmarks ' +
       'both sizes, interleaved. With --writes, measures write and read throughput and latency instead; ' +
       'add --fault to include a leader failure.',
     examples: [

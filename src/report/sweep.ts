@@ -124,7 +124,7 @@ function latencyTable(cells: readonly CellResult[]): Block[] {
   const [table] = timesTable(
     'Election latency, ms',
     shown.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
-    `CI: the 95 % confidence interval of the p50. Ratio: to the lowest ${stable.length > 0 ? 'stable ' : ''}p50.`,
+    `CI: the 95 % confidence interval of the p50. Ratio: to the lowest p50${stable.length > 0 && cells.some(isUnstable) ? ' without false elections' : ''}.`,
   );
   if (table?.type !== 'table') return [];
   const rows = shown.map(({ of, latency }, at) => [
