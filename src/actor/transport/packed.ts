@@ -1,6 +1,7 @@
 /**
  * Packs the messages of replication and elections for a direct channel. Strings dominate the cost of structured
  * cloning, so a packed message is an array without field names or addresses. Rare messages are sent unchanged.
+ * `every-field.test.ts` checks that `pack` and `unpack` agree on each position.
  */
 import { flattenEntries, unflattenEntries } from '../../base/flat-entries.js';
 import type { Envelope, Message } from '../../raft/messages.js';
