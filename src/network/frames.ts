@@ -5,7 +5,6 @@ import { safeFrameBytes, maxFrameBytes, maxFrameDepth } from '../base/limits.js'
 import type { Term } from '../raft/brands.js';
 import { isCount, isRecord } from '../base/guards.js';
 import { isExitSocketRequest, type ExitSocketRequest } from './exit-socket/handshake.js';
-import { fillIn, type Version } from './versions.js';
 
 export type Frame =
   /** Raft messages. */
@@ -35,12 +34,11 @@ export function writeFrame(frame: Frame): string {
 /**
  * Parses and validates a frame. The Raft messages and port data inside it are validated by their receivers.
  *
- * @param negotiated The protocol version of the connection.
  * @throws {Error} If the frame is malformed.
  */
-export function readFrame(text: string, negotiated: string, known: readonly Version[]): Frame {
+export function readFrame(text: string): Frame {
   const value = parseUntrustedJson(text);
-  const frame = isRecord(value) ? frameOf(value, negotiated, known) : null;
+  const frame = isRecord(value) ? frameOf(value) : null;
   if (frame === null) throw new Error('unknown frame type or invalid fields');
   return frame;
 }
@@ -57,22 +55,12 @@ export function parseUntrustedJson(text: string): unknown {
   return value;
 }
 
-function frameOf(
-  value: Readonly<Record<string, unknown>>,
-  negotiated: string,
-  known: readonly Version[],
-): Frame | null {
+function frameOf(value: Readonly<Record<string, unknown>>): Frame | null {
   const { type, messages, atMs, peerMs, incarnation, term, request, port, data } = value;
   switch (type) {
     case 'deliver':
       return Array.isArray(messages) && messages.every(isDelivery)
-        ? {
-            type,
-            messages: messages.map(({ message, sentMs }) => ({
-              message: unpacked(fillIn(message, negotiated, known) as FlatMessage),
-              sentMs,
-            })),
-          }
+        ? { type, messages: messages.map(({ message, sentMs }) => ({ message: unpacked(message), sentMs })) }
         : null;
     case 'ping':
       return isTime(atMs) ? { type, atMs } : null;

@@ -12,6 +12,12 @@ import { isCount, isRecord } from '../base/guards.js';
 import { isGeneration, isPosition } from '../storage/parse-stored.js';
 import { isExitSocketSupport, type ExitSocketSupport } from './exit-socket/handshake.js';
 
+/**
+ * The WebSocket subprotocol of every release. New fields are optional and receivers ignore unknown ones, so only a
+ * change that earlier releases cannot ignore would need another name.
+ */
+export const protocol = 'electorate.1';
+
 export interface Hello {
   readonly group: string;
   readonly id: NodeId;

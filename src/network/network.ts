@@ -24,7 +24,6 @@ import type { Hello } from './hello.js';
 import { Peer, type LinkStatus } from './peer.js';
 import { refuse, type CertifiedName, type Refusal } from './refusal.js';
 import type { Credentials } from './tls/credentials.js';
-import { versions as allVersions, type Version } from './versions.js';
 
 /** How long the connection to a removed member stays open so that it can learn of its removal, in ms. */
 const removalGraceMs = 10_000;
@@ -44,7 +43,6 @@ export interface NetworkInit {
   readonly history?: PeerHistory;
   /** The addresses from the options. The process connects to all of them until it knows the membership. */
   readonly addresses?: Readonly<Record<string, string>>;
-  readonly versions?: readonly Version[];
   /** The exit sockets that the hello offers. */
   readonly exitSocket?: ExitSocketSupport | undefined;
   /** The clock that limits how often refusals are reported. It defaults to the shared clock. */
@@ -98,7 +96,6 @@ interface Listener {
 
 export class Network {
   readonly #init: NetworkInit;
-  readonly #versions: readonly Version[];
   readonly #listener: Listener;
   readonly #server: PeerServer;
   readonly #peers = new Map<NodeId, Peer>();
@@ -114,14 +111,11 @@ export class Network {
   #members: ConfigurationInForce;
 
   constructor(init: NetworkInit, members: ConfigurationInForce, listener: Listener) {
-    const { versions = allVersions, credentials } = init;
     this.#init = init;
-    this.#versions = versions;
     this.#members = members;
     this.#listener = listener;
-    this.#server = new PeerServer(credentials, {
+    this.#server = new PeerServer(init.credentials, {
       hello: () => this.#hello,
-      versions,
       validate: (hello, certified) => this.#validate(hello, certified),
       onConnection: (inbound) => this.#onInbound(inbound),
       onFrame: (inbound, frame) => this.#onFrame(inbound, frame),
@@ -218,8 +212,7 @@ export class Network {
     const addresses = (): string[] => this.#addressesOf(id, hint);
     if (id === this.#init.id || hello === null || addresses().length === 0) return;
     this.#peers.get(id)?.close();
-    const options = { ...this.#init, versions: this.#versions };
-    const peer: Peer = new Peer({ id, addresses }, () => this.#hello ?? hello, options, {
+    const peer: Peer = new Peer({ id, addresses }, () => this.#hello ?? hello, this.#init.credentials, {
       validate: (met) => {
         if (met.id === id) return this.#validate(met, null);
         return {

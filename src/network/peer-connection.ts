@@ -25,7 +25,6 @@ import { Pacer } from './pacer.js';
 import type { Refusal } from './refusal.js';
 import { threadTicker } from '../base/time/ticker.js';
 import { isUntrusted } from './tls/tls.js';
-import type { Version } from './versions.js';
 
 export interface ConnectionListener {
   /** Returns why the server's hello is refused, or null if it is the expected peer. */
@@ -55,7 +54,6 @@ export class PeerConnection {
   /** Whether the last attempt or connection ended because one process refused the other. */
   wasRefused = false;
   readonly #dial: Dial;
-  readonly #known: readonly Version[];
   readonly #listener: ConnectionListener;
   #socket: WebSocket;
   #redial: NodeJS.Timeout | undefined;
@@ -78,9 +76,8 @@ export class PeerConnection {
   /** Null while frames are sent without pacing. */
   #pacer: Pacer | null = null;
 
-  constructor(dial: Dial, known: readonly Version[], listener: ConnectionListener) {
+  constructor(dial: Dial, listener: ConnectionListener) {
     this.#dial = dial;
-    this.#known = known;
     this.#listener = listener;
     this.#socket = this.#connect();
   }
@@ -242,7 +239,7 @@ export class PeerConnection {
         this.#listener.onRefused(refusal ?? notAPeer);
         return socket.terminate();
       }
-      receiveFrames(socket, wire, (text) => readFrame(text, socket.protocol, this.#known), {
+      receiveFrames(socket, wire, readFrame, {
         pings: pingsWith(hello),
         ping: () => {
           // Skip the ping while the pacer is busy. Its fragments get their own pongs, and pings would only

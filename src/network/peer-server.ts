@@ -12,12 +12,11 @@ import { maxControlFrameBytes, maxFrameBytes, maxUnreadBytes } from '../base/lim
 import { exitSocketPath, greetingHeader } from './exit-socket/handshake.js';
 import { readFrame, writeFrame, type Frame } from './frames.js';
 import { receiveFrames } from './receive-frames.js';
-import { helloHeader, pingsWith, readHello, writeHello, type Hello } from './hello.js';
+import { helloHeader, pingsWith, protocol, readHello, writeHello, type Hello } from './hello.js';
 import type { CertifiedName, Refusal } from './refusal.js';
 import { listen, makeServer, refuseBrowser } from './server.js';
 import type { Credentials } from './tls/credentials.js';
 import { certifiedName, comesFromHostOf } from './tls/tls.js';
-import type { Version } from './versions.js';
 
 /** A connection opened by another process. */
 export interface InboundConnection {
@@ -40,7 +39,6 @@ export interface GroupHealth {
 interface ServerHooks {
   /** Returns the hello of the local node, or null while it is not running. */
   hello(): Hello | null;
-  readonly versions: readonly Version[];
   /** Returns why the peer is refused, or null to accept it. */
   validate(hello: Hello, certified: CertifiedName | null): Refusal | null;
   onConnection(inbound: InboundConnection): void;
@@ -78,7 +76,7 @@ export class PeerServer {
         noServer: true,
         maxPayload,
         perMessageDeflate: false,
-        handleProtocols: (offered) => this.#negotiateVersion(offered) ?? false,
+        handleProtocols: () => protocol,
       });
       server.on('headers', (headers) => {
         const hello = hooks.hello();
@@ -121,11 +119,6 @@ export class PeerServer {
     });
   }
 
-  /** Returns the newest protocol version that both ends support. */
-  #negotiateVersion(offered: ReadonlySet<string>): string | null {
-    return this.#hooks.versions.find(({ name }) => offered.has(name))?.name ?? null;
-  }
-
   #handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     const { onExitSocket } = this.#hooks;
     if (request.url === exitSocketPath && onExitSocket !== undefined) {
@@ -160,9 +153,8 @@ export class PeerServer {
     if (certified !== null && 'reason' in certified) return certified;
     if (hello === null) return invalidHandshake;
     const offered = String(request.headers['sec-websocket-protocol'] ?? '').split(/\s*,\s*/u);
-    if (this.#negotiateVersion(new Set(offered)) === null) {
-      const own = this.#hooks.versions.map(({ name }) => name).join(', ');
-      const detail = `${hello.id} supports protocol ${offered.join(', ')}, but the receiving replica supports ${own}: first upgrade all members to a release in between`;
+    if (!offered.includes(protocol)) {
+      const detail = `${hello.id} supports protocol ${offered.join(', ')}, but the receiving replica supports ${protocol}: first upgrade all members to a release in between`;
       return { reason: 'otherVersion', detail };
     }
     return this.#hooks.validate(
@@ -185,7 +177,7 @@ export class PeerServer {
       onEnd: (then) => void socket.once('close', then),
       end: () => socket.terminate(),
     };
-    receiveFrames(socket, wire, (text) => readFrame(text, socket.protocol, this.#hooks.versions), {
+    receiveFrames(socket, wire, readFrame, {
       pings: pingsWith(hello),
       // Clients of every version treat a ping from the server as a keepalive, and do not reply.
       sendKeepalive: () => inbound.send({ type: 'ping', atMs: sharedNowMs() }),

@@ -11,14 +11,13 @@ import type { NodeId } from '../raft/brands.js';
 import { ClockOffset } from './clock-offset.js';
 import { isControlMessage } from '../raft/messages.js';
 import type { Frame } from './frames.js';
-import { helloHeader, writeHello, type Hello } from './hello.js';
+import { helloHeader, protocol, writeHello, type Hello } from './hello.js';
 import { PeerConnection } from './peer-connection.js';
 import { lookup } from './addresses/lookup.js';
 import { AddressSearch } from './addresses/address-search.js';
 import type { Refusal } from './refusal.js';
 import type { Credentials } from './tls/credentials.js';
 import { clientOptions } from './tls/tls.js';
-import type { Version } from './versions.js';
 
 /**
  * `control` carries votes and heartbeats, which must not be delayed. `bulk` carries entries, snapshots and
@@ -73,10 +72,7 @@ export class Peer {
     { id, addresses }: { readonly id: NodeId; readonly addresses: () => readonly string[] },
     /** Returns the current hello of this process. */
     self: () => Hello,
-    {
-      credentials,
-      versions,
-    }: { readonly credentials: Credentials | null; readonly versions: readonly Version[] },
+    credentials: Credentials | null,
     listener: PeerListener,
   ) {
     this.id = id;
@@ -85,22 +81,17 @@ export class Peer {
     const open = (name: ConnectionName): PeerConnection =>
       new PeerConnection(
         (options) =>
-          new WebSocket(
-            `${scheme}://${this.#addressFor(name)}/${name}`,
-            versions.map((version) => version.name),
-            {
-              ...options,
-              headers: { [helloHeader]: writeHello(self()) },
-              perMessageDeflate: false,
-              maxPayload: maxFrameBytes,
-              lookup,
-              // Use a zero mask. Masking only protects caching proxies, and takes half the time of sending
-              // and receiving.
-              generateMask: (mask) => mask.fill(0),
-              ...(credentials === null ? {} : clientOptions(credentials, self().group, id)),
-            },
-          ),
-        versions,
+          new WebSocket(`${scheme}://${this.#addressFor(name)}/${name}`, protocol, {
+            ...options,
+            headers: { [helloHeader]: writeHello(self()) },
+            perMessageDeflate: false,
+            maxPayload: maxFrameBytes,
+            lookup,
+            // Use a zero mask. Masking only protects caching proxies, and takes half the time of sending
+            // and receiving.
+            generateMask: (mask) => mask.fill(0),
+            ...(credentials === null ? {} : clientOptions(credentials, self().group, id)),
+          }),
         {
           validate: listener.validate,
           onOpen: (hello) => {

@@ -10,7 +10,6 @@ import { readFrame } from '../../src/network/frames.js';
 import { helloHeader, readHello, type Hello } from '../../src/network/hello.js';
 import { readRefusal } from '../../src/network/peer-connection.js';
 import { PeerHistory } from '../../src/network/peer-history.js';
-import { versions } from '../../src/network/versions.js';
 import { asTerm, asNodeId } from '../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../src/raft/log.js';
 import { eventually } from '../cluster/support.js';
@@ -191,8 +190,6 @@ test.serial(
   },
 );
 
-const read = (text: string): unknown => readFrame(text, 'electorate.1', versions);
-
 /** @param entries the entries as JSON text */
 const delivery = (entries: string): string =>
   JSON.stringify({ type: 'deliver', messages: [deliveryOf('a', 'b', { entries: ['here'] })] }).replace(
@@ -204,9 +201,9 @@ const delivery = (entries: string): string =>
 test.serial(
   'a frame with too many JSON values is rejected before it is parsed, but one long value is accepted',
   (t) => {
-    t.throws(() => read(delivery('{},'.repeat(6_000_000) + '{}')), {
+    t.throws(() => readFrame(delivery('{},'.repeat(6_000_000) + '{}')), {
       message: 'the JSON has too many values',
     });
-    t.like(read(delivery(JSON.stringify('{},"'.repeat(6_000_000)))), { type: 'deliver' });
+    t.like(readFrame(delivery(JSON.stringify('{},"'.repeat(6_000_000)))), { type: 'deliver' });
   },
 );

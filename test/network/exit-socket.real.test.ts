@@ -21,7 +21,6 @@ import { ExitWatcher } from '../../src/network/exit-socket/watcher.js';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerServer } from '../../src/network/peer-server.js';
 import { clientOptions } from '../../src/network/tls/tls.js';
-import { versions } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { eventually } from '../cluster/support.js';
 
@@ -80,7 +79,6 @@ class Pair implements AsyncDisposable {
     );
     this.#server = new PeerServer(ofWatcher, {
       hello: () => null,
-      versions,
       validate: () => null,
       onConnection: () => {},
       onFrame: () => {},

@@ -6,11 +6,10 @@ import test, { type ExecutionContext } from 'ava';
 import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
 import type { Credentials } from '../../src/network/tls/credentials.js';
 import type { Refusal } from '../../src/network/refusal.js';
-import { versions, type Version } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../src/raft/log.js';
 import { eventually } from '../cluster/support.js';
-import { deliveryOf, End, freePorts, membersOf } from './support.js';
+import { Caller, deliveryOf, End, freePorts, helloOf, membersOf } from './support.js';
 
 const authority = makeAuthority('g', 1);
 const stranger = makeAuthority('g', 1);
@@ -138,7 +137,6 @@ test('a non-member, or a peer with the wrong store, name or group, is rejected w
       'untrusted',
       /tls\.ca/u,
     ],
-    ['b', { versions: [{ name: 'electorate.0', added: {} }] }, 'otherVersion', /in between/u],
   ] as const;
   for (const [id, more, reason, remedy] of cases) {
     const credentials = await credentialsOf(id);
@@ -210,24 +208,16 @@ test('a lagging replica accepts a member that it does not know yet', async (t) =
   t.deepEqual([a.refusals, b.refusals], [[], []]);
 });
 
-test('two versions interoperate during an upgrade, and fields that the older one omits get their defaults', async (t) => {
+test('a later release connects if it still offers this protocol, and is otherwise told how to upgrade', async (t) => {
   const [one, two] = await freePorts(2);
-  const members = membersOf({ a: one, b: two });
-  const next: readonly Version[] = [
-    { name: 'electorate.next', added: { appendEntries: { mood: 'calm' } } },
-    ...versions,
-  ];
-  await using a = await new End('a', one, members).open();
-  await using b = await new End('b', two, members, { versions: next }).open();
-  await a.until(() => a.isConnectedTo('b'));
-  await b.until(() => b.isConnectedTo('a'));
-  a.remotes.get(asNodeId('b'))?.deliver([deliveryOf('a', 'b')]);
-  b.remotes.get(asNodeId('a'))?.deliver([deliveryOf('b', 'a', { mood: 'gay' })]);
-  await b.until(() => b.received.length === 1);
-  await a.until(() => a.received.length === 1);
-  t.like(b.received[0]?.message, { mood: 'calm' });
-  // Each side ignores fields that it does not know.
-  t.like(a.received[0]?.message, { type: 'appendEntries', from: 'b' });
+  await using _a = await new End('a', one, membersOf({ a: one, b: two })).open();
+  using both = new Caller(one, '/control', helloOf('b', two), ['electorate.2', 'electorate.1']);
+  t.is(await both.answer, null);
+  t.is(both.socket.protocol, 'electorate.1');
+  using later = new Caller(one, '/control', helloOf('b', two), ['electorate.2']);
+  const refusal = await later.answer;
+  t.is(refusal?.reason, 'otherVersion');
+  t.regex(refusal?.detail ?? '', /in between/u);
 });
 
 test('a member removed and re-added while connecting gets no heartbeat that was queued for its old store', async (t) => {

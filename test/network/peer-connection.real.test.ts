@@ -8,7 +8,6 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { makeAuthority, makeCredentials } from '../../src/network/tls/certificates.js';
 import { helloHeader } from '../../src/network/hello.js';
 import { PeerConnection } from '../../src/network/peer-connection.js';
-import { versions } from '../../src/network/versions.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { fetchGroupStatus } from '../../src/replica/health/group-status.js';
 import { eventually } from '../cluster/support.js';
@@ -38,7 +37,7 @@ for (const countsBytes of [true, undefined]) {
         'upgrade',
         ({ socket }) => Object.defineProperty(socket, 'remoteAddress', { value: 'elsewhere' }),
       );
-    const lane = new PeerConnection(dial, versions, {
+    const lane = new PeerConnection(dial, {
       validate: ignore,
       onOpen: ignore,
       onFrame: ignore,
@@ -71,7 +70,7 @@ for (const [inFlight, bytes, expected] of [
     await once(server, 'listening');
     const dial = (): WebSocket => new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`);
     let keepalives = 0;
-    const connection: PeerConnection = new PeerConnection(dial, versions, {
+    const connection: PeerConnection = new PeerConnection(dial, {
       validate: ignore,
       onOpen: () => connection.send({ type: 'port', port: 'requests', data: 'x'.repeat(bytes) }),
       onFrame: () => {
@@ -118,7 +117,7 @@ test('a distant peer is reached although the steps of the handshake together out
     new WebSocket(url, { ...options, lookup });
   let failures = 0;
   const outcome = await new Promise((resolve) => {
-    const connection = new PeerConnection(dial, versions, {
+    const connection = new PeerConnection(dial, {
       validate: ignore,
       onOpen: () => resolve('open'),
       onFrame: ignore,

@@ -5,11 +5,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { WebSocket } from 'ws';
 import type { Delivery } from '../../src/actor/node-ports.js';
-import { helloHeader, writeHello, type Hello } from '../../src/network/hello.js';
+import { helloHeader, protocol, writeHello, type Hello } from '../../src/network/hello.js';
 import { readRefusal } from '../../src/network/peer-connection.js';
 import { Network, type NetworkInit, type RemoteIncarnation } from '../../src/network/network.js';
 import type { Refusal } from '../../src/network/refusal.js';
-import { versions } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm, type NodeId } from '../../src/raft/brands.js';
 import type { ConfigurationInForce } from '../../src/raft/log.js';
 import { heartbeat } from '../actor/messages.js';
@@ -123,7 +122,7 @@ export class Caller implements Disposable {
     port: number,
     path: string,
     headers: Readonly<Record<string, string>>,
-    protocols: readonly string[] = versions.map(({ name }) => name),
+    protocols: readonly string[] = [protocol],
   ) {
     this.socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, [...protocols], { headers });
     this.socket.on('error', () => {});

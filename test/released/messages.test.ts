@@ -9,8 +9,7 @@ import { parseMessage } from '../../src/actor/transport/parse-message.js';
 import { StateMachineHost } from '../../src/machine/state-machine-host.js';
 import ReplicatedMap from '../../src/machine/map.js';
 import { parseUntrustedJson, readFrame } from '../../src/network/frames.js';
-import { readHello } from '../../src/network/hello.js';
-import { versions } from '../../src/network/versions.js';
+import { protocol, readHello } from '../../src/network/hello.js';
 import type { NodeId } from '../../src/raft/brands.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
@@ -45,7 +44,7 @@ function testRecording(
     .map((line) => JSON.parse(line) as Heard);
   const frames = heard
     .filter(({ kind }) => kind === 'call' || kind === 'answer')
-    .map(({ kind, from, text }) => ({ kind, from, frame: readFrame(text, spoken, versions) }));
+    .map(({ kind, from, text }) => ({ kind, from, frame: readFrame(text) }));
 
   function readMessages(): Message[] {
     return frames.flatMap(({ from, frame }) =>
@@ -58,7 +57,7 @@ function testRecording(
   }
 
   test(`the protocol version of ${commit} is supported, and its hellos and introductions are parsed`, (t) => {
-    t.true(versions.some(({ name }) => name === spoken));
+    t.is(protocol, spoken);
     for (const { kind, from, text } of heard) {
       if (kind === 'hello') t.like(readHello(text), JSON.parse(decodeURIComponent(text)));
       if (kind === 'introduction')

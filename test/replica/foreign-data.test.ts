@@ -4,7 +4,6 @@ import test from 'ava';
 import { assert, asyncProperty } from 'fast-check';
 import { readFromHost } from '../../src/cluster/hosts/host-frames.js';
 import { readFrame, type PortName } from '../../src/network/frames.js';
-import { versions } from '../../src/network/versions.js';
 import { resolveClusterOptions } from '../../src/options/cluster-options.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { checkReply } from '../../src/replica/foreign-data.js';
@@ -46,7 +45,7 @@ interface Said {
 }
 
 function fromReplica(text: string): Said {
-  const frame = readFrame(text, versions[0]?.name ?? '', versions);
+  const frame = readFrame(text);
   if (frame.type === 'port') checkReply(id, frame.port, frame.data);
   return frame;
 }

@@ -6,9 +6,8 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import test from 'ava';
 import { WebSocket } from 'ws';
-import { helloHeader, writeHello } from '../../src/network/hello.js';
+import { helloHeader, protocol, writeHello } from '../../src/network/hello.js';
 import { clientOptions } from '../../src/network/tls/tls.js';
-import { versions } from '../../src/network/versions.js';
 import { asLogIndex, asNodeId, asTerm } from '../../src/raft/brands.js';
 import { createRandom, drawUint32 } from '../../src/raft/random.js';
 import type { ReplicaStatus } from '../../src/replica/status.js';
@@ -66,11 +65,10 @@ test.serial(
       const { address = '', store = '' } = node.configuration.places?.[id] ?? {};
       const configured = { term: asTerm(0), index: asLogIndex(0) };
       const hello = { group: 'g', id: asNodeId(id), address, store, incarnation: 1, configured };
-      return new WebSocket(
-        `wss://${node.configuration.places?.[leader]?.address}/control`,
-        versions.map(({ name }) => name),
-        { headers: { [helloHeader]: writeHello(hello) }, ...clientOptions(credentials, 'g', leader) },
-      );
+      return new WebSocket(`wss://${node.configuration.places?.[leader]?.address}/control`, protocol, {
+        headers: { [helloHeader]: writeHello(hello) },
+        ...clientOptions(credentials, 'g', leader),
+      });
     };
 
     const [, response] = (await once(call(robbed), 'unexpected-response')) as [unknown, IncomingMessage];

@@ -13,7 +13,6 @@ import { explainFailure } from '../../network/failure.js';
 import type { Hello } from '../../network/hello.js';
 import { Peer } from '../../network/peer.js';
 import type { Refusal } from '../../network/refusal.js';
-import { versions } from '../../network/versions.js';
 import { asNodeId, type NodeId } from '../../raft/brands.js';
 import { isSoleVoter, type Configuration } from '../../raft/configuration.js';
 import { isOlder } from '../../raft/log.js';
@@ -166,7 +165,7 @@ export async function exchangeHello(
     const peer = new Peer(
       { id: other.id, addresses: () => [other.address] },
       () => ({ ...self, generation, onlyAsks: true }),
-      { credentials, versions },
+      credentials,
       {
         validate: () => null,
         onMet: end,
