@@ -1,14 +1,20 @@
-/** Entry point of a Raft node's worker thread. `workerData` is a `NodeInit`, to which `cached-node.ts` adds `code`. */
+/**
+ * Entry point of a Raft node's worker thread. The node is an actor: it owns its Raft state, and everything that could
+ * change that state first waits in its mailbox.
+ *
+ * ```text
+ * peers' messages ─┐
+ * timers ──────────┼─▶ mailbox ─▶ step(state, input) ─▶ effects: persist, send, arm a timer, reply
+ * client requests ─┘
+ * ```
+ *
+ * The actor handles one input at a time, so the vote, heartbeat and timer handlers need no mutex. Read on in
+ * `src/actor/mailbox-loop.ts`, which is that loop, and in `src/raft/step.ts`, which is the protocol.
+ * `src/actor/actor.ts` connects the ports, timers and store to the mailbox.
+ */
 import { workerData } from 'node:worker_threads';
-import { runActor } from '../src/actor/actor.js';
-import type { NodeInit } from '../src/actor/node-ports.js';
 import { runThread } from '../src/base/process/launch.js';
-import { runEach } from '../src/base/process/thread-reuse.js';
 import { runNode } from '../src/supervision/run-node.js';
 
-// A thread that is reused for a later incarnation has already warmed up.
-runThread(() =>
-  runEach<NodeInit>(workerData, (init) =>
-    init === workerData ? runNode(init, workerData.code) : runActor(init),
-  ),
-);
+// `workerData` is a `NodeInit` with the node's ports and options. `runNode` starts the actor, and warms up its code.
+runThread(() => runNode(workerData, workerData.code));

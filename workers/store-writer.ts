@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { workerData, type MessagePort } from 'node:worker_threads';
 import { runThread } from '../src/base/process/launch.js';
-import { runEach } from '../src/base/process/thread-reuse.js';
+import { runLaterStarts } from '../src/base/process/thread-reuse.js';
 import { runWriter } from '../src/storage/writer.js';
 
-runThread(() =>
-  runEach(workerData, async ({ port }: { readonly port: MessagePort }) => {
-    runWriter(port);
-    await once(port, 'close');
-  }),
-);
+async function serve({ port }: { readonly port: MessagePort }): Promise<void> {
+  runWriter(port);
+  await once(port, 'close');
+}
+
+runThread(() => serve(workerData).then(() => runLaterStarts(serve)));

@@ -5,6 +5,7 @@ import { sharedNowMs } from '../base/time/clock.js';
 import { openStore } from '../actor/open-store.js';
 import type { NodeInit } from '../actor/node-ports.js';
 import { warmUpElections } from '../base/limits.js';
+import { runLaterStarts } from '../base/process/thread-reuse.js';
 import type { RaftState } from '../raft/state.js';
 import { step } from '../raft/step.js';
 import type { CompiledCode } from './warm-up/code-cache.js';
@@ -45,6 +46,8 @@ export async function runNode(
     await warmUpWhenIdle(init, warm);
     code?.save('stopped');
   }
+  // A thread that a benchmark reuses for a later incarnation has already warmed up.
+  await runLaterStarts(runActor);
 }
 
 /** Warms up while the store opens, which mostly waits for the disk and the writer's thread. */

@@ -3,14 +3,19 @@
  * a reused thread begins its work warm.
  */
 import { EventEmitter, once } from 'node:events';
-import { MessageChannel, type MessagePort, type WorkerOptions } from 'node:worker_threads';
+import {
+  MessageChannel,
+  workerData as ownData,
+  type MessagePort,
+  type WorkerOptions,
+} from 'node:worker_threads';
 import type { Thread } from '../platform.js';
 
 export type StartThread = (options: WorkerOptions) => Thread;
 
 /**
  * Returns a function like `start` that prefers an idle thread of the same name. The entry point must call
- * {@link runEach}. A returned `Thread` emits `exit` when its run has ended, and `terminate` still ends the thread
+ * {@link runLaterStarts}. A returned `Thread` emits `exit` when its run has ended, and `terminate` still ends the thread
  * itself. An idle thread keeps nothing alive, and ends with the caller's thread.
  */
 export function reusingThreads(start: StartThread): StartThread {
@@ -24,13 +29,9 @@ export function reusingThreads(start: StartThread): StartThread {
   };
 }
 
-/** Calls `run` with this thread's `workerData`, and on a reused thread with that of each later start. */
-export async function runEach<Data>(
-  first: Data & { readonly reusePort?: MessagePort },
-  run: (data: Data) => Promise<void>,
-): Promise<void> {
-  await run(first);
-  const { reusePort } = first;
+/** Call this after a thread's first run. On a reusable thread, it calls `run` with the data of each later start. */
+export async function runLaterStarts<Data>(run: (data: Data) => Promise<void>): Promise<void> {
+  const reusePort: MessagePort | undefined = ownData?.reusePort;
   if (reusePort === undefined) return;
   for (;;) {
     reusePort.postMessage('idle');

@@ -5,13 +5,15 @@ import test from 'ava';
 import { reusingThreads, type StartThread } from '../../../src/base/process/thread-reuse.js';
 
 const script = `const { workerData, threadId } = require('node:worker_threads');
-  import(${JSON.stringify(new URL('../../../src/base/process/thread-reuse.js', import.meta.url))}).then(({ runEach }) =>
-    runEach(workerData, async ({ port }) => {
+  import(${JSON.stringify(new URL('../../../src/base/process/thread-reuse.js', import.meta.url))}).then(({ runLaterStarts }) => {
+    const run = async ({ port }) => {
       port.postMessage(threadId);
       const [order] = await require('node:events').once(port, 'message');
       port.close();
       if (order === 'throw') throw new Error('a bug');
-    }));`;
+    };
+    return run(workerData).then(() => runLaterStarts(run));
+  });`;
 
 const starter = (): StartThread =>
   reusingThreads((options) => new Worker(script, { ...options, eval: true }));
