@@ -23,6 +23,18 @@
  * | Leaders: success, or retry further back | `handleAppendEntriesReply` | `leader.ts` |
  * | Leaders: advance the commit index | `advanceCommit` | `replicator.ts` |
  *
+ * The source documents describe SOFAJRaft, whose names map as follows:
+ *
+ * | SOFAJRaft | Code | File |
+ * | --- | --- | --- |
+ * | `writeLock` | one turn at a time, `MailboxLoop` | `actor/mailbox-loop.ts` |
+ * | `preVote` | `openPreVote` | `roles.ts` |
+ * | `electSelf` | `becomeCandidate` | `roles.ts` |
+ * | `electionTimer`, `voteTimer` | `handleElectionTimeout`, `handleVoteTimeout` | `election.ts` |
+ * | `stepDownTimer` | `handleQuorumCheck` | `leader.ts` |
+ * | `prevVoteCtx`, `voteCtx`, which count votes | `Ballot` | `ballot.ts` |
+ * | `ballotBox`, which counts the copies of each entry | `matchIndex`, `advanceCommit` | `replicator.ts` |
+ *
  * The dissertation adds pre-vote (`votes.ts`), `snapshots.ts`, `membership.ts`, `reads.ts` and `transfer.ts`.
  *
  * `extensions/` holds the additions that can be read on their own, such as follower leases, ranked successors and
@@ -57,7 +69,7 @@ import {
 } from './replication/leader.js';
 import { advanceChange, handleChangeMembers } from './membership.js';
 import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-lease.js';
-import { handleResendTimeout, stopResending } from './extensions/resend.js';
+import { handleResendTimeout, stopResendingIfDone } from './extensions/resend.js';
 import { handleProbe } from './extensions/survey.js';
 import { handleMissingEntries } from './extensions/voter-entries.js';
 import { leaveGroup } from './roles.js';
@@ -87,15 +99,32 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
   if (state.participating) {
     if (state.isReplica) markLeaseDurable(state);
     dispatchInput(turn, input);
-    // Any input may advance or end the work that is in progress.
+    // Any input may advance or end the work that is in progress. Each guard sees the result of the call before it.
+    // The guards are not functions, because a steady turn would pay for seven calls.
     if (state.leadership?.isChanging) advanceChange(turn);
-    if (state.leadership?.ready && state.leadership.reads.length > 0) resolveReads(turn, state.leadership);
+    const { leadership } = state;
+    const hasReadsToServe = leadership?.ready && leadership.reads.length > 0;
+    if (hasReadsToServe) resolveReads(turn, leadership);
     if (state.transfer !== null) continueTransfer(turn, state.transfer);
-    if (state.currentTerm <= state.service.endedTerm) stepDownAfterLeaderLease(turn);
-    if (state.waiting.length > 0 && !mustHold(state)) releaseProposals(turn);
-    if (state.timers.resend.armed || state.timeoutNow !== null) stopResending(turn);
-    if (state.staleCandidates.length > 0 && state.leaderId !== null) state.staleCandidates = [];
-  } else if (input.type === 'propose') {
+    const hasLeaderLeaseEnded = state.currentTerm <= state.service.endedTerm;
+    if (hasLeaderLeaseEnded) stepDownAfterLeaderLease(turn);
+    const mayReleaseProposals = state.waiting.length > 0 && !mustHold(state);
+    if (mayReleaseProposals) releaseProposals(turn);
+    const isResending = state.timers.resend.armed || state.timeoutNow !== null;
+    if (isResending) stopResendingIfDone(turn);
+    const hasLeaderForStaleCandidates = state.staleCandidates.length > 0 && state.leaderId !== null;
+    if (hasLeaderForStaleCandidates) state.staleCandidates = [];
+  } else refuseRequests(turn, input);
+  // Persist a new term even if this turn sent no message, so that no later message can reveal it before it is
+  // durable.
+  if (state.hardStateDirty) persistHardState(turn);
+  if (state.isReplica && state.participating) persistLeaseDuration(turn);
+  return turn.effects;
+}
+
+/** A node whose store has failed still replies to its clients, so that none waits for ever. */
+function refuseRequests(turn: Turn, input: Input): void {
+  if (input.type === 'propose') {
     for (const { requestId } of input.requests) reply(turn, requestId, { type: 'storeFailed' });
   } else if (input.type === 'transfer' || input.type === 'campaign') {
     reply(turn, input.requestId, { type: 'storeFailed' });
@@ -104,11 +133,6 @@ export function step(state: RaftState, input: Input, time: Time): Effect[] {
   } else if (input.type === 'changeMembers') {
     reply(turn, input.requestId, { type: 'notLeader', leaderId: null });
   }
-  // Persist a new term even if this turn sent no message, so that no later message can reveal it before it is
-  // durable.
-  if (state.hardStateDirty) persistHardState(turn);
-  if (state.isReplica && state.participating) persistLeaseDuration(turn);
-  return turn.effects;
 }
 
 /**

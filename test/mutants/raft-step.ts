@@ -3,7 +3,7 @@ import type { MutantsByFile } from './mutant.js';
 
 export const raftStep: MutantsByFile = {
   'raft/step.ts': [
-    ['§6.4: a new leader serves reads at once', 'state.leadership?.ready', 'state.leadership'],
+    ['§6.4: a new leader serves reads at once', 'leadership?.ready', 'leadership'],
     ['takes messages of another group', 'message.group !== state.group', 'false'],
     ['takes messages addressed to another node', 'message.to !== state.id || message', 'message'],
     ['takes messages of its own', ' || message.from === state.id', ''],

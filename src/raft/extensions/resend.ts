@@ -54,7 +54,7 @@ export function handleResendTimeout(turn: Turn): void {
 }
 
 /** Clears the timer once nothing is left to repeat. */
-export function stopResending(turn: Turn): void {
+export function stopResendingIfDone(turn: Turn): void {
   const { state } = turn;
   if (state.round !== null || state.timeoutNow?.term !== state.currentTerm) state.timeoutNow = null;
   if (state.round === null && state.timeoutNow === null) clearTimer(turn, 'resend');
