@@ -227,7 +227,7 @@ interface OpenGap {
  * role !== 'follower'  implies  votedFor === id
  * ```
  *
- * `invariants.ts` checks these and more.
+ * `core-simulator/checks/node-invariants.ts` checks these and more.
  */
 export interface RaftState {
   // Figure 2: persistent state on all servers.

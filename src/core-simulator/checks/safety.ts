@@ -10,7 +10,7 @@ import { asNodeId, type NodeId } from '../../raft/brands.js';
 import { isSameSet, isVoter, type Configuration } from '../../raft/configuration.js';
 import type { Effect, ObserveEffect, Outcome, PersistEffect } from '../../raft/effects.js';
 import type { Input } from '../../raft/inputs.js';
-import { brokenInvariants } from '../../raft/invariants.js';
+import { brokenInvariants } from './node-invariants.js';
 import {
   configurationInForce,
   entriesFrom,

@@ -1,7 +1,7 @@
 /** Checks that a node has the timers of its role, and that a leader's quorum check does its job. */
 import { isQuorum } from '../../raft/ballot.js';
 import type { Input } from '../../raft/inputs.js';
-import { brokenInvariants } from '../../raft/invariants.js';
+import { brokenInvariants } from './node-invariants.js';
 import { configurationInForce } from '../../raft/log.js';
 import type { RaftState } from '../../raft/state.js';
 import type { Time } from '../../raft/time.js';

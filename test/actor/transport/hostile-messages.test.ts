@@ -6,7 +6,7 @@ import { parseMessage } from '../../../src/actor/transport/parse-message.js';
 import { maxDurationMs } from '../../../src/base/limits.js';
 import { asNodeId } from '../../../src/raft/brands.js';
 import type { Input, TimerName } from '../../../src/raft/inputs.js';
-import { brokenInvariants } from '../../../src/raft/invariants.js';
+import { brokenInvariants } from '../../../src/core-simulator/checks/node-invariants.js';
 import { standardRules, vanillaRules, type AdaptiveTimeout, type Rules } from '../../../src/raft/options.js';
 import { createState } from '../../../src/raft/state.js';
 import { step } from '../../../src/raft/step.js';

@@ -2,7 +2,7 @@
  * Interns single-node states and messages under integer IDs, so that a global state is a few small numbers. A
  * step depends only on a state and an input, so each is computed once and cached.
  */
-import { brokenInvariants } from '../../../raft/invariants.js';
+import { brokenInvariants } from '../node-invariants.js';
 import type { NodeId, Term } from '../../../raft/brands.js';
 import type { Effect } from '../../../raft/effects.js';
 import type { Configuration } from '../../../raft/configuration.js';
@@ -11,7 +11,7 @@ import type { Entry } from '../../../raft/log.js';
 import { followerLeaseLeftMs } from '../../../raft/extensions/follower-lease.js';
 import type { Message, PreVoteReply, VoteReply } from '../../../raft/messages.js';
 import { longestTimeout, type CoreOptions } from '../../../raft/options.js';
-import { ageOf, canonicalKey, cloneState, normalizeState } from '../../../raft/state-copies.js';
+import { ageOf, canonicalKey, cloneState, normalizeState } from './state-copies.js';
 import { createState, type RaftState } from '../../../raft/state.js';
 import type { step } from '../../../raft/step.js';
 

@@ -1,12 +1,19 @@
-/** Copies and canonical forms of a node's state, for the model checker in `src/core-simulator/checks/exploration`. */
-import type { RaftLog } from './log.js';
-import type { NodeId } from './brands.js';
-import { decayedGapMs } from './extensions/gaps.js';
-import type { Gaps, Leadership, MembershipChange, OpenRound, RaftState, TimerState } from './state.js';
-import type { TimerName } from './inputs.js';
-import { longestTimeout } from './options.js';
-import { noPeak, type Peak } from './extensions/peak.js';
-import type { Time } from './time.js';
+/** Copies and canonical forms of a node's state, for the model checker. */
+import type { RaftLog } from '../../../raft/log.js';
+import type { NodeId } from '../../../raft/brands.js';
+import { decayedGapMs } from '../../../raft/extensions/gaps.js';
+import type {
+  Gaps,
+  Leadership,
+  MembershipChange,
+  OpenRound,
+  RaftState,
+  TimerState,
+} from '../../../raft/state.js';
+import type { TimerName } from '../../../raft/inputs.js';
+import { longestTimeout } from '../../../raft/options.js';
+import { noPeak, type Peak } from '../../../raft/extensions/peak.js';
+import type { Time } from '../../../raft/time.js';
 
 /** A deep copy that shares nothing mutable; entries, configurations and options are immutable and shared. */
 export function cloneState(state: RaftState): RaftState {

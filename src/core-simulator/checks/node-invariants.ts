@@ -1,10 +1,11 @@
 /** Invariants of a single node, which tests and simulations check after each step. */
-import { isVotingMember } from './turn.js';
-import { lastIndexOf } from './log.js';
-import { timerNames } from './inputs.js';
-import { longestTimeout } from './options.js';
-import type { RaftState } from './state.js';
-import { mustHold } from './transfer.js';
+import { isVotingMember } from '../../raft/turn.js';
+import { isVoter } from '../../raft/configuration.js';
+import { configurationInForce, lastIndexOf } from '../../raft/log.js';
+import { timerNames } from '../../raft/inputs.js';
+import { longestTimeout } from '../../raft/options.js';
+import type { Leadership, RaftState } from '../../raft/state.js';
+import { mustHold } from '../../raft/transfer.js';
 
 /** Returns a description of each invariant that a started node violates, or an empty array if all hold. */
 export function brokenInvariants(state: RaftState): string[] {
@@ -84,5 +85,17 @@ function brokenRoleInvariants(state: RaftState): string[] {
     state.leaderId === null || state.termLeader === state.leaderId,
     'the followed leader leads the current term',
   );
+  expect(
+    state.leadership?.isChanging !== false || isMembershipFinal(state, state.leadership),
+    'a leader with unfinished membership work has `isChanging` set',
+  );
   return broken;
+}
+
+/** What `isChanging: false` caches. `step` then skips `advanceChange`, so a stale value would stop a change for good. */
+function isMembershipFinal({ id, log, commitIndex }: RaftState, { change, peers }: Leadership): boolean {
+  const { configuration, position } = configurationInForce(log);
+  const isCommitted = position.index <= commitIndex && configuration.oldVoters === null;
+  const hasRemovedPeer = peers.some((peer) => peer.removedUntilMs !== null);
+  return change === null && isCommitted && isVoter(configuration, id) && !hasRemovedPeer;
 }

@@ -1,10 +1,10 @@
 /** Violates each invariant once, to prove that the checker detects it. */
 import test from 'ava';
-import { asLogIndex, asNodeId } from '../../src/raft/brands.js';
-import type { TimerName } from '../../src/raft/inputs.js';
-import { brokenInvariants } from '../../src/raft/invariants.js';
-import type { RaftState } from '../../src/raft/state.js';
-import { candidate, follower, followerOf, leader, type TestNode } from './harness.js';
+import { asLogIndex, asNodeId } from '../../../src/raft/brands.js';
+import type { TimerName } from '../../../src/raft/inputs.js';
+import { brokenInvariants } from '../../../src/core-simulator/checks/node-invariants.js';
+import type { RaftState } from '../../../src/raft/state.js';
+import { candidate, follower, followerOf, leader, type TestNode } from '../../raft/harness.js';
 
 const timerNames: readonly TimerName[] = ['election', 'preVote', 'vote', 'heartbeat', 'quorumCheck'];
 
@@ -92,6 +92,12 @@ for (const [sentence, who, make, breakIt] of [
     'a follower with a leader',
     () => followerOf('n2'),
     (state) => (state.termLeader = null),
+  ],
+  [
+    'a leader with unfinished membership work has `isChanging` set',
+    'a leader whose configuration is not committed',
+    leader,
+    ({ leadership }) => Object.assign(leadership ?? {}, { isChanging: false }),
   ],
 ] as const satisfies readonly (readonly [string, string, () => TestNode, (state: RaftState) => unknown])[]) {
   test(`the checker detects a violation at ${who}: ${sentence}`, (t) => {
