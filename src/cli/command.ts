@@ -9,7 +9,7 @@ import { optionLines, refuseOption, type OptionLine, type OptionTable } from '..
 import { stderrLine } from './exit.js';
 import { parseFlagValue } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';
-import { parseRules } from './rule-flag.js';
+import { parseRules, ruleHint } from './rule-flag.js';
 
 /** The definition of one subcommand. */
 export interface CommandSpec extends HelpSpec {
@@ -48,6 +48,11 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
     command.addOption(flag);
   }
   addHelp(command, spec);
+  command.exitOverride((error) => {
+    const hint = error.code === 'commander.unknownOption' ? ruleHint(command.args) : undefined;
+    if (hint !== undefined) process.stderr.write(stderrLine(hint));
+    throw error;
+  });
   // Commander accepts excess arguments here so that the action can reject them with a clearer message.
   const takesMore = command.allowExcessArguments().registeredArguments.at(-1)?.variadic;
   command.action(async () => {

@@ -1,6 +1,6 @@
 /** The flag `--rule`, which sets or sweeps single protocol rules. */
 import { coreTable } from '../options/core-options.js';
-import { refuseOption, type OptionSpec } from '../options/option-table.js';
+import { nearestName, refuseOption, type OptionSpec } from '../options/option-table.js';
 import { parseFlagValue } from './flag-values.js';
 
 /** The flag's entry in a command's options. The command must list the flag as `cumulative`. */
@@ -11,6 +11,8 @@ export const ruleOption: OptionSpec = {
   about: 'set a protocol rule, or compare both values, e.g. slowLeaderHandover=off,on; may be repeated',
 };
 
+const ruleNames = Object.keys(coreTable.rules.of) as (keyof typeof coreTable.rules.of)[];
+
 /**
  * Parses texts such as `slowLeaderHandover=off,on` or `pre-vote=off,lease=off` into the values of each rule.
  *
@@ -18,13 +20,13 @@ export const ruleOption: OptionSpec = {
  * @throws {ElectorateError} `invalidOption`
  */
 export function parseRules(texts: readonly string[], flags: object): Map<string, unknown[]> {
-  const known = Object.entries(coreTable.rules.of);
   const rules = new Map<string, unknown[]>();
   for (const text of texts.flatMap((each) => each.split(/,(?=[^,]*=)/u))) {
     const [word = '', values = '', ...rest] = text.split('=').map((part) => part.trim());
-    const [name, spec] =
-      known.find(([each]) => each.toLowerCase() === word.toLowerCase().replaceAll('-', '')) ??
-      refuseOption('rule', text, `to name one of ${known.map(([each]) => each).join(', ')}`);
+    const likely = nearestName(word.replaceAll('-', ''), ruleNames);
+    const hint = likely === undefined ? '' : ` (did you mean ${likely}?)`;
+    const name =
+      ruleNamed(word) ?? refuseOption('rule', text, `to name one of ${ruleNames.join(', ')}${hint}`);
     if (values === '' || rest.length > 0)
       refuseOption('rule', text, `to be like ${name}=on or ${name}=off,on`);
     if (rules.has(name))
@@ -32,8 +34,20 @@ export function parseRules(texts: readonly string[], flags: object): Map<string,
     if (name in flags) refuseOption('rule', text, `not to set the same rule as \`${name}\``);
     rules.set(
       name,
-      values.split(',').map((value) => parseFlagValue(`--rule ${name}`, spec, value)),
+      values.split(',').map((value) => parseFlagValue(`--rule ${name}`, coreTable.rules.of[name], value)),
     );
   }
   return rules;
+}
+
+/** Returns a hint if one of these arguments uses a rule as a flag, as `--pre-vote=off` and `--no-lease` do. */
+export function ruleHint(args: readonly string[]): string | undefined {
+  const name = args
+    .map((arg) => ruleNamed(/^--(?:no-|rules?\.)?([^=]+)/u.exec(arg)?.[1] ?? ''))
+    .find(Boolean);
+  return name && `(${name} is one of the \`rules\`. In bench and stress, write --rule ${name}=on or =off)`;
+}
+
+function ruleNamed(word: string): (typeof ruleNames)[number] | undefined {
+  return ruleNames.find((name) => name.toLowerCase() === word.toLowerCase().replaceAll('-', ''));
 }

@@ -14,6 +14,7 @@
 import { inspect, types } from 'node:util';
 import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs } from '../base/limits.js';
+import { standardRules } from '../raft/options.js';
 import { briefText } from '../text/plain-text.js';
 
 /** The definition of one option. */
@@ -27,6 +28,8 @@ export type OptionSpec = ValueSpec & {
   readonly flag?: string;
   /** A description of the default, for options whose `default` is missing or depends on other options. */
   readonly defaultText?: string;
+  /** How a report's setup line shows a cluster option that is off its default, such as `stall grace %s ms`. */
+  readonly setupText?: string;
 };
 
 /**
@@ -245,6 +248,11 @@ function brokenRule(spec: PlainSpec, value: unknown): string | null {
 }
 
 function unknownName(name: string, known: readonly string[]): string {
+  if (Object.hasOwn(standardRules, name)) {
+    const example = `{ rules: { ${name}: … } }`;
+    if (known.includes('rules')) return `to be inside \`rules\`, as in ${example}`;
+    if (known.includes('cluster')) return `to be inside \`cluster.rules\`, as in { cluster: ${example} }`;
+  }
   const nearest = nearestName(name, known);
   return `to be the name of an option${nearest === undefined ? '' : ` (did you mean \`${nearest}\`?)`}`;
 }
