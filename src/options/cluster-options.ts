@@ -1,21 +1,44 @@
 /** Joins the option tables of a cluster, and resolves a user's options with the checks that span several. */
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { randomUint32 } from '../base/real-random.js';
 import { checkAddress } from './address.js';
 import { clusterTable } from './cluster-table.js';
-import {
-  checkOption,
-  resolveOptions,
-  type OptionsOf,
-  type OptionTable,
-  type ResolvedOptions,
-} from './option-table.js';
+import { checkOption, refuseOption, resolveOptions } from './option-table.js';
+import type { OptionsOf, OptionSpec, ResolvedOptions } from './option-table.js';
 import { checkRules, checkTimes, coreOptions, coreTable, timeoutsFrom } from './core-options.js';
-import { checkSimulated, engineTable } from './engine.js';
+import { engineTable } from './engine.js';
 import { checkMembers, checkPriorities, membersFrom, memberTable } from './members.js';
 import type { NodeId } from '../raft/brands.js';
-import { standardRules, vanillaRules, type CoreOptions } from '../raft/options.js';
+import { standardRules, vanillaRules, type CoreOptions, type Rules } from '../raft/options.js';
+
+/**
+ * Where an option applies, besides a cluster of threads on this machine. A place with `false` refuses any value but
+ * the default.
+ */
+interface Places {
+  /** `Replica.start`, which refuses even the default. A replica is one node, stores on disk, and needs its leases. */
+  readonly replica: boolean;
+  /** A cluster with `hosts`, whose nodes cannot use the files or threads of this machine. */
+  readonly hosts: boolean;
+  /** `Cluster.start({ engine: 'simulation' })`, which runs the supervisor and the actors in virtual time. */
+  readonly simulation: boolean;
+  /** A simulated benchmark case, which runs only the Raft core. With `'warn'`, it accepts the option and warns. */
+  readonly simulatedCase: boolean | 'warn';
+}
+
+/** The entry of a cluster option. All refusals, warnings and comparisons by place derive from these fields. */
+type ClusterOptionSpec = OptionSpec & {
+  readonly applies: 'everywhere' | Places;
+  /** The rules that use the option, if nothing else does. Setting it while all of them are off causes a warning. */
+  readonly usedBy?: readonly (keyof Rules)[];
+  /**
+   * By default, a comparison of results pairs cases by the option, and lists a difference in it. `'unlisted'` omits
+   * the difference, because it cannot explain a figure. `'ignored'` also takes cases that differ in it for the same.
+   */
+  readonly comparison?: 'unlisted' | 'ignored';
+};
 
 const table: typeof memberTable & typeof coreTable & typeof clusterTable = {
   ...memberTable,
@@ -24,7 +47,12 @@ const table: typeof memberTable & typeof coreTable & typeof clusterTable = {
 };
 
 /** The cluster options that commands, benchmark cases and replicas share: all but `engine` and `audit`. */
-export const clusterOptionTable: OptionTable = table;
+export const clusterOptionTable: Readonly<Record<string, ClusterOptionSpec>> = table;
+
+/** The names of the cluster options that a replica refuses. */
+export type RefusedByReplica = keyof (typeof engineTable & {
+  [K in keyof typeof table as (typeof table)[K] extends { applies: { replica: false } } ? K : never]: K;
+});
 
 /**
  * Options of `Cluster.start`. All are optional: `{}` starts five voters with disk stores in a temporary
@@ -70,26 +98,13 @@ export interface ResolvedClusterOptions
  * @throws {ElectorateError} `invalidOption`, with `details` `{ option, rule, value }`.
  */
 export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClusterOptions {
-  const {
-    nodes,
-    learners: learning,
-    engine,
-    audit,
-    ...given
-  } = resolveOptions({ ...table, ...engineTable }, options);
-  if (engine === 'simulation') checkSimulated(given);
-  checkOption(
-    'audit',
-    audit,
-    !audit || engine === 'simulation',
-    "to be left out unless `Cluster.start` gets `engine: 'simulation'`",
-  );
-  checkOption(
-    'audit',
-    audit,
-    !audit || given.stateMachine !== null,
-    'to be left out without a `stateMachine`',
-  );
+  const all = resolveOptions({ ...table, ...engineTable }, options);
+  const { nodes, learners: learning, engine, audit, ...given } = all;
+  if (engine === 'simulation') checkPlace('simulation', all);
+  else if (audit)
+    refuseOption('audit', audit, "to be left out unless `Cluster.start` gets `engine: 'simulation'`");
+  if (audit && given.stateMachine === null)
+    refuseOption('audit', audit, 'to be left out without a `stateMachine`');
   const voters = membersFrom('nodes', nodes, 0);
   const learners = membersFrom('learners', learning, voters.length);
   checkMembers('nodes', voters, learners);
@@ -104,12 +119,8 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
   checkTimes(core);
   checkRules(core, given.unsafeCombination);
   const { store, dataDir, keep } = given;
-  checkOption(
-    'dataDir',
-    dataDir,
-    store === 'disk' || dataDir === null,
-    "to be left out when `store` is 'memory'",
-  );
+  if (store === 'memory' && dataDir !== null)
+    refuseOption('dataDir', dataDir, "to be left out when `store` is 'memory'");
   const survives = store === 'disk' || placement === 'threads';
   checkOption(
     'store',
@@ -117,14 +128,10 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     survives,
     "to be 'disk' when nodes are processes, because a crash would lose the votes in memory",
   );
-  checkHosts(given);
+  checkHosts(all);
   checkOption('keep', keep, store === 'disk' || !keep, "to be false when `store` is 'memory'");
-  checkOption(
-    'keep',
-    keep,
-    dataDir === null || !keep,
-    'to be false when `dataDir` is set, because that folder is always kept',
-  );
+  if (keep && dataDir !== null)
+    refuseOption('keep', keep, 'to be false when `dataDir` is set, because that folder is always kept');
   return deepFreeze({
     ...given,
     ...core,
@@ -139,6 +146,38 @@ export function resolveClusterOptions(options: ClusterOptions = {}): ResolvedClu
     ...(audit ? { audit } : {}),
     ...(options.snapshotAfter === undefined ? {} : { isSnapshotAfterGiven: true as const }),
   });
+}
+
+/** Returns the names of the cluster options whose entry has this value for this place. */
+export function optionsWhere(place: keyof Places, value: boolean | 'warn'): string[] {
+  return Object.entries(clusterOptionTable)
+    .filter(([, { applies }]) => (applies === 'everywhere' || applies[place]) === value)
+    .map(([name]) => name);
+}
+
+/** Returns those of the named options that differ from their defaults. */
+export function offDefault(names: readonly string[], given: object, defaults: object): string[] {
+  return names.filter((name) => {
+    const [value, unset]: unknown[] = [Reflect.get(given, name), Reflect.get(defaults, name)];
+    // The first comparison takes -0 for 0.
+    return value !== unset && !isDeepStrictEqual(value, unset);
+  });
+}
+
+const refusals = {
+  hosts: 'to be left out with `hosts`, because it applies only to this machine',
+  simulation:
+    "to be left out when `engine` is 'simulation', which has no threads, processes, network or files",
+  simulatedCase: 'to be omitted in a simulation, which models only voters, links and write delays',
+};
+
+/**
+ * @param defaults The defaults in the form of `given`, if that is not the form of the table.
+ * @throws {ElectorateError} `invalidOption` for the first option that is set but does not apply in this place.
+ */
+export function checkPlace(place: keyof typeof refusals, given: object, defaults?: object): void {
+  const [option] = offDefault(optionsWhere(place, false), given, defaults ?? resolveOptions(table, {}));
+  if (option !== undefined) refuseOption(option, Reflect.get(given, option), refusals[place]);
 }
 
 /** A node's process sends no heartbeat while it encodes a value for its sockets, for up to 100 ms per MB. */
@@ -176,27 +215,15 @@ function moduleFrom(module: unknown): string | null {
   return url;
 }
 
-/** Options that refer to files or threads of this machine, and so cannot be combined with `hosts`. */
-const localOnlyOptions = ['dataDir', 'stateMachine', 'voteLog', 'niceness'] as const;
-
-function checkHosts({ hosts, certificate, ...given }: ResolvedOptions<typeof clusterTable>): void {
-  checkOption(
-    'certificate',
-    certificate,
-    hosts !== null || certificate === null,
-    'to be left out without `hosts`',
-  );
+function checkHosts(given: ResolvedOptions<typeof table>): void {
+  const { hosts, certificate } = given;
+  if (hosts === null && certificate !== null)
+    refuseOption('certificate', certificate, 'to be left out without `hosts`');
   if (hosts === null) return;
   checkOption('hosts', hosts, hosts.length > 0, 'to name at least one machine');
   const elsewhere = '`certificate` to be set, because remote hosts require TLS';
   for (const host of hosts) checkAddress('hosts', host, certificate === null ? elsewhere : null);
-  for (const option of localOnlyOptions)
-    checkOption(
-      option,
-      given[option],
-      !given[option],
-      'to be left out with `hosts`, because it applies only to this machine',
-    );
+  checkPlace('hosts', given);
 }
 
 function restartLimits(given: ResolvedOptions<typeof clusterTable>['restart']): RestartLimits | null {

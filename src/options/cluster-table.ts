@@ -1,4 +1,7 @@
-/** The options of a cluster that the Raft core does not see: placement, storage, state machine and restarts. */
+/**
+ * The options of a cluster that the Raft core does not see: placement, storage, state machine and restarts.
+ * `ClusterOptionSpec` in `cluster-options.ts` explains the fields of an entry.
+ */
 import { memoryStoreMb } from '../base/limits.js';
 
 export const clusterTable = {
@@ -15,6 +18,8 @@ export const clusterTable = {
     flag: '--profile <name>',
     about:
       'protocol features: standard (pre-vote, follower leases and more) or vanilla (the Raft paper only)',
+    applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
+    comparison: 'unlisted',
   },
   /**
    * Allows combinations of rules that can leave a cluster without a leader, such as `lease` without
@@ -26,6 +31,8 @@ export const clusterTable = {
     type: 'switch',
     default: false,
     about: 'allow combinations of rules that can leave a cluster without a leader',
+    applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
+    comparison: 'unlisted',
   },
   /**
    * URL or absolute path of a module whose default export is a class that implements `StateMachine`, such as
@@ -39,6 +46,7 @@ export const clusterTable = {
     default: null as URL | string | null,
     defaultText: 'none, so committed values are only kept in the log',
     about: "URL of the state machine's module",
+    applies: { replica: true, hosts: false, simulation: true, simulatedCase: 'warn' },
   },
   /**
    * How long one call of the state machine may run before the node counts it as stuck, in ms. The node then
@@ -53,6 +61,7 @@ export const clusterTable = {
     min: 100,
     default: 20_000,
     about: 'how long one call of the state machine may run before it counts as stuck',
+    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'warn' },
   },
   /**
    * Number of applied entries after which a node takes a snapshot and compacts its log. A node also takes one
@@ -70,6 +79,8 @@ export const clusterTable = {
     default: 10_000,
     defaultText: '10000, and not before the log is half as large as the last snapshot',
     about: 'number of entries between two snapshots',
+    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'warn' },
+    setupText: 'a snapshot after %s entries',
   },
   /**
    * Whether each node is a worker thread or a child process. Processes exchange messages over sockets, and a
@@ -83,6 +94,7 @@ export const clusterTable = {
     default: 'threads',
     flag: '--placement <where>',
     about: 'run each node as a thread or as a process: threads or processes',
+    applies: { replica: false, hosts: true, simulation: false, simulatedCase: false },
   },
   /**
    * The path of messages between nodes. With `'direct'`, each pair of nodes has its own channel, and only links
@@ -98,6 +110,7 @@ export const clusterTable = {
     flag: '--routing <mode>',
     about:
       'direct: nodes send messages straight to each other; supervisor: the supervisor relays all of them',
+    applies: { replica: false, hosts: true, simulation: true, simulatedCase: false },
   },
   /**
    * Addresses (`host:port`) of machines that run `electorate host`. The nodes are assigned to them
@@ -111,6 +124,7 @@ export const clusterTable = {
     defaultText: 'this machine',
     flag: '--hosts <addresses>',
     about: 'run the nodes on machines that run `electorate host`, e.g. a:7500,b:7500',
+    applies: { replica: false, hosts: true, simulation: false, simulatedCase: false },
   },
   /**
    * Path of the TLS client certificate for connecting to `hosts`, as written by `electorate certificates`.
@@ -124,6 +138,8 @@ export const clusterTable = {
     defaultText: 'none, which allows only loopback hosts',
     flag: '--certificate <file>',
     about: 'TLS client certificate for connecting to `hosts`',
+    applies: { replica: false, hosts: true, simulation: false, simulatedCase: false },
+    comparison: 'unlisted',
   },
   /**
    * Where nodes keep their votes and logs. `'disk'` flushes every write before the node acknowledges it.
@@ -138,6 +154,7 @@ export const clusterTable = {
     flag: '--store <kind>',
     about:
       `disk (flushed before every acknowledgement) or memory (up to ${memoryStoreMb} MB per node)` as string,
+    applies: { replica: false, hosts: false, simulation: true, simulatedCase: false },
   },
   /**
    * Folder for the disk stores. It is kept when the cluster stops, and a later cluster continues from it. In
@@ -151,13 +168,22 @@ export const clusterTable = {
     defaultText: 'a temporary folder, removed at the end',
     flag: '--data-dir <folder>',
     about: 'folder for the disk stores; it is kept afterwards',
+    applies: { replica: false, hosts: false, simulation: false, simulatedCase: false },
+    comparison: 'ignored',
   },
   /**
    * Keeps the temporary data folder when the cluster stops.
    *
    * @default false
    */
-  keep: { type: 'switch', default: false, flag: '--keep', about: 'keep the temporary data folder' },
+  keep: {
+    type: 'switch',
+    default: false,
+    flag: '--keep',
+    about: 'keep the temporary data folder',
+    applies: { replica: false, hosts: true, simulation: false, simulatedCase: false },
+    comparison: 'unlisted',
+  },
   /**
    * Seed for all randomness in nodes and links, such as election timeouts and message loss.
    *
@@ -169,6 +195,8 @@ export const clusterTable = {
     defaultText: 'random; shown in the output',
     flag: '--seed <number>',
     about: 'seed for all randomness in nodes and links',
+    applies: 'everywhere',
+    comparison: 'ignored',
   },
   /**
    * Scheduling priority (nice value) of the cluster's threads, from -20 to 19; Linux only. 0 keeps the
@@ -184,6 +212,7 @@ export const clusterTable = {
     default: 0,
     flag: '--niceness <number>',
     about: "scheduling priority (nice value) of the cluster's threads; Linux only",
+    applies: { replica: false, hosts: false, simulation: false, simulatedCase: false },
   },
   /**
    * Maximum size of a proposed value, in characters of JSON. A node's thread handles no messages while it copies a
@@ -198,11 +227,13 @@ export const clusterTable = {
     max: 16_000_000,
     default: 1_000_000,
     about: 'maximum size of a value, in characters of JSON',
+    applies: { replica: true, hosts: true, simulation: true, simulatedCase: 'warn' },
   },
   /** Capacity of each node's mailbox. Each of its two queues also holds at most 32 MB of values. */
   mailbox: {
     type: 'group',
     about: "capacity of each node's mailbox",
+    applies: 'everywhere',
     of: {
       /**
        * Maximum number of queued votes, heartbeats and replies.
@@ -215,6 +246,7 @@ export const clusterTable = {
         max: 1_000_000,
         default: 1_024,
         about: 'maximum number of queued votes, heartbeats and replies',
+        setupText: 'a mailbox for %s control messages',
       },
       /**
        * Maximum number of queued AppendEntries messages and proposals.
@@ -227,6 +259,7 @@ export const clusterTable = {
         max: 1_000_000,
         default: 4_096,
         about: 'maximum number of queued AppendEntries messages and proposals',
+        setupText: 'a mailbox for %s data messages',
       },
     },
   },
@@ -239,6 +272,7 @@ export const clusterTable = {
     type: 'group',
     canBeOff: true,
     about: 'how a node is restarted after an unexpected exit; false: never',
+    applies: { replica: true, hosts: true, simulation: true, simulatedCase: false },
     of: {
       /**
        * A node that needs more restarts than this within `withinMs` is marked as failed.
@@ -296,5 +330,7 @@ export const clusterTable = {
     default: null,
     flag: '--vote-log <file>',
     about: 'append every vote to this file before it is sent',
+    applies: { replica: true, hosts: false, simulation: false, simulatedCase: false },
+    comparison: 'unlisted',
   },
 } as const;

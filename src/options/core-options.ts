@@ -68,11 +68,13 @@ export const coreTable = {
     default: 150,
     flag: '--election-timeout <ms>',
     about: 'time without a heartbeat after which a follower suspects the leader, or "adaptive"',
+    applies: 'everywhere',
   },
   /** Bounds and decay of the election timeout. Allowed only with `electionTimeoutMs: 'adaptive'`. */
   adaptiveTimeout: {
     type: 'group',
     about: 'bounds and decay of an adaptive election timeout',
+    applies: 'everywhere',
     of: {
       /**
        * Lower bound of the adaptive election timeout, in ms.
@@ -109,6 +111,7 @@ export const coreTable = {
         min: 0,
         default: 3_000,
         about: 'how long the longest heartbeat gap keeps its full weight',
+        setupText: 'longest gap held for %s ms',
       },
       /**
        * Half-life with which the longest observed heartbeat gap decays after `holdMs`, in ms.
@@ -120,6 +123,7 @@ export const coreTable = {
         above: 0,
         default: 500,
         about: 'half-life with which the longest heartbeat gap decays',
+        setupText: 'longest gap halved every %s ms',
       },
     },
   },
@@ -135,6 +139,8 @@ export const coreTable = {
     default: 150,
     flag: '--election-jitter <ms>',
     about: 'maximum random time added to the election timeout of an unranked node',
+    applies: 'everywhere',
+    setupText: 'jitter of unranked nodes up to %s ms',
   },
   /**
    * Interval between the leader's heartbeats, in ms. Must be less than the election timeout.
@@ -147,6 +153,7 @@ export const coreTable = {
     defaultText: 'a fifth of the election timeout; at most 30 if adaptive',
     flag: '--heartbeat <ms>',
     about: 'heartbeat interval; must be less than the election timeout',
+    applies: 'everywhere',
   },
   /**
    * Maximum random backoff after the first failed election round, in ms. The bound doubles with each further
@@ -160,6 +167,9 @@ export const coreTable = {
     default: 10,
     flag: '--retry-jitter <ms>',
     about: 'maximum random backoff after a failed election round',
+    applies: 'everywhere',
+    usedBy: ['retryWait', 'exitNotice'],
+    setupText: 'retry jitter %s ms',
   },
   /**
    * Minimum delay between the campaigns of consecutive ranked successors, in ms. Long round trips widen it. Used
@@ -173,6 +183,8 @@ export const coreTable = {
     default: 8,
     flag: '--successor-slot <ms>',
     about: 'delay between the campaigns of consecutive ranked successors',
+    applies: 'everywhere',
+    usedBy: ['rankedSuccessors', 'resendVoteRequests'],
   },
   /**
    * Number of election timeouts that a leader waits without replies from a quorum before it steps down. At
@@ -189,6 +201,9 @@ export const coreTable = {
     defaultText: '1; 3 if the timeout is adaptive or below 75 ms',
     flag: '--quorum-patience <times>',
     about: 'number of election timeouts that a leader waits for a quorum before it steps down',
+    applies: 'everywhere',
+    usedBy: ['quorumCheck'],
+    setupText: 'quorum patience %s',
   },
   /**
    * Minimum time, in ms, that a node's thread must actually have run without a heartbeat before the node
@@ -205,6 +220,9 @@ export const coreTable = {
     defaultText: '75; the upper bound if the timeout is adaptive',
     flag: '--stall-grace <ms>',
     about: 'time that a node must have run, not stalled, before it suspects the leader',
+    applies: 'everywhere',
+    usedBy: ['runningClock'],
+    setupText: 'stall grace %s ms',
   },
   /**
    * Maximum duration of one round of votes, in ms. A fixed value requires the rule `retryWait` or
@@ -219,6 +237,8 @@ export const coreTable = {
     defaultText: 'random, like an election timeout',
     flag: '--vote-timeout <ms>',
     about: 'maximum duration of one round of votes',
+    applies: 'everywhere',
+    setupText: 'vote timeout %s ms',
   },
   /**
    * Maximum number of log entries in one AppendEntries message.
@@ -231,6 +251,8 @@ export const coreTable = {
     max: 10_000,
     default: 1024,
     about: 'maximum number of entries in one AppendEntries message',
+    applies: 'everywhere',
+    setupText: 'at most %s entries per message',
   },
   /**
    * Leadership priority by voter id, such as `{ n1: 2, n2: 1 }`. The leader transfers leadership to a voter
@@ -246,6 +268,7 @@ export const coreTable = {
     defaultText: '0 for each',
     flag: '--priorities <priorities>',
     about: 'leadership priority by voter id, e.g. n1=2,n2=1; the highest leads',
+    applies: 'everywhere',
   },
   /** Turns single protocol features on or off. Each defaults to its value in `profile`. */
   rules: {
@@ -253,6 +276,7 @@ export const coreTable = {
     defaultText: "the profile's",
     about: 'protocol features that differ from the profile',
     of: ruleTable as RuleTable,
+    applies: 'everywhere',
   },
 } as const;
 

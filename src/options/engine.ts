@@ -1,5 +1,4 @@
-/** The options `engine` and `audit` of `Cluster.start`, and the options that the simulation cannot honor. */
-import { checkOption } from './option-table.js';
+/** The options `engine` and `audit` of `Cluster.start`. Replicas and benchmark cases refuse them. */
 
 export const engineTable = {
   /**
@@ -24,22 +23,3 @@ export const engineTable = {
    */
   audit: { type: 'switch', default: false, about: 'check the state machine of a simulated cluster' },
 } as const;
-
-/** The options that need a real machine, each with its default and with what the simulation lacks. */
-export const realMachineOptions = {
-  hosts: [null, 'network'],
-  placement: ['threads', 'processes'],
-  dataDir: [null, 'files'],
-  keep: [false, 'files'],
-  voteLog: [null, 'files'],
-  niceness: [0, 'threads of the operating system'],
-} as const;
-
-/** @throws {ElectorateError} `invalidOption` for the first option that needs a real machine. */
-export function checkSimulated(given: Readonly<Record<keyof typeof realMachineOptions, unknown>>): void {
-  for (const [option, [unset, lacking]] of Object.entries(realMachineOptions)) {
-    const value: unknown = Reflect.get(given, option);
-    const rule = `to be left out when \`engine\` is 'simulation', which has no ${lacking}`;
-    checkOption(option, value, value === unset, rule);
-  }
-}

@@ -16,6 +16,7 @@ export const memberTable = {
     default: 5 as number | readonly string[],
     flag: '--nodes <count>',
     about: 'number of voting nodes, each in its own thread',
+    applies: { replica: false, hosts: true, simulation: true, simulatedCase: true },
   },
   /**
    * Non-voting nodes, which receive the log but never vote or lead: a count (numbered after the voters) or a
@@ -27,6 +28,7 @@ export const memberTable = {
     type: 'custom',
     default: 0 as number | readonly string[],
     about: 'non-voting nodes: a count or a list of ids',
+    applies: { replica: false, hosts: true, simulation: true, simulatedCase: false },
   },
 } as const;
 

@@ -8,26 +8,23 @@ import {
 import { coreOptions, coreTable } from './core-options.js';
 import { checkNames } from './option-table.js';
 
+/** The options outside the Raft core that a node reads. The compiler asks for each one that `NodeInit` has. */
+const passed = ['stateMachine', 'stateMachineTimeoutMs', 'snapshotAfter', 'mailbox', 'voteLog'] as const;
+type Passed = Pick<ResolvedClusterOptions, (typeof passed)[number]>;
+
 /** The cluster options that the supervisor passes to each node. */
-export interface NodeOptions extends Pick<
-  ResolvedClusterOptions,
-  'stateMachine' | 'stateMachineTimeoutMs' | 'snapshotAfter' | 'mailbox' | 'voteLog'
-> {
+export interface NodeOptions extends Passed {
   readonly options: CoreOptions;
   readonly scalesSnapshots?: boolean;
 }
 
 export function nodeOptions(cluster: ResolvedClusterOptions): NodeOptions {
-  const { stateMachine, stateMachineTimeoutMs, snapshotAfter, mailbox, voteLog } = cluster;
-  return {
-    options: coreOptions(cluster),
-    stateMachine,
-    stateMachineTimeoutMs,
-    snapshotAfter,
-    scalesSnapshots: cluster.isSnapshotAfterGiven !== true,
-    mailbox,
-    voteLog,
-  };
+  const scalesSnapshots = cluster.isSnapshotAfterGiven !== true;
+  return { options: coreOptions(cluster), ...passedOf(cluster), scalesSnapshots };
+}
+
+function passedOf(options: Passed): Passed {
+  return Object.fromEntries(passed.map((name) => [name, options[name]])) as Passed;
 }
 
 /**
@@ -36,24 +33,14 @@ export function nodeOptions(cluster: ResolvedClusterOptions): NodeOptions {
  *
  * @throws {ElectorateError} `invalidOption`
  */
-export function resolveNodeOptions({
-  options,
-  stateMachine,
-  stateMachineTimeoutMs,
-  snapshotAfter,
-  scalesSnapshots,
-  mailbox,
-  voteLog,
-}: NodeOptions): NodeOptions {
+export function resolveNodeOptions(given: NodeOptions): NodeOptions {
+  const { options, snapshotAfter, scalesSnapshots } = given;
   const isAdaptive = options.adaptiveTimeout !== null;
   const voters = Object.keys(options.priorities);
   const cluster = {
     ...checkNames('options', options, Object.keys(coreTable)),
-    stateMachine,
-    stateMachineTimeoutMs,
+    ...passedOf(given),
     snapshotAfter: scalesSnapshots === true ? undefined : snapshotAfter,
-    mailbox,
-    voteLog,
     electionTimeoutMs: isAdaptive ? 'adaptive' : options.electionTimeoutMs,
     nodes: voters.length === 0 ? 1 : voters,
     hosts: ['127.0.0.1:7500'],

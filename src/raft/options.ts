@@ -172,7 +172,7 @@ export function usesRoundTrips({ rules }: CoreOptions): boolean {
 }
 
 /** Every rule of `docs/protocol.md` but `slowLeaderHandover`; the default. */
-export const standardRules: Rules = Object.freeze({
+export const standardRules: Required<Rules> = Object.freeze({
   preVote: true,
   lease: true,
   quorumCheck: true,
@@ -194,7 +194,7 @@ export const standardRules: Rules = Object.freeze({
 });
 
 /** The election algorithm of the Raft paper (§5.2) without extensions, as measured in its Figure 16. */
-export const vanillaRules: Rules = Object.freeze({
+export const vanillaRules: Required<Rules> = Object.freeze({
   preVote: false,
   lease: false,
   quorumCheck: false,

@@ -9,9 +9,10 @@ import { describeCertificate, wildcardHint } from '../network/refusal.js';
 import { checkAddress, isLoopback, type Address } from '../options/address.js';
 import { checkNames, refuseOption, resolveOptions, type OptionsOf } from '../options/option-table.js';
 import {
-  clusterOptionTable,
+  optionsWhere,
   resolveClusterOptions,
   type ClusterOptions,
+  type RefusedByReplica,
   type ResolvedClusterOptions,
 } from '../options/cluster-options.js';
 import { resolveMembers } from '../options/members.js';
@@ -161,26 +162,6 @@ const table = {
   },
 } as const;
 
-/**
- * Cluster options that a replica does not inherit. A replica is one node, always stores on disk, and needs
- * the rules that the leader lease depends on.
- */
-const others = [
-  'nodes',
-  'learners',
-  'store',
-  'keep',
-  'profile',
-  'unsafeCombination',
-  'placement',
-  'routing',
-  'hosts',
-  'certificate',
-  'dataDir',
-  'niceness',
-  'audit',
-] as const;
-
 /** Credentials for mutual TLS between replicas, as PEM strings or buffers. */
 export interface TlsOptions {
   /** The root certificates of the CAs that sign the certificates of the members. */
@@ -203,10 +184,10 @@ export type TlsSource = () => TlsOptions | Promise<TlsOptions>;
 
 /**
  * The options of {@link Replica.start}. Times are in ms. `electionTimeoutMs` defaults to 500 for a replica,
- * because services share their machines and stall occasionally.
+ * because services share their machines and stall occasionally. The rules `lease`, `quorumCheck` and `restartWait`
+ * must stay on.
  */
-export interface ReplicaOptions
-  extends OptionsOf<typeof table>, Omit<ClusterOptions, (typeof others)[number]> {
+export interface ReplicaOptions extends OptionsOf<typeof table>, Omit<ClusterOptions, RefusedByReplica> {
   /** The id of this replica. It must be a key of `members`. */
   readonly id: string;
   /** The name of the service, which must be the same on all of its replicas. */
@@ -218,6 +199,8 @@ export interface ReplicaOptions
   readonly members: Readonly<Record<string, string>>;
   /** The persistent folder for the term, vote, log and snapshots. Each replica needs its own. */
   readonly dataDir: string;
+  /** @deprecated `Replica.start` refuses this option. It is declared so that existing programs still compile. */
+  readonly engine?: ClusterOptions['engine'];
 }
 
 /** The validated options of a replica, with defaults filled in. */
@@ -258,8 +241,7 @@ const defaultTimeoutMs = 500;
  * @throws {ElectorateError} `invalidOption`
  */
 export function resolveReplicaOptions(options: ReplicaOptions): ResolvedReplicaOptions {
-  const shared = Object.keys(clusterOptionTable).filter((name) => !others.some((other) => other === name));
-  const given = checkNames('', options, [...Object.keys(table), ...shared]);
+  const given = checkNames('', options, [...Object.keys(table), ...optionsWhere('replica', true)]);
   const own = Object.fromEntries(Object.entries(given).filter(([name]) => name in table));
   const { id, group, members, tls, listen, dataDir, monitorAt, ...rest } = resolveOptions(table, own);
   if (group === undefined) return refuseOption('group', group, 'to be the name of the service');

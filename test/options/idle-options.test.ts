@@ -23,7 +23,7 @@ const bench = (clusters: readonly ClusterOptions[]): Promise<unknown> =>
     'bench',
     clusters.map((cluster) => ({ engine: 'simulation', elections: 1, cluster })),
   );
-const all = { successorSlotMs: 8, retryJitterMs: 5, quorumPatience: 2, stallGraceMs: 10 };
+const all = { retryJitterMs: 5, successorSlotMs: 8, quorumPatience: 2, stallGraceMs: 10 };
 
 for (const [cluster, expected] of [
   [all, []],

@@ -351,7 +351,7 @@ function recover(world: World, run: Run): void {
   throw new SafetyViolation('liveness', `nothing was committed everywhere within ${boundMs} ms`);
 }
 
-function drawRules(seed: number, random: RandomState, profile: HistorySettings['profile']): Rules {
+function drawRules(seed: number, random: RandomState, profile: HistorySettings['profile']): Required<Rules> {
   const kind = drawInt(random, 10);
   if (profile === 'standard' || profile === 'replicas' || (profile === 'mixed' && kind < 6))
     return standardRules;

@@ -14,7 +14,7 @@ import { kolmogorovSmirnov, kolmogorovSmirnovP, minSamplesForP99 } from '../resu
 import { effectiveOptions } from '../run/varied.js';
 import { caseProblems, problemOf, type CaseProblem } from '../analysis/case-problems.js';
 import { electionSamples, runSamples, type Figure, type Samples } from './figure-samples.js';
-import { incidentalOptions, pairCases, type CasePair } from './pair-cases.js';
+import { isIncidental, pairCases, type CasePair } from './pair-cases.js';
 import { isUnstable } from '../result/stability.js';
 
 /**
@@ -287,7 +287,7 @@ function repetitionsOf(results: readonly Result[], side: string): Map<CellResult
 function haveSameOptions(a: Cell, b: Cell): boolean {
   const [first, second] = [effectiveOptions(a), effectiveOptions(b)];
   return [...first.keys(), ...second.keys()].every(
-    (name) => incidentalOptions.has(name) || (first.get(name) ?? null) === (second.get(name) ?? null),
+    (name) => isIncidental(name) || (first.get(name) ?? null) === (second.get(name) ?? null),
   );
 }
 

@@ -1,15 +1,13 @@
 /** Pairs the benchmark cases of two results by their options. No side effects. */
+import { clusterOptionTable } from '../../options/cluster-options.js';
 import type { CellResult, Result } from '../result/result.js';
 import { effectiveOptions } from '../run/varied.js';
 
-/** These options may differ between two measurements of the same case. */
-export const incidentalOptions: ReadonlySet<string> = new Set([
-  'seed',
-  'elections',
-  'runs',
-  'durationMs',
-  'dataDir',
-]);
+/** Whether an option may differ between two measurements of the same case, as the amount measured does. */
+export function isIncidental(name: string): boolean {
+  const isAmount = name === 'elections' || name === 'runs' || name === 'durationMs';
+  return isAmount || clusterOptionTable[name.replace(/\..*/u, '')]?.comparison === 'ignored';
+}
 
 /** A case of each result, and whether they were paired only because neither has a counterpart. */
 export type CasePair = readonly [first: CellResult | null, second: CellResult | null, isLeftOver: boolean];
@@ -30,7 +28,7 @@ export function pairCases(a: Result, b: Result): CasePair[] {
   const varying = [...new Set([...options.values()].flatMap((values) => [...values.keys()]))].filter((name) =>
     [a, b].some(({ cells }) => new Set(cells.map((each) => valueOf(each, name))).size > 1),
   );
-  const essential = varying.filter((name) => !incidentalOptions.has(name));
+  const essential = varying.filter((name) => !isIncidental(name));
   const swept = essential.filter((name) => all.some(({ cell }) => Object.hasOwn(cell.varied ?? {}, name)));
   const knowsSwept = swept.length > 0 && all.every(({ cell }) => cell.varied !== undefined);
   // From the strictest key to the loosest. The last two ignore defaults that follow from a swept option, which differ

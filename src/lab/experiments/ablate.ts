@@ -16,31 +16,34 @@ import type { Cell } from '../result/cell.js';
 import type { JudgedSituation, Result } from '../result/result.js';
 import { situationJob } from './situation-job.js';
 
+/** Every rule needs a case, except `slowLeaderHandover`: no leader of an ablation is slow. */
+type Ablated = Exclude<keyof Rules, 'slowLeaderHandover'> | 'leaseAndQuorumCheck';
+
 /**
- * The rule changes, by cell name. Exit notices are off in all other cells, because they would skip failure
- * detection.
+ * The name and the rule changes of each case. Exit notices are off in all cases but their own, because they would skip
+ * failure detection.
  */
-const variants: Readonly<Record<string, Partial<Rules>>> = {
-  'without ranked successors': { rankedSuccessors: false },
-  'without pre-vote': { preVote: false },
-  'without lease and quorum check': { lease: false, quorumCheck: false },
+const variants: Readonly<Record<Ablated, readonly [name: string, changed: Partial<Rules>]>> = {
+  rankedSuccessors: ['without ranked successors', { rankedSuccessors: false }],
+  preVote: ['without pre-vote', { preVote: false }],
+  leaseAndQuorumCheck: ['without lease and quorum check', { lease: false, quorumCheck: false }],
   // Disabling only one of these two can leave a cluster without a leader, so it needs `unsafeCombination`.
-  'without lease': { lease: false },
-  'without quorum check': { quorumCheck: false },
-  'without retry wait': { retryWait: false },
-  'without stepping down when lost': { stepDownOnVoteTimeout: false },
-  'without early loss': { earlyLoss: false },
-  'without asking while writing': { askWhileWriting: false },
-  'without resending vote requests': { resendVoteRequests: false },
-  'without fine timers': { fineTimers: false },
-  'without running clock': { runningClock: false },
-  'without draining before suspecting': { drainBeforeSuspect: false },
-  'without control lane': { controlLane: false },
-  'without restart wait': { restartWait: false },
-  'without prompt start': { promptStart: false },
-  'with exit notice': { exitNotice: true },
+  lease: ['without lease', { lease: false }],
+  quorumCheck: ['without quorum check', { quorumCheck: false }],
+  retryWait: ['without retry wait', { retryWait: false }],
+  stepDownOnVoteTimeout: ['without stepping down when lost', { stepDownOnVoteTimeout: false }],
+  earlyLoss: ['without early loss', { earlyLoss: false }],
+  askWhileWriting: ['without asking while writing', { askWhileWriting: false }],
+  resendVoteRequests: ['without resending vote requests', { resendVoteRequests: false }],
+  fineTimers: ['without fine timers', { fineTimers: false }],
+  runningClock: ['without running clock', { runningClock: false }],
+  drainBeforeSuspect: ['without draining before suspecting', { drainBeforeSuspect: false }],
+  controlLane: ['without control lane', { controlLane: false }],
+  restartWait: ['without restart wait', { restartWait: false }],
+  promptStart: ['without prompt start', { promptStart: false }],
+  exitNotice: ['with exit notice', { exitNotice: true }],
   // New cases go last, because programs may find a case by its position.
-  'without entries from voters': { voterSendsEntries: false },
+  voterSendsEntries: ['without entries from voters', { voterSendsEntries: false }],
 };
 
 /** The maximum number of simulated runs per failure scenario. */
@@ -78,7 +81,7 @@ export async function ablate(options: CellOptions = {}, run: ExperimentRun = {})
   const base: ClusterOptions = { electionJitterMs: 20, ...given, seed: given.seed ?? randomInt(2 ** 32) };
   const { rules } = resolveCell({ ...options, engine, cluster: base }).cluster;
   // Skip variants that equal the cluster's own rules, because they would show no difference.
-  const sides = Object.entries(variants).filter(([, changed]) =>
+  const sides = Object.values(variants).filter(([, changed]) =>
     (Object.keys(changed) as (keyof Rules)[]).some((name) => changed[name] !== rules[name]),
   );
   const delays: CellOptions =

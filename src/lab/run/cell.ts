@@ -1,10 +1,10 @@
 /** Resolves the options of a cell (one benchmark case), and refuses those that conflict. */
-import { isDeepStrictEqual } from 'node:util';
 import { checkNiceness } from '../../supervision/priority.js';
 import { checkNodes, needsProcesses, readContention, type Contention } from '../../contention/contentions.js';
 import { fixedDelay, resolveDelay, type Delay } from '../../options/delay.js';
 import { refuseOption } from '../../options/option-table.js';
 import {
+  checkPlace,
   resolveClusterOptions,
   type ClusterOptions,
   type ResolvedClusterOptions,
@@ -51,7 +51,7 @@ export function resolveCell(options: CellOptions): Cell {
   if (refusal) refuseOption('fault', fault, refusal);
   if (contention !== null && cluster.hosts !== null)
     refuseOption('hosts', cluster.hosts, 'to be omitted with `contention`, which only acts on this machine');
-  if (isSimulated) checkSimulated(cluster);
+  if (isSimulated) checkPlace('simulatedCase', cluster, resolveClusterOptions());
   else checkNiceness(cluster.niceness);
   if (writes !== null) checkWrites(writes, given.durationMs, cluster);
   checkApplicable(given, fault);
@@ -192,32 +192,4 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault']): void {
 
 function isGiven(value: unknown): boolean {
   return value !== undefined && value !== null && value !== false && value !== 0;
-}
-
-/** Cluster options that concern threads, ports and files. They have no effect in a simulation. */
-const realClusterOptions = [
-  'learners',
-  'store',
-  'placement',
-  'routing',
-  'hosts',
-  'certificate',
-  'dataDir',
-  'keep',
-  'niceness',
-  'restart',
-  'voteLog',
-] as const satisfies readonly (keyof ResolvedClusterOptions)[];
-
-function checkSimulated(cluster: ResolvedClusterOptions): void {
-  const defaults = resolveClusterOptions();
-  for (const option of realClusterOptions) {
-    if (!isDeepStrictEqual(cluster[option], defaults[option])) {
-      refuseOption(
-        option,
-        cluster[option],
-        'to be omitted in a simulation, which models only voters, links and write delays',
-      );
-    }
-  }
 }

@@ -3,24 +3,19 @@
  * result still records them.
  */
 import { readContention } from '../../contention/contentions.js';
-import { resolveClusterOptions } from '../../options/cluster-options.js';
+import { offDefault, optionsWhere, resolveClusterOptions } from '../../options/cluster-options.js';
 import { listed } from '../../text/format.js';
 import { faults } from '../faults/faults.js';
 import { preferredLeader } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';
 
-const machineOptions = ['stateMachine', 'stateMachineTimeoutMs', 'snapshotAfter', 'maxValueBytes'] as const;
-
 /** Returns one warning for each reason why options of this case do not have their effect. */
 export function ineffectiveOptions({ engine, fault, logs, clients, contention, cluster }: Cell): string[] {
-  const defaults = resolveClusterOptions();
-  const unused = machineOptions
-    .filter((name) => cluster[name] !== defaults[name])
-    .map((name) => `\`${name}\``);
+  const unused = offDefault(optionsWhere('simulatedCase', 'warn'), cluster, resolveClusterOptions());
   const found: (readonly [applies: boolean, text: string])[] = [
     [
       engine === 'simulation' && unused.length > 0,
-      `${listed(unused)} ${unused.length === 1 ? 'has' : 'have'} no effect in a simulation, which models only voters, links and write delays`,
+      `${listed(unused.map((name) => `\`${name}\``))} ${unused.length === 1 ? 'has' : 'have'} no effect in a simulation, which models only voters, links and write delays`,
     ],
     [
       contention !== null && cluster.keep,

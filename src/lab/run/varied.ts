@@ -1,5 +1,6 @@
 /** Finds the options in which the cases of an experiment differ. They label the axes of charts and the columns of a CSV. */
 import { isRecord } from '../../base/guards.js';
+import { clusterOptionTable } from '../../options/cluster-options.js';
 import type { Cell } from '../result/cell.js';
 import type { CellOptions } from './cell-options.js';
 
@@ -51,13 +52,13 @@ export function effectiveOptions({
 
 /** The members of these groups have names that are unique without the group's. */
 const transparentGroups = new Set(['cluster', 'rules']);
-const namedGroups = new Set(['adaptiveTimeout', 'mailbox', 'restart']);
 
 function flatten(options: object, prefix = ''): Map<string, Varied[string]> {
   return new Map(
     Object.entries(options).flatMap(([name, value]: [string, unknown]) => {
       if (isRecord(value) && transparentGroups.has(name)) return [...flatten(value)];
-      if (isRecord(value) && namedGroups.has(name)) return [...flatten(value, `${name}.`)];
+      if (isRecord(value) && clusterOptionTable[name]?.type === 'group')
+        return [...flatten(value, `${name}.`)];
       return value === undefined ? [] : [[`${prefix}${name}`, scalarOf(value)] as const];
     }),
   );

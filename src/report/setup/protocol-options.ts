@@ -1,7 +1,10 @@
 /** Describes how the protocol of a benchmark case differs from the default, for the setup line of a report. */
-import { resolveClusterOptions, type ResolvedClusterOptions } from '../../options/cluster-options.js';
+import { clusterOptionTable, resolveClusterOptions } from '../../options/cluster-options.js';
+import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
 import { coreOptions } from '../../options/core-options.js';
+import { optionLines } from '../../options/option-table.js';
 import { standardRules, vanillaRules, type Rules } from '../../raft/options.js';
+import { plainText } from '../../text/plain-text.js';
 
 /** Returns one phrase for the profile, for each rule that differs from it, and for each other setting off its default. */
 export function describeProtocol(cluster: ResolvedClusterOptions): string[] {
@@ -26,23 +29,14 @@ export function describeProtocol(cluster: ResolvedClusterOptions): string[] {
   ];
 }
 
-/** Words the settings that the setup line does not always show. Results of earlier releases lack some. */
+/** Words each option whose entry has a `setupText`. Results of earlier releases lack some. */
 function settingsOf(cluster: ResolvedClusterOptions): string[] {
-  const { rules, adaptiveTimeout, mailbox } = cluster;
-  const settings: [name: string, value: number | null | undefined, unit: string][] = [
-    ['jitter of unranked nodes up to', rules.rankedSuccessors ? cluster.electionJitterMs : null, ' ms'],
-    ['retry jitter', cluster.retryJitterMs, ' ms'],
-    ['vote timeout', cluster.voteTimeoutMs, ' ms'],
-    ['quorum patience', cluster.quorumPatience, ''],
-    ['stall grace', cluster.stallGraceMs, ' ms'],
-    ['longest gap held for', adaptiveTimeout?.holdMs, ' ms'],
-    ['longest gap halved every', adaptiveTimeout?.halfLifeMs, ' ms'],
-    ['at most', cluster.maxAppendEntries, ' entries per message'],
-    ['a snapshot after', cluster.snapshotAfter, ' entries'],
-    ['a mailbox for', mailbox?.control, ' control messages'],
-    ['a mailbox for', mailbox?.data, ' data messages'],
-  ];
-  return settings.flatMap(([name, value, unit]) =>
-    typeof value === 'number' ? [`${name} ${value}${unit}`] : [],
-  );
+  // Without ranked successors, the setup line always shows the jitter.
+  const shown = cluster.rules.rankedSuccessors ? cluster : { ...cluster, electionJitterMs: null };
+  return optionLines(clusterOptionTable).flatMap(({ option, spec: { setupText } }) => {
+    const value = option.split('.').reduce<unknown>((group, name) => Object(group)[name] ?? null, shown);
+    return setupText === undefined || value === null
+      ? []
+      : [setupText.split('%s').join(plainText(String(value)))];
+  });
 }

@@ -7,6 +7,7 @@ import { isFalseElection, isFaultInduced, isStalled } from '../../lab/result/ele
 import type { Cell } from '../../lab/result/cell.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
+import { clusterOptionTable } from '../../options/cluster-options.js';
 import { inMs } from '../../text/format.js';
 import { plainText } from '../../text/plain-text.js';
 import { busyShare, maxStalledShare } from './conditions.js';
@@ -82,13 +83,8 @@ function machineOf({ machine }: Result): Facts {
   return { CPU: cpu, cores, memory, ...limits, 'Node.js': node, platform, 'file system': logs, timers };
 }
 
-/**
- * These options do not affect timing, are derived from other options, or are already shown with the figures.
- */
-const ignoredOptions =
-  'name,varied,seed,elections,runs,dataDir,keep,voteLog,certificate,unsafeCombination,profile,isSnapshotAfterGiven'.split(
-    ',',
-  );
+/** These fields of a case are labels, are derived from options, or are already shown with the figures. */
+const unlistedFields = new Set(['name', 'varied', 'elections', 'runs', 'isSnapshotAfterGiven']);
 
 function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
   const { voters, learners, rules, ...options } = { ...cluster };
@@ -107,7 +103,8 @@ function conditionsOf({ cluster, system, ...cell }: Cell): Facts {
     ...options,
     ...rules,
   };
-  return Object.fromEntries(Object.entries(all).filter(([name]) => !ignoredOptions.includes(name)));
+  const facts = Object.entries(all).filter(([name]) => !unlistedFields.has(name));
+  return Object.fromEntries(facts.filter(([name]) => clusterOptionTable[name]?.comparison === undefined));
 }
 
 /** Reports the CPU time that the measurement did not get, if it was notable on either side. */

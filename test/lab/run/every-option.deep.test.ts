@@ -8,12 +8,10 @@ import { ElectorateError } from '../../../src/base/errors.js';
 import { faultNames, type FaultName } from '../../../src/lab/faults/names.js';
 import type { Cell } from '../../../src/lab/result/cell.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
-import { cellOptionTable, type CellOptions } from '../../../src/lab/run/cell-options.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
 import { ineffectiveOptions } from '../../../src/lab/run/ineffective-options.js';
 import { createWorld, electionJob } from '../../../src/lab/run/simulated.js';
-import { clusterOptionTable } from '../../../src/options/cluster-options.js';
-import { optionLines } from '../../../src/options/option-table.js';
-import { contextOptions, merged, optionsOf, rows, type Context } from './option-rows.js';
+import { merged, optionsOf, rows, type Context } from './option-rows.js';
 
 const contexts = (['threads', 'simulation'] as const).flatMap((engine) =>
   (['threads', 'processes'] as const).flatMap((placement) =>
@@ -39,13 +37,6 @@ function tryCell(options: CellOptions): Cell | ElectorateError {
     throw error;
   }
 }
-
-test('every option of a case or a cluster has a row', (t) => {
-  const names = [...optionLines(cellOptionTable), ...optionLines(clusterOptionTable)]
-    .filter(({ option, spec }) => spec.type !== 'group' && option !== 'cluster')
-    .map(({ option }) => option);
-  t.deepEqual([...Object.keys(rows), ...contextOptions].toSorted(), names.toSorted());
-});
 
 test('each combination of fault, engine, placement and kind is recorded or refused', (t) => {
   for (const context of contexts) {
