@@ -4,7 +4,8 @@ import test from 'ava';
 import * as electorate from '../../src/index.js';
 import * as lab from '../../src/lab.js';
 import { optionLines } from '../../src/options/option-table.js';
-import { clusterOptionTable } from '../../src/options/cluster-options.js';
+import { clusterOptionTable, optionsWhere } from '../../src/options/cluster-options.js';
+import { resolveReplicaOptions } from '../../src/replica/options.js';
 import { buildReference } from '../../tools/reference/pages.js';
 
 const { pages, undocumented } = buildReference();
@@ -39,10 +40,25 @@ test('the reference has a section for every method of Cluster and Replica', (t) 
 });
 
 test('the generator has resolved every type', (t) => {
-  for (const text of Object.values(pages)) t.notRegex(text, /\| `any` \|/u);
+  for (const text of Object.values(pages)) t.notRegex(text, /\| `any` \||ResolvedOptions<\{/u);
 });
 
 test('the reference lists every cluster option', (t) => {
   for (const { option } of optionLines(clusterOptionTable))
     t.true(committed('options.md').includes(`| \`${option}?\` |`), option);
+});
+
+test('regression: the reference prints every overload under one heading, and no implementation', (t) => {
+  const page = pages['api.md'] ?? '';
+  t.deepEqual(page.match(/^(?:async )?heal\(.*\)/gmu), ['heal(fault: Fault)', 'heal(id?: string)', 'heal()']);
+  t.is(page.split('#### `Cluster.heal`').length, 2);
+});
+
+test('regression: the reference offers a replica no option that it refuses', (t) => {
+  const [section = ''] = /### ReplicaOptions.*?\n##/su.exec(pages['options.md'] ?? '') ?? [];
+  const offered: readonly string[] = section.match(/(?<=^\| `)\w+(?=\?`)/gmu) ?? [];
+  const required = { id: 'a', group: 'g', members: { a: '127.0.0.1:1' }, dataDir: 'unused' };
+  for (const name of offered)
+    t.notThrows(() => resolveReplicaOptions({ ...required, [name]: undefined }), name);
+  for (const name of optionsWhere('replica', true)) t.true(offered.includes(name), name);
 });

@@ -6,7 +6,7 @@ import type { Field, Item, Member } from './public-api.js';
 export function renderItem(item: Item, links: readonly string[]): string {
   return paragraphs([
     `### ${item.name}`,
-    renderMember(item),
+    ...[item, ...item.overloads].map(renderMember),
     item.variants.some(({ fields }) => fields.length > 0)
       ? paragraphs(item.variants.flatMap((variant) => [`#### ${code(variant.name)}`, renderMember(variant)]))
       : table(
@@ -14,8 +14,9 @@ export function renderItem(item: Item, links: readonly string[]): string {
           item.variants.map(({ name, doc }) => [code(name), inlineDoc(doc)]),
         ),
     links.length === 0 ? '' : `Related types: ${links.join(', ')}.`,
-    ...item.methods.flatMap((method) => [
-      `#### ${code(`${item.name}.${method.name}`)}`,
+    ...item.methods.flatMap((method, at) => [
+      // Overloads share a heading.
+      method.name === item.methods[at - 1]?.name ? '' : `#### ${code(`${item.name}.${method.name}`)}`,
       renderMember(method),
     ]),
   ]);
@@ -73,7 +74,8 @@ function inlineDoc(doc: Doc): string {
     .replaceAll(/\s+/gu, ' ');
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+/** Renders a table, or nothing if it has no rows. */
+export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
   return [head, head.map(() => '---'), ...rows]
     .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)

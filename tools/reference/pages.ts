@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { loadProgram } from '../../src/cli/program.js';
-import { paragraphs, renderDoc, renderItem } from './markdown.js';
+import { clusterOptionTable } from '../../src/options/cluster-options.js';
+import { paragraphs, renderDoc, renderItem, table } from './markdown.js';
 import { PublicApi, type Item } from './public-api.js';
 
 const program = await loadProgram(() => true);
@@ -115,7 +116,22 @@ function collectSections(): Section[] {
       items: items.toSorted((a, b) => a.name.localeCompare(b.name, 'en')),
     };
   });
-  return [...sections, ...supporting, options];
+  return [...sections, ...supporting, options, placesSection()];
+}
+
+/** Tabulates the field `applies` of the cluster options. */
+function placesSection(): Section {
+  const words = { true: 'yes', false: 'refused', warn: 'warning' };
+  const rows = Object.entries(clusterOptionTable).flatMap(([name, { applies }]) => {
+    if (applies === 'everywhere') return [];
+    const { replica, hosts, simulation, simulatedCase } = applies;
+    return [[`\`${name}\``, ...[replica, hosts, simulation, simulatedCase].map((each) => words[`${each}`])]];
+  });
+  const introduction = paragraphs([
+    'Clusters and cases always accept the default value. Only `Cluster.start` takes the cluster options `engine` and `audit`, and a replica has its own `dataDir`. Options without a row apply everywhere.',
+    table(['Option', 'Replica', 'With `hosts`', 'Simulated cluster', 'Simulated benchmark case'], rows),
+  ]);
+  return { page: 'options.md', title: 'Where cluster options apply', introduction, items: [] };
 }
 
 /** Returns a Markdown link to each item. GitHub numbers the anchors of repeated headings. */
@@ -136,7 +152,9 @@ function linksOf(sections: readonly Section[]): Map<Item['symbol'], string> {
 function undocumentedIn(item: Item): string[] {
   // A variant that only names another type is described by that type.
   const variants = item.variants.filter(({ name }) => !/^[A-Z]/u.test(name));
-  const members = [...item.fields, ...item.methods, ...variants].filter(({ doc }) => doc.text === '');
+  const members = [...item.fields, ...item.overloads, ...item.methods, ...variants].filter(
+    ({ doc }) => doc.text === '',
+  );
   return [...(item.doc.text === '' ? [item.name] : []), ...members.map(({ name }) => `${item.name}.${name}`)];
 }
 

@@ -22,6 +22,9 @@ export interface Field {
 /** A top-level function, class, constant or type. */
 export interface Item extends Member {
   readonly symbol: ts.Symbol;
+  /** The signatures of a function after its first. */
+  readonly overloads: readonly Member[];
+  /** Each overload of a method is an entry of its own. */
   readonly methods: readonly Member[];
   readonly variants: readonly Member[];
   /** The types of this package that the item mentions. */
@@ -69,7 +72,7 @@ export class PublicApi {
   }
 
   describe(symbol: ts.Symbol): Item {
-    const [node] = symbol.declarations ?? [];
+    const [node, ...others] = symbol.declarations ?? [];
     if (node === undefined) throw new Error(`${symbol.name} has no declaration`);
     this.#references = new Set();
     const item = {
@@ -79,6 +82,9 @@ export class PublicApi {
       references: this.#references,
       signature: '',
       fields: [],
+      overloads: others
+        .filter((other) => ts.isFunctionDeclaration(other) && !this.#implementsOverloads(other))
+        .map((other) => this.#memberOf(other)),
       methods: [],
       variants: [],
     };
@@ -110,22 +116,20 @@ export class PublicApi {
 
   #methodsOf(node: ts.ClassDeclaration | ts.InterfaceDeclaration, type: ts.Type): Member[] {
     const inherited = type.getProperties().flatMap((property) => property.declarations ?? []);
-    return (
-      [...new Set<ts.Declaration>([...node.members, ...inherited])]
-        .filter((member) => ts.isFunctionLike(member) && !ts.isIndexSignatureDeclaration(member))
-        .filter(isPublic)
-        // The first overload documents a method.
-        .filter(
-          (member, at, all) =>
-            member.name === undefined || member.name.getText() !== all[at - 1]?.name?.getText(),
-        )
-        .map((member) => ({
-          name: ts.getNameOfDeclaration(member)?.getText() ?? 'constructor',
-          signature: this.#signatureOf(member),
-          doc: docOf(member),
-          fields: [],
-        }))
-    );
+    return [...new Set<ts.Declaration>([...node.members, ...inherited])]
+      .filter((member) => ts.isFunctionLike(member) && !ts.isIndexSignatureDeclaration(member))
+      .filter((member) => isPublic(member) && !this.#implementsOverloads(member))
+      .map((member) => this.#memberOf(member));
+  }
+
+  #memberOf(node: ts.Declaration): Member {
+    const name = ts.getNameOfDeclaration(node)?.getText() ?? 'constructor';
+    return { name, signature: this.#signatureOf(node), doc: docOf(node), fields: [] };
+  }
+
+  /** Callers cannot use the signature of such a declaration. */
+  #implementsOverloads(node: ts.Declaration): boolean {
+    return ts.isFunctionLike(node) && this.#checker.isImplementationOfOverload(node) === true;
   }
 
   /** Returns no variants if the union is simple enough to print as it is written. */
@@ -164,12 +168,13 @@ export class PublicApi {
         name: `${path}${isOptional ? '?' : ''}`,
         doc: node ? docOf(node) : { text: '', tags: [] },
       };
+      if (field.doc.tags.some(({ name }) => name === 'deprecated')) return [];
       const own = this.#checker.getTypeOfSymbol(property);
       const written = node && (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node)) && node.type;
       if (written) return this.#writtenField(field, path, written);
       // The type of an option is computed from its table entry.
-      const group = (own.isUnion() ? own.types : [own]).find(
-        (part) => this.#isPlainObject(part) && /Options/u.test(part.aliasSymbol?.name ?? ''),
+      const group = (own.isUnion() ? own.types : [own]).find((part) =>
+        /^(?:OptionsOf|ResolvedOptions)$/u.test(part.aliasSymbol?.name ?? ''),
       );
       const text = this.#inferredText(own, group);
       return [
