@@ -27,6 +27,7 @@ import type { Store, StoreBatch, StoredState } from '../../src/storage/store.js'
 import { SharedCounters } from '../../src/actor/shared-counters.js';
 import type { EventLoop } from '../../src/base/time/event-loop.js';
 import { createBurdens } from '../../src/actor/burdens/burdens.js';
+import type { NodeSettings } from '../../src/supervision/node-thread.js';
 import { nothing } from '../storage/stores.js';
 import { SteppedLoop } from './stepped-loop.js';
 
@@ -41,6 +42,25 @@ export const slow: CoreOptions = coreOptions({
   successorSlotMs: 4,
   rules: { ...standardRules, promptStart: false, restartWait: false },
 });
+
+/** The settings of n1 in a group of three, with a new store in memory. */
+export function nodeSettings(): NodeSettings {
+  return {
+    id: asNodeId('n1'),
+    group: 'group',
+    incarnation: 1,
+    roster,
+    configuration: { voters: roster, oldVoters: null, learners: [] },
+    options: slow,
+    seed: 1,
+    store: { kind: 'memory', journal: createJournal() },
+    stateMachine: null,
+    stateMachineTimeoutMs: 20_000,
+    snapshotAfter: 10_000,
+    mailbox: { control: 100, data: 100 },
+    voteLog: null,
+  };
+}
 
 export interface TestNode {
   readonly init: NodeInit;
@@ -85,19 +105,7 @@ function prepare(changes: Partial<NodeInit>): { init: NodeInit; ports: Ports } {
   const [raft, control, event] = [new MessageChannel(), new MessageChannel(), new MessageChannel()];
   const request = new MessageChannel();
   const init: NodeInit = {
-    id: asNodeId('n1'),
-    group: 'group',
-    incarnation: 1,
-    roster,
-    configuration: { voters: roster, oldVoters: null, learners: [] },
-    options: slow,
-    seed: 1,
-    store: { kind: 'memory', journal: createJournal() },
-    stateMachine: null,
-    stateMachineTimeoutMs: 20_000,
-    snapshotAfter: 10_000,
-    mailbox: { control: 100, data: 100 },
-    voteLog: null,
+    ...nodeSettings(),
     hangGate: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
     counters: SharedCounters.allocate(),
     raftPort: raft.port2,

@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { tmpdirVariable } from '../../src/base/files/files.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { main, type Ended } from './electorate.js';
+import { replace } from '../support/replace.js';
 
 interface Circumstances {
   /** Variables that the command sees in addition to those of this process. */
@@ -63,17 +64,6 @@ export async function inProcess(
     for (const restore of restores) restore();
     isRunning = false;
   }
-}
-
-/** Sets properties, and returns a function that restores them. */
-export function replace(holder: object, values: object): () => void {
-  const before = Object.keys(values).map((key) => [key, key in holder, Reflect.get(holder, key)] as const);
-  Object.assign(holder, values);
-  return () => {
-    for (const [key, existed, value] of before)
-      if (existed) Reflect.set(holder, key, value);
-      else Reflect.deleteProperty(holder, key);
-  };
 }
 
 /** Returns a function that undoes what a command does to the listeners of this process. */

@@ -6,8 +6,8 @@ import type { ClusterEvent } from '../../src/supervision/events.js';
 import { startFeed } from '../../src/live/feed.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { isReplicationEvent, type TimelineEvent } from '../../src/live/browser/timeline.js';
-import { replace } from '../cli/in-process.js';
 import { fakeCluster } from './fake-cluster.js';
+import { replace } from '../support/replace.js';
 
 /**
  * Returns the timeline events produced by these events of `n1` followed by its status. Further batches work the same

@@ -13,9 +13,9 @@ import { Cluster, startWith } from '../../src/cluster/cluster.js';
 import type { TimelineEvent } from '../../src/live/browser/timeline.js';
 import { livePage } from '../../src/live/page.js';
 import { openBrowser } from '../../src/live/open-browser.js';
-import { replace } from '../cli/in-process.js';
 import { eventually, quick, temporaryFolder } from '../cluster/support.js';
 import { seeded } from '../support/seeded.js';
+import { replace } from '../support/replace.js';
 
 const html = await livePage(methodsOf({}));
 

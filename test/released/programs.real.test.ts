@@ -11,6 +11,7 @@ import { requireIdentity } from '../../src/data-dir/identity.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { collectWarnings } from '../cluster/warnings.js';
 import { freePorts } from '../network/support.js';
+import { replace } from '../support/replace.js';
 
 /** The package as a user gets it. A literal would make the compiler read its own output. */
 const installed = (await import(String('electorate'))) as { readonly Cluster: typeof Cluster };
@@ -73,13 +74,7 @@ test.serial('regression: an added node refuses a foreign folder in the temporary
 });
 
 function moveTemporaryFolder(t: ExecutionContext, path: string): void {
-  const name = process.platform === 'win32' ? 'TEMP' : 'TMPDIR';
-  const before = process.env[name];
-  process.env[name] = path;
-  t.teardown(() => {
-    if (before === undefined) delete process.env[name];
-    else process.env[name] = before;
-  });
+  t.teardown(replace(process.env, { TMPDIR: path, TEMP: path }));
 }
 
 // Release 41f75d43 kept the default timeout whatever `maxValueBytes` was, so a longer one causes a warning.

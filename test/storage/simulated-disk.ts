@@ -3,8 +3,8 @@
  * and stand for the page cache. Flushes are only recorded.
  */
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
+import { replace } from '../support/replace.js';
 
 /** After `kill`, no later change takes effect. After `error`, only the one call fails. */
 export interface Fault {
@@ -34,15 +34,13 @@ export class SimulatedDisk {
     [this.#fault, this.#steps] = [fault, 0];
     const { openSync, closeSync, writeSync, fdatasyncSync, fsyncSync, renameSync, rmSync } = fs;
     const real = { openSync, closeSync, writeSync, fdatasyncSync, fsyncSync, renameSync, rmSync };
-    Object.assign(fs, this.#replacements(real));
-    syncBuiltinESMExports();
+    const restore = replace(fs, this.#replacements(real));
     try {
       act();
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
     } finally {
-      Object.assign(fs, real);
-      syncBuiltinESMExports();
+      restore();
     }
     return fault !== null && this.#steps > fault.step;
   }

@@ -4,36 +4,19 @@ import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { NodeThread, type NodeSettings, type NodeThreadListener } from '../../src/supervision/node-thread.js';
-import { asNodeId } from '../../src/raft/brands.js';
-import { createJournal } from '../../src/storage/memory-store.js';
 import type { Delivery } from '../../src/actor/node-ports.js';
 import type { ToHosted } from '../../src/cluster/hosts/hosted-messages.js';
 import { NodeProcess } from '../../src/cluster/hosts/node-process.js';
 import { lowerPriority } from '../../src/supervision/priority.js';
 import { acceptedByWorkers } from '../../src/base/process/node-flags.js';
 import { Cluster } from '../../src/cluster/cluster.js';
-import { slow } from '../actor/harness.js';
+import { nodeSettings } from '../actor/harness.js';
 import { heartbeat } from '../actor/messages.js';
 import { eventually, quick } from '../cluster/support.js';
 import { testRequiring } from '../support/requirements.js';
 
-const roster = ['n1', 'n2', 'n3'].map(asNodeId);
 /** The quota of one sender is 10 messages in each lane. */
-const settings: NodeSettings = {
-  id: asNodeId('n1'),
-  group: 'group',
-  incarnation: 1,
-  roster,
-  configuration: { voters: roster, oldVoters: null, learners: [] },
-  options: slow,
-  seed: 1,
-  store: { kind: 'memory', journal: createJournal() },
-  stateMachine: null,
-  stateMachineTimeoutMs: 20_000,
-  snapshotAfter: 10_000,
-  mailbox: { control: 80, data: 80 },
-  voteLog: null,
-};
+const settings: NodeSettings = { ...nodeSettings(), mailbox: { control: 80, data: 80 } };
 const ignoring: NodeThreadListener = {
   onOutgoing: () => {},
   onMembers: () => {},

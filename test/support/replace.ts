@@ -1,27 +1,28 @@
-/** Replaces built-in functions for the length of one serial test. */
+/** Replaces functions and values that the whole process shares, for a serial test or a synchronous call. */
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 
-/** Replaces a function of a built-in module or object until the test ends. Named imports get the fake too. */
-export function replace(
-  t: ExecutionContext,
-  api: object,
-  name: string,
-  fake: (...all: unknown[]) => unknown,
-): void {
-  const real: unknown = Reflect.get(api, name);
-  const set = (value: unknown): void => {
-    Reflect.set(api, name, value);
+/**
+ * Sets properties, and returns a function that restores them, as for `t.teardown`. The named imports of a built-in
+ * module get the new values too.
+ */
+export function replace(holder: object, values: object): () => void {
+  const before = Object.keys(values).map((key) => [key, key in holder, Reflect.get(holder, key)] as const);
+  Object.assign(holder, values);
+  syncBuiltinESMExports();
+  return () => {
+    for (const [key, existed, value] of before)
+      if (existed) Reflect.set(holder, key, value);
+      else Reflect.deleteProperty(holder, key);
     syncBuiltinESMExports();
   };
-  set(fake);
-  t.teardown(() => set(real));
 }
 
 /** Ends every sleep at once, for code that counts its retries and reads no clock. */
 export function skipSleeps(t: ExecutionContext): void {
-  replace(t, Atomics, 'wait', () => 'timed-out');
-  replace(t, Atomics, 'waitAsync', () => ({ async: false, value: 'timed-out' }));
-  replace(t, timers, 'setTimeout', async () => {});
+  t.teardown(
+    replace(Atomics, { wait: () => 'timed-out', waitAsync: () => ({ async: false, value: 'timed-out' }) }),
+  );
+  t.teardown(replace(timers, { setTimeout: async () => {} }));
 }

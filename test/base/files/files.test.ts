@@ -10,11 +10,15 @@ import { replace, skipSleeps } from '../../support/replace.js';
 /** Makes the next calls of a function fail with these codes, one each. */
 function refuse(t: ExecutionContext, api: object, name: string, codes: string[]): void {
   const real = Reflect.get(api, name) as (...all: unknown[]) => unknown;
-  replace(t, api, name, (...all) => {
-    const code = codes.shift();
-    if (code !== undefined) throw Object.assign(new Error(code), { code });
-    return real(...all);
-  });
+  t.teardown(
+    replace(api, {
+      [name]: (...all: unknown[]) => {
+        const code = codes.shift();
+        if (code !== undefined) throw Object.assign(new Error(code), { code });
+        return real(...all);
+      },
+    }),
+  );
 }
 
 // Directories that a virtual machine shares with its host behave like this.
@@ -69,11 +73,15 @@ test.serial('a background write succeeds where folders cannot be flushed', async
 
 test.serial('a folder on a drive that does not exist is refused instead of searched for ever', (t) => {
   let checks = 0;
-  replace(t, fs, 'existsSync', () => {
-    checks += 1;
-    if (checks > 1000) throw new Error('the search does not end');
-    return false;
-  });
+  t.teardown(
+    replace(fs, {
+      existsSync: () => {
+        checks += 1;
+        if (checks > 1000) throw new Error('the search does not end');
+        return false;
+      },
+    }),
+  );
   refuse(t, fs, 'mkdirSync', ['ENOENT']);
   t.throws(() => makeFolder(join('no', 'drive')), { code: 'ENOENT' });
 });

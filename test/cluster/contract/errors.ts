@@ -17,9 +17,9 @@ export function testErrors(options: ClusterOptions): void {
         [crypto, 'randomUUID', 'same'],
         [crypto, 'getRandomValues', [0]],
       ] as const)
-        replace(t, api, name, () => called.push(name) && value);
-      replace(t, Date, 'now', () => 0);
-      replace(t, performance, 'now', () => 0);
+        t.teardown(replace(api, { [name]: () => called.push(name) && value }));
+      t.teardown(replace(Date, { now: () => 0 }));
+      t.teardown(replace(performance, { now: () => 0 }));
       await using cluster = await Cluster.start({ ...options, seed: undefined, store: 'disk' });
       const node = cluster.node((await cluster.settle()).id);
       const [status, log, all] = await Promise.all([

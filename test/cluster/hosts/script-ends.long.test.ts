@@ -8,6 +8,7 @@ import { Cluster } from '../../../src/cluster/cluster.js';
 import { childrenOf, groupOf } from '../../lab/processes.js';
 import { testRequiring } from '../../support/requirements.js';
 import { eventually, temporaryFolder } from '../support.js';
+import { replace } from '../../support/replace.js';
 
 const withProcesses = testRequiring('posix').serial;
 const library = new URL('../../../src/index.js', import.meta.url).href;
@@ -95,9 +96,7 @@ withProcesses('a host that is killed while its node hangs leaves nothing', async
   const address = (): string => /127\.0\.0\.1:\d+/u.exec(output)?.[0] ?? '';
   await eventually(async () => address() !== '');
   // The cluster finds the host's secret in the temporary folder.
-  const { TMPDIR } = process.env;
-  t.teardown(() => (TMPDIR === undefined ? delete process.env['TMPDIR'] : (process.env['TMPDIR'] = TMPDIR)));
-  process.env['TMPDIR'] = folder.path;
+  t.teardown(replace(process.env, { TMPDIR: folder.path }));
   {
     await using cluster = await Cluster.start({ nodes: 2, hosts: [address()] });
     await cluster.hang('n1');

@@ -176,7 +176,7 @@ for (const order of ['quota+freeze', 'freeze+quota']) {
 /** Tries a quota as a command does before its run. The fake kernel needs no real watchdog. */
 async function tryQuota(t: ExecutionContext, machine: Machine): Promise<string | null> {
   const watchdog = { holdCgroup() {}, releaseCgroup() {}, async [Symbol.asyncDispose]() {} };
-  replace(t, Watchdog, 'start', async () => watchdog);
+  t.teardown(replace(Watchdog, { start: async () => watchdog }));
   return await refusalOf('cpu', (group) => group.limit(50, 100), machine);
 }
 

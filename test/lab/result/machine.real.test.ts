@@ -28,8 +28,11 @@ test.serial('a machine loaded by other processes is reported as busy', async (t)
 test.serial('steal time does not count as the load of other programs', async (t) => {
   const read = readFileSync;
   let ticks = 0;
-  replace(t, fs, 'readFileSync', (...all) =>
-    all[0] === '/proc/stat' ? `cpu  0 0 0 0 0 0 0 ${(ticks += 1000)} 0 0` : Reflect.apply(read, fs, all),
+  t.teardown(
+    replace(fs, {
+      readFileSync: (...all: unknown[]) =>
+        all[0] === '/proc/stat' ? `cpu  0 0 0 0 0 0 0 ${(ticks += 1000)} 0 0` : Reflect.apply(read, fs, all),
+    }),
   );
   t.is((await observeMachine()).busy, 0);
 });

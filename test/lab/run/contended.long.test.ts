@@ -2,10 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
-import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
+import test from 'ava';
 import { isWon } from '../../../src/lab/result/election.js';
 import type { Run } from '../../../src/lab/result/run.js';
 import type { Result } from '../../../src/lab/result/result.js';
@@ -15,6 +14,7 @@ import type { ClusterOptions } from '../../../src/options/cluster-options.js';
 import { eventually, temporaryFolder } from '../../cluster/support.js';
 import { childrenOf, runsOf, watchdogsOf } from '../processes.js';
 import { isThere } from '../../contention/process-state.js';
+import { replace } from '../../support/replace.js';
 
 type StressOptions = NonNullable<Parameters<typeof stress>[0]>;
 
@@ -88,23 +88,13 @@ test.serial('a run whose process is killed in the middle has failed, and the nex
   t.deepEqual(run.filter(isThere), []);
 });
 
-/** Sets the temporary directory of this process and its children until the test ends. */
-function keepTemporaryFilesIn(folder: string, t: ExecutionContext): void {
-  const before = process.env['TMPDIR'];
-  process.env['TMPDIR'] = folder;
-  t.teardown(() => {
-    if (before === undefined) delete process.env['TMPDIR'];
-    else process.env['TMPDIR'] = before;
-  });
-}
-
 for (const isCalledOff of [false, true]) {
   const title = `a run${isCalledOff ? ' that is called off and' : ''} whose folder does not go is told`;
   test.serial(`${title}, and the experiment ends with the remaining results`, async (t) => {
     await using folder = await temporaryFolder();
     const temporary = join(folder.path, 'temporary');
     await mkdir(temporary);
-    keepTemporaryFilesIn(temporary, t);
+    t.teardown(replace(process.env, { TMPDIR: temporary }));
     let kept = 0;
     const controller = new AbortController();
     const running = stress(short, {
@@ -124,7 +114,7 @@ for (const isCalledOff of [false, true]) {
 
 test.serial('aborting in the middle of a run returns the runs so far and leaks nothing', async (t) => {
   await using folder = await temporaryFolder();
-  keepTemporaryFilesIn(folder.path, t);
+  t.teardown(replace(process.env, { TMPDIR: folder.path }));
   const controller = new AbortController();
   const running = stress(burning, { signal: controller.signal });
   const run = await burningRun(process.pid);
@@ -163,14 +153,8 @@ test.serial('killing the command also kills its run and that run’s children', 
 });
 
 test.serial('a run takes the CPU count from its command, because a quota changes its own', async (t) => {
-  const { availableParallelism } = os;
-  t.teardown(() => {
-    os.availableParallelism = availableParallelism;
-    syncBuiltinESMExports();
-  });
-  const cores = availableParallelism() + 1;
-  os.availableParallelism = () => cores;
-  syncBuiltinESMExports();
+  const cores = os.availableParallelism() + 1;
+  t.teardown(replace(os, { availableParallelism: () => cores }));
   const cell = { contention: 'burners:1x+main:1/100', durationMs: 500, cluster: { ...cluster, nodes: 1 } };
   const [run] = runsIn(await runExperiment('stress', [cell]));
   t.regex(run?.evidence ?? '', new RegExp(`^burners:${cores}\\b`, 'u'));

@@ -1,6 +1,5 @@
 /** A whole log appears and disappears in one step. */
 import fs, { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import test from 'ava';
 import { maxBatchBytes } from '../../../src/raft/log.js';
@@ -9,6 +8,7 @@ import { readLog } from '../../../src/storage/wal/read-log.js';
 import { testRequiring } from '../../support/requirements.js';
 import { freshFolder } from '../folders.js';
 import { baseAt, command, nothing, owner, vote } from '../stores.js';
+import { replace } from '../../support/replace.js';
 
 test('a log is created with all its content in place of an incomplete one, and removed without a trace', (t) => {
   const path = freshFolder(t);
@@ -31,23 +31,23 @@ testRequiring('posix')(
     const path = join(freshFolder(t), 'n1');
     mkdirSync(path);
     const steps: string[] = [];
-    const { fsyncSync, renameSync } = fs;
-    fs.fsyncSync = (descriptor) => {
-      const folder = [path, dirname(path)].find(
-        (each) => statSync(each).ino === fs.fstatSync(descriptor).ino,
-      );
-      if (folder !== undefined) steps.push(folder === path ? 'flush store' : 'flush parent');
-    };
-    fs.renameSync = (from, to) => {
-      if (basename(String(to)) === 'wal') steps.push('rename');
-      renameSync(from, to);
-    };
-    syncBuiltinESMExports();
+    const { renameSync } = fs;
+    const restore = replace(fs, {
+      fsyncSync(descriptor: number) {
+        const folder = [path, dirname(path)].find(
+          (each) => statSync(each).ino === fs.fstatSync(descriptor).ino,
+        );
+        if (folder !== undefined) steps.push(folder === path ? 'flush store' : 'flush parent');
+      },
+      renameSync(from: string, to: string) {
+        if (basename(to) === 'wal') steps.push('rename');
+        renameSync(from, to);
+      },
+    });
     try {
       createLog(path, { ...owner, ...nothing, mark: 0 });
     } finally {
-      Object.assign(fs, { fsyncSync, renameSync });
-      syncBuiltinESMExports();
+      restore();
     }
     t.deepEqual(steps, ['flush parent', 'rename', 'flush store']);
   },
