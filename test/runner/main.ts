@@ -4,9 +4,10 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, relative } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join, relative, resolve } from 'node:path';
 import { testEnvironment } from './environment.js';
 import { tierOf, tiers, type Tier } from './tiers.js';
 
@@ -29,9 +30,14 @@ const avaScript = join(createRequire(import.meta.url).resolve('ava'), '../cli.mj
 const joined = `dist/test/joined/${process.pid}`;
 const counts = { passed: 0, failed: 0, skipped: 0 };
 const files = filesOf(process.argv.slice(2));
-process.on('exit', () => rmSync(joined, { recursive: true, force: true }));
+/** The temporary folder of the tests. An interrupted test does not remove its own files. */
+const temporary = mkdtempSync(resolve(tmpdir(), 'tests-'));
+process.on('exit', () => {
+  for (const path of [joined, temporary]) rmSync(path, { recursive: true, force: true, maxRetries: 5 });
+});
 // Ctrl-C reaches AVA too, which then names the pending tests and fails.
 process.once('SIGINT', () => (counts.failed += 1));
+process.once('SIGTERM', () => (counts.failed += 1));
 await Promise.all(jobsOf(files).map(run));
 if (counts.passed + counts.failed === 0) console.log('No test ran.');
 console.log(summaryOf(counts));
@@ -89,12 +95,14 @@ async function run({ name, args }: Job, index: number): Promise<void> {
   writeFileSync(report, '');
   const startMs = performance.now();
   const ava = spawn(process.execPath, [avaScript, '--no-color', ...args], {
-    env: { ...testEnvironment(process.env), TEST_REPORT: report },
+    env: { ...testEnvironment(process.env), TEST_REPORT: report, TMPDIR: temporary, TEMP: temporary },
     stdio: ['ignore', 'pipe', 'pipe'],
     // AVA drops its own timeout for good if that expires within a test's `t.timeout`. On SIGINT it names what hangs.
     timeout: (name.includes('long') ? 90 : 40) * 60_000,
     killSignal: 'SIGINT',
   });
+  // AVA ends its workers only on SIGINT.
+  process.on('SIGTERM', () => ava.kill('SIGINT'));
   let output = '';
   for (const stream of [ava.stdout, ava.stderr])
     stream.setEncoding('utf8').on('data', (text) => (output += text));

@@ -1,15 +1,22 @@
 /** Runs `npm test` on small made-up projects. */
-import { execFile } from 'node:child_process';
-import { cpSync, writeFileSync } from 'node:fs';
+import { execFile, type ChildProcess } from 'node:child_process';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { temporaryFolder } from '../cluster/support.js';
+import { eventually, temporaryFolder } from '../cluster/support.js';
+import { isThere } from '../contention/process-state.js';
 import { linkPackages } from '../support/packages.js';
+import { testRequiring } from '../support/requirements.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-async function runWith(files: Record<string, string>, args: string[] = [], env = {}) {
+async function runWith(
+  files: Record<string, string>,
+  args: string[] = [],
+  env = {},
+  meanwhile?: (runner: ChildProcess) => Promise<void>,
+) {
   await using project = await temporaryFolder();
   for (const path of ['ava.config.mjs', 'package.json', 'dist/test/runner'])
     cpSync(join(root, path), join(project.path, path), {
@@ -19,14 +26,17 @@ async function runWith(files: Record<string, string>, args: string[] = [], env =
   linkPackages(project.path);
   for (const [name, code] of Object.entries(files))
     writeFileSync(join(project.path, `dist/test/${name}.test.js`), `import test from 'ava';\n${code}`);
-  return await new Promise<{ code: unknown; output: string }>((resolve) => {
-    execFile(
+  const ended = await new Promise<{ code: unknown; output: string }>((resolve, reject) => {
+    const runner = execFile(
       process.execPath,
       ['dist/test/runner/main.js', ...args],
       { cwd: project.path, env: { ...process.env, ...env } },
       (error, out, err) => resolve({ code: error?.code ?? 0, output: out + err }),
     );
+    meanwhile?.(runner).catch(reject);
   });
+  const joined = join(project.path, 'dist/test/joined');
+  return { ...ended, generated: existsSync(joined) ? readdirSync(joined) : [] };
 }
 
 test('a run prints its failures, its skipped tests and a summary, and leaves the other tiers out', async (t) => {
@@ -97,3 +107,29 @@ test('a run in which no test ran fails', async (t) => {
   t.is(code, 1);
   t.regex(output, /No test ran/u);
 });
+
+testRequiring('posix')(
+  'regression: SIGTERM fails the run, and leaves no process of AVA and no folder',
+  async (t) => {
+    await using temporary = await temporaryFolder();
+    await using notes = await temporaryFolder();
+    const pids = join(notes.path, 'pids');
+    writeFileSync(pids, '');
+    const waits = `import { mkdtempSync, writeFileSync } from 'node:fs';
+    import { tmpdir } from 'node:os';
+    test('waits', () => {
+      mkdtempSync(tmpdir() + '/left-');
+      writeFileSync(process.env.PIDS, process.pid + ' ' + process.ppid);
+      return new Promise((resolve) => setTimeout(resolve, 60_000));
+    });`;
+    const env = { TMPDIR: temporary.path, PIDS: pids };
+    const { code, output, generated } = await runWith({ 'a.smoke': waits }, [], env, (runner) =>
+      eventually(async () => readFileSync(pids, 'utf8') !== '').finally(() => runner.kill('SIGTERM')),
+    );
+    t.deepEqual([...generated, ...readdirSync(temporary.path)], []);
+    // AVA kills its worker without waiting for it.
+    await eventually(async () => !readFileSync(pids, 'utf8').split(' ').map(Number).some(isThere));
+    t.is(code, 1);
+    t.regex(output, /pending[^]*waits/u);
+  },
+);
