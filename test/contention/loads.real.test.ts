@@ -2,6 +2,7 @@
 import { pbkdf2 } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
@@ -15,8 +16,9 @@ import { Cluster } from '../../src/cluster/cluster.js';
 import { readContention } from '../../src/contention/contentions.js';
 import { startContention } from '../../src/contention/start-contention.js';
 import { PressureWatch } from '../../src/contention/watch-pressure.js';
-import { eventually, quick } from '../cluster/support.js';
+import { eventually, quick, valuesAt } from '../cluster/support.js';
 import { testRequiring } from '../support/requirements.js';
+import { replace } from '../support/replace.js';
 
 /** Counts what keeps the process alive. A load's timer does that through a port, so that fake timers cannot stop it. */
 function timersLeft(): number {
@@ -35,10 +37,13 @@ test.serial('a load repeats until it is stopped, and never runs afterwards', asy
 });
 
 test('an abort during a pause ends the load at once', async (t) => {
+  const load = repeat({ forMs: 1, everyMs: 60_000, random: false }, 1, () => t.fail('the load ran'));
   const controller = new AbortController();
   const waiting = passed(60_000, controller.signal);
   controller.abort();
-  t.false(await waiting);
+  // Both end before the next turn of the event loop, so neither has waited for a timer.
+  t.false(await Promise.race([waiting, setImmediate('still waiting')]));
+  t.is(await Promise.race([load.end(), setImmediate('still running')]), undefined);
   t.true(await passed(0, new AbortController().signal));
 });
 
@@ -130,6 +135,26 @@ test.serial('an unresponsive node is sent only a bounded number of proposals', a
   await t.notThrowsAsync(flood.end(), 'what was under way is called off');
   t.is(timersLeft(), timersBefore, 'there is no further beat');
 });
+
+test.serial(
+  'regression: a flood captures no call site for its proposals, unlike a public call',
+  async (t) => {
+    await using cluster = await Cluster.start({ ...quick, nodes: 1 });
+    const { id } = await cluster.waitForLeader();
+    const capture = Error.captureStackTrace;
+    let sites = 0;
+    const captureStackTrace: typeof capture = (site, callee) => {
+      if (callee?.name === 'propose') sites += 1;
+      capture(site, callee);
+    };
+    t.teardown(replace(Error, { captureStackTrace }));
+    await cluster.node(id).propose('public');
+    t.is(sites, 1);
+    const flood = await startContention(readContention('flood:0.1x'), cluster, { leader: id, seed: 1 });
+    await eventually(async () => (await valuesAt(cluster, id)).includes('flood')).finally(() => flood.end());
+    t.is(sites, 1);
+  },
+);
 
 test.serial('a full thread pool shows in the evidence, and hashes are replaced until the end', async (t) => {
   const load = fillThreadPool(8);

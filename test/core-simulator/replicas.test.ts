@@ -219,6 +219,9 @@ test('a sole voter whose store records no lease waits for one timeout, once', (t
   t.is(Math.floor(group.msUntilActs(n1) / T), 1);
   group.run(T);
   t.is(group.writtenMs(n1), 0);
+  t.is(group.acting, 'n1@2');
+  group.strike({ type: 'redeploy', node: 0, timeoutMs: T }, T / 10);
+  t.is(group.acting, 'n1@3', 'the next restart does not wait');
 });
 
 for (const count of [1, 2, 3, 5]) {

@@ -1,13 +1,17 @@
 /** Tests remote nodes. Local processes stand in for the other machines. */
+import { createHook } from 'node:async_hooks';
+import { once } from 'node:events';
 import { readdir, writeFile } from 'node:fs/promises';
+import { createServer, type AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { openHost } from '../../../src/cluster/hosts/host.js';
 import { findProcessFolders } from '../../../src/data-dir/process-folder.js';
 import { makeAuthority, makeCredentials } from '../../../src/network/tls/certificates.js';
 import { readCertificate } from '../../../src/network/tls/credentials.js';
 import { eventually, temporaryFolder, valuesAt } from '../support.js';
+import { replace } from '../../support/replace.js';
 
 const anywhere = { host: '127.0.0.1', port: 0 };
 
@@ -30,6 +34,19 @@ async function storesHere(): Promise<string[]> {
   );
   const names = (await Promise.all(hosts.map((folder) => readdir(folder)))).flat();
   return names.filter((name) => name.startsWith('cluster-'));
+}
+
+/** Returns a function that lists the sockets, threads and processes that were created since, and are still open. */
+function watchResources(t: ExecutionContext): () => string[] {
+  const open = new Map<number, string>();
+  const hook = createHook({
+    init(id, type) {
+      if (['TCPWRAP', 'TCPSERVERWRAP', 'WORKER', 'PROCESSWRAP'].includes(type)) open.set(id, type);
+    },
+    destroy: (id) => open.delete(id),
+  }).enable();
+  t.teardown(() => hook.disable());
+  return () => [...open.values()];
 }
 
 test.serial('nodes on two hosts elect a leader, fail over, and restart with their stores', async (t) => {
@@ -80,7 +97,16 @@ test.serial(
     await using others = await temporaryFolder();
     await writeCertificates(folder.path, 'lab', 'one');
     await writeCertificates(others.path, 'lab', 'stranger');
+    await using temporary = await temporaryFolder();
+    t.teardown(replace(process.env, { TMPDIR: temporary.path, TEMP: temporary.path }));
     await using one = await openHost(anywhere, readCertificate(join(folder.path, 'one.pem')), () => {});
+    await using willing = await openHost(anywhere, null, () => {});
+    await using notAHost = createServer((socket) => socket.destroy()).listen(anywhere);
+    await once(notAHost, 'listening');
+    const files = async (): Promise<string[]> =>
+      (await readdir(temporary.path, { recursive: true })).toSorted();
+    const filesBefore = await files();
+    const stillOpen = watchResources(t);
     const start = (options: object): Promise<Cluster> => Cluster.start({ hosts: [one.address], ...options });
     await t.throwsAsync(start({ certificate: join(others.path, 'stranger.pem') }), {
       code: 'startFailed',
@@ -88,10 +114,18 @@ test.serial(
     });
     await t.throwsAsync(start({ certificate: join(folder.path, 'nobody.pem') }), { code: 'invalidOption' });
     await t.throwsAsync(start({}), { code: 'startFailed', message: /without a certificate/u });
-    await t.throwsAsync(start({ hosts: ['127.0.0.1:1'] }), {
+    const address = `127.0.0.1:${(notAHost.address() as AddressInfo).port}`;
+    await t.throwsAsync(start({ hosts: [address] }), {
       code: 'startFailed',
-      message: /127\.0\.0\.1:1/u,
+      message: (text) => text.includes(address),
     });
+    // The cluster must also leave a host that has accepted it.
+    await t.throwsAsync(start({ hosts: [willing.address, one.address] }), {
+      code: 'startFailed',
+      message: /without a certificate/u,
+    });
+    await eventually(async () => stillOpen().length === 0).finally(() => t.deepEqual(stillOpen(), []));
+    t.deepEqual(await files(), filesBefore);
   },
 );
 
