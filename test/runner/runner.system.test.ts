@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { eventually, temporaryFolder } from '../cluster/support.js';
-import { isThere } from '../contention/process-state.js';
+import { isThere, processStates } from '../contention/process-state.js';
 import { linkPackages } from '../support/packages.js';
 import { testRequiring } from '../support/requirements.js';
 
@@ -108,7 +108,7 @@ test('a run in which no test ran fails', async (t) => {
   t.regex(output, /No test ran/u);
 });
 
-testRequiring('posix')(
+testRequiring('posix', processStates)(
   'regression: SIGTERM fails the run, and leaves no process of AVA and no folder',
   async (t) => {
     await using temporary = await temporaryFolder();
