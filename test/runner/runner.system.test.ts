@@ -2,6 +2,7 @@
 import { execFile, type ChildProcess } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { eventually, temporaryFolder } from '../cluster/support.js';
@@ -123,9 +124,11 @@ testRequiring('posix', processStates)(
       return new Promise((resolve) => setTimeout(resolve, 60_000));
     });`;
     const env = { TMPDIR: temporary.path, PIDS: pids };
-    const { code, output, generated } = await runWith({ 'a.smoke': waits }, [], env, (runner) =>
-      eventually(async () => readFileSync(pids, 'utf8') !== '').finally(() => runner.kill('SIGTERM')),
-    );
+    const { code, output, generated } = await runWith({ 'a.smoke': waits }, [], env, async (runner) => {
+      // Three processes start in turn, which on a busy machine takes longer than `eventually` waits.
+      while (runner.exitCode === null && readFileSync(pids, 'utf8') === '') await sleep(20);
+      runner.kill('SIGTERM');
+    });
     t.deepEqual([...generated, ...readdirSync(temporary.path)], []);
     // AVA kills its worker without waiting for it.
     await eventually(async () => !readFileSync(pids, 'utf8').split(' ').map(Number).some(isThere));
