@@ -210,7 +210,7 @@ test('a lagging replica accepts a member that it does not know yet', async (t) =
 
 test('a later release connects if it still offers this protocol, and is otherwise told how to upgrade', async (t) => {
   const [one, two] = await freePorts(2);
-  await using _a = await new End('a', one, membersOf({ a: one, b: two })).open();
+  await using a = await new End('a', one, membersOf({ a: one, b: two })).open();
   using both = new Caller(one, '/control', helloOf('b', two), ['electorate.2', 'electorate.1']);
   t.is(await both.answer, null);
   t.is(both.socket.protocol, 'electorate.1');
@@ -218,6 +218,7 @@ test('a later release connects if it still offers this protocol, and is otherwis
   const refusal = await later.answer;
   t.is(refusal?.reason, 'otherVersion');
   t.regex(refusal?.detail ?? '', /in between/u);
+  t.deepEqual(a.received, []);
 });
 
 test('a member removed and re-added while connecting gets no heartbeat that was queued for its old store', async (t) => {
