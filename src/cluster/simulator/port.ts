@@ -13,6 +13,8 @@ export interface PortHolder {
   instantly(run: () => void): void;
   /** Whether the supervisor is carrying out a call of the script, whose messages then arrive instantly. */
   isServingScript(): boolean;
+  /** Returns true if the thread will send a message of an instant channel later. Only the script's thread does so. */
+  defer?: (send: () => void) => boolean;
 }
 
 type EventListener = (event: { data: unknown; origin: string; stopImmediatePropagation(): void }) => void;
@@ -51,7 +53,10 @@ export class VirtualPort extends EventEmitter {
     const peer = this.#peer;
     transfer(transferList, peer === null ? null : peer.#holder);
     if (peer === null) return;
-    peer.#inbox.push(copyOf(message));
+    const copy = copyOf(message);
+    if (this.#isInstant && this.#holder?.defer?.(() => peer.#inbox.push(copy) && peer.#schedule('wake')))
+      return;
+    peer.#inbox.push(copy);
     if (!this.#isInstant && this.#holder?.isServingScript()) peer.#holder?.instantly(peer.#dispatchAll);
     else peer.#schedule('wake');
   }

@@ -79,6 +79,7 @@ export async function createSimulation(options: ResolvedClusterOptions): Promise
   };
   const platform = new VirtualThread(scheduler, mains);
   const spinGuard = new SpinGuard(platform);
+  platform.defer = (send) => spinGuard.defer(send);
   let isPaced = false;
   const engine: Engine = {
     platform,

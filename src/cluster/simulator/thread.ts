@@ -25,6 +25,7 @@ export class VirtualThread extends EventEmitter implements Platform, Thread, Own
   readonly ports: Set<VirtualPort> = new Set();
   /** While this returns true, the thread runs no task. */
   isHung: () => boolean = () => false;
+  defer?: (send: () => void) => boolean;
   readonly #scheduler: Scheduler;
   readonly #mains: Mains;
   /** Null for the caller's thread. */
