@@ -1,9 +1,8 @@
 /** Extracts the frames from the stack of an error. */
+import { fileURLToPath } from 'node:url';
+import { packageFiles } from './package-files.js';
 
 const frame = /\n +at .*/gu;
-/** The frames of Node.js, and of the code that calls a state machine. */
-const foreignFrame =
-  /[( ]node:|[/\\](?:workers[/\\](?:bundled[/\\].*|state-machine)|src[/\\]machine[/\\](?:state-machine-host|serve-machine|sessions|load-class|compile|typescript-hooks)|src[/\\]cluster[/\\]virtual[/\\]\w+)\.[cm]?[jt]s:/u;
 
 /** Returns the frames of a thrown value, each after a line break. They are empty if it has no stack. */
 export function framesOf(thrown: unknown): string {
@@ -11,7 +10,11 @@ export function framesOf(thrown: unknown): string {
   return typeof stack === 'string' ? (stack.match(frame) ?? []).join('') : '';
 }
 
-/** Like {@link framesOf}, but only the frames of the user's state machine and of what it called. */
+/** Like {@link framesOf}, but without the frames of Node.js and of this package. */
 export function userFramesOf(thrown: unknown): string {
-  return (framesOf(thrown).match(frame) ?? []).filter((line) => !foreignFrame.test(line)).join('');
+  const built = new URL('..', packageFiles.watchdog());
+  // With source maps, frames name the sources beside the build. A frame has either a URL or a path.
+  const own = ['src/', 'workers/', '../src/', '../workers/'].map((folder) => new URL(folder, built));
+  const foreign = ['(node:', ' node:', ...own.flatMap((url) => [url.href, fileURLToPath(url)])];
+  return framesOf(thrown).replaceAll(frame, (line) => (foreign.some((at) => line.includes(at)) ? '' : line));
 }
