@@ -3,6 +3,7 @@ import { closeSync, openSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { ElectorateError, messageOf } from '../base/errors.js';
 import { checkNotBundled } from '../base/installation.js';
 import { packageFiles } from '../base/package-files.js';
 import { onAbort, PendingCalls } from '../base/pending-calls.js';
@@ -77,7 +78,7 @@ function loadSimulation(options: ResolvedClusterOptions, signal: AbortSignal | u
 /**
  * Loads the simulation, and creates the engine of one cluster.
  *
- * @throws {ElectorateError} `startFailed` if a bundler has packed the package.
+ * @throws {ElectorateError} `startFailed` if a bundler has packed the package, or the runtime lacks a part of Node.js.
  */
 async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine> {
   checkNotBundled();
@@ -86,7 +87,12 @@ async function simulationEngine(options: ResolvedClusterOptions): Promise<Engine
   const isSandboxed = runInThisContext('Object') !== Object;
   const loaded: unknown = isSandboxed
     ? requireOutsideSandbox(url)
-    : await import(/* webpackIgnore: true */ url.href);
+    : await import(/* webpackIgnore: true */ url.href).catch((cause: unknown) => {
+        const why = `Cannot load the simulation: ${messageOf(cause)}`;
+        const remedy =
+          'deno' in process.versions ? '. Deno is not supported. Run this program with Node.js' : '';
+        throw new ElectorateError('startFailed', why + remedy, { cause });
+      });
   return await (loaded as typeof import('./simulator/simulation.js')).createSimulation(options);
 }
 

@@ -166,6 +166,19 @@ for (const [runtime, ...args] of [['bun'], ['deno', 'run', '--allow-all']] as co
     },
   );
 
+testRequiring('posix').serial('regression: a simulated cluster fails with startFailed on Deno', async (t) => {
+  const folder = writeProgram(t, {
+    'package.json': '{}',
+    'app.mjs': `import { Cluster } from 'electorate';
+      for (const options of [{}, { stateMachine: import.meta.resolve('electorate/map'), audit: true }])
+        await Cluster.start({ engine: 'simulation', ...options }).catch((error) => console.log(error.code, error.message));`,
+  });
+  const deno = join(await toolsFolder('deno'), 'node_modules/.bin/deno');
+  const env = { DENO_NO_UPDATE_CHECK: '1', DENO_DIR: join(folder, 'deno') };
+  const { stdout, stderr } = await runProgram(folder, [deno, 'run', '--allow-all', 'app.mjs'], { env });
+  t.regex(stdout, /^(startFailed .*Deno.*with Node\.js\n){2}$/u, stderr);
+});
+
 testRequiring('posix').serial(
   "threads and processes find their modules under Yarn Plug'n'Play",
   async (t) => {
