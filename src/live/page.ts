@@ -1,24 +1,8 @@
 /** Builds the live page, which also plays recordings: one HTML file with inline styles and scripts. */
 import type { TimelineEvent } from './browser/timeline.js';
 import { markup, trusted } from '../report/render/markup.js';
-import { electionDialog, pageHead, readScripts } from '../report/render/page.js';
+import { electionDialog, inlineScript, pageHead } from '../report/render/page.js';
 import { pageStyle } from '../report/render/style.js';
-
-/** Browser modules shared with the HTML report. They are inlined before the live page's own. */
-const sharedScripts = ['elements.js', 'escape.js', 'dialog.js'];
-/** The live page's browser modules, in dependency order. */
-const liveScripts = [
-  'timeline.js',
-  'actions.js',
-  'sliders.js',
-  'clock.js',
-  'scene.js',
-  'draw-scene.js',
-  'gestures.js',
-  'time-bar.js',
-  'headline.js',
-  'main.js',
-];
 
 const legend = [
   ['link', 'follows leader'],
@@ -55,7 +39,7 @@ const sliders = [
  * @param speed The cluster's speed relative to real time.
  */
 export async function livePage(methods: readonly string[] = [], speed = 1): Promise<string> {
-  const scripts = [await readScripts(sharedScripts), await readScripts(liveScripts, import.meta.url)];
+  const script = await inlineScript(new URL('./browser/main.js', import.meta.url));
   return markup`${pageHead('Live cluster', pageStyle + sceneStyle + liveStyle, "; connect-src 'self'")}
     <main id="live" class="live" data-methods="${methods.join(' ')}" data-speed="${String(speed)}">
       <p class="question">Raft leader election<span id="origin"></span></p>
@@ -112,7 +96,7 @@ export async function livePage(methods: readonly string[] = [], speed = 1): Prom
     </main>
     ${electionDialog}
     <noscript><p>This page requires JavaScript.</p></noscript>
-    <script type="module">${trusted(scripts.join('\n'))}</script>
+    <script type="module">${trusted(script)}</script>
     <script type="application/json" id="story">`.text;
 }
 

@@ -14,9 +14,6 @@ import { holdsFigures } from './text.js';
 import { withUnits } from './wrap.js';
 import { electionTitle, explanationBlocks } from '../explain.js';
 
-/** The browser scripts, in dependency order. */
-const scripts = ['elements.js', 'reading.js', 'dialog.js', 'main.js'];
-
 /**
  * Above this many elections, the report includes details only for those with a timeline, to keep the file
  * small enough to share.
@@ -52,7 +49,7 @@ export async function renderPage({ title, blocks, cells }: Report): Promise<stri
   const body = sectionsOf(blocks).map(
     (section) => markup`<section>${section.map((block) => blockMarkup(block, context))}</section>`,
   );
-  return shell(title, body, data, await readScripts(scripts));
+  return shell(title, body, data, await inlineScript(new URL('../browser/main.js', import.meta.url)));
 }
 
 /** Renders the step-by-step explanation of an election as HTML for the dialog. */
@@ -62,18 +59,18 @@ export function explanationMarkup(election: Election, measured: Pick<CellResult,
     .text;
 }
 
-/** Reads browser scripts and concatenates them in the given order. */
-export async function readScripts(
-  files: readonly string[],
-  base: string = new URL('..', import.meta.url).href,
-): Promise<string> {
-  return (await Promise.all(files.map((file) => readScript(file, base)))).join('\n');
-}
-
-/** Reads a script and strips its imports and exports, because a single-file page has no modules to import. */
-async function readScript(file: string, base: string): Promise<string> {
-  const text = await readFile(new URL(`./browser/${file}`, base), 'utf8');
-  return text.replaceAll(/^import .*$|^export (?=\w)/gmu, '').replaceAll(/^export \{\};$/gmu, '');
+/**
+ * Returns a browser module after all that it imports, without the imports and exports, because a single-file page has
+ * no modules to import. The top-level names of those modules must therefore differ.
+ */
+export async function inlineScript(url: URL, inlined: Set<string> = new Set()): Promise<string> {
+  if (inlined.has(url.href)) return '';
+  inlined.add(url.href);
+  const text = await readFile(url, 'utf8');
+  let imported = '';
+  for (const [, path = ''] of text.matchAll(/^import .*['"](.+)['"];$/gmu))
+    imported += `${await inlineScript(new URL(path, url), inlined)}\n`;
+  return imported + text.replaceAll(/^import .*$|^export (?=\w)/gmu, '').replaceAll(/^export \{\};$/gmu, '');
 }
 
 /** Splits the blocks into sections, starting a new section at each heading. */
