@@ -5,7 +5,7 @@
 import type { NodeEvent } from '../actor/node-ports.js';
 import type { NodeId } from '../raft/brands.js';
 import type { SupervisorEvent } from '../supervision/events.js';
-import { perfectLink, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
+import { isPerfect, perfectLink, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 
 /** The types of the events that can change a link. */
 export const linkEventTypes = [
@@ -42,7 +42,7 @@ interface NodeChange {
 
 /** The current faults of a cluster's links and nodes. */
 export class ActiveFaults {
-  readonly #links = new Map<string, Link>();
+  readonly #links = new Map<string, Link & { readonly setBy: SupervisorEvent }>();
   readonly #nodes = new Map<string, NodeChange>();
 
   /**
@@ -56,9 +56,14 @@ export class ActiveFaults {
   ): { links: Link[]; nodes: NodeChange[] } {
     const links = this.#linkChanges(event, nodeIds).filter(({ from, to }) => from !== to);
     // A harmless policy stays until it is healed, because a benchmark builds on fields such as `outlivesSender`.
-    for (const link of links)
-      if (link.policy === perfectLink) this.#links.delete(`${link.from}>${link.to}`);
-      else this.#links.set(`${link.from}>${link.to}`, link);
+    for (const { from, to, policy } of links) {
+      const old = this.#links.get(`${from}>${to}`);
+      // A cut keeps its origin when a delay is added, and a delay does when a partition leaves its link alone.
+      const stays = old?.policy.cut === policy.cut && (policy.cut || event.type !== 'linkSet');
+      const setBy = stays ? old.setBy : (event as SupervisorEvent);
+      if (policy === perfectLink) this.#links.delete(`${from}>${to}`);
+      else this.#links.set(`${from}>${to}`, { from, to, policy, setBy });
+    }
     const nodes = this.#nodeChanges(event);
     for (const change of nodes)
       if (change.setBy === null) this.#nodes.delete(`${change.fault} ${change.node}`);
@@ -74,6 +79,25 @@ export class ActiveFaults {
   /** Returns the event that set a node's fault, or null. No event ends a timed disk stall, so check its `untilMs`. */
   eventOf(node: NodeId, fault: NodeFault): SupervisorEvent | null {
     return this.#nodes.get(`${fault} ${node}`)?.setBy ?? null;
+  }
+
+  /**
+   * Returns events that give a late observer the current faults of these nodes, each with the event that began its
+   * fault. The two differ for a link, because a part of a partition may have been healed.
+   */
+  replay(ids: readonly NodeId[], nowMs: number): (readonly [SupervisorEvent, SupervisorEvent])[] {
+    const links = [...this.#links.values()]
+      .filter(({ from, to, policy }) => ids.includes(from) && ids.includes(to) && !isPerfect(policy))
+      .map(({ setBy, ...link }) => [{ ...setBy, ...link, type: 'linkSet' }, setBy] as const);
+    const nodes = [...this.#nodes.values()]
+      .flatMap(({ node, setBy }) => (setBy !== null && ids.includes(node) ? [[setBy, setBy] as const] : []))
+      .filter(([event]) => event.type !== 'diskStalled' || (event.untilMs ?? Infinity) > nowMs);
+    return [...links, ...nodes];
+  }
+
+  /** Returns the directions that are cut, each as `from>to`. */
+  cutLinks(): string[] {
+    return [...this.#links].flatMap(([name, { policy }]) => (policy.cut ? name : []));
   }
 
   #linkChanges(event: SupervisorEvent | NodeEvent, nodeIds: readonly NodeId[]): Link[] {

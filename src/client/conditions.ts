@@ -2,7 +2,6 @@
 import type { NodeStatus } from '../actor/node-ports.js';
 import type { NodeId } from '../raft/brands.js';
 import { counted, listed, named } from '../text/format.js';
-import type { SupervisorEvent } from '../supervision/events.js';
 import type { Leader } from '../supervision/leader-view.js';
 import { dropsAll, isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 import type { MessageKind } from '../supervision/routing/message-kind.js';
@@ -24,7 +23,7 @@ const replicationKinds = {
 
 /** The condition of a cluster's nodes and links, for waits and error messages. */
 export class Conditions {
-  readonly #faults = new ActiveFaults();
+  readonly faults: ActiveFaults = new ActiveFaults();
   readonly #nowMs: () => number;
 
   /** @param nowMs The clock of the events. */
@@ -32,15 +31,9 @@ export class Conditions {
     this.#nowMs = nowMs;
   }
 
-  observe(event: SupervisorEvent, nodeIds: readonly NodeId[]): void {
-    this.#faults.see(event, nodeIds);
-  }
-
   /** Returns the nodes to or from which a link of this node is cut. */
   cutOff(id: NodeId, nodeIds: readonly NodeId[]): NodeId[] {
-    return nodeIds.filter(
-      (other) => this.#faults.policy(id, other).cut || this.#faults.policy(other, id).cut,
-    );
+    return nodeIds.filter((other) => this.faults.policy(id, other).cut || this.faults.policy(other, id).cut);
   }
 
   /**
@@ -48,17 +41,24 @@ export class Conditions {
    *
    * @param only Considers only what a leader sends (`'requests'`), or only what a follower sends (`'replies'`).
    */
-  blocks(from: NodeId, to: NodeId, only?: 'requests' | 'replies'): boolean {
-    return this.#drops(
-      from,
-      to,
-      only === undefined ? Object.values(replicationKinds).flat() : replicationKinds[only],
-    );
+  blocks(from: NodeId, to: NodeId, only: 'requests' | 'replies'): boolean {
+    return this.#drops(from, to, replicationKinds[only]);
+  }
+
+  /** Whether a node runs, and no injected fault separates it from this leader. */
+  reaches(leader: NodeId, id: NodeId): boolean {
+    return this.isRunning(id) && !this.blocks(leader, id, 'requests') && !this.blocks(id, leader, 'replies');
+  }
+
+  /** Whether the injected faults let a leader write an entry to its own disk, and to those of a quorum. */
+  canCommit(leader: NodeId, voters: readonly NodeId[]): boolean {
+    const able = voters.filter((id) => this.reaches(leader, id) && !this.#isStalled(id));
+    return able.includes(leader) && able.length > voters.length / 2;
   }
 
   /** Whether an injected stall blocks the node's writes now. */
   #isStalled(id: NodeId): boolean {
-    const stall = this.#faults.eventOf(id, 'stallDisk');
+    const stall = this.faults.eventOf(id, 'stallDisk');
     return stall?.type === 'diskStalled' && (stall.untilMs ?? Infinity) > this.#nowMs();
   }
 
@@ -80,7 +80,7 @@ export class Conditions {
   }
 
   #whyStopped(id: NodeId): string | null {
-    const event = this.#faults.eventOf(id, 'down') ?? this.#faults.eventOf(id, 'hung');
+    const event = this.faults.eventOf(id, 'down') ?? this.faults.eventOf(id, 'hung');
     if (event === null) return null;
     if (event.type === 'shutDown') return 'shut down';
     return 'reason' in event ? `${event.type} (${event.reason})` : event.type;
@@ -111,14 +111,14 @@ export class Conditions {
 
   /** Whether the link drops every message of at least one of these kinds. */
   #drops(from: NodeId, to: NodeId, kinds: readonly MessageKind[]): boolean {
-    return kinds.some((kind) => dropsAll(this.#faults.policy(from, to), kind));
+    return kinds.some((kind) => dropsAll(this.faults.policy(from, to), kind));
   }
 
   /** Describes the policies of a node's outgoing links, with one phrase for the peers that share a policy. */
   #impairmentsOf(id: NodeId, nodeIds: readonly NodeId[]): string[] {
     const peers = new Map<string, NodeId[]>();
     for (const to of nodeIds) {
-      const policy = { ...this.#faults.policy(id, to), cut: false };
+      const policy = { ...this.faults.policy(id, to), cut: false };
       if (isPerfect(policy)) continue;
       const faults = layersOf(policy)
         .filter((layer) => !isPerfect(layer))
@@ -130,8 +130,8 @@ export class Conditions {
   }
 
   #faultsOf(id: NodeId, nodeIds: readonly NodeId[]): string[] {
-    const outgoing = nodeIds.filter((to) => this.#faults.policy(id, to).cut);
-    const incoming = nodeIds.filter((from) => this.#faults.policy(from, id).cut);
+    const outgoing = nodeIds.filter((to) => this.faults.policy(id, to).cut);
+    const incoming = nodeIds.filter((from) => this.faults.policy(from, id).cut);
     const both = outgoing.filter((other) => incoming.includes(other));
     const unsent = outgoing.filter((other) => !both.includes(other));
     const unheard = incoming.filter((other) => !both.includes(other));
@@ -141,8 +141,8 @@ export class Conditions {
       ...(unheard.length === 0 ? [] : [`cannot receive from ${named(unheard)}`]),
       ...this.#impairmentsOf(id, nodeIds),
       ...(this.#isStalled(id) ? ['disk stalled'] : []),
-      ...(this.#faults.eventOf(id, 'slowDisk') === null ? [] : ['disk slowed']),
-      ...(loadFaults.some((load) => this.#faults.eventOf(id, load) !== null) ? ['under injected load'] : []),
+      ...(this.faults.eventOf(id, 'slowDisk') === null ? [] : ['disk slowed']),
+      ...(loadFaults.some((load) => this.faults.eventOf(id, load) !== null) ? ['under injected load'] : []),
     ];
   }
 }
@@ -159,14 +159,8 @@ export function describeStatus(status: NodeStatus | undefined): string {
   return `${learner ? 'learner' : role} in term ${term}${facts.length === 0 ? '' : `, ${listed(facts)}`}`;
 }
 
-function describePolicy({
-  delay,
-  loss,
-  duplication,
-  entriesLost,
-  reordering,
-  messages,
-}: ResolvedLinkPolicy): string {
+function describePolicy(policy: ResolvedLinkPolicy): string {
+  const { delay, loss, duplication, entriesLost, reordering, messages } = policy;
   const faults = listed([
     ...(delay === null ? [] : ['delay']),
     ...(loss === 0 ? [] : [loss === 1 ? 'total loss' : 'loss']),

@@ -27,6 +27,8 @@ export class Nodes {
   readonly view: LeaderView = new LeaderView();
   readonly failures: Failures;
   readonly toLeader: LeaderCalls;
+  /** The latest leader that was ready, and since when. It may have been lost by now. */
+  newest: (Leader & { readonly atMs: number }) | null = null;
   readonly #keepAlive: KeepAlive;
   readonly #localId: NodeId | null;
   /** The calls that must fail when the supervisor thread exits. */
@@ -35,7 +37,6 @@ export class Nodes {
   readonly #remotes = new Map<NodeId, RemoteNode>();
   readonly #subscribers: Subscribers;
   readonly #warnings: Warnings;
-  #newestTerm = 0;
   /** Callbacks of the callers that wait for a leader. They run after each batch of events. */
   readonly #waiting = new Map<symbol, () => void>();
 
@@ -133,14 +134,16 @@ export class Nodes {
       if (event.type === 'crashed' || event.type === 'exited') this.#endIncarnation(event);
       else if (event.type === 'configurationInForce') this.failures.setMembers(event.configuration);
       // Further proposals must reach the leader, which refuses them if every state machine is stuck.
-      else if (event.type === 'machineStuck') this.toLeader.proposals.liftWindow();
-      else if (event.type === 'roundOpened' && event.phase === 'vote' && event.node === this.#localId)
+      else if (event.type === 'machineStuck') {
+        this.toLeader.proposals.liftWindow();
+        for (const remote of this.#remotes.values()) remote.flushQueue();
+      } else if (event.type === 'roundOpened' && event.phase === 'vote' && event.node === this.#localId)
         this.#proposeToCandidate({ id: event.node, term: event.term });
     }
     this.#subscribers.emit(events);
     const leader = this.view.current();
-    if (leader !== null && leader.term > this.#newestTerm) {
-      this.#newestTerm = leader.term;
+    if (leader !== null && leader.term > (this.newest?.term ?? 0)) {
+      this.newest = { ...leader, atMs: this.platform.nowMs() };
       for (const [id, remote] of this.#remotes) if (id !== leader.id) remote.depose();
     }
     for (const check of this.#waiting.values()) check();

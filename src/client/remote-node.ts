@@ -14,6 +14,7 @@ import type { CampaignOutcome, MembershipOutcome, TransferFailure } from '../raf
 import { unreachable } from '../raft/invariant.js';
 import type { Entry, Proposal, Ticket } from '../raft/log.js';
 import { drain } from '../supervision/drain.js';
+import type { Admission } from './admission.js';
 import type { KeepAlive } from './keep-alive.js';
 import { PendingCalls, timeLimit, type RaceOptions } from '../base/pending-calls.js';
 import { callerPlatform, type Platform } from '../base/platform.js';
@@ -92,6 +93,8 @@ type CallOptions = Pick<RaceOptions, 'signal'>;
  */
 export class RemoteNode {
   readonly incarnation: number;
+  /** Paces the proposals of the node's handle, which creates it on demand. */
+  queue: Admission | null = null;
   readonly #id: NodeId;
   readonly #pending = new PendingCalls();
   readonly #calls: ReturnType<typeof callsTo<NodeControl>>;
@@ -198,6 +201,7 @@ export class RemoteNode {
     if (reply.type === 'done') {
       const { index, term } = reply;
       if (proposal.type === 'command') this.#onResult?.(lengthOf(reply.result));
+      this.queue?.recordResult(lengthOf(reply.result));
       const { value: result, lost } = resultOf(
         this.#id,
         'commandFailed',
@@ -315,11 +319,18 @@ export class RemoteNode {
     await new PendingCalls().race(comparing, { signal: timeLimit(limitMs, this.#platform) }).catch(() => {});
   }
 
+  /** Sends the proposals that wait in {@link queue}, because the results of the earlier ones may never arrive. */
+  flushQueue(): void {
+    this.queue?.liftWindow();
+    this.queue = null;
+  }
+
   /**
    * Abandons the requests that only a leader can serve. Called when another node becomes leader, because this
    * one may be hung and never reply.
    */
   depose(): void {
+    this.flushQueue();
     this.#requests.abandon('forLeader');
     this.#slices.abandon('forLeader');
   }
@@ -331,6 +342,7 @@ export class RemoteNode {
 
   /** Rejects pending and future calls with this error. */
   end(error: ElectorateError): void {
+    this.flushQueue();
     this.#pending.end(error);
     this.#requests.abandon('all');
     this.#slices.abandon('all');
@@ -452,10 +464,7 @@ function refusalOf(
     case 'changeInProgress':
       return new ElectorateError('changeInProgress', 'Another membership change is in progress');
     case 'configurationChanged':
-      return new ElectorateError(
-        'configurationChanged',
-        'The membership was changed by another caller in the meantime',
-      );
+      return new ElectorateError(reply.type, 'The membership was changed by another caller in the meantime');
     case 'newQuorumMissing':
       return new ElectorateError(
         'newQuorumMissing',

@@ -222,7 +222,7 @@ export class ClusterClient {
   #receive(message: FromSupervisor): void {
     switch (message.type) {
       case 'event':
-        this.conditions.observe(message.event, this.members.nodeIds);
+        this.conditions.faults.see(message.event, this.members.nodeIds);
         return this.nodes.publish([message.event]);
       case 'incarnation':
         return this.nodes.add(message, () =>

@@ -76,7 +76,8 @@ export interface NodeHandle<M = undefined> {
   log(options?: LogOptions): Promise<readonly LogEntry[]>;
   /**
    * Proposes a value to this node only, without retries, and resolves when the value is committed and
-   * applied. Use {@link Cluster.propose} to find the leader automatically.
+   * applied. Use {@link Cluster.propose} to find the leader automatically. Both methods send fewer values at a time
+   * while the state machine's results are large.
    *
    * @param value A JSON value. With a state machine, a command for its `apply` method.
    * @throws {ElectorateError} `notLeader` (`details.leaderId` names the leader, if known), `nodeDown`,
@@ -110,7 +111,8 @@ const signatures = {
 
 /** Creates the handle to a member. */
 export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHandle<M> {
-  const { nodes } = client;
+  const { nodes, conditions, members } = client;
+  const { stateMachine, mailbox, learners } = client.options;
   const what = `${id} had not replied.`;
   const readIndex = (limit: CallOptions): Promise<LogIndex> => {
     // The failure of a majority says more than `nodeDown`.
@@ -118,6 +120,16 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
     return nodes
       .remote(id)
       .whileRunning((wait) => nodes.toLeader.ask((leader) => leader.readIndex(wait), wait), limit);
+  };
+  const propose = (json: string, limit: CallOptions): Promise<Applied<unknown>> => {
+    const remote = nodes.remote(id);
+    const send = (): Promise<Applied<unknown>> => remote.propose({ type: 'command', json }, limit);
+    const voters = members.nodeIds.filter((other) => !learners.includes(other));
+    // A script stages uncommitted entries at a node that faults keep from committing. Those have no results to wait for.
+    if (stateMachine === null || !conditions.canCommit(id, voters)) remote.flushQueue();
+    // The queue lets more calls run than the mailbox holds, and counts no bytes, so the node still decides on overload.
+    else remote.queue ??= nodes.toLeader.admissionOf('proposals', 4 * mailbox.data);
+    return remote.queue?.run(0, limit.signal, send) ?? send();
   };
   const handle: NodeHandle<M> = {
     id,
@@ -131,10 +143,7 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
     },
     propose: async (value, options = {}) => {
       const json = toJson(value, client.options.maxValueBytes);
-      const applied = await client.explained(what, options, (limit) =>
-        nodes.remote(id).propose({ type: 'command', json }, limit),
-      );
-      return applied as Applied<ResultOf<M>>;
+      return (await client.explained(what, options, (limit) => propose(json, limit))) as Applied<ResultOf<M>>;
     },
     read: async (query, options = {}) => {
       const { consistency = 'linearizable' } = options;

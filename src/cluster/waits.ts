@@ -81,16 +81,7 @@ async function confirmedLeader({ nodes }: ClusterClient, limit: CallOptions): Pr
 }
 
 /** Returns the leader, and the running members that no injected fault separates from it. */
-function reachedBy(
-  { conditions, members }: ClusterClient,
-  { id: leaderId, configuration }: NodeStatus,
-): NodeId[] {
-  const reached = otherMembers(configuration, leaderId).filter(
-    (id) =>
-      members.nodeIds.includes(id) &&
-      conditions.isRunning(id) &&
-      !conditions.blocks(leaderId, id, 'requests') &&
-      !conditions.blocks(id, leaderId, 'replies'),
-  );
-  return [leaderId, ...reached];
+function reachedBy({ conditions, members }: ClusterClient, { id, configuration }: NodeStatus): NodeId[] {
+  const others = otherMembers(configuration, id).filter((other) => members.nodeIds.includes(other));
+  return [id, ...others.filter((other) => conditions.reaches(id, other))];
 }

@@ -2,8 +2,10 @@
 import type { WatchedElection } from '../lab/analysis/election-history.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { ClusterEvent } from '../supervision/events.js';
-import { listed, refusalClause } from '../text/format.js';
+import type { Leader } from '../supervision/leader-view.js';
+import { inMs, listed, refusalClause } from '../text/format.js';
 import { describeLatency, eventDescriber, hasText } from './event-text.js';
+import { failureOf } from './heading.js';
 import { describeLinks, isLinkChange, knownCutFilter } from './link-text.js';
 
 export interface LogLine {
@@ -16,6 +18,45 @@ export interface LogLine {
 
 /** Like events within this time share a line. */
 const mergeMs = 50;
+const maxLogged = 20_000;
+
+/** Collects what the log of a recording needs, in bounded memory. */
+export class RecordedLog {
+  /** The text of the first failure. */
+  failure: string | null = null;
+  hasDropped = false;
+  readonly #opening: { readonly atMs: number; text: string };
+  readonly #events: ClusterEvent[] = [];
+  #ended: LogLine[] = [];
+
+  constructor(leader: Leader | null, startMs: number) {
+    const text = leader === null ? 'there is no leader' : `${leader.id} is the leader of term ${leader.term}`;
+    this.#opening = { atMs: startMs, text };
+  }
+
+  see(event: ClusterEvent): void {
+    this.failure ??= failureOf(event);
+    if (!isLogged(event) || this.#events.push(event) <= maxLogged) return;
+    this.#events.splice(0, maxLogged / 2);
+    this.#ended = this.#ended.filter(({ atMs }) => atMs >= (this.#events[0]?.atMs ?? 0));
+    this.#opening.text = 'earlier lines were dropped to bound memory';
+    this.hasDropped = true;
+  }
+
+  /** Adds a line for a call that has ended partitions or isolations. */
+  readonly addEnded = (call: string, ended: readonly string[], atMs: number): void => {
+    this.#ended.push({ atMs, text: `${call} has also ended ${listed(ended)} on the links that it changed` });
+  };
+
+  /** Returns the lines in time order. One from before the start says how old it was then. */
+  lines(elections: readonly WatchedElection[]): LogLine[] {
+    const lines = [...condensedLog(this.#events, elections), ...this.#ended].map((line) => {
+      const ageMs = this.#opening.atMs - line.atMs;
+      return ageMs < 1 ? line : { ...line, text: `${line.text} (${inMs(ageMs)} earlier)` };
+    });
+    return [this.#opening, ...lines.toSorted((a, b) => a.atMs - b.atMs)];
+  }
+}
 
 /** Whether {@link condensedLog} uses the event. */
 export function isLogged(event: ClusterEvent): boolean {

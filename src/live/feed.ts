@@ -41,7 +41,8 @@ export function startFeed(
   const since = timeSince(startMs, Math.max(startMs, clock.nowMs()));
   const nowMs = (): number => since(clock.nowMs());
   let pending: TimelineEvent[] = [];
-  const nodes = followNodes(cluster, clock, since, (event) => pending.push(event));
+  const emit = (event: Partial<TimelineEvent>): void => void pending.push({ atMs: nowMs(), ...event });
+  const nodes = followNodes(cluster, (id) => cluster.node(id).status(), clock, since, emit);
   const flush = (): void => {
     const batch = pending;
     pending = [];
@@ -69,7 +70,7 @@ export function startFeed(
   return {
     listeners,
     nowMs,
-    emit: (event) => void pending.push({ atMs: nowMs(), ...event }),
+    emit,
     flush,
     [Symbol.dispose]() {
       clearInterval(timer);
@@ -81,11 +82,7 @@ export function startFeed(
 
 /** Converts a log line to the event that shows it on the page. */
 export function lineEvent({ atMs, text, election }: LogLine, since: (atMs: number) => number): TimelineEvent {
-  return {
-    atMs: since(atMs),
-    text,
-    ...(election === undefined ? {} : { election: electionSummary(election, since) }),
-  };
+  return { atMs: since(atMs), text, ...(election && { election: electionSummary(election, since) }) };
 }
 
 function electionSummary(

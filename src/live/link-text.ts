@@ -5,7 +5,7 @@ import { percent } from '../report/words.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 import { inMs, listed } from '../text/format.js';
-import { ActiveFaults, linkEventTypes } from '../client/active-faults.js';
+import { ActiveFaults } from '../client/active-faults.js';
 
 export type LinkChange = Extract<ClusterEvent, { type: 'linkSet' | 'linkCut' }>;
 
@@ -20,12 +20,9 @@ export function isLinkChange(event: ClusterEvent): event is LinkChange {
  */
 export function knownCutFilter(): (event: ClusterEvent, ids: readonly NodeId[]) => ClusterEvent[] {
   const faults = new ActiveFaults();
-  const isCut = new Map<string, boolean>();
   return (event, ids) => {
-    if (!linkEventTypes.some((type) => type === event.type)) return [event];
-    const staysCut =
-      event.type === 'linkSet' && event.policy.cut && isCut.get(`${event.from} ${event.to}`) === true;
-    for (const { from, to, policy } of faults.see(event, ids).links) isCut.set(`${from} ${to}`, policy.cut);
+    const staysCut = event.type === 'linkSet' && event.policy.cut && faults.policy(event.from, event.to).cut;
+    faults.see(event, ids);
     if (event.type !== 'linkSet' || !staysCut) return [event];
     const policy = { ...event.policy, cut: false };
     return isPerfect(policy) ? [] : [{ ...event, policy }];

@@ -1,5 +1,5 @@
 /** Turns a cluster's events and polled statuses into the changes and messages that the page draws. It sets no timer. */
-import type { NodeStatus } from '../actor/node-ports.js';
+import type { NodeEvent, NodeStatus } from '../actor/node-ports.js';
 import type { EventLoop } from '../base/time/event-loop.js';
 import type { ClusterEvent } from '../supervision/events.js';
 import { ActiveFaults, linkEventTypes } from '../client/active-faults.js';
@@ -23,11 +23,11 @@ const toleranceMs = 5;
  */
 const roleEventPriorityMs = 1000;
 
-/** The part of the cluster API that polling needs. */
-interface PolledCluster {
-  readonly nodeIds: readonly NodeId[];
-  node(id: NodeId): { status(): Promise<NodeStatus> };
-}
+/** Receives an event for the page's timeline. */
+export type Emit = (event: TimelineEvent) => void;
+
+/** The caller passes every event to `see`, and decides when to `poll`. */
+export type NodeFollower = { readonly see: (event: ClusterEvent) => void; readonly poll: () => void };
 
 /**
  * Returns a function that converts the cluster's time to that of a timeline.
@@ -38,147 +38,138 @@ export function timeSince(startMs: number, beginMs: number = startMs): (atMs: nu
   return (atMs) => toHundredth(Math.max(beginMs, atMs) - startMs);
 }
 
-/** Emits the initial state of each node. The caller passes every event to `see`, and decides when to `poll`. */
+/** Emits the initial state of each node, and then follows the members and the links between them. */
 export function followNodes(
-  cluster: PolledCluster,
+  members: { readonly nodeIds: readonly NodeId[] },
+  statusOf: (id: NodeId) => Promise<NodeStatus>,
   clock: Pick<EventLoop, 'nowMs'>,
   since: (atMs: number) => number,
-  emit: (event: TimelineEvent) => void,
-): { readonly see: (event: ClusterEvent) => void; readonly poll: () => void } {
-  for (const node of cluster.nodeIds) emit({ atMs: since(-Infinity), node, change: initialNodeView });
+  emit: Emit,
+): NodeFollower {
+  for (const node of members.nodeIds) emit({ atMs: since(-Infinity), node, change: initialNodeView });
   const faults = new ActiveFaults();
-  const broken = new Set<string>();
   const polling = new Set<NodeId>();
   const shown = new Set<NodeId>();
-  const lastCauses = new Map<string | null, number>();
-  const lastHeardMs = new Map<NodeId, number>();
-  const quietUntilMs = new Map<string, number>();
-  /**
-   * The last status emitted for each node, used to emit only changes. An event that changes the node clears
-   * its entry.
-   */
-  const lastViews = new Map<string, Partial<NodeView>>();
-  /** The time at which an event last changed each node's role. */
-  const roleChangedMs = new Map<string, number>();
-  /** The time at which each node's role was last taken from a status. */
-  const rolePolledMs = new Map<string, number>();
-
-  /** Returns the heartbeat times of this node that have not been emitted yet. */
-  const newHeartbeats = (node: NodeId, heardMs: readonly number[]): number[] => {
-    const known = lastHeardMs.get(node) ?? 0;
-    const later = heardMs.filter((ms) => ms > known + toleranceMs);
-    lastHeardMs.set(node, Math.max(known, ...later));
-    return later.map(since);
+  const trackers = new Map<NodeId, NodeTracker>();
+  const trackerOf = (id: NodeId): NodeTracker => {
+    if (!trackers.has(id)) trackers.set(id, new NodeTracker(since, (event) => emit({ node: id, ...event })));
+    return trackers.get(id) as NodeTracker;
   };
-  const onEvent = (event: ClusterEvent): void => {
-    const { node, atMs } = event;
-    // Poll on every supervisor event, such as a crash. A later poll could not separate the old leader's
-    // heartbeats from the new leader's.
-    if (!isOfNode(event)) pollAll();
-    if (linkEventTypes.some((type) => type === event.type)) {
-      // A slow or lossy link still delivers messages, so it is not drawn as broken.
-      for (const { from, to, policy } of faults.see(event, cluster.nodeIds).links)
-        if (policy.cut) broken.add(`${from}>${to}`);
-        else broken.delete(`${from}>${to}`);
-      emit({ atMs: since(atMs), broken: [...broken] });
+  /** A hung node replies once it resumes. A crashed node never replies, but its crash was already emitted. */
+  const pollNode = async (id: NodeId): Promise<void> => {
+    shown.add(id);
+    if (polling.has(id)) return;
+    polling.add(id);
+    const requestedMs = clock.nowMs();
+    try {
+      trackerOf(id).seeStatus(await statusOf(id), requestedMs, clock.nowMs());
+    } catch {
+      // The next poll asks the node again.
     }
-    if (node === null) return;
-    // Under load these events occur thousands of times per second. One per type and node in each tenth of a
-    // poll interval is enough to draw.
+    polling.delete(id);
+  };
+  return {
+    see(event) {
+      // Poll on every supervisor event, such as a crash. A later poll could not separate the old leader's
+      // heartbeats from the new leader's.
+      if (!isOfNode(event)) for (const id of members.nodeIds) void pollNode(id);
+      if (linkEventTypes.some((type) => type === event.type)) {
+        faults.see(event, members.nodeIds);
+        // A slow or lossy link still delivers messages, so it is not drawn as broken.
+        emit({ atMs: since(event.atMs), broken: faults.cutLinks() });
+      }
+      if (event.node !== null) trackerOf(event.node).seeEvent(event);
+    },
+    poll() {
+      for (const id of shown) {
+        if (members.nodeIds.includes(id)) continue;
+        shown.delete(id);
+        trackers.delete(id);
+        emit({ atMs: since(clock.nowMs()), node: id, change: null });
+      }
+      for (const id of members.nodeIds) void pollNode(id);
+    },
+  };
+}
+
+/** Merges the events and the statuses of one node, which arrive on different ports, and emits what is new. */
+class NodeTracker {
+  readonly #since: (atMs: number) => number;
+  readonly #emit: Emit;
+  readonly #quietUntilMs = { committed: 0, written: 0 };
+  #lastCause: number | null = null;
+  #lastHeardMs = 0;
+  /** The last status that was emitted. An event that changes the node clears it. */
+  #lastView: Partial<NodeView> = {};
+  /** The time at which an event last changed the role. */
+  #roleChangedMs = -Infinity;
+  /** The time at which the role was last taken from a status. */
+  #rolePolledMs = -Infinity;
+
+  constructor(since: (atMs: number) => number, emit: Emit) {
+    this.#since = since;
+    this.#emit = emit;
+  }
+
+  seeEvent(event: ClusterEvent): void {
+    const { atMs } = event;
+    // Under load these events occur thousands of times per second. One per type in each tenth of a poll interval is
+    // enough to draw.
     if (event.type === 'committed' || (event.type === 'written' && !event.hardState)) {
-      const kind = `${event.type} ${node}`;
-      if (atMs < (quietUntilMs.get(kind) ?? 0)) return;
-      quietUntilMs.set(kind, atMs + pollMs / 10);
+      if (atMs < this.#quietUntilMs[event.type]) return;
+      this.#quietUntilMs[event.type] = atMs + pollMs / 10;
     }
     const change = changeOf(event);
-    if (change?.role !== undefined && atMs >= (roleChangedMs.get(node) ?? -Infinity)) {
-      roleChangedMs.set(node, atMs);
+    if (change?.role !== undefined && atMs >= this.#roleChangedMs) {
+      this.#roleChangedMs = atMs;
       // A status has its own port and is dated by its arrival, so one that was taken before this event may
       // already follow it on the timeline. Repeat the change there, or the old role would stay on the page.
-      const polledMs = rolePolledMs.get(node) ?? -Infinity;
-      const { state: _, ...roleChange } = change;
-      if (atMs < polledMs) emit({ atMs: since(polledMs), node, change: roleChange });
+      const { state: _, ...role } = change;
+      if (atMs < this.#rolePolledMs) this.#emit({ atMs: this.#since(this.#rolePolledMs), change: role });
     }
     // A commit need not clear the cached status: the commit index only grows, so the next status is at least
     // as new.
-    if (change !== null && change.committed === undefined) lastViews.delete(node);
-    const message = isOfNode(event) && event.cause.id !== lastCauses.get(node) ? messageOf(event) : null;
-    if (isOfNode(event)) lastCauses.set(node, event.cause.id);
-    const wroteMs = event.type === 'written' ? toHundredth(event.durationMs) : null;
-    if (change === null && message === null && wroteMs === null) return;
-    emit({
-      atMs: since(atMs),
-      node,
-      ...(change === null ? {} : { change }),
-      ...(wroteMs === null ? {} : { wroteMs }),
-      ...(message === null
-        ? {}
-        : { message: { ...message, sentMs: since(message.sentMs), arrivedMs: since(message.arrivedMs) } }),
-      ...(event.type === 'leaderKnown'
-        ? { heardMs: newHeartbeats(event.node, [event.cause.handledMs]) }
-        : {}),
-      ...(event.type === 'suspected'
-        ? { heardMs: newHeartbeats(event.node, [atMs - event.sharedSilentMs]) }
-        : {}),
+    if (change !== null && change.committed === undefined) this.#lastView = {};
+    const message =
+      isOfNode(event) && event.cause.id !== this.#lastCause ? messageOf(event, this.#since) : null;
+    if (isOfNode(event)) this.#lastCause = event.cause.id;
+    if (change === null && message === null && event.type !== 'written') return;
+    this.#emit({
+      atMs: this.#since(atMs),
+      ...(change && { change }),
+      ...(message && { message }),
+      ...(event.type === 'written' && { wroteMs: toHundredth(event.durationMs) }),
+      ...(event.type === 'leaderKnown' && { heardMs: this.#newHeartbeats([event.cause.handledMs]) }),
+      ...(event.type === 'suspected' && { heardMs: this.#newHeartbeats([atMs - event.sharedSilentMs]) }),
     });
-  };
+  }
 
-  /**
-   * Polls one node and emits what changed. A hung node replies once it resumes. A crashed node never
-   * replies, but its crash was already emitted.
-   */
-  const pollStatus = async (id: NodeId): Promise<void> => {
-    if (polling.has(id)) return;
-    polling.add(id);
-    try {
-      const requestedMs = clock.nowMs();
-      const status = await cluster.node(id).status();
-      const atMs = clock.nowMs();
-      const { role, term, leader, ...log } = viewOf(status);
-      const isOld = requestedMs < (roleChangedMs.get(id) ?? Number.NEGATIVE_INFINITY) + roleEventPriorityMs;
-      const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
-      if (!isOld) rolePolledMs.set(id, atMs);
-      const last = lastViews.get(id) ?? {};
-      lastViews.set(id, { ...last, ...view });
-      const isNew = ([name, value]: [string, unknown]): boolean => last[name as keyof NodeView] !== value;
-      const change = Object.entries(view).filter(isNew);
-      const heardMs = newHeartbeats(
-        id,
-        heartbeatTimesOf(status, requestedMs, atMs, lastHeardMs.get(id) ?? 0),
-      );
-      const heartbeats = status.peers.reduce((sum, peer) => sum + peer.heartbeatsAnswered, 0);
-      if (change.length === 0 && heardMs.length === 0 && heartbeats === 0) return;
-      emit({
-        atMs: since(atMs),
-        node: id,
-        ...(change.length === 0 ? {} : { change: Object.fromEntries(change) }),
-        // Always set, even if empty: this field distinguishes a status from replication events, which may be
-        // dropped.
-        heardMs,
-        ...(heartbeats === 0 ? {} : { heartbeats }),
-      });
-    } catch {
-      // The next poll asks the node again.
-    } finally {
-      polling.delete(id);
-    }
-  };
-  const pollAll = (): void => {
-    for (const id of cluster.nodeIds) {
-      shown.add(id);
-      void pollStatus(id);
-    }
-  };
-  const poll = (): void => {
-    for (const id of shown) {
-      if (cluster.nodeIds.includes(id)) continue;
-      shown.delete(id);
-      lastViews.delete(id);
-      emit({ atMs: since(clock.nowMs()), node: id, change: null });
-    }
-    pollAll();
-  };
-  return { see: onEvent, poll };
+  seeStatus(status: NodeStatus, requestedMs: number, atMs: number): void {
+    const { role, term, leader, ...log } = viewOf(status);
+    const isOld = requestedMs < this.#roleChangedMs + roleEventPriorityMs;
+    const view: Partial<NodeView> = isOld ? log : { role, term, leader, ...log };
+    if (!isOld) this.#rolePolledMs = atMs;
+    const change = Object.entries(view).filter(([key, now]) => this.#lastView[key as keyof NodeView] !== now);
+    Object.assign(this.#lastView, view);
+    const heardMs = this.#newHeartbeats(heartbeatTimesOf(status, requestedMs, atMs, this.#lastHeardMs));
+    const heartbeats = status.peers.reduce((sum, peer) => sum + peer.heartbeatsAnswered, 0);
+    if (change.length === 0 && heardMs.length === 0 && heartbeats === 0) return;
+    this.#emit({
+      atMs: this.#since(atMs),
+      ...(change.length === 0 ? {} : { change: Object.fromEntries(change) }),
+      // Always set, even if empty: this field distinguishes a status from replication events, which may be
+      // dropped.
+      heardMs,
+      ...(heartbeats === 0 ? {} : { heartbeats }),
+    });
+  }
+
+  /** Returns those of the heartbeat times that have not been emitted yet. */
+  #newHeartbeats(heardMs: readonly number[]): number[] {
+    const later = heardMs.filter((ms) => ms > this.#lastHeardMs + toleranceMs);
+    this.#lastHeardMs = Math.max(this.#lastHeardMs, ...later);
+    return later.map(this.#since);
+  }
 }
 
 /** Returns how the event changes the displayed state of its node, or null if nothing visible changes. */
@@ -186,6 +177,7 @@ function changeOf(event: ClusterEvent): Partial<NodeView> | null {
   switch (event.type) {
     case 'nodeStarted':
     case 'restarted':
+    case 'resumed':
       // Leave the role alone: the node may already be leader by the time the supervisor reports its start.
       return { state: 'up' };
     case 'crashed':
@@ -195,8 +187,6 @@ function changeOf(event: ClusterEvent): Partial<NodeView> | null {
       return { state: 'down', role: 'follower', leader: null };
     case 'hung':
       return { state: 'hung' };
-    case 'resumed':
-      return { state: 'up' };
     case 'suspected':
       return { leader: null };
     case 'roundOpened':
@@ -230,11 +220,10 @@ function viewOf(status: NodeStatus): Omit<NodeView, 'state'> {
 }
 
 /** Returns the message that caused an event, or null if a timer or an API call caused it. */
-function messageOf(event: ClusterEvent): NonNullable<TimelineEvent['message']> | null {
-  if (!isOfNode(event)) return null;
+function messageOf(event: NodeEvent, since: (atMs: number) => number): TimelineEvent['message'] | null {
   const { kind, from, sentMs, arrivedMs } = event.cause;
   if (from === null || sentMs === null || arrivedMs === null) return null;
-  const times = { from, sentMs, arrivedMs };
+  const times = { from, sentMs: since(sentMs), arrivedMs: since(arrivedMs) };
   switch (kind) {
     case 'preVoteRequest':
     case 'voteRequest':

@@ -1,16 +1,17 @@
 /** `record(cluster)`: the elections, the log and the replayable page of a script's own run. */
 import { setRetryPause } from '../base/time/retry-pause.js';
+import { warn } from '../base/warn.js';
 import { clientOf, type Cluster } from '../cluster/cluster.js';
+import type { ClusterClient } from '../cluster/cluster-client.js';
 import { ElectionHistory, type RecordedElection } from '../lab/analysis/election-history.js';
 import { checkMethods } from '../options/arguments.js';
 import { refuseOption } from '../options/option-table.js';
-import type { ClusterEvent } from '../supervision/events.js';
-import { listed } from '../text/format.js';
-import { ClusterTimeline, type NodeView } from './browser/timeline.js';
-import { condensedLog, isLogged, type LogLine } from './condensed-log.js';
+import type { ClusterEvent, SupervisorEvent } from '../supervision/events.js';
+import { ClusterTimeline } from './browser/timeline.js';
+import { RecordedLog, type LogLine } from './condensed-log.js';
 import { timeColumn, timeWidth } from './event-text.js';
-import { failureOf, originOf } from './heading.js';
-import { followNodes, pollMs, timeSince } from './node-changes.js';
+import { originOf } from './heading.js';
+import { followNodes, pollMs, timeSince, type Emit, type NodeFollower } from './node-changes.js';
 
 /** A recording of a cluster. It can be read at any time, also after it or its cluster has stopped. */
 export interface Recording extends AsyncDisposable {
@@ -36,7 +37,6 @@ export interface Recording extends AsyncDisposable {
 }
 
 const columns = 80;
-const maxLogged = 20_000;
 const maxPageEvents = 50_000;
 /** How often a read asks the nodes, while some have not yet heard from the new leader. */
 const maxPolls = 5;
@@ -44,7 +44,7 @@ const maxPolls = 5;
 /**
  * Records a cluster from now on. The recording never keeps the process alive, and its memory is bounded.
  *
- * @param cluster A running cluster. Faults that were injected earlier are unknown to the recording.
+ * @param cluster A running cluster. The recording begins with the faults that are in force.
  * @throws {ElectorateError} `clusterStopped` if the cluster has stopped.
  * @example
  * ```js
@@ -65,76 +65,19 @@ export function record<M>(cluster: Cluster<M>): Recording {
   const { nodes, conditions, engine } = client;
   nodes.checkRunning();
   const startMs = engine.platform.nowMs();
-  const since = timeSince(startMs);
   const history = new ElectionHistory(cluster, startMs);
-  const first = nodes.current;
-  if (first !== null) {
-    history.assumeLeader(first);
-    client.inspect(first.id).then(
-      ({ configuration }) => history.assumeVoters(configuration.voters),
-      // The leader has exited, so the cluster's options must do.
-      () => {},
-    );
-  }
-  let opening = first === null ? 'there is no leader' : `${first.id} is the leader of term ${first.term}`;
-  const logged: ClusterEvent[] = [];
-  let endedFaults: LogLine[] = [];
   const timeline = new ClusterTimeline(maxPageEvents);
+  const log = new RecordedLog(nodes.current, startMs);
   const origin = originOf(cluster.options);
-  let firstFailure: string | null = null;
   // The last check of an audit comes after the last event.
   const failure = (): string | null =>
-    engine.audit?.failure?.message.replaceAll(/\.?\n */gu, '. ') ?? firstFailure;
-  let hasDropped = false;
+    engine.audit?.failure?.message.replaceAll(/\.?\n */gu, '. ') ?? log.failure;
   let hasWarned = false;
   let isRecording = true;
-
-  const scene = followNodes(
-    {
-      get nodeIds() {
-        return cluster.nodeIds;
-      },
-      node: (id) => ({ status: () => client.inspect(id) }),
-    },
-    engine.platform,
-    since,
-    (event) => isRecording && timeline.add(event),
-  );
-  // A fault may strike before the nodes have replied to the first poll.
-  for (const node of cluster.nodeIds) {
-    const change: Partial<NodeView> = conditions.isRunning(node)
-      ? {
-          role: node === first?.id ? 'leader' : 'follower',
-          term: first?.term ?? 0,
-          leader: first?.id ?? null,
-          timeoutMs: cluster.options.electionTimeoutMs,
-        }
-      : { state: 'down' };
-    timeline.add({ atMs: 0, node, change });
-  }
-  scene.poll();
-
-  let polledMs = startMs;
-  const unsubscribe = nodes.observe((event) => {
-    history.see(event);
-    scene.see(event);
-    firstFailure ??= failureOf(event);
-    if (isLogged(event) && logged.push(event) > maxLogged) {
-      logged.splice(0, maxLogged / 2);
-      endedFaults = endedFaults.filter(({ atMs }) => atMs >= (logged[0]?.atMs ?? 0));
-      opening = 'earlier lines were dropped to bound memory';
-      hasDropped = true;
-    }
-    // Events drive the polls, so that a recording needs no timer.
-    if (event.type !== 'ready' && event.atMs < polledMs + pollMs) return;
-    polledMs = event.atMs;
-    scene.poll();
-  });
-
-  const logEnded = (call: string, ended: readonly string[], atMs: number): void => {
-    endedFaults.push({ atMs, text: `${call} has also ended ${listed(ended)} on the links that it changed` });
-  };
-  client.onFaultsEnded.add(logEnded);
+  const scene = followScene(client, startMs, (event) => isRecording && timeline.add(event));
+  for (const event of recallPast(client, history)) for (const part of [scene, log]) part.see(event);
+  const unsubscribe = nodes.observe((event) => [history, scene, log].forEach((part) => part.see(event)));
+  client.onFaultsEnded.add(log.addEnded);
 
   /** Waits for events that are on their way: the winner's arrive before those of its voters. */
   const catchUp = async (): Promise<void> => {
@@ -147,22 +90,16 @@ export function record<M>(cluster: Cluster<M>): Recording {
       // A node can reply to the first poll before it posts the events of the same turn.
       if (polls > 1 && history.elections(nodes.current?.term).at(-1)?.election.knownMs !== null) break;
     }
-    if (hasWarned || !(hasDropped || history.isIncomplete)) return;
+    if (hasWarned || !(log.hasDropped || history.isIncomplete)) return;
     hasWarned = true;
-    process.emitWarning(
-      'The recording has dropped its oldest events to bound its memory',
-      'ElectorateWarning',
-    );
+    warn('The recording has dropped its oldest events to bound its memory');
   };
-  const lines = (): LogLine[] => [
-    { atMs: startMs, text: opening },
-    ...[...condensedLog(logged, history.elections()), ...endedFaults].toSorted((a, b) => a.atMs - b.atMs),
-  ];
+  const lines = (): LogLine[] => log.lines(history.elections());
   const stop = async (): Promise<void> => {
     await catchUp();
     isRecording = false;
     unsubscribe();
-    client.onFaultsEnded.delete(logEnded);
+    client.onFaultsEnded.delete(log.addEnded);
   };
 
   const recording: Recording = {
@@ -187,7 +124,7 @@ export function record<M>(cluster: Cluster<M>): Recording {
       const failed = failure();
       const heading = failed === null ? { origin } : { origin, failure: failed };
       const { savePage } = await engine.freeze(() => import('./save-page.js'));
-      await engine.freeze(() => savePage(file, timeline, lines(), since, heading));
+      await engine.freeze(() => savePage(file, timeline, lines(), timeSince(startMs), heading));
     },
     stop,
     [Symbol.asyncDispose]: stop,
@@ -200,4 +137,51 @@ export function record<M>(cluster: Cluster<M>): Recording {
     save: { ...plain, parameters: ['file'] },
     stop: plain,
   });
+}
+
+/** Gives a new history the leader, the voters and the faults from before its start. Returns those faults. */
+function recallPast(client: ClusterClient, history: ElectionHistory): ClusterEvent[] {
+  const { current, newest, platform, options } = client.nodes;
+  const nowMs = platform.nowMs();
+  const faults = client.conditions.faults.replay(client.members.nodeIds, nowMs);
+  // After an election timeout without a leader, the history has missed too much to analyze that leader's loss.
+  const recent = faults.filter(([{ atMs }]) => nowMs - atMs < options.electionTimeoutMs);
+  const isJustLost = recent.some(([{ node, type }]) => node === newest?.id && type !== 'linkSet');
+  // A listener of `ready` runs before `newest` is updated.
+  const leader = current?.term === newest?.term || (current === null && isJustLost) ? newest : current;
+  if (leader !== null) {
+    history.assumeLeader(leader);
+    client.inspect(leader.id).then(
+      ({ configuration }) => history.assumeVoters(configuration.voters),
+      // The leader has exited, so the cluster's options must do.
+      () => {},
+    );
+  }
+  const epochMs = platform.wallClockMs() - nowMs;
+  const dated = (event: SupervisorEvent): ClusterEvent => ({ at: new Date(epochMs + event.atMs), ...event });
+  for (const [event, origin] of faults) history.see(dated(event), dated(origin));
+  return faults.map(([event]) => dated(event));
+}
+
+/** Follows the nodes for the page. Events drive the polls, so that a recording needs no timer. */
+function followScene(client: ClusterClient, startMs: number, emit: Emit): NodeFollower {
+  const { current, platform, options } = client.nodes;
+  const scene = followNodes(client.members, (id) => client.inspect(id), platform, timeSince(startMs), emit);
+  // A fault may strike before the nodes have replied to the first poll.
+  const view = {
+    term: current?.term ?? 0,
+    leader: current?.id ?? null,
+    timeoutMs: options.electionTimeoutMs,
+  };
+  for (const node of client.members.nodeIds)
+    emit({ atMs: 0, node, change: { role: node === current?.id ? 'leader' : 'follower', ...view } });
+  scene.poll();
+  let polledMs = startMs;
+  const see = (event: ClusterEvent): void => {
+    scene.see(event);
+    if (event.type !== 'ready' && event.atMs < polledMs + pollMs) return;
+    polledMs = event.atMs;
+    scene.poll();
+  };
+  return { ...scene, see };
 }

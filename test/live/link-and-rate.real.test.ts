@@ -41,6 +41,7 @@ test('regression: the heartbeat rate does not count the messages of writes', asy
   const timeline = new ClusterTimeline();
   const { poll } = followNodes(
     cluster,
+    (id) => cluster.node(id).status(),
     clockOf(cluster),
     (ms) => Math.max(0, ms),
     (event) => timeline.add(event),

@@ -7,7 +7,8 @@ import { done } from '../lab/runs.js';
 test('regression: the page follows the cut links of a node that the cluster does not list yet, or any more', (t) => {
   const drawn: (readonly string[])[] = [];
   const { see } = followNodes(
-    { nodeIds: [n1, n2], node: () => ({ status: () => new Promise(() => {}) }) },
+    { nodeIds: [n1, n2] },
+    () => new Promise(() => {}),
     { nowMs: () => 0 },
     (atMs) => atMs,
     ({ broken }) => broken !== undefined && drawn.push(broken),

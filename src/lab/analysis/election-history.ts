@@ -80,8 +80,8 @@ export class ElectionHistory {
   }
 
   /** Names the leader that was elected before the observation began. */
-  assumeLeader(leader: Leader): void {
-    this.#leader ??= { ...leader, atMs: -Infinity };
+  assumeLeader(leader: Leader | Leadership): void {
+    this.#leader ??= { atMs: -Infinity, ...leader };
   }
 
   /** Names the voters at the start, which differ from the cluster's options after a membership change. */
@@ -89,10 +89,11 @@ export class ElectionHistory {
     this.#voters = voters;
   }
 
-  see(event: ClusterEvent): void {
+  /** @param origin The event that began a fault, if `event` only replays it. */
+  see(event: ClusterEvent, origin?: ClusterEvent): void {
     if (event.node !== null && !this.#nodeIds.includes(event.node))
       this.#nodeIds = [...this.#nodeIds, event.node];
-    this.#faults.see(event, this.#nodeIds);
+    this.#faults.see(event, this.#nodeIds, origin);
     if (this.#isNeeded(event) && this.#events.push(event) > maxEvents) this.#prune();
   }
 

@@ -41,12 +41,16 @@ export class FaultHistory {
     this.#timing = timing;
   }
 
-  /** Processes one event. Only the supervisor reports faults, so they arrive in order. */
-  see(event: ClusterEvent, nodeIds: readonly NodeId[]): void {
+  /**
+   * Processes one event. Only the supervisor reports faults, so they arrive in order.
+   *
+   * @param origin The event that began the fault of a link, if `event` only replays it.
+   */
+  see(event: ClusterEvent, nodeIds: readonly NodeId[], origin: ClusterEvent = event): void {
     const { links, nodes } = this.#active.see(event, nodeIds);
     for (const { from, to, policy } of links)
       for (const kind of vitalKinds)
-        this.#set(`${kind} ${from}>${to}`, this.#effectOnLink(policy, kind), event);
+        this.#set(`${kind} ${from}>${to}`, this.#effectOnLink(policy, kind), origin);
     for (const { node, fault, setBy } of nodes)
       this.#set(`${fault} ${node}`, setBy === null ? null : this.#effectOnNode(event), event);
   }

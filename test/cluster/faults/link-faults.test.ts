@@ -30,7 +30,7 @@ class Bench {
   });
 
   emit(observation: SupervisorObservation, node: NodeId | null = null): this {
-    this.conditions.observe(
+    this.conditions.faults.see(
       { ...observation, id: 1, cause: null, node, incarnation: 1, atMs: 0 },
       this.members,
     );
@@ -192,7 +192,10 @@ for (const [title, act, blocked] of cases) {
       blocked,
     );
     t.is(
-      bench.linksThat((from, to) => bench.conditions.blocks(from, to)),
+      bench.linksThat(
+        (from, to) =>
+          bench.conditions.blocks(from, to, 'requests') || bench.conditions.blocks(from, to, 'replies'),
+      ),
       blocked,
     );
   });
@@ -208,7 +211,11 @@ test('a link blocks replication only if it drops all of a kind that replication 
   ] as const) {
     const { conditions } = new Bench().set(a, b, resolveLinkPolicy(policy));
     t.deepEqual(
-      [conditions.blocks(a, b, 'requests'), conditions.blocks(a, b, 'replies'), conditions.blocks(a, b)],
+      [
+        conditions.blocks(a, b, 'requests'),
+        conditions.blocks(a, b, 'replies'),
+        !conditions.reaches(a, b) || !conditions.reaches(b, a),
+      ],
       [requests, replies, requests || replies],
     );
   }

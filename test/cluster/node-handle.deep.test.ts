@@ -1,0 +1,70 @@
+/** Proposals to one node are paced by the size of their results, unless a script stages uncommitted entries. */
+import test from 'ava';
+import { Cluster, type ElectorateError } from '../../src/index.js';
+import type LargeResults from '../state-machines/large-results.js';
+
+type Tested = Cluster<LargeResults>;
+
+const stateMachine = new URL('../state-machines/large-results.js', import.meta.url);
+const start = (): Promise<Tested> =>
+  Cluster.start({ engine: 'simulation', seed: 1, nodes: 3, stateMachine, audit: false });
+const others = (cluster: Tested, id: string): string[] => cluster.nodeIds.filter((other) => other !== id);
+
+/** Proposes 100 values at once, and returns the codes of the calls that failed. */
+async function burst(cluster: Tested, id: string): Promise<Set<string>> {
+  const calls = await Promise.allSettled(Array.from({ length: 100 }, () => cluster.node(id).propose(1)));
+  return new Set(calls.flatMap((call) => ('reason' in call ? (call.reason as ElectorateError).code : [])));
+}
+
+for (const target of ['cluster', 'node', 'successor'])
+  test(`regression: few proposals to a ${target} run at a time if results are large, in order`, async (t) => {
+    await using cluster = await start();
+    let { id } = await cluster.settle();
+    if (target === 'successor') {
+      await cluster.crash(id);
+      ({ id } = await cluster.settle());
+    }
+    let [committed, ahead] = [0, 0];
+    cluster.subscribe(
+      (event) => event.type === 'committed' && (committed = Math.max(committed, event.index)),
+    );
+    const indexes = await Promise.all(
+      Array.from({ length: 60 }, async () => {
+        const { index } = await (target === 'cluster' ? cluster : cluster.node(id)).propose(150_000);
+        ahead = Math.max(ahead, committed - index);
+        return index;
+      }),
+    );
+    t.true(ahead <= 32, `${ahead} results were held`);
+    t.deepEqual(
+      indexes,
+      indexes.toSorted((a, b) => a - b),
+    );
+  });
+
+const stagings: Record<string, (cluster: Tested, id: string) => Promise<unknown>> = {
+  'is isolated': (cluster, id) => cluster.isolate(id),
+  'loses its entries': (cluster, id) => cluster.setLink(id, '*', { entriesLost: true }),
+  'has hung followers': (cluster, id) => Promise.all(others(cluster, id).map((to) => cluster.hang(to))),
+  'has stalled followers': (cluster, id) =>
+    Promise.all(others(cluster, id).map((to) => cluster.stallDisk(to))),
+};
+for (const [name, inject] of Object.entries(stagings))
+  test(`a leader that ${name} appends a whole burst`, async (t) => {
+    await using cluster = await start();
+    const { id } = await cluster.settle();
+    await inject(cluster, id);
+    void burst(cluster, id);
+    await cluster.sleep(10);
+    const { lastLogIndex, commitIndex } = await cluster.node(id).status();
+    t.is(lastLogIndex - commitIndex, 100);
+  });
+
+for (const fault of ['hang', 'crash'] as const)
+  test(`a ${fault} of the leader ends a whole burst with outcomeUnknown`, async (t) => {
+    await using cluster = await start();
+    const { id } = await cluster.settle();
+    const codes = burst(cluster, id);
+    await cluster[fault](id);
+    t.deepEqual(await codes, new Set(['outcomeUnknown']));
+  });
