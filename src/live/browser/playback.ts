@@ -73,10 +73,12 @@ export function replaySlowly(): void {
 export function step(by: 1 | -1): void {
   const { events } = timeline;
   let at = timeline.indexAfter(clock.atMs) - (by === 1 ? 0 : 1);
-  const isStep = (event: TimelineEvent): boolean =>
-    event.atMs !== clock.atMs && (event.text ?? event.message ?? event.wroteMs) !== undefined;
   while (events[at] !== undefined && !isStep(events[at] as TimelineEvent)) at += by;
   clock.pause(events[at]?.atMs);
+}
+
+function isStep(event: TimelineEvent): boolean {
+  return event.atMs !== clock.atMs && (event.text ?? event.message ?? event.wroteMs) !== undefined;
 }
 
 /**
