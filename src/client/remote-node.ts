@@ -202,12 +202,8 @@ export class RemoteNode {
       const { index, term } = reply;
       if (proposal.type === 'command') this.#onResult?.(lengthOf(reply.result));
       this.queue?.recordResult(lengthOf(reply.result));
-      const { value: result, lost } = resultOf(
-        this.#id,
-        'commandFailed',
-        reply.result as MachineResult,
-        reply,
-      );
+      const returned = reply.result as MachineResult;
+      const { value: result, lost } = resultOf(this.#id, 'commandFailed', returned, reply);
       return lost === undefined ? { index, term, result } : { index, term, result, resultLost: lost };
     }
     const { ended } = this.#pending;
@@ -274,6 +270,7 @@ export class RemoteNode {
    */
   async changeMembers(target: Members, known: Members, options: CallOptions = {}): Promise<void> {
     this.#check(options.signal);
+    this.flushQueue();
     const change = this.#calls(async (node) => await node.changeMembers(target, known));
     const reply = await this.#pending.race(change, options).catch((error: unknown) => {
       this.#abandonedChanges = this.#abandonedChanges.then(() => change).catch(() => {});
@@ -288,6 +285,7 @@ export class RemoteNode {
    * the successor to campaign.
    */
   async transfer(to: NodeId | null, options?: RaceOptions): Promise<NodeId> {
+    this.flushQueue();
     const outcome = await this.#call(async (node) => await node.transfer(to), options);
     switch (outcome.type) {
       case 'handedOver':

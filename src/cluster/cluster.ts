@@ -327,6 +327,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   async campaign(id: string, options: CallOptions = {}): Promise<CampaignResult> {
     const client = this.#client;
     const known = client.members.known(id);
+    client.nodes.flushQueues();
     return await client.diagnosed(
       `The round of ${known} had not ended.`,
       withDefaultTimeout(options),

@@ -68,3 +68,22 @@ for (const fault of ['hang', 'crash'] as const)
     await cluster[fault](id);
     t.deepEqual(await codes, new Set(['outcomeUnknown']));
   });
+
+for (const [name, inject] of Object.entries(stagings))
+  test(`regression: a leader that ${name} right after a burst appends all of it`, async (t) => {
+    await using cluster = await start();
+    const { id } = await cluster.settle();
+    const before = await cluster.node(id).status();
+    void burst(cluster, id);
+    await inject(cluster, id);
+    await cluster.sleep(10);
+    t.is((await cluster.node(id).status()).lastLogIndex - before.lastLogIndex, 100);
+  });
+
+test('regression: a transfer right after a burst leaves no outcome unknown', async (t) => {
+  await using cluster = await start();
+  const { id } = await cluster.settle();
+  const codes = burst(cluster, id);
+  await cluster.transferLeadership(others(cluster, id)[0]);
+  t.false((await codes).has('outcomeUnknown'));
+});
