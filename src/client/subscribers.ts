@@ -3,9 +3,13 @@
  * arrive.
  */
 import type { Platform } from '../base/platform.js';
+import { warn } from '../base/warn.js';
 import type { NodeEvent } from '../actor/node-ports.js';
 import type { ClusterEvent, SupervisorEvent } from '../supervision/events.js';
 import type { KeepAlive } from './keep-alive.js';
+
+/** A listener that is added during an event gets that event too, so one that resubscribes could loop for ever. */
+const maxNewListeners = 10_000;
 
 export class Subscribers {
   /** The number of listeners, in shared memory, so that node threads see a new listener immediately. */
@@ -43,7 +47,14 @@ export class Subscribers {
     const offsetMs = this.#readWallClockOffset();
     for (const plain of events) {
       const event: ClusterEvent = Object.assign(plain, { at: new Date(offsetMs + plain.atMs) });
+      let callsLeft = this.#listeners.size + maxNewListeners;
       for (const listener of this.#listeners.keys()) {
+        if ((callsLeft -= 1) < 0) {
+          warn(
+            `A listener keeps resubscribing, and gets the same \`${event.type}\` event. Subscribe only once.`,
+          );
+          break;
+        }
         try {
           listener(event);
         } catch (error) {

@@ -10,7 +10,7 @@ import type {
   RaftState,
   TimerState,
 } from '../../../raft/state.js';
-import type { TimerName } from '../../../raft/inputs.js';
+import { timerNames } from '../../../raft/inputs.js';
 import { longestTimeout } from '../../../raft/options.js';
 import { noPeak, type Peak } from '../../../raft/extensions/peak.js';
 import type { Time } from '../../../raft/time.js';
@@ -29,7 +29,7 @@ export function cloneState(state: RaftState): RaftState {
     gaps: state.gaps === null ? null : { ...state.gaps },
     round: state.round === null ? null : cloneRound(state.round),
     leadership: state.leadership === null ? null : cloneLeadership(state.leadership),
-    timers: mapTimers(state.timers, (timer) => ({ ...timer })),
+    timers: cloneTimers(state.timers),
     random: { ...state.random },
   };
 }
@@ -58,7 +58,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
   copy.responsive.sort(compare);
   copy.nextEventId = 1;
   Object.assign(copy.random, { a: 0, b: 0, c: 0, counter: 0 });
-  for (const name of Object.keys(copy.timers) as TimerName[]) {
+  for (const name of timerNames) {
     const timer = copy.timers[name];
     const nowMs = timer.clock === 'now' ? time.nowMs : time.runningMs;
     timer.deadlineMs = timer.armed ? Math.max(0, timer.deadlineMs - nowMs) : 0;
@@ -190,18 +190,10 @@ function cloneLeadership(leadership: Leadership): Leadership {
   };
 }
 
-function mapTimers(
-  timers: Record<TimerName, TimerState>,
-  copy: (timer: TimerState) => TimerState,
-): Record<TimerName, TimerState> {
-  return {
-    election: copy(timers.election),
-    preVote: copy(timers.preVote),
-    vote: copy(timers.vote),
-    heartbeat: copy(timers.heartbeat),
-    quorumCheck: copy(timers.quorumCheck),
-    resend: copy(timers.resend),
-  };
+function cloneTimers(timers: RaftState['timers']): RaftState['timers'] {
+  const copy = { ...timers };
+  for (const name of timerNames) copy[name] = { ...timers[name] };
+  return copy;
 }
 
 function compare(a: NodeId, b: NodeId): number {
