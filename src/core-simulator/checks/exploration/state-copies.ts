@@ -2,14 +2,7 @@
 import type { RaftLog } from '../../../raft/log.js';
 import type { NodeId } from '../../../raft/brands.js';
 import { decayedGapMs } from '../../../raft/extensions/gaps.js';
-import type {
-  Gaps,
-  Leadership,
-  MembershipChange,
-  OpenRound,
-  RaftState,
-  TimerState,
-} from '../../../raft/state.js';
+import type { Gaps, Leadership, MembershipChange, OpenRound, RaftState } from '../../../raft/state.js';
 import { timerNames } from '../../../raft/inputs.js';
 import { longestTimeout } from '../../../raft/options.js';
 import { noPeak, type Peak } from '../../../raft/extensions/peak.js';
