@@ -256,7 +256,8 @@ export abstract class FaultMethods {
    * ```
    */
   heal(id?: string): Promise<void>;
-  /** Heals every node. This signature lets the method serve as a callback that receives any value. */
+  // This last signature lets the method serve as a callback that receives any value.
+  /** Removes the network faults, disk faults and load of every node. It brings back no hung or crashed node. */
   heal(): Promise<void>;
   async heal(target: unknown = '*'): Promise<void> {
     const injection = this.#injections.get(target as Fault);

@@ -125,10 +125,13 @@ function placesSection(): Section {
   const rows = Object.entries(clusterOptionTable).flatMap(([name, { applies }]) => {
     if (applies === 'everywhere') return [];
     const { replica, hosts, simulation, simulatedCase } = applies;
-    return [[`\`${name}\``, ...[replica, hosts, simulation, simulatedCase].map((each) => words[`${each}`])]];
+    const inReplica = name === 'dataDir' ? 'its own option' : words[`${replica}`];
+    return [
+      [`\`${name}\``, inReplica, ...[hosts, simulation, simulatedCase].map((each) => words[`${each}`])],
+    ];
   });
   const introduction = paragraphs([
-    'Clusters and cases always accept the default value. Only `Cluster.start` takes the cluster options `engine` and `audit`, and a replica has its own `dataDir`. Options without a row apply everywhere.',
+    'Clusters and cases always accept the default value. Only `Cluster.start` takes the cluster options `engine` and `audit`. Options without a row apply everywhere.',
     table(['Option', 'Replica', 'With `hosts`', 'Simulated cluster', 'Simulated benchmark case'], rows),
   ]);
   return { page: 'options.md', title: 'Where cluster options apply', introduction, items: [] };

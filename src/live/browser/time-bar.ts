@@ -15,7 +15,9 @@ export function drawTimeBar(
   const x = (ms: number): number =>
     Math.max(0, Math.min(width, ((ms - fromMs) / Math.max(1, untilMs - fromMs)) * width));
   const seen = timeline.events.slice(timeline.indexAfter(fromMs), timeline.indexAfter(untilMs));
-  const spans = [{ leader: timeline.viewAt(fromMs).leader, sinceMs: fromMs }];
+  const first = timeline.viewAt(fromMs);
+  // Before the first status, the leader is unknown rather than missing.
+  const spans = Object.keys(first.nodes).length === 0 ? [] : [{ leader: first.leader, sinceMs: fromMs }];
   for (const { atMs, change } of seen) {
     if (change === undefined) continue;
     const leader = timeline.viewAt(atMs).leader;
