@@ -28,7 +28,7 @@ interface Year {
 }
 
 test('over a year of moves, renewals, upgrades and lost disks, no token decreases, no write is lost silently, and the job runs once', async (t) => {
-  const places = {};
+  const places = { ...(await Processes.onThisMachine()) };
   await using group = await Processes.create({ program }, places);
   const chronicle = new Chronicle();
   group.listen((id, words) => chronicle.hear(id, words));
