@@ -97,8 +97,12 @@ test.serial('stress runs a cluster with clients, first undisturbed and then unde
 
 test.serial('stress reports the false elections of each load, in the terminal and as CSV', async (t) => {
   const { stdout } = await runStress();
-  // A busy machine may cause some.
-  t.regex(stdout, /^(?:No|\d+) false elections?\b/mu);
+  // A busy machine may cause some. On one with an idle core, or outside Linux, one burner shows no effect.
+  const hasMissedLevel = /"exerted": ?false/u.test(await readFile(pathOf('stress.json'), 'utf8'));
+  t.regex(
+    stdout,
+    new RegExp(`^(?:${hasMissedLevel ? 'Inconclusive' : 'No false elections'}|\\d+ false election)`, 'mu'),
+  );
   t.regex(stdout, /^burners:1 /mu);
   t.regex(
     await readFile(pathOf('stress.csv'), 'utf8'),
