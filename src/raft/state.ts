@@ -151,10 +151,10 @@ export interface Leadership {
   ready: boolean;
   /**
    * Detects stalled replication. `held` grows whenever a peer gets closer to the next commit, and has been
-   * unchanged since `sinceMs` on the running clock. Null if, at the last quorum check, nothing was
-   * uncommitted or a peer was installing a snapshot.
+   * unchanged from `since` on. Null if, at the last quorum check, nothing was uncommitted or a peer was
+   * installing a snapshot.
    */
-  stuck: { readonly held: number; readonly sinceMs: number } | null;
+  stuck: { readonly held: number; readonly since: Time } | null;
   readonly pending: PendingProposal[];
   /** How long the latest commit of a proposal took. */
   commitMs: number;

@@ -29,6 +29,7 @@ const rows: [what: string, one: Partial<PartialCase>, minWrites: number, maxElec
   ['the nearest node loses its entries', { faults: [[0, 'sends no entries'], [1, 'disk ms', 200], [2, 'round trip ms', 60]] }, 80, 3],
   ['the only connected node lacks an entry', drawPartialCase(4), 550, 1],
   ['the preferred node cannot commit', drawPartialCase(5), 450, 5],
+  ['the preferred node cannot commit and keeps stalling', { faults: [[0, 'sends no entries'], [0, 'stalls', 90, 100]], preferred: 0 }, 400, 1],
   ['the preferred node stalls every 3 s', { faults: [[0, 'stalls', 400, 3000]], preferred: 0 }, 550, 15],
 ];
 for (const [what, one, minWrites, maxElections] of rows)

@@ -19,6 +19,11 @@ export const raftPartialFailures: MutantsByFile = {
     ['a very brief lead counts little', 'ledMs < 5 * timeoutMs', 'false'],
     ['the unfit time ignores slow votes', 'Math.max(timeoutMs, voteMs)', 'timeoutMs'],
     ['nodes without progress lead in turns', '? 4 * (', '? 1 * ('],
+    [
+      'stalls shorten the unfit time',
+      'nowMs - (led.stuck?.since.nowMs',
+      'runningMs - (led.stuck?.since.runningMs',
+    ],
     ['a transfer is a failure', "reason === 'handedOver' || ", ''],
     ['success leaves a node unfit', 'state.unfit = null;', 'return;'],
     ['failures are not counted', '(unfit?.failures ?? 0) + 1', '1'],

@@ -28,8 +28,8 @@ export function judgeLeadership(state: RaftState, led: Leadership, reason: StepD
   const wasBrief = isPreferred && led.isByTransfer && ledMs < Math.max(50 * timeoutMs, unfit?.forMs ?? 0);
   // If it has served for 5 T, its first three times end within the wait that every transfer has.
   const minMs = (hasFailed || ledMs < 5 * timeoutMs ? 20 : 2.5) * Math.max(timeoutMs, voteMs);
-  // The time outlasts the tries of three more nodes with the same fault.
-  const forMs = reason === 'noProgress' ? 4 * (time.runningMs - (led.stuck?.sinceMs ?? 0)) : minMs;
+  // The time outlasts the tries of three more nodes with the same fault. It includes stalls, as the clients' wait did.
+  const forMs = reason === 'noProgress' ? 4 * (time.nowMs - (led.stuck?.since.nowMs ?? 0)) : minMs;
   if (reason === 'handedOver' || !(hasFailed || wasBrief)) state.unfit = null;
   else markUnfit(state, time, forMs, (unfit?.failures ?? 0) + 1);
 }

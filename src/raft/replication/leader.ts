@@ -141,8 +141,8 @@ function isStuck({ state, time }: Turn): boolean {
   const held = leadership.peers.reduce((sum, peer) => sum + heldBy(peer), 0);
   const installs = leadership.peers.some((peer) => isInstalling(state, time, peer));
   if (commitIndex === lastIndexOf(log) || installs) leadership.stuck = null;
-  else if (leadership.stuck?.held !== held) leadership.stuck = { held, sinceMs: time.runningMs };
-  const sinceMs = leadership.stuck?.sinceMs ?? time.runningMs;
+  else if (leadership.stuck?.held !== held) leadership.stuck = { held, since: time };
+  const sinceMs = leadership.stuck?.since.runningMs ?? time.runningMs;
   // A voter that replies may store nothing, so that the quorum needs a slow disk after all.
   const extraMs = state.slowWrites === null ? 0 : extraWaitMs(state, time);
   const quorumTimeoutMs = Math.max(options.quorumPatience * timeoutMs + extraMs, quorumWriteTimeoutMs(state));

@@ -19,17 +19,18 @@ interface Ending {
   readonly state?: Partial<RaftState>;
   readonly led?: Partial<Leadership>;
   readonly ledMs?: number;
+  readonly stalledMs?: number;
   readonly reason?: StepDownReason;
 }
 
 function judge(
-  { setup, state, led, ledMs = T, reason = 'quorumLost' }: Ending,
+  { setup, state, led, ledMs = T, stalledMs = 0, reason = 'quorumLost' }: Ending,
   node = leader(setup),
 ): TestNode {
   Object.assign(node.state, state);
   assert.ok(node.state.leadership !== null);
-  const stuck = { held: 0, sinceMs: node.runningMs };
-  node.advance(ledMs);
+  const stuck = { held: 0, since: node.time };
+  node.advance(ledMs + stalledMs, ledMs);
   judgeLeadership(node.state, { ...node.state.leadership, ready: true, stuck, ...led }, reason, node.time);
   return node;
 }
@@ -48,6 +49,7 @@ const endings: readonly [title: string, ending: Ending, forMs: number][] = [
   ['loses its leader lease', { ...failed, reason: 'mandateEnded' }, 0],
   ['hands over', { ...preferred, reason: 'handedOver' }, 0],
   ['makes no progress', { reason: 'noProgress', ledMs: 10 * T }, 40 * T],
+  ['stalls and makes no progress', { reason: 'noProgress', ledMs: 10 * T, stalledMs: 90 * T }, 400 * T],
   ['had a slow write', { state: { flushMs: T } }, 20 * T],
   ['had a slow vote', { state: { roundTripMs: 2 * T } }, 40 * T],
   ['is preferred and lasts T', preferred, 20 * T],
