@@ -105,11 +105,8 @@ export class LeaderCalls {
       const leader = this.#nodes.view.elected;
       return new ElectorateError('mailboxFull', why, { details: leader === null ? {} : { node: leader.id } });
     };
-    return new Admission(
-      { maxRunning, maxPending: laneSize + maxWaitingCalls[kind], window },
-      overloaded,
-      this.#nodes.platform,
-    );
+    const maxPending = laneSize + maxWaitingCalls[kind];
+    return new Admission({ maxRunning, maxPending, window }, overloaded, this.#nodes.platform);
   }
 
   /**

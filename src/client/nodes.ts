@@ -115,9 +115,9 @@ export class Nodes {
     return remote;
   }
 
-  /** Sends the paced proposals of all node handles, so that a script's later fault does not overtake them. */
+  /** Sends the paced proposals of all node handles, so that a script's later call does not overtake them. */
   flushQueues(): void {
-    for (const remote of this.#remotes.values()) remote.flushQueue();
+    for (const remote of this.#remotes.values()) if (remote.queue !== null) remote.flushQueue();
   }
 
   /** Returns the status of those of the nodes that reply promptly. It resets no counters and never fails. */

@@ -357,6 +357,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     { retry = true, ...options }: ProposeOptions = {},
   ): Promise<Applied<ResultOf<M>>> {
     checkValue('retry', { type: 'switch' }, retry);
+    this.#client.nodes.flushQueues();
     // `await` would throw each refusal once more, which is most of its cost under overload.
     return this.#client.explained('The proposal had no result yet.', options, (limit) =>
       this.#client.nodes.toLeader.propose(value, limit, retry),
@@ -373,6 +374,7 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
+    this.#client.nodes.flushQueues();
     return this.#client.explained('The read had no result yet.', options, (limit) =>
       this.#client.nodes.toLeader.query(query, limit),
     ) as Promise<AnswerOf<M>>;

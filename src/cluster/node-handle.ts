@@ -117,6 +117,7 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
   const readIndex = (limit: CallOptions): Promise<LogIndex> => {
     // The failure of a majority says more than `nodeDown`.
     nodes.failures.checkQuorum();
+    nodes.flushQueues();
     return nodes
       .remote(id)
       .whileRunning((wait) => nodes.toLeader.ask((leader) => leader.readIndex(wait), wait), limit);
@@ -125,10 +126,12 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
     const remote = nodes.remote(id);
     const send = (): Promise<Applied<unknown>> => remote.propose({ type: 'command', json }, limit);
     const voters = members.nodeIds.filter((other) => !learners.includes(other));
+    // A later call may send the whole backlog at once, so it must stay well below what the mailbox holds.
+    const isBehind = (remote.queue?.backlog ?? 0) >= mailbox.data / 4;
     // A script stages uncommitted entries at a node that faults keep from committing. Those have no results to wait for.
-    if (stateMachine === null || !conditions.canCommit(id, voters)) remote.flushQueue();
-    // The queue lets more calls run than the mailbox holds, and counts no bytes, so the node still decides on overload.
-    else remote.queue ??= nodes.toLeader.admissionOf('proposals', 4 * mailbox.data);
+    if (stateMachine === null || isBehind || !conditions.canCommit(id, voters)) remote.flushQueue();
+    // The queue refuses nothing: only the node decides on overload.
+    else remote.queue ??= nodes.toLeader.admissionOf('proposals', Infinity);
     return remote.queue?.run(0, limit.signal, send) ?? send();
   };
   const handle: NodeHandle<M> = {

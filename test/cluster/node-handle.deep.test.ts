@@ -6,8 +6,8 @@ import type LargeResults from '../state-machines/large-results.js';
 type Tested = Cluster<LargeResults>;
 
 const stateMachine = new URL('../state-machines/large-results.js', import.meta.url);
-const start = (): Promise<Tested> =>
-  Cluster.start({ engine: 'simulation', seed: 1, nodes: 3, stateMachine, audit: false });
+const start = (options = {}): Promise<Tested> =>
+  Cluster.start({ engine: 'simulation', seed: 1, nodes: 3, stateMachine, audit: false, ...options });
 const others = (cluster: Tested, id: string): string[] => cluster.nodeIds.filter((other) => other !== id);
 
 /** Proposes 100 values at once, and returns the codes of the calls that failed. */
@@ -87,3 +87,34 @@ test('regression: a transfer right after a burst leaves no outcome unknown', asy
   await cluster.transferLeadership(others(cluster, id)[0]);
   t.false((await codes).has('outcomeUnknown'));
 });
+
+test('regression: pacing neither refuses nor reorders a stream that the node can take', async (t) => {
+  await using cluster = await start({ mailbox: { data: 64 } });
+  const node = cluster.node((await cluster.settle()).id);
+  await cluster.setLink('*', '*', { delay: 40 });
+  const calls = [];
+  for (let batch = 0; batch < 60; batch += 1) {
+    for (let at = 0; at < 50; at += 1) calls.push(node.propose(1));
+    await cluster.sleep(1);
+  }
+  await cluster.heal();
+  const applied = await Promise.all([...calls, node.propose(1)]);
+  t.is(new Set(applied.map(({ index }, at) => index - at)).size, 1);
+});
+
+const laterCalls: Record<string, (cluster: Tested, id: string) => Promise<unknown>> = {
+  'cluster.propose': (cluster) => cluster.propose(1),
+  'cluster.read': (cluster) => cluster.read(1),
+  'node.read': (cluster, id) => cluster.node(id).read(1),
+};
+for (const [name, call] of Object.entries(laterCalls))
+  test(`regression: ${name} does not overtake an earlier burst`, async (t) => {
+    await using cluster = await start();
+    const { id } = await cluster.settle();
+    const { index } = await cluster.propose(1);
+    await cluster.setLink('*', '*', { delay: 40 });
+    const calls = [burst(cluster, id), call(cluster, id)];
+    await cluster.sleep(10);
+    t.true((await cluster.node(id).status()).lastLogIndex >= index + 100);
+    await Promise.all(calls);
+  });
