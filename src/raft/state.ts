@@ -309,9 +309,17 @@ export interface RaftState {
   flushMs: number;
   /**
    * The averages of `slow-leader.ts`, and the time of their last sample. `slowMs` is for how long this node has been a
-   * slow leader. The driver sets `applyMs` to the wait of the entries that the state machine has just applied.
+   * slow leader, and grows no further after `untilMs`. The driver sets `applyMs` to the wait of the entries that the
+   * state machine has just applied.
    */
-  readonly delay: { stallMs: number; workMs: number; slowMs: number; at: Time; applyMs: number | null };
+  readonly delay: {
+    stallMs: number;
+    workMs: number;
+    slowMs: number;
+    untilMs: number;
+    at: Time;
+    applyMs: number | null;
+  };
   /**
    * This node's failures as leader in a row, and the time for which it is unfit, on the `now` clock (`fitness.ts`).
    * `heldTerm` is the last term in which it let the others campaign first.
@@ -418,7 +426,7 @@ export function createState(init: StateInit): RaftState {
         : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, openGap: null, adoptedMs: 0 },
     slowWrites: null,
     flushMs: 0,
-    delay: { stallMs: 0, workMs: 0, slowMs: 0, at: { nowMs: 0, runningMs: 0 }, applyMs: null },
+    delay: { stallMs: 0, workMs: 0, slowMs: 0, untilMs: 0, at: { nowMs: 0, runningMs: 0 }, applyMs: null },
     unfit: null,
     followerLeaseUntilMs: Number.NEGATIVE_INFINITY,
     storedLease: { writtenMs: promiseMs, durableMs: 0 },

@@ -45,12 +45,14 @@ export function writeMsOf({ slowWrites }: RaftState, id: NodeId): number {
 
 /**
  * Returns the minimum time to wait for a quorum to write: twice the quorum's write latency, or 0 if its disks
- * are fast. A voter that does not reply counts like the slowest disk.
+ * are fast. A voter that does not reply counts like the slowest voter.
  */
 export function quorumWriteTimeoutMs(state: RaftState): number {
   if (state.slowWrites === null) return 0;
   const { currentTerm, leadership, log, options, responsive, role, timeoutMs } = state;
-  const slowestMs = options.rules.preVote ? Math.max(...Object.values(state.slowWrites)) : 0;
+  const { voters, oldVoters } = configurationInForce(log).configuration;
+  const writesMs = [...voters, ...(oldVoters ?? [])].map((id) => writeMsOf(state, id));
+  const slowestMs = options.rules.preVote ? Math.max(0, ...writesMs) : 0;
   // A voter that replies may refuse, and a follower cannot tell who replies. Each term without an entry adds to the wait.
   const grownMs = Math.min(slowestMs, timeoutMs * (3 ** (currentTerm - lastPositionOf(log).term - 1) - 1));
   if (role === 'follower') return timeoutOf(state, () => grownMs);

@@ -37,7 +37,8 @@ export function judgeLeadership(state: RaftState, led: Leadership, reason: StepD
 function markUnfit(state: RaftState, time: Time, minMs: number, failures: number): void {
   // Failures within one period do not double it, or a minute's outage would leave every node unfit for an hour.
   const nextMs = (state.unfit?.forMs ?? 0) * (isUnfit(state, time) ? 1 : 2);
-  const forMs = Math.min(longestWaitMs, Math.max(minMs, nextMs));
+  // Slowness is no failure and has no limit, or a load that follows the leader would move it every hour.
+  const forMs = Math.min(failures > 0 ? longestWaitMs : Infinity, Math.max(minMs, nextMs));
   state.unfit = { failures, forMs, untilMs: time.nowMs + forMs, heldTerm: 0 };
 }
 

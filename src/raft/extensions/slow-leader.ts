@@ -16,12 +16,16 @@ const minGainMs = 5;
 export function sampleDelay(state: RaftState, time: Time): number {
   const { delay, flushMs, leadership, timeoutMs } = state;
   const passedMs = time.nowMs - delay.at.nowMs;
-  delay.stallMs = smooth(delay.stallMs, passedMs - (time.runningMs - delay.at.runningMs));
+  const stallMs = passedMs - (time.runningMs - delay.at.runningMs);
+  delay.stallMs = smooth(delay.stallMs, stallMs);
   // Only finished work is a sample, so one slow call counts once, however long it takes.
-  if (delay.applyMs !== null)
-    delay.workMs = smooth(delay.workMs, delay.applyMs + (leadership?.commitMs ?? flushMs));
+  const workMs = delay.applyMs === null ? null : delay.applyMs + (leadership?.commitMs ?? flushMs);
+  if (workMs !== null) delay.workMs = smooth(delay.workMs, workMs);
+  // Without writes the average stays as it was, so the leader counts as slow only for T after a sample confirms it.
+  if (2 * (stallMs + (workMs ?? 0)) > delay.stallMs + delay.workMs) delay.untilMs = time.nowMs + timeoutMs;
   // The time counts down instead of starting over, because a throttled replica loses its lease and is elected again.
-  const sign = leadership?.peers.some((peer) => isMuchFaster(state, peer)) ? 1 : -1;
+  const isSlow = leadership?.peers.some((peer) => isMuchFaster(state, peer));
+  const sign = isSlow ? Number(time.nowMs < delay.untilMs) : -1;
   delay.slowMs = leadership === null ? 0 : Math.max(0, delay.slowMs + sign * Math.min(passedMs, timeoutMs));
   [delay.at, delay.applyMs] = [time, null];
   return delay.stallMs + delay.workMs;

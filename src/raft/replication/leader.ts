@@ -280,8 +280,11 @@ export function handlePropose(turn: Turn, requests: readonly ProposalRequest[]):
  */
 function acceptsProposals({ state, time }: Turn, leadership: Leadership): boolean {
   const isConfirmed = isLeaderConfirmed(state, time);
-  leadership.refusedMs = isConfirmed ? Infinity : Math.min(leadership.refusedMs, time.nowMs);
+  // An old refusal belongs to another stall, and this leader may have been replaced since.
+  if (isConfirmed || time.nowMs - leadership.refusedMs > 10 * state.timeoutMs)
+    leadership.refusedMs = Infinity;
   if (isConfirmed) return true;
+  leadership.refusedMs = Math.min(leadership.refusedMs, time.nowMs);
   return quorumContactMs(state, time, 'nowMs') >= leadership.refusedMs && isLeaderActive(state, time);
 }
 

@@ -46,6 +46,28 @@ test('one slow write does not move the leader, even if it is the last', async (t
   t.deepEqual(run.reasons, []);
 });
 
+for (const [what, everyMs] of [
+  ['is idle', 6000],
+  ['writes rarely', 400],
+] as const) {
+  test(`regression: a leader that was briefly slow and then ${what} stays`, async (t) => {
+    await using run = await start({ rules });
+    await run.write(1500, 30);
+    await run.cluster.slowDisk('n1', 50);
+    for (let count = 0; count < 10; count += 1) await run.cluster.propose(0);
+    await run.cluster.heal();
+    await run.write(6000, everyMs);
+    t.deepEqual(run.reasons, []);
+  });
+}
+
+test('a slow leader hands over even if it writes only once a second', async (t) => {
+  await using run = await start({ rules });
+  await run.cluster.slowDisk('n1', 50);
+  await run.write(20_000, 1000);
+  t.deepEqual(run.reasons, ['slow']);
+});
+
 test('a load that follows the leader moves it ever more rarely', async (t) => {
   await using run = await start({ rules });
   const load = (leader: string) =>

@@ -33,6 +33,16 @@ test('a leader counts a silent voter like the slowest disk, but only with pre-vo
   }
 });
 
+test('regression: the slow disk of a node that is no voter lengthens no wait', (t) => {
+  const node = leader();
+  node.advance(2 * T);
+  node.peer('n2').repliesToAppend(node.fire('heartbeat').message('appendEntries', 'n2'));
+  t.deepEqual([waitOf(node, 0, 3, 0, 50), waitOf(candidate(), 0, 0, 0, 50)], [6, 0]);
+  const last = follower();
+  Object.assign(last.state, { currentTerm: 9 });
+  t.is(waitOf(last, 0, 0, 0, 50), 0);
+});
+
 test('a candidate waits for the disks that replied to its pre-vote', (t) => {
   t.deepEqual([waitOf(candidate(), 0, 3, 0), waitOf(candidate(), 0, 0, 3)], [6, 0]);
 });

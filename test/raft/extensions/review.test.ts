@@ -17,6 +17,7 @@ interface Situation {
   readonly n2?: Report;
   readonly n3?: Report;
   readonly delayMs?: number;
+  readonly isIdle?: boolean;
   readonly isHalted?: boolean;
   readonly isWriting?: boolean;
 }
@@ -52,6 +53,7 @@ function run(situation: Situation, node = start(situation), timeouts = 22): stri
   const startMs = node.nowMs;
   while (node.nowMs < startMs + timeouts * T) {
     node.state.delay.workMs = situation.delayMs ?? 0;
+    if (!situation.isIdle) node.state.delay.applyMs = node.state.delay.workMs;
     const outcome = situation.isWriting ? beatWhileWriting(node) : node.fire('heartbeat');
     if (outcome.has('transferBegun')) {
       const { reason, to } = outcome.event('transferBegun');
@@ -150,6 +152,7 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
     { ...slow, n2: { delayMs: 1, isUnfit: true } },
     'slow to n3 after 10 T',
   ],
+  ['an idle leader whose last writes were slow', { ...slow, isIdle: true }, 'none'],
   ['a slow leader with slow peers', { ...slow, ...both({ delayMs: 20 }) }, 'none'],
   ['a slow, willing leader with unwilling peers', { ...slow, ...both({ isWilling: false }) }, 'none'],
 ];
@@ -186,6 +189,24 @@ test('the review does not replace a transfer in progress', (t) => {
 test('a leader that hands over for its speed is unfit for 200 T, without a failure', (t) => {
   const node = start(slow);
   run(slow, node);
+  t.like(node.state.unfit, { forMs: 200 * T, failures: 0 });
+});
+
+test('regression: a load that follows the leader does not settle at one round of transfers an hour', (t) => {
+  const node = start({
+    ...slow,
+    state: { unfit: { failures: 0, forMs: 3_600_000, untilMs: 0, heldTerm: 0 } },
+  });
+  run(slow, node);
+  t.like(node.state.unfit, { forMs: 7_200_000 });
+});
+
+test('an idle leader that keeps stalling hands over', (t) => {
+  const node = start(slow);
+  for (let beat = 0; beat < 100 && node.state.role === 'leader'; beat += 1) {
+    node.advance(T / 2, 0);
+    answer(node, node.fire('heartbeat'), slow);
+  }
   t.like(node.state.unfit, { forMs: 200 * T, failures: 0 });
 });
 
