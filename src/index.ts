@@ -29,7 +29,7 @@
 export type { Burden, BurdenInput, WriteDelay } from './actor/burden.js';
 export type { NodeEvent, NodeStatus } from './actor/node-ports.js';
 export { Cluster, type ProposeOptions } from './cluster/cluster.js';
-export type { LogOptions, NodeHandle, ReadOptions } from './cluster/node-handle.js';
+export type { LogOptions, NodeHandle, NodeProposeOptions, ReadOptions } from './cluster/node-handle.js';
 export type { CampaignResult } from './cluster/campaign.js';
 export type { EventOf, WaitForOptions } from './cluster/wait-for.js';
 export type { StartOptions } from './cluster/start.js';

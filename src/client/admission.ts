@@ -74,11 +74,6 @@ export class Admission {
     );
   }
 
-  /** The number of waiting calls, or 0 during the burst with which they began to wait. */
-  get backlog(): number {
-    return this.#isBurst ? 0 : this.#waiting;
-  }
-
   /**
    * Runs `call` now or after earlier calls, or refuses it.
    *

@@ -50,12 +50,6 @@ export class Conditions {
     return this.isRunning(id) && !this.blocks(leader, id, 'requests') && !this.blocks(id, leader, 'replies');
   }
 
-  /** Whether the injected faults let a leader write an entry to its own disk, and to those of a quorum. */
-  canCommit(leader: NodeId, voters: readonly NodeId[]): boolean {
-    const able = voters.filter((id) => this.reaches(leader, id) && !this.#isStalled(id));
-    return able.includes(leader) && able.length > voters.length / 2;
-  }
-
   /** Whether an injected stall blocks the node's writes now. */
   #isStalled(id: NodeId): boolean {
     const stall = this.faults.eventOf(id, 'stallDisk');
@@ -94,7 +88,10 @@ export class Conditions {
     if (running.length < quorum)
       return `${needs}, and ${running.length} ${running.length === 1 ? 'is' : 'are'} running.`;
     if (able.length < quorum) return `${needs}, and ${able.length} can write to a disk.`;
-    if (able.some((id) => able.filter((voter) => this.#mayVote(voter, id)).length >= quorum))
+    const winners = able.filter((id) => able.filter((voter) => this.#mayVote(voter, id)).length >= quorum);
+    if (winners.some((id) => able.some((to) => this.faults.policy(id, to).entriesLost)))
+      return 'There is no leader yet. A quorum can vote, but a winner whose entries get lost cannot commit.';
+    if (winners.length > 0)
       return 'There is no leader yet, although a quorum of the voters is running and connected.';
     if (able.some((id) => able.length - this.cutOff(id, able).length >= quorum))
       return `${needs}, and injected loss keeps every running voter from getting that many votes.`;

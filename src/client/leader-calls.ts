@@ -42,8 +42,8 @@ export class LeaderCalls {
 
   constructor(nodes: KnownNodes) {
     this.#nodes = nodes;
-    this.proposals = this.admissionOf('proposals', nodes.options.mailbox.data);
-    this.#reads = this.admissionOf('reads', nodes.options.mailbox.data);
+    this.proposals = this.admissionOf('proposals');
+    this.#reads = this.admissionOf('reads');
   }
 
   /**
@@ -94,8 +94,9 @@ export class LeaderCalls {
     );
   }
 
-  /** Creates a queue for calls to a node whose data lane has this size. */
-  admissionOf(kind: keyof typeof maxWaitingCalls, laneSize: number): Admission {
+  /** Creates a queue for one kind of calls to a node. */
+  admissionOf(kind: keyof typeof maxWaitingCalls): Admission {
+    const laneSize = this.#nodes.options.mailbox.data;
     // Proposals and reads each get half of the leader's data lane. Even a smaller lane takes one whole batch.
     const maxRunning = Math.max(maxProposalsAtOnce, Math.floor(laneSize / 2));
     const hasResults = kind === 'proposals' && this.#nodes.options.stateMachine !== null;

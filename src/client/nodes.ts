@@ -115,11 +115,6 @@ export class Nodes {
     return remote;
   }
 
-  /** Sends the paced proposals of all node handles, so that a script's later call does not overtake them. */
-  flushQueues(): void {
-    for (const remote of this.#remotes.values()) if (remote.queue !== null) remote.flushQueue();
-  }
-
   /** Returns the status of those of the nodes that reply promptly. It resets no counters and never fails. */
   async peek(ids: readonly NodeId[]): Promise<Map<NodeId, NodeStatus>> {
     const statuses = new Map<NodeId, NodeStatus>();
@@ -141,7 +136,7 @@ export class Nodes {
       // Further proposals must reach the leader, which refuses them if every state machine is stuck.
       else if (event.type === 'machineStuck') {
         this.toLeader.proposals.liftWindow();
-        this.flushQueues();
+        for (const remote of this.#remotes.values()) remote.queue?.liftWindow();
       } else if (event.type === 'roundOpened' && event.phase === 'vote' && event.node === this.#localId)
         this.#proposeToCandidate({ id: event.node, term: event.term });
     }

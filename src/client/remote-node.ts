@@ -93,7 +93,7 @@ type CallOptions = Pick<RaceOptions, 'signal'>;
  */
 export class RemoteNode {
   readonly incarnation: number;
-  /** Paces the proposals of the node's handle, which creates it on demand. */
+  /** The queue of the `paced` proposals, which the node's handle creates on demand. */
   queue: Admission | null = null;
   readonly #id: NodeId;
   readonly #pending = new PendingCalls();
@@ -270,7 +270,6 @@ export class RemoteNode {
    */
   async changeMembers(target: Members, known: Members, options: CallOptions = {}): Promise<void> {
     this.#check(options.signal);
-    this.flushQueue();
     const change = this.#calls(async (node) => await node.changeMembers(target, known));
     const reply = await this.#pending.race(change, options).catch((error: unknown) => {
       this.#abandonedChanges = this.#abandonedChanges.then(() => change).catch(() => {});
@@ -285,7 +284,6 @@ export class RemoteNode {
    * the successor to campaign.
    */
   async transfer(to: NodeId | null, options?: RaceOptions): Promise<NodeId> {
-    this.flushQueue();
     const outcome = await this.#call(async (node) => await node.transfer(to), options);
     switch (outcome.type) {
       case 'handedOver':
@@ -317,18 +315,12 @@ export class RemoteNode {
     await new PendingCalls().race(comparing, { signal: timeLimit(limitMs, this.#platform) }).catch(() => {});
   }
 
-  /** Sends the proposals that wait in {@link queue}, because the results of the earlier ones may never arrive. */
-  flushQueue(): void {
-    this.queue?.liftWindow();
-    this.queue = null;
-  }
-
   /**
    * Abandons the requests that only a leader can serve. Called when another node becomes leader, because this
    * one may be hung and never reply.
    */
   depose(): void {
-    this.flushQueue();
+    this.queue?.liftWindow();
     this.#requests.abandon('forLeader');
     this.#slices.abandon('forLeader');
   }
@@ -340,7 +332,6 @@ export class RemoteNode {
 
   /** Rejects pending and future calls with this error. */
   end(error: ElectorateError): void {
-    this.flushQueue();
     this.#pending.end(error);
     this.#requests.abandon('all');
     this.#slices.abandon('all');

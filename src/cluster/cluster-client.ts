@@ -113,7 +113,6 @@ export class ClusterClient {
 
   /** Calls a method of the supervisor. Rejects early if the cluster stops or the signal aborts. */
   async call<T>(invoke: SupervisorCall<T, Supervisor>, limit?: CallOptions): Promise<T> {
-    this.nodes.flushQueues();
     return await this.engine.during(this.#call(invoke, limit));
   }
 

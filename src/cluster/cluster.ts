@@ -327,7 +327,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
   async campaign(id: string, options: CallOptions = {}): Promise<CampaignResult> {
     const client = this.#client;
     const known = client.members.known(id);
-    client.nodes.flushQueues();
     return await client.diagnosed(
       `The round of ${known} had not ended.`,
       withDefaultTimeout(options),
@@ -357,7 +356,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
     { retry = true, ...options }: ProposeOptions = {},
   ): Promise<Applied<ResultOf<M>>> {
     checkValue('retry', { type: 'switch' }, retry);
-    this.#client.nodes.flushQueues();
     // `await` would throw each refusal once more, which is most of its cost under overload.
     return this.#client.explained('The proposal had no result yet.', options, (limit) =>
       this.#client.nodes.toLeader.propose(value, limit, retry),
@@ -374,7 +372,6 @@ export class Cluster<M = undefined> extends FaultMethods implements AsyncDisposa
    * @throws {ElectorateError} `mailboxFull` if too many reads are pending. Retry later.
    */
   async read(query: QueryOf<M>, options: CallOptions = {}): Promise<AnswerOf<M>> {
-    this.#client.nodes.flushQueues();
     return this.#client.explained('The read had no result yet.', options, (limit) =>
       this.#client.nodes.toLeader.query(query, limit),
     ) as Promise<AnswerOf<M>>;

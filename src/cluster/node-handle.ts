@@ -26,6 +26,17 @@ export interface LogOptions extends CallOptions {
   readonly limit?: number | undefined;
 }
 
+/** Options of {@link NodeHandle.propose}. */
+export interface NodeProposeOptions extends CallOptions {
+  /**
+   * Whether the value waits in a queue with the overload limits of `cluster.propose`, which sends fewer values at a
+   * time while the state machine's results are large. Other calls, such as a fault, can overtake a waiting value.
+   *
+   * @default false
+   */
+  readonly paced?: boolean | undefined;
+}
+
 /** Options of {@link NodeHandle.read}. */
 export interface ReadOptions extends CallOptions {
   /**
@@ -76,8 +87,7 @@ export interface NodeHandle<M = undefined> {
   log(options?: LogOptions): Promise<readonly LogEntry[]>;
   /**
    * Proposes a value to this node only, without retries, and resolves when the value is committed and
-   * applied. Use {@link Cluster.propose} to find the leader automatically. Both methods send fewer values at a time
-   * while the state machine's results are large.
+   * applied. Use {@link Cluster.propose} to find the leader automatically.
    *
    * @param value A JSON value. With a state machine, a command for its `apply` method.
    * @throws {ElectorateError} `notLeader` (`details.leaderId` names the leader, if known), `nodeDown`,
@@ -86,7 +96,7 @@ export interface NodeHandle<M = undefined> {
    * @throws {ElectorateError} `outcomeUnknown` if the node lost leadership or exited before it replied.
    * @throws {ElectorateError} `commandFailed` if the value was committed and the state machine threw.
    */
-  propose<T>(value: CommandOf<M, T>, options?: CallOptions): Promise<Applied<ResultOf<M>>>;
+  propose<T>(value: CommandOf<M, T>, options?: NodeProposeOptions): Promise<Applied<ResultOf<M>>>;
   /**
    * Queries the state machine of this node, which need not be the leader. Resolves with the `answer` and the
    * `index` of the last log entry that it reflects.
@@ -105,34 +115,23 @@ export interface NodeHandle<M = undefined> {
 const signatures = {
   status: { parameters: [limits] },
   log: { parameters: [['from', 'limit', ...limits]] },
-  propose: { parameters: ['value', limits], hints: { retry: 'only `cluster.propose` retries' } },
+  propose: {
+    parameters: ['value', ['paced', ...limits]],
+    hints: { retry: 'only `cluster.propose` retries' },
+  },
   read: { parameters: ['query', ['consistency', ...limits]] },
 };
 
 /** Creates the handle to a member. */
 export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHandle<M> {
-  const { nodes, conditions, members } = client;
-  const { stateMachine, mailbox, learners } = client.options;
+  const { nodes } = client;
   const what = `${id} had not replied.`;
   const readIndex = (limit: CallOptions): Promise<LogIndex> => {
     // The failure of a majority says more than `nodeDown`.
     nodes.failures.checkQuorum();
-    nodes.flushQueues();
     return nodes
       .remote(id)
       .whileRunning((wait) => nodes.toLeader.ask((leader) => leader.readIndex(wait), wait), limit);
-  };
-  const propose = (json: string, limit: CallOptions): Promise<Applied<unknown>> => {
-    const remote = nodes.remote(id);
-    const send = (): Promise<Applied<unknown>> => remote.propose({ type: 'command', json }, limit);
-    const voters = members.nodeIds.filter((other) => !learners.includes(other));
-    // A later call may send the whole backlog at once, so it must stay well below what the mailbox holds.
-    const isBehind = (remote.queue?.backlog ?? 0) >= mailbox.data / 4;
-    // A script stages uncommitted entries at a node that faults keep from committing. Those have no results to wait for.
-    if (stateMachine === null || isBehind || !conditions.canCommit(id, voters)) remote.flushQueue();
-    // The queue refuses nothing: only the node decides on overload.
-    else remote.queue ??= nodes.toLeader.admissionOf('proposals', Infinity);
-    return remote.queue?.run(0, limit.signal, send) ?? send();
   };
   const handle: NodeHandle<M> = {
     id,
@@ -146,7 +145,15 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
     },
     propose: async (value, options = {}) => {
       const json = toJson(value, client.options.maxValueBytes);
-      return (await client.explained(what, options, (limit) => propose(json, limit))) as Applied<ResultOf<M>>;
+      const applied = await client.explained(what, options, (limit) => {
+        const remote = nodes.remote(id);
+        const send = (): Promise<Applied<unknown>> => remote.propose({ type: 'command', json }, limit);
+        if (options.paced !== true) return send();
+        // Each node has its own queue, so that a hung one holds up no other proposals.
+        remote.queue ??= nodes.toLeader.admissionOf('proposals');
+        return remote.queue.run(json.length, limit.signal, send);
+      });
+      return applied as Applied<ResultOf<M>>;
     },
     read: async (query, options = {}) => {
       const { consistency = 'linearizable' } = options;

@@ -159,7 +159,7 @@ function brokenRule(
   if (known.includes(option)) {
     // Earlier releases ignored these options in some calls, so a wrong value must not be refused there.
     if (option === 'afterTerm' && typeof value !== 'number') return 'to be a term, which is a number';
-    if (option === 'learner' && typeof value !== 'boolean') return 'to be true or false';
+    if (['learner', 'paced'].includes(option) && typeof value !== 'boolean') return 'to be true or false';
     if (option === 'timeoutMs' && !isTimeoutMs(value)) return 'to be a number of milliseconds, at least 0';
     return option === 'signal' && !isSignal(value) ? 'to be an AbortSignal' : null;
   }

@@ -1,4 +1,4 @@
-/** Proposals to one node are paced by the size of their results, unless a script stages uncommitted entries. */
+/** Proposals to one node are sent at once, or with `paced` by the size of their results. */
 import test from 'ava';
 import { Cluster, type ElectorateError } from '../../src/index.js';
 import type LargeResults from '../state-machines/large-results.js';
@@ -11,8 +11,9 @@ const start = (options = {}): Promise<Tested> =>
 const others = (cluster: Tested, id: string): string[] => cluster.nodeIds.filter((other) => other !== id);
 
 /** Proposes 100 values at once, and returns the codes of the calls that failed. */
-async function burst(cluster: Tested, id: string): Promise<Set<string>> {
-  const calls = await Promise.allSettled(Array.from({ length: 100 }, () => cluster.node(id).propose(1)));
+async function burst(cluster: Tested, id: string, options = {}): Promise<Set<string>> {
+  const node = cluster.node(id);
+  const calls = await Promise.allSettled(Array.from({ length: 100 }, () => node.propose(1, options)));
   return new Set(calls.flatMap((call) => ('reason' in call ? (call.reason as ElectorateError).code : [])));
 }
 
@@ -30,7 +31,9 @@ for (const target of ['cluster', 'node', 'successor'])
     );
     const indexes = await Promise.all(
       Array.from({ length: 60 }, async () => {
-        const { index } = await (target === 'cluster' ? cluster : cluster.node(id)).propose(150_000);
+        const { index } = await (target === 'cluster'
+          ? cluster.propose(150_000)
+          : cluster.node(id).propose(150_000, { paced: true }));
         ahead = Math.max(ahead, committed - index);
         return index;
       }),
@@ -88,23 +91,32 @@ test('regression: a transfer right after a burst leaves no outcome unknown', asy
   t.false((await codes).has('outcomeUnknown'));
 });
 
-test('regression: pacing neither refuses nor reorders a stream that the node can take', async (t) => {
-  await using cluster = await start({ mailbox: { data: 64 } });
-  const node = cluster.node((await cluster.settle()).id);
+test('regression: a burst takes one round trip, as in 0.4.0', async (t) => {
+  await using cluster = await start();
+  const { id } = await cluster.settle();
   await cluster.setLink('*', '*', { delay: 40 });
-  const calls = [];
-  for (let batch = 0; batch < 60; batch += 1) {
-    for (let at = 0; at < 50; at += 1) calls.push(node.propose(1));
-    await cluster.sleep(1);
-  }
-  await cluster.heal();
-  const applied = await Promise.all([...calls, node.propose(1)]);
-  t.is(new Set(applied.map(({ index }, at) => index - at)).size, 1);
+  t.deepEqual(await burst(cluster, id, { timeoutMs: 100 }), new Set());
 });
+
+const pacedEndings: Record<string, [(cluster: Tested, id: string) => Promise<unknown>, string[]]> = {
+  hangs: [(cluster, id) => cluster.hang(id), ['outcomeUnknown']],
+  crashes: [(cluster, id) => cluster.crash(id), ['outcomeUnknown', 'nodeDown']],
+  'is isolated': [(cluster, id) => cluster.isolate(id), ['outcomeUnknown', 'notLeader']],
+};
+for (const [name, [inject, codes]] of Object.entries(pacedEndings))
+  test(`a paced burst ends if its leader ${name}, and does not hold up cluster.propose`, async (t) => {
+    await using cluster = await start();
+    const { id } = await cluster.settle();
+    const ended = burst(cluster, id, { paced: true, timeoutMs: 5000 });
+    await inject(cluster, id);
+    await cluster.propose(1, { timeoutMs: 1000 });
+    t.deepEqual(await ended, new Set(codes));
+  });
 
 const laterCalls: Record<string, (cluster: Tested, id: string) => Promise<unknown>> = {
   'cluster.propose': (cluster) => cluster.propose(1),
   'cluster.read': (cluster) => cluster.read(1),
+  settle: (cluster) => cluster.settle(),
   'node.read': (cluster, id) => cluster.node(id).read(1),
 };
 for (const [name, call] of Object.entries(laterCalls))

@@ -49,3 +49,12 @@ test.serial('regression: null in the place of options causes a warning, and no T
   t.is(warnings.length, calls.length);
   await t.throwsAsync(cluster.changeMembers(null as never), { code: 'invalidOption' });
 });
+
+test.serial('a wrong value of `paced` causes a warning, because 0.4.0 accepted the call', async (t) => {
+  await using cluster = await Cluster.start({ engine: 'simulation', nodes: 1 });
+  await cluster.settle();
+  const warnings = collectWarnings(t);
+  await cluster.node('n1').propose(1, { paced: 'yes' as never });
+  await setImmediate();
+  t.regex(warnings.join(), /Expected `paced` to be true or false, got 'yes'/u);
+});

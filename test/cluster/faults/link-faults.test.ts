@@ -231,3 +231,9 @@ test('the diagnosis names lost vote replies as the reason why there is no leader
   t.regex(text, /injected loss keeps every running voter from getting that many votes/);
   t.regex(text, /a: injected total loss of voteReply messages towards b and c/);
 });
+
+test('regression: the diagnosis does not call a quorum connected whose entries get lost', (t) => {
+  const { conditions, members } = new Bench().set('*', '*', resolveLinkPolicy({ entriesLost: true }));
+  const text = conditions.describe({ nodeIds: members, voters: members, leader: null, statuses: null });
+  t.regex(text, /a winner whose entries get lost cannot commit/);
+});
