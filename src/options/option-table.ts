@@ -248,8 +248,9 @@ function brokenRule(spec: PlainSpec, value: unknown): string | null {
 }
 
 function unknownName(name: string, known: readonly string[]): string {
-  if (Object.hasOwn(standardRules, name)) {
-    const example = `{ rules: { ${name}: … } }`;
+  const rule = Object.keys(standardRules).find((each) => each.toLowerCase() === name.toLowerCase());
+  if (rule !== undefined) {
+    const example = `{ rules: { ${rule}: … } }`;
     if (known.includes('rules')) return `to be inside \`rules\`, as in ${example}`;
     if (known.includes('cluster')) return `to be inside \`cluster.rules\`, as in { cluster: ${example} }`;
   }

@@ -29,6 +29,10 @@ for (const [where, place, call] of calls)
       });
   });
 
+test('regression: a misplaced rule gets its hint in any letter case', async (t) => {
+  await t.throwsAsync(Cluster.start({ prevote: false } as object), { message: /rules: . preVote:/u });
+});
+
 for (const [line, message] of [
   ['bench --pre-vote off', /unknown option.*--rule preVote=on/su],
   ['stress --nodes 3 --preVote=off', /--rule preVote=on/u],
