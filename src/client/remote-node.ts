@@ -93,7 +93,7 @@ type CallOptions = Pick<RaceOptions, 'signal'>;
  */
 export class RemoteNode {
   readonly incarnation: number;
-  /** The queue of the `paced` proposals, which the node's handle creates on demand. */
+  /** The queue of the `paced` proposals, which the node's handle creates on demand. `depose` drops it. */
   queue: Admission | null = null;
   readonly #id: NodeId;
   readonly #pending = new PendingCalls();
@@ -321,6 +321,7 @@ export class RemoteNode {
    */
   depose(): void {
     this.queue?.liftWindow();
+    this.queue = null;
     this.#requests.abandon('forLeader');
     this.#slices.abandon('forLeader');
   }

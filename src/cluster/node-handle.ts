@@ -7,7 +7,7 @@ import { toJson } from '../options/json.js';
 import { checkValue } from '../options/option-table.js';
 import { asLogIndex, type LogIndex, type NodeId } from '../raft/brands.js';
 import { limits, type CallOptions } from '../client/call-options.js';
-import type { Answered, Applied, LogEntry } from '../client/remote-node.js';
+import { notLeader, type Answered, type Applied, type LogEntry } from '../client/remote-node.js';
 import type { ClusterClient } from './cluster-client.js';
 
 /** Options of {@link NodeHandle.log}. */
@@ -150,8 +150,10 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
         const send = (): Promise<Applied<unknown>> => remote.propose({ type: 'command', json }, limit);
         if (options.paced !== true) return send();
         // Each node has its own queue, so that a hung one holds up no other proposals.
-        remote.queue ??= nodes.toLeader.admissionOf('proposals');
-        return remote.queue.run(json.length, limit.signal, send);
+        const queue = (remote.queue ??= nodes.toLeader.admissionOf('proposals'));
+        // A deposed leader may be hung, and would never reply to the values that still wait.
+        const start = () => (remote.queue === queue ? send() : Promise.reject(notLeader(id, null)));
+        return queue.run(json.length, limit.signal, start);
       });
       return applied as Applied<ResultOf<M>>;
     },

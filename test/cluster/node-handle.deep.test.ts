@@ -91,6 +91,20 @@ test('regression: a transfer right after a burst leaves no outcome unknown', asy
   t.false((await codes).has('outcomeUnknown'));
 });
 
+test('regression: a stream that the node can take is neither refused nor reordered', async (t) => {
+  await using cluster = await start({ mailbox: { data: 64 } });
+  const node = cluster.node((await cluster.settle()).id);
+  await cluster.setLink('*', '*', { delay: 40 });
+  const calls = [];
+  for (let batch = 0; batch < 60; batch += 1) {
+    for (let at = 0; at < 50; at += 1) calls.push(node.propose(1));
+    await cluster.sleep(1);
+  }
+  await cluster.heal();
+  const applied = await Promise.all([...calls, node.propose(1)]);
+  t.is(new Set(applied.map(({ index }, at) => index - at)).size, 1);
+});
+
 test('regression: a burst takes one round trip, as in 0.4.0', async (t) => {
   await using cluster = await start();
   const { id } = await cluster.settle();
@@ -112,6 +126,19 @@ for (const [name, [inject, codes]] of Object.entries(pacedEndings))
     await cluster.propose(1, { timeoutMs: 1000 });
     t.deepEqual(await ended, new Set(codes));
   });
+
+test('regression: paced proposals beyond the running limit end when a hung leader is replaced', async (t) => {
+  await using cluster = await start({ mailbox: { data: 64 } });
+  const { id } = await cluster.settle();
+  await cluster.hang(id);
+  const node = cluster.node(id);
+  const codes = await Promise.all(
+    Array.from({ length: 600 }, () =>
+      node.propose(1, { paced: true, timeoutMs: 5000 }).catch((error: ElectorateError) => error.code),
+    ),
+  );
+  t.deepEqual(new Set(codes), new Set(['outcomeUnknown', 'notLeader']));
+});
 
 const laterCalls: Record<string, (cluster: Tested, id: string) => Promise<unknown>> = {
   'cluster.propose': (cluster) => cluster.propose(1),
