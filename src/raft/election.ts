@@ -39,7 +39,7 @@ import {
   reply,
   type Turn,
 } from './turn.js';
-import { takeHoldBackMs } from './extensions/fitness.js';
+import { takeHoldBackMs } from './extensions/unfit-waits.js';
 
 /** Starts the node as a follower that honors any lease granted before the restart. */
 export function handleStart(turn: Turn): void {

@@ -76,6 +76,21 @@ export type TransferReason =
   /** The leader was removed from the voters. */
   | 'removed';
 
+/** The reason why a node is unfit to lead for a while. */
+export type UnfitCause =
+  /** The node lost leadership before it had committed an entry. */
+  | 'noCommit'
+  /** The node stepped down because its quorum replied, but stored none of its entries. */
+  | 'noProgress'
+  /** The node lost leadership after one of its writes had taken an election timeout or more. */
+  | 'slowWrite'
+  /** The node lost leadership after a slow election, and its quorum's replies had stayed slow. */
+  | 'slowElection'
+  /** The node has a higher priority, and lost leadership soon after it was transferred to it. */
+  | 'briefLeadership'
+  /** The node transferred leadership because it was slow (rule `slowLeaderHandover`). */
+  | 'slowLeader';
+
 /** An event from a node's Raft protocol. `type` identifies the variant. All durations are in ms. */
 export type CoreEvent =
   /** The node started or restarted, as a follower. */

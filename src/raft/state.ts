@@ -6,7 +6,7 @@ import type { Ballot } from './ballot.js';
 import type { LogIndex, NodeId, Term } from './brands.js';
 import type { Configuration, Members } from './configuration.js';
 import type { HardState, MembershipOutcome, SetTimerEffect } from './effects.js';
-import type { Phase, Role, TransferReason } from './events.js';
+import type { Phase, Role, TransferReason, UnfitCause } from './events.js';
 import type { ProposalRequest, Service, TimerName } from './inputs.js';
 import {
   createLog,
@@ -188,6 +188,19 @@ export interface Transfer {
   readonly deadlineMs: number;
 }
 
+/** What a node remembers of its failed leaderships. The record outlasts the unfit period, so that the next can double. */
+export interface UnfitRecord {
+  readonly cause: UnfitCause;
+  /** The length of the period, from which the next one derives. */
+  readonly forMs: number;
+  /** The end of the period, on the `now` clock. */
+  readonly untilMs: number;
+  /** The number of failed leaderships in a row. */
+  readonly failures: number;
+  /** The last term in which the node let its rivals campaign first. */
+  readonly heldTerm: number;
+}
+
 /** The heartbeat gaps that an adaptive election timeout must cover. */
 export interface Gaps {
   /**
@@ -320,11 +333,8 @@ export interface RaftState {
     at: Time;
     applyMs: number | null;
   };
-  /**
-   * This node's failures as leader in a row, and the time for which it is unfit, on the `now` clock (`fitness.ts`).
-   * `heldTerm` is the last term in which it let the others campaign first.
-   */
-  unfit: Readonly<{ failures: number; forMs: number; untilMs: number; heldTerm: number }> | null;
+  /** This node's record of its failed leaderships (`fitness.ts`), or null if it has none. */
+  unfit: UnfitRecord | null;
   /** The expiry of this node's follower lease on the `now` clock, or negative infinity if it has none. */
   followerLeaseUntilMs: number;
   /** The persisted upper bound on the leases that a replica grants (`stored-lease.ts`). */

@@ -7,7 +7,7 @@ import type { RaftState } from '../../raft/state.js';
 import type { Time } from '../../raft/time.js';
 import { isVotingMember } from '../../raft/turn.js';
 import { fail } from './violation.js';
-import { extraWaitMs } from '../../raft/extensions/fitness.js';
+import { extraQuorumWaitMs } from '../../raft/extensions/unfit-waits.js';
 
 /** Called after each step. */
 export function checkTimers(state: RaftState, input: Input, time: Time): void {
@@ -23,7 +23,7 @@ function checkStillHeard(state: RaftState, generation: number, time: Time): void
   const { id, leadership, log, timers } = state;
   // A stale timer expiry performs no quorum check.
   if (leadership === null || timers.quorumCheck.generation !== generation + 1) return;
-  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraWaitMs(state, time);
+  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraQuorumWaitMs(state, time);
   const isFresh = (at: Time | null, promisedMs: number): boolean =>
     at !== null && time.runningMs < at.runningMs + promisedMs + extraMs;
   const heard = leadership.peers

@@ -9,13 +9,28 @@ import { configurationInForce, lastPositionOf } from '../log.js';
 import type { Message } from '../messages.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
-import { extraWaitMs } from './fitness.js';
+import { waitsForOwnDisk } from './unfit-waits.js';
 
 /**
  * The longest wait for slow disks, in election timeouts. The cap is needed because a reported latency may be
  * stale and a reply may be lost.
  */
 const maxTimeouts = 100;
+
+/** A write that takes this share of the election timeout is slow, even if it is shorter than a successor slot. */
+const slowWriteShare = 0.5;
+
+/** A wait allows for this many writes, because the awaited one may queue behind another. */
+const writesPerWait = 2;
+
+/** A leader among slow disks allows this much more. Slow writes vary widely, and an election costs several of them. */
+const slowQuorumMargin = 1.5;
+
+/** A node that its quorum may need takes its disk for hung only after this many election timeouts. */
+const hungDiskTimeouts = 10;
+
+/** The assumed latency grows by this factor with each term without an entry. Three such terms cover any slow disk. */
+const growthPerEmptyTerm = 3;
 
 /**
  * Records the duration of a node's last write, or of its pending write so far. The driver calls this for the
@@ -24,8 +39,10 @@ const maxTimeouts = 100;
 export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number, isPending = false): void {
   if (id === state.id && !isPending) state.flushMs = tookMs;
   const { electionTimeoutMs, successorSlotMs } = state.options;
-  const writeMs = tookMs > Math.min(electionTimeoutMs / 2, successorSlotMs) ? tookMs : 0;
-  if (writeMs === (state.slowWrites === null ? 0 : writeMsOf(state, id))) return;
+  const isSlow = tookMs > Math.min(slowWriteShare * electionTimeoutMs, successorSlotMs);
+  const writeMs = isSlow ? tookMs : 0;
+  const knownMs = state.slowWrites === null ? 0 : writeMsOf(state, id);
+  if (writeMs === knownMs) return;
   const slowWrites = { ...state.slowWrites, [id]: writeMs };
   state.slowWrites = Object.values(slowWrites).some((ms) => ms > 0) ? slowWrites : null;
 }
@@ -49,38 +66,59 @@ export function writeMsOf({ slowWrites }: RaftState, id: NodeId): number {
  */
 export function quorumWriteTimeoutMs(state: RaftState): number {
   if (state.slowWrites === null) return 0;
-  const { currentTerm, leadership, log, options, responsive, role, timeoutMs } = state;
-  const { voters, oldVoters } = configurationInForce(log).configuration;
+  const slowestMs = slowestWriteMs(state);
+  // A voter that replies may still refuse its vote, so that the quorum needs a slower one. Failed terms show that.
+  const emptyTerms = state.currentTerm - lastPositionOf(state.log).term;
+  const grownMs = Math.min(slowestMs, state.timeoutMs * (growthPerEmptyTerm ** (emptyTerms - 1) - 1));
+  // A follower cannot tell which voters reply.
+  if (state.role === 'follower') return timeoutOf(state, () => grownMs);
+  const replying = [state.id, ...replyingPeers(state)];
+  return timeoutOf(state, (id) => (replying.includes(id) ? grownMs : slowestMs));
+}
+
+function slowestWriteMs(state: RaftState): number {
+  // Without a pre-vote, a candidate does not know which voters reply, so it assumes nothing about the others.
+  if (!state.options.rules.preVote) return 0;
+  const { voters, oldVoters } = configurationInForce(state.log).configuration;
   const writesMs = [...voters, ...(oldVoters ?? [])].map((id) => writeMsOf(state, id));
-  const slowestMs = options.rules.preVote ? Math.max(0, ...writesMs) : 0;
-  // A voter that replies may refuse, and a follower cannot tell who replies. Each term without an entry adds to the wait.
-  const grownMs = Math.min(slowestMs, timeoutMs * (3 ** (currentTerm - lastPositionOf(log).term - 1) - 1));
-  if (role === 'follower') return timeoutOf(state, () => grownMs);
-  const newestMs = Math.max(...(leadership?.peers ?? []).map(({ contact }) => contact?.nowMs ?? 0));
-  const peers = leadership?.peers.filter(
-    ({ contact }) => (contact ?? leadership.since).nowMs > newestMs - timeoutMs,
-  );
-  const replying = peers?.map(({ id }) => id) ?? responsive;
-  return timeoutOf(state, (id) => (id === state.id || replying.includes(id) ? grownMs : slowestMs));
+  return Math.max(0, ...writesMs);
+}
+
+/** A leader compares each peer with the newest reply, because its own write or stall delays all replies alike. */
+function replyingPeers({ leadership, responsive, timeoutMs }: RaftState): readonly NodeId[] {
+  if (leadership === null) return responsive;
+  const { peers, since } = leadership;
+  const newestMs = Math.max(...peers.map(({ contact }) => contact?.nowMs ?? 0));
+  return peers.filter(({ contact }) => (contact ?? since).nowMs > newestMs - timeoutMs).map(({ id }) => id);
+}
+
+/** Returns how long a node keeps sending heartbeats, or replying to them, while one of its writes is pending. */
+export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): number {
+  // A follower goes on, because the quorum may need it. A leader whose disk is slow too may share that disk.
+  if (state.role !== 'leader')
+    return neededNodeLimitMs(state, Math.max(state.flushMs, writeMsOf(state, state.leaderId ?? state.id)));
+  if (!waitsForOwnDisk(state, time)) return fitLeaderLimitMs(state);
+  return Math.max(fitLeaderLimitMs(state), neededNodeLimitMs(state, state.flushMs));
 }
 
 /**
- * Returns how long a node keeps sending heartbeats, or replying to them, while one of its writes is pending. A leader
- * goes silent after T unless its quorum is slow too, because the voters that it does not hear may have a faster one.
- * A follower goes on, because the quorum may need it, and so does a leader that has already let the others try.
+ * Returns that limit for a fit leader. It goes silent after one election timeout, so that a faster node can replace
+ * it, unless its quorum is slow too. The voters that it does not hear count as fast, because they may form a quorum.
  */
-export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): number {
-  const { flushMs, leaderId, role, timeoutMs } = state;
-  const isLeader = role === 'leader';
-  // Slow writes vary widely, and an election among slow disks costs several of them, so a leader allows for more.
-  const sharedMs = isLeader ? 1.5 * timeoutOf(state, () => 0) : 2 * writeMsOf(state, leaderId ?? state.id);
-  const ownMs =
-    isLeader && extraWaitMs(state, time) === 0 ? timeoutMs : Math.max(10 * timeoutMs, 2 * flushMs);
-  return Math.min(Math.max(ownMs, sharedMs), maxTimeouts * timeoutMs);
+function fitLeaderLimitMs(state: RaftState): number {
+  const slowQuorumMs = slowQuorumMargin * timeoutOf(state, () => 0);
+  return Math.min(Math.max(state.timeoutMs, slowQuorumMs), maxTimeouts * state.timeoutMs);
 }
 
+function neededNodeLimitMs({ timeoutMs }: RaftState, usualWriteMs: number): number {
+  const limitMs = Math.max(hungDiskTimeouts * timeoutMs, writesPerWait * usualWriteMs);
+  return Math.min(limitMs, maxTimeouts * timeoutMs);
+}
+
+/** Returns the wait for the fastest quorum, if each voter's write takes at least `minMsOf(id)`. */
 function timeoutOf(state: RaftState, minMsOf: (id: NodeId) => number): number {
   const { configuration } = configurationInForce(state.log);
+  // `quorumValue` finds the highest value that a quorum reaches, so the times are negated.
   const writeMs = -quorumValue(configuration, (id) => -Math.max(writeMsOf(state, id), minMsOf(id)));
-  return Math.min(2 * writeMs, maxTimeouts * state.timeoutMs);
+  return Math.min(writesPerWait * writeMs, maxTimeouts * state.timeoutMs);
 }

@@ -10,7 +10,7 @@ import { configurationInForce } from '../log.js';
 import type { Envelope } from '../messages.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs, type Time } from '../time.js';
-import { extraWaitMs } from './fitness.js';
+import { extraQuorumWaitMs } from './unfit-waits.js';
 
 /**
  * Returns the remaining time of this node's lease, or 0 if it has none. The lease expires exactly one
@@ -101,7 +101,7 @@ function quorumTimeMs(state: RaftState, time: Time, clock: keyof Time, of: 'cont
  * refuses candidates meanwhile. Uses the running clock.
  */
 export function isLeaderActive(state: RaftState, time: Time): boolean {
-  return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs') + extraWaitMs(state, time);
+  return time.runningMs < quorumLeaseEndMs(state, time, 'runningMs') + extraQuorumWaitMs(state, time);
 }
 
 /**
@@ -110,7 +110,7 @@ export function isLeaderActive(state: RaftState, time: Time): boolean {
  * In between, the leader rejects clients and yields to any candidate.
  */
 export function quorumCheckDueMs(state: RaftState, time: Time): number {
-  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraWaitMs(state, time);
+  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraQuorumWaitMs(state, time);
   return quorumLeaseEndMs(state, time, 'runningMs') + extraMs;
 }
 

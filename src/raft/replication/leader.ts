@@ -35,7 +35,7 @@ import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js'
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
 import { armTimerAt, reply, type Turn } from '../turn.js';
-import { extraWaitMs } from '../extensions/fitness.js';
+import { extraCommitWaitMs } from '../extensions/unfit-waits.js';
 import { reviewLeadership } from '../extensions/review.js';
 
 /** Sends a heartbeat to all peers at once. */
@@ -143,8 +143,7 @@ function isStuck({ state, time }: Turn): boolean {
   if (commitIndex === lastIndexOf(log) || installs) leadership.stuck = null;
   else if (leadership.stuck?.held !== held) leadership.stuck = { held, since: time };
   const sinceMs = leadership.stuck?.since.runningMs ?? time.runningMs;
-  // A voter that replies may store nothing, so that the quorum needs a slow disk after all.
-  const extraMs = state.slowWrites === null ? 0 : extraWaitMs(state, time);
+  const extraMs = extraCommitWaitMs(state, time);
   const quorumTimeoutMs = Math.max(options.quorumPatience * timeoutMs + extraMs, quorumWriteTimeoutMs(state));
   // Allow extra time on slow links, where a large entry counts as progress only once it has fully arrived. A
   // connection that keeps dropping gets no extra time.

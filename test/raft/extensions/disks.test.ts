@@ -56,7 +56,7 @@ test("a follower's wait grows towards the slowest disk with each term without an
 
 test('a writing leader goes silent after T, unless its quorum is slow or it is unfit', (t) => {
   const unfit = leader();
-  unfit.state.unfit = { failures: 1, forMs: T, untilMs: Infinity, heldTerm: 0 };
+  unfit.state.unfit = { cause: 'slowWrite', failures: 1, forMs: T, untilMs: Infinity, heldTerm: 0 };
   t.deepEqual([limitOf(leader(), 3), limitOf(leader(), 3, 3), limitOf(unfit, 3)], [1, 9, 10]);
 });
 

@@ -2,13 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'ava';
 import type { StepDownReason } from '../../../src/raft/events.js';
-import {
-  extraWaitMs,
-  isUnfit,
-  judgeLeadership,
-  longestWaitMs,
-  takeHoldBackMs,
-} from '../../../src/raft/extensions/fitness.js';
+import { isUnfit, judgeLeadership, longestWaitMs } from '../../../src/raft/extensions/fitness.js';
+import { extraQuorumWaitMs, takeHoldBackMs } from '../../../src/raft/extensions/unfit-waits.js';
 import type { Leadership, RaftState } from '../../../src/raft/state.js';
 import { followerOf, leader, type TestNode } from '../harness.js';
 import { commands, T, type Setup } from '../setup.js';
@@ -37,7 +32,7 @@ function judge(
 
 const failed = { led: { ready: false } };
 const preferred = { setup: { options: { priorities: { n1: 1 } } }, led: { isByTransfer: true } };
-const unfit = { failures: 1, forMs: 100 * T, untilMs: Infinity, heldTerm: 0 };
+const unfit = { cause: 'noCommit' as const, failures: 1, forMs: 100 * T, untilMs: Infinity, heldTerm: 0 };
 const expired = { ...unfit, untilMs: 0 };
 
 const endings: readonly [title: string, ending: Ending, forMs: number][] = [
@@ -74,14 +69,14 @@ for (const [title, ending, forMs] of endings) {
     t.is(isUnfit(node.state, node.time), forMs > 0);
     node.advance(2);
     t.false(isUnfit(node.state, node.time));
-    t.is(extraWaitMs(node.state, node.time), 0);
+    t.is(extraQuorumWaitMs(node.state, node.time), 0);
   });
 }
 
 test('the extra wait grows with each failure, up to 15 T', (t) => {
   const node = leader();
   for (const timeouts of [1, 3, 7, 15, 15])
-    t.is(extraWaitMs(judge(failed, node).state, node.time, 4), timeouts * T);
+    t.is(takeHoldBackMs(judge(failed, node).state, node.time), timeouts * T);
 });
 
 test('a leader that has failed lets the others campaign first, once', (t) => {

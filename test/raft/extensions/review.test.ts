@@ -186,16 +186,16 @@ test('the review does not replace a transfer in progress', (t) => {
   t.false(node.fire('heartbeat').has('transferBegun'));
 });
 
-test('a leader that hands over for its speed is unfit for 200 T, without a failure', (t) => {
+test('a leader that hands over for its speed is unfit for 200 T', (t) => {
   const node = start(slow);
   run(slow, node);
-  t.like(node.state.unfit, { forMs: 200 * T, failures: 0 });
+  t.like(node.state.unfit, { forMs: 200 * T, cause: 'slowLeader' });
 });
 
 test('regression: a load that follows the leader does not settle at one round of transfers an hour', (t) => {
   const node = start({
     ...slow,
-    state: { unfit: { failures: 0, forMs: 3_600_000, untilMs: 0, heldTerm: 0 } },
+    state: { unfit: { cause: 'slowLeader', failures: 1, forMs: 3_600_000, untilMs: 0, heldTerm: 0 } },
   });
   run(slow, node);
   t.like(node.state.unfit, { forMs: 7_200_000 });
@@ -207,7 +207,7 @@ test('an idle leader that keeps stalling hands over', (t) => {
     node.advance(T / 2, 0);
     answer(node, node.fire('heartbeat'), slow);
   }
-  t.like(node.state.unfit, { forMs: 200 * T, failures: 0 });
+  t.like(node.state.unfit, { forMs: 200 * T, cause: 'slowLeader' });
 });
 
 test('the backoff ends when the target commits', (t) => {
