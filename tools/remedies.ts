@@ -95,6 +95,9 @@ const ends: Record<EndReason, string> = {
 /** Events of normal operation, which need no remedy. */
 export const ordinaryEvents = [
   'answered',
+  'becameFit',
+  'becameUnfit',
+  'unfitWait',
   'certificateRenewed',
   'committed',
   'configurationInForce',

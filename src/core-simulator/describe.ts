@@ -56,6 +56,12 @@ export function describeEvent(event: CoreEvent): string {
       return `commits up to ${event.index}`;
     case 'steppedDown':
       return `steps down as ${event.from}: ${reasonWords[event.reason]}`;
+    case 'becameUnfit':
+      return `is unfit to lead for ${Math.round(event.forMs)} ms`;
+    case 'becameFit':
+      return 'is fit to lead again';
+    case 'unfitWait':
+      return `is unfit, so its wait for its ${event.waitsFor} is ${Math.round(event.forMs)} ms longer`;
     case 'termAdopted':
       return `adopts term ${event.term} from ${event.from}`;
     case 'heartbeatNearMiss':

@@ -39,6 +39,7 @@ import {
   reply,
   type Turn,
 } from './turn.js';
+import { reportUnfitWait } from './extensions/unfit-events.js';
 import { takeHoldBackMs } from './extensions/unfit-waits.js';
 
 /** Starts the node as a follower that honors any lease granted before the restart. */
@@ -107,8 +108,9 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
     state.leaderId = null;
   }
   const holdBackMs = takeHoldBackMs(state, time);
-  if (holdBackMs > 0) armTimer(turn, 'election', holdBackMs);
-  else campaign(turn);
+  if (holdBackMs === 0) return campaign(turn);
+  reportUnfitWait(turn, 'rivals', holdBackMs);
+  armTimer(turn, 'election', holdBackMs);
 }
 
 /**

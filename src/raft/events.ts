@@ -256,6 +256,30 @@ export type CoreEvent =
       /** Why the node stepped down. */
       readonly reason: StepDownReason;
     }
+  /** The node's leadership has failed, so it is unfit to lead for a while. This replaces any earlier period. */
+  | {
+      readonly type: 'becameUnfit';
+      /** The term that the node led. */
+      readonly term: Term;
+      /** How the leadership failed. */
+      readonly reason: UnfitCause;
+      /** The length of the period, in ms. No event marks its end, unless that comes early. */
+      readonly forMs: number;
+    }
+  /** The node's unfit period has ended early, because the node has led without a failure. */
+  | { readonly type: 'becameFit'; readonly term: Term }
+  /** The node is unfit, and therefore delays its campaign, or has stayed leader for longer than a fit node would. */
+  | {
+      readonly type: 'unfitWait';
+      /** The node's current term. */
+      readonly term: Term;
+      /** Why the node is unfit. */
+      readonly reason: UnfitCause;
+      /** A wait for `rivals` to campaign begins now. A leader's wait for its `quorum` or its `disk` has ended. */
+      readonly waitsFor: 'rivals' | 'quorum' | 'disk';
+      /** How much longer than on a fit node the wait is, in ms. */
+      readonly forMs: number;
+    }
   /** The node adopted a higher term that it saw in a message from the node `from`. */
   | { readonly type: 'termAdopted'; readonly term: Term; readonly from: NodeId }
   /** A heartbeat arrived after a gap of at least 80% of the election timeout. */

@@ -210,6 +210,8 @@ export interface AppendEntriesReply extends Envelope {
   readonly isHalted?: boolean;
   /** Whether the sender has recently failed as leader. Defaults to false. */
   readonly isUnfit?: boolean;
+  /** Whether the sender is unfit only because it was slow as leader. Defaults to false. */
+  readonly wasSlow?: boolean;
   /** The delay that the sender adds to a write. Only heartbeat replies have it, with the rule `slowLeaderHandover`. */
   readonly delayMs?: number;
   /** The number of entries that wait for the sender's state machine. Omitted unless it is far behind. */

@@ -26,7 +26,8 @@ import {
   reply,
   type Turn,
 } from './turn.js';
-import { judgeLeadership } from './extensions/fitness.js';
+import { judgeLeadership, wasElectedSlowly } from './extensions/fitness.js';
+import { reportFitness, reportLateStepDown } from './extensions/unfit-events.js';
 
 /**
  * Starts a pre-vote, which asks the voters whether this node could win an election. It does not increment the
@@ -125,6 +126,10 @@ export function becomeLeader(turn: Turn): void {
   state.leadership = {
     since: time,
     isByTransfer: (round.token?.counter ?? 0) > 0,
+    timesQuorum: state.unfit !== null || wasElectedSlowly(state),
+    promptMs: 0,
+    extraDiskWaitMs: 0,
+    settledSinceMs: time.nowMs,
     graceMs: state.timeoutMs,
     peers: otherMembers(configuration, state.id).map((id) => {
       const peer = createProgress(id, lastIndex, storeOf(configuration, id));
@@ -184,13 +189,18 @@ export function becomeFollower(
   clearTimer(turn, 'heartbeat');
   clearTimer(turn, 'quorumCheck');
   if (reason === 'quorumLost') recordQuorumLoss(state, turn.time);
-  if (state.leadership !== null) judgeLeadership(state, state.leadership, reason, turn.time);
+  const record = state.unfit;
+  if (state.leadership !== null) {
+    reportLateStepDown(turn, state.leadership);
+    judgeLeadership(state, state.leadership, reason, turn.time);
+  }
   const { pending = [], reads = [], change = null } = state.leadership ?? {};
   state.round = null;
   state.role = 'follower';
   state.leadership = null;
   state.leaderId = null;
   observe(turn, { type: 'steppedDown', term: state.currentTerm, from, reason });
+  reportFitness(turn, record);
   for (const { requestId } of pending) reply(turn, requestId, { type: 'outcomeUnknown' });
   const undone = reads.flatMap(({ requestIds }) => requestIds);
   for (const requestId of change === null ? undone : [...undone, change.requestId])

@@ -133,6 +133,14 @@ export interface Leadership {
   readonly since: Time;
   /** Whether a leadership transfer began this term. */
   readonly isByTransfer: boolean;
+  /** Whether this leader keeps `promptMs`. A fit leader that was elected quickly has no use for it, and saves the cost. */
+  readonly timesQuorum: boolean;
+  /** For how long all replies of the quorum have been prompt (`prompt-quorum.ts`). */
+  promptMs: number;
+  /** How much longer than a fit leader this one kept sending heartbeats during its last long write. */
+  extraDiskWaitMs: number;
+  /** The start of the current stretch without a reason to leave (`transfer-backoff.ts`), on the `now` clock. */
+  settledSinceMs: number;
   /**
    * The election timeout when the node was elected. For this long, the election counts as contact with every
    * voter.
@@ -199,6 +207,40 @@ export interface UnfitRecord {
   readonly failures: number;
   /** The last term in which the node let its rivals campaign first. */
   readonly heldTerm: number;
+  /** The number of the node's latest writes that were all fast. */
+  readonly fastWrites: number;
+  /** The start of the current stretch of health (`fading.ts`), on the `now` clock. */
+  readonly healthySinceMs: number;
+  /** When the node last judged its health, on the `now` clock. */
+  readonly judgedMs: number;
+}
+
+/** The measurements of the rule `slowLeaderHandover` (`delay.ts`, `slow-leader.ts`). Times are on the `now` clock. */
+export interface Delay {
+  /** The time of the last sample. */
+  at: Time;
+  /** The wait of the entries that the state machine has applied since then, if any. The driver sets it. */
+  applyMs: number | null;
+  /** The average stall between two heartbeats. */
+  stallMs: number;
+  /** The latest long pauses, oldest first. The array is replaced, never mutated. */
+  pauses: readonly { readonly atMs: number; readonly forMs: number }[];
+  /** The delay from those pauses if they are regular, and otherwise 0. */
+  pauseMs: number;
+  /** The average time to store and apply an entry. */
+  workMs: number;
+  /** When `workMs` got its last sample. */
+  workedMs: number;
+  /** Until when a recent sample shows that the delay still holds. */
+  confirmedUntilMs: number;
+  /** For how long this node has been a slow leader, less the time for which it has been fast since. */
+  slowMs: number;
+  /** For how long this node has been a fast leader without a break. */
+  fastMs: number;
+  /** For how long this leader's state machine has hung while a follower's has not. */
+  hungMs: number;
+  /** Whether this leader was fast for so long that its slowness cannot have come with the leadership. */
+  hasLedFast: boolean;
 }
 
 /** The heartbeat gaps that an adaptive election timeout must cover. */
@@ -320,19 +362,7 @@ export interface RaftState {
   slowWrites: Readonly<Record<string, number>> | null;
   /** The duration of this node's last completed write. */
   flushMs: number;
-  /**
-   * The averages of `slow-leader.ts`, and the time of their last sample. `slowMs` is for how long this node has been a
-   * slow leader, and grows no further after `untilMs`. The driver sets `applyMs` to the wait of the entries that the
-   * state machine has just applied.
-   */
-  readonly delay: {
-    stallMs: number;
-    workMs: number;
-    slowMs: number;
-    untilMs: number;
-    at: Time;
-    applyMs: number | null;
-  };
+  readonly delay: Delay;
   /** This node's record of its failed leaderships (`fitness.ts`), or null if it has none. */
   unfit: UnfitRecord | null;
   /** The expiry of this node's follower lease on the `now` clock, or negative infinity if it has none. */
@@ -360,8 +390,8 @@ export interface RaftState {
    */
   yieldsLeadership: boolean;
   /**
-   * The backoff of this node's transfers to a preferred voter (`review.ts`): their number, and the time of the last
-   * on the `now` clock. `to` is its target if it was chosen for its priority or speed.
+   * The backoff of this node's transfers to a preferred voter (`transfer-backoff.ts`): their number, and the time of
+   * the last on the `now` clock. `to` is its target if it was chosen for its priority or speed.
    */
   preferredTransfers: { readonly times: number; readonly lastMs: number; readonly to: NodeId | null } | null;
   /**
@@ -436,7 +466,20 @@ export function createState(init: StateInit): RaftState {
         : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, openGap: null, adoptedMs: 0 },
     slowWrites: null,
     flushMs: 0,
-    delay: { stallMs: 0, workMs: 0, slowMs: 0, untilMs: 0, at: { nowMs: 0, runningMs: 0 }, applyMs: null },
+    delay: {
+      at: { nowMs: 0, runningMs: 0 },
+      applyMs: null,
+      stallMs: 0,
+      pauses: [],
+      pauseMs: 0,
+      workMs: 0,
+      workedMs: 0,
+      confirmedUntilMs: 0,
+      slowMs: 0,
+      fastMs: 0,
+      hungMs: 0,
+      hasLedFast: false,
+    },
     unfit: null,
     followerLeaseUntilMs: Number.NEGATIVE_INFINITY,
     storedLease: { writtenMs: promiseMs, durableMs: 0 },

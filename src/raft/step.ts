@@ -43,7 +43,12 @@
  * identities (`configuration.ts`).
  */
 import { isSameStore } from './configuration.js';
-import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './extensions/disks.js';
+import {
+  fitLeaderLimitMs,
+  recordWriteLatency,
+  writeMsOf,
+  heartbeatWhileWritingLimitMs,
+} from './extensions/disks.js';
 import type { Effect } from './effects.js';
 import {
   handleCampaign,
@@ -154,6 +159,8 @@ export function stepWhileWriting(
   recordWriteLatency(state, state.id, Math.max(writeMsOf(state, state.id), writingMs), true);
   if (input.type === 'message') recordWriteLatency(state, input.message.from, input.message.writeMs ?? 0);
   if (writingMs >= heartbeatWhileWritingLimitMs(state, time)) return null;
+  if (state.unfit !== null && state.leadership !== null)
+    state.leadership.extraDiskWaitMs = Math.max(0, writingMs - fitLeaderLimitMs(state));
   const turn: Turn = { state, time, cause: input.id, effects: [] };
   return dispatchWhileWriting(turn, input, writingMs) ? turn.effects : null;
 }

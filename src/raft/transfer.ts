@@ -18,6 +18,7 @@ import type { RaftState, Transfer } from './state.js';
 import { expectedReplyMs } from './extensions/pacing.js';
 import { armResend } from './extensions/resend.js';
 import { mayTakeOver, successorsOf } from './extensions/succession.js';
+import { recordCompletedTransfer, recordTimedOutTransfer } from './extensions/transfer-backoff.js';
 import { addressTo, isVotingMember, observe, reply, send, type Turn } from './turn.js';
 
 /** Limits on the number and total size of held proposals, which are later written in a single batch. */
@@ -121,6 +122,7 @@ export function continueTransfer(turn: Turn, transfer: Transfer): void {
     sendTimeoutNow(turn, transfer, peer);
   } else if (time.runningMs >= transfer.deadlineMs) {
     observe(turn, { type: 'transferFailed', term: state.currentTerm, to: transfer.to });
+    if (peer !== undefined && transfer.requestId === null) recordTimedOutTransfer(peer, time);
     if (!isVotingMember(state)) becomeFollower(turn, 'notVoter', 'electionTimer');
     end(turn, transfer, { type: 'transferFailed', reason: 'notCaughtUp' });
   }
@@ -132,13 +134,9 @@ export function continueTransfer(turn: Turn, transfer: Transfer): void {
  */
 function sendTimeoutNow(turn: Turn, transfer: Transfer, target: Progress): void {
   const { state } = turn;
-  const { reason, to } = transfer;
+  const { to } = transfer;
   const term = state.currentTerm;
-  if (reason === 'unwilling' || reason === 'priority' || reason === 'slow') {
-    const named = reason === 'unwilling' ? null : to;
-    const times = state.preferredTransfers?.to === named ? state.preferredTransfers.times + 1 : 1;
-    state.preferredTransfers = { times, lastMs: turn.time.nowMs, to: named };
-  }
+  recordCompletedTransfer(state, transfer, turn.time);
   holdBackSuccessors(turn, target);
   state.roundCounter += 1;
   state.timeoutNow = addressTo<TimeoutNow>(target.store, {

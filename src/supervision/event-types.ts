@@ -3,6 +3,8 @@ import type { ClusterEvent } from './events.js';
 /** The `type` of every event, for validating input. The compiler keeps the list complete. */
 export const eventTypes: readonly string[] = Object.keys({
   answered: true,
+  becameFit: true,
+  becameUnfit: true,
   burdened: true,
   campaignRequested: true,
   certificateEnding: true,
@@ -70,6 +72,7 @@ export const eventTypes: readonly string[] = Object.keys({
   timerFired: true,
   transferBegun: true,
   transferFailed: true,
+  unfitWait: true,
   voteGranted: true,
   voteRefused: true,
   workChanged: true,

@@ -153,6 +153,7 @@ const checksByType: Readonly<Record<Message['type'], Check>> = {
     if (promiseMs !== undefined && !isPromiseMs(promiseMs)) return 'promiseMs';
     if (isWilling !== undefined && !isBoolean(isWilling)) return 'isWilling';
     if (message['isUnfit'] !== undefined && !isBoolean(message['isUnfit'])) return 'isUnfit';
+    if (message['wasSlow'] !== undefined && !isBoolean(message['wasSlow'])) return 'wasSlow';
     if (message['delayMs'] !== undefined && !isSpan(message['delayMs'])) return 'delayMs';
     if (message['unapplied'] !== undefined && !isCount(message['unapplied'])) return 'unapplied';
     if (message['roundTrips'] !== undefined && !isRoundTrips(message['roundTrips'])) return 'roundTrips';

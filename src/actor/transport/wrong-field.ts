@@ -38,6 +38,7 @@ const expectations = {
   isProvisional: 'true or false',
   isStaged: 'true or false',
   isHalted: 'true or false',
+  wasSlow: 'true or false',
   isUnfit: 'true or false',
   delayMs: 'a duration in ms',
   probedMs: 'a time in ms',

@@ -9,7 +9,7 @@ import { configurationInForce, lastPositionOf } from '../log.js';
 import type { Message } from '../messages.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
-import { waitsForOwnDisk } from './unfit-waits.js';
+import { waitsForOwnDisk, withWrite } from './unfit-waits.js';
 
 /**
  * The longest wait for slow disks, in election timeouts. The cap is needed because a reported latency may be
@@ -37,7 +37,10 @@ const growthPerEmptyTerm = 3;
  * local node.
  */
 export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number, isPending = false): void {
-  if (id === state.id && !isPending) state.flushMs = tookMs;
+  if (id === state.id && !isPending) {
+    state.flushMs = tookMs;
+    if (state.unfit !== null) state.unfit = withWrite(state.unfit, tookMs, state.timeoutMs);
+  }
   const { electionTimeoutMs, successorSlotMs } = state.options;
   const isSlow = tookMs > Math.min(slowWriteShare * electionTimeoutMs, successorSlotMs);
   const writeMs = isSlow ? tookMs : 0;
@@ -72,8 +75,8 @@ export function quorumWriteTimeoutMs(state: RaftState): number {
   const grownMs = Math.min(slowestMs, state.timeoutMs * (growthPerEmptyTerm ** (emptyTerms - 1) - 1));
   // A follower cannot tell which voters reply.
   if (state.role === 'follower') return timeoutOf(state, () => grownMs);
-  const replying = [state.id, ...replyingPeers(state)];
-  return timeoutOf(state, (id) => (replying.includes(id) ? grownMs : slowestMs));
+  const replying = new Set([state.id, ...replyingPeers(state)]);
+  return timeoutOf(state, (id) => (replying.has(id) ? grownMs : slowestMs));
 }
 
 function slowestWriteMs(state: RaftState): number {
@@ -102,10 +105,11 @@ export function heartbeatWhileWritingLimitMs(state: RaftState, time: Time): numb
 }
 
 /**
- * Returns that limit for a fit leader. It goes silent after one election timeout, so that a faster node can replace
- * it, unless its quorum is slow too. The voters that it does not hear count as fast, because they may form a quorum.
+ * Returns how long a fit leader sends heartbeats during a write. It goes silent after one election timeout, so that a
+ * faster node can replace it, unless its quorum is slow too.
+ * The voters that it does not hear count as fast, because they may form a quorum.
  */
-function fitLeaderLimitMs(state: RaftState): number {
+export function fitLeaderLimitMs(state: RaftState): number {
   const slowQuorumMs = slowQuorumMargin * timeoutOf(state, () => 0);
   return Math.min(Math.max(state.timeoutMs, slowQuorumMs), maxTimeouts * state.timeoutMs);
 }

@@ -4,15 +4,20 @@
  * therefore judges each of its leaderships at the end, and after a failed one it gives the other nodes a turn.
  *
  * An unfit node ranks last as a successor (`succession.ts`), gets no transfer for its priority (`review.ts`), and
- * lengthens some of its waits (`unfit-waits.ts`). None of this affects a vote or a lease.
+ * lengthens some of its waits (`unfit-waits.ts`). None of this affects a vote or a lease. Each new period is twice
+ * as long as the last, and `fading.ts` undoes that with healthy time.
  */
 import type { StepDownReason, UnfitCause } from '../events.js';
 import { priorityOf } from '../options.js';
 import type { Leadership, RaftState } from '../state.js';
 import type { Time } from '../time.js';
+import { hasPromptQuorum } from './prompt-quorum.js';
 
 /** The limit of the times that double with each failure, so that a repaired node leads again within an hour. */
 export const longestWaitMs = 3_600_000;
+
+/** A stretch of health, in election timeouts. It is several times as long as a progress check takes to fail. */
+export const healthyTimeouts = 50;
 
 /** The first unfit period after a failure, in election timeouts. It leaves time for several elections of other nodes. */
 const failureTimeouts = 20;
@@ -26,8 +31,11 @@ const briefLeadershipTimeouts = 2.5;
 /** A leader has served once it has committed and led for this many election timeouts. */
 const servedTimeouts = 5;
 
-/** A preferred node gets the lead again and again, so it must keep the lead for this many election timeouts. */
-const lastingTimeouts = 50;
+/** The longest period of a preferred node that has served. With a transfer's usual wait, it leads within 100 timeouts. */
+const servedMaxTimeouts = 90;
+
+/** That period also ends before a script's wait for the node times out, which takes 30 s by default. */
+const servedMaxMs = 25_000;
 
 /** After a failed progress check, the period is this multiple of the outage. It outlasts three more such leaders. */
 const outageFactor = 4;
@@ -54,6 +62,28 @@ export function isUnfit({ unfit }: RaftState, time: Time): boolean {
   return unfit !== null && time.nowMs < unfit.untilMs;
 }
 
+/** Returns why this node is unfit and for how much longer, or null if it is fit. */
+export function unfitnessOf(
+  state: RaftState,
+  time: Time,
+): { readonly cause: UnfitCause; readonly remainingMs: number } | null {
+  const { unfit } = state;
+  if (unfit === null || !isUnfit(state, time)) return null;
+  return { cause: unfit.cause, remainingMs: unfit.untilMs - time.nowMs };
+}
+
+/** Clears all that this node remembers of failed leaderships and transfers. Only a benchmark does so, between trials. */
+export function forgetFailures(state: RaftState): void {
+  state.unfit = null;
+  state.preferredTransfers = null;
+  for (const peer of state.leadership?.peers ?? []) peer.timedOutTransfers = null;
+}
+
+/** Whether the vote that elected this leader was slow. */
+export function wasElectedSlowly({ roundTripMs, timeoutMs }: RaftState): boolean {
+  return (roundTripMs ?? 0) >= slowVoteShare * timeoutMs;
+}
+
 function causeOfFailure(
   state: RaftState,
   led: Leadership,
@@ -64,26 +94,31 @@ function causeOfFailure(
   if (reason === 'noProgress') return 'noProgress';
   if (!led.ready) return 'noCommit';
   if (state.flushMs >= state.timeoutMs) return 'slowWrite';
-  if ((state.roundTripMs ?? 0) >= slowVoteShare * state.timeoutMs) return 'slowElection';
+  if (wasElectedSlowly(state) && !hasPromptQuorum(state, led)) return 'slowElection';
   if (!led.isByTransfer) return null;
   if (!isPreferred(state, led)) return null;
+  // A preferred node gets the lead again and again, so it must also keep it for a while.
   const ledMs = time.runningMs - led.since.runningMs;
-  return ledMs < Math.max(lastingTimeouts * state.timeoutMs, state.unfit?.forMs ?? 0)
-    ? 'briefLeadership'
-    : null;
+  return ledMs < healthyTimeouts * state.timeoutMs ? 'briefLeadership' : null;
 }
 
 function markUnfit(state: RaftState, led: Leadership, cause: UnfitCause, time: Time): void {
   const lastMs = state.unfit?.forMs ?? 0;
   // Failures within one period do not double it, or a minute's outage would leave every node unfit for an hour.
   const nextMs = isUnfit(state, time) ? lastMs : 2 * lastMs;
-  const forMs = Math.min(maxPeriodMs(cause), Math.max(minPeriodMs(state, led, cause, time), nextMs));
+  const forMs = Math.min(
+    maxPeriodMs(state, led, cause, time),
+    Math.max(minPeriodMs(state, led, cause, time), nextMs),
+  );
   state.unfit = {
     cause,
     forMs,
     untilMs: time.nowMs + forMs,
     failures: failuresInARow(state) + 1,
     heldTerm: 0,
+    fastWrites: 0,
+    healthySinceMs: time.nowMs,
+    judgedMs: time.nowMs,
   };
 }
 
@@ -102,10 +137,15 @@ function minPeriodMs(state: RaftState, led: Leadership, cause: UnfitCause, time:
   return failureTimeouts * electionMs;
 }
 
-function maxPeriodMs(cause: UnfitCause): number {
+function maxPeriodMs(state: RaftState, led: Leadership, cause: UnfitCause, time: Time): number {
   // With a limit, a load that follows the leader would move it every hour.
   if (cause === 'slowLeader') return Infinity;
-  return longestWaitMs;
+  // Each try of such a leader stops the writes for ten timeouts.
+  if (cause === 'noProgress') return longestWaitMs;
+  if (!isPreferred(state, led)) return longestWaitMs;
+  if (!hasServed(state, led, time)) return longestWaitMs;
+  const limitMs = Math.min(servedMaxTimeouts * state.timeoutMs, servedMaxMs);
+  return Math.max(limitMs, failureTimeouts * state.timeoutMs);
 }
 
 function isPreferred({ id, options }: RaftState, led: Leadership): boolean {

@@ -105,13 +105,12 @@ export function isLeaderActive(state: RaftState, time: Time): boolean {
 }
 
 /**
- * Returns the time on the running clock at which the leader steps down unless a quorum replies. With
+ * Returns the time on the running clock at which a fit leader steps down unless a quorum replies. With
  * `quorumPatience` above 1, this is after the leases expire, so that late replies do not depose the leader.
  * In between, the leader rejects clients and yields to any candidate.
  */
-export function quorumCheckDueMs(state: RaftState, time: Time): number {
-  const extraMs = (state.options.quorumPatience - 1) * state.timeoutMs + extraQuorumWaitMs(state, time);
-  return quorumLeaseEndMs(state, time, 'runningMs') + extraMs;
+export function usualQuorumCheckDueMs(state: RaftState, time: Time): number {
+  return quorumLeaseEndMs(state, time, 'runningMs') + (state.options.quorumPatience - 1) * state.timeoutMs;
 }
 
 /**

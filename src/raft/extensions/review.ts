@@ -8,22 +8,24 @@ import type { Progress } from '../replication/progress.js';
 import type { Leadership, RaftState } from '../state.js';
 import { beginTransfer } from '../transfer.js';
 import type { Turn } from '../turn.js';
-import { longestWaitMs } from './fitness.js';
-import { isMuchFaster, sampleDelay } from './slow-leader.js';
+import { delayMsOf } from './delay.js';
+import { isMuchFaster, isMuchSlower, timeLeader } from './slow-leader.js';
 import { canKeepLead, isUpToDate, mayTakeOver, successorsOf } from './succession.js';
-
-/** A target must have been ready, or much faster, for this many election timeouts, which rules out flapping nodes. */
-const steadyTimeouts = 10;
-
-/** The backoff of transfers ends after this long without one. That is longer than the backoff itself can last. */
-const quietMs = 2 * longestWaitMs;
+import {
+  fadeCompletedTransfers,
+  fadeTimedOutTransfers,
+  isBackingOff,
+  steadyWaitMs,
+} from './transfer-backoff.js';
 
 /** Starts a transfer to the best successor for which there is a reason. */
 export function reviewLeadership(turn: Turn, leadership: Leadership): void {
   const { state, time } = turn;
-  if (time.nowMs - (state.preferredTransfers?.lastMs ?? 0) > quietMs) state.preferredTransfers = null;
-  if (state.options.rules.slowLeaderHandover) sampleDelay(state, time);
+  if (state.options.rules.slowLeaderHandover) timeLeader(state, leadership, time);
+  if (state.preferredTransfers !== null)
+    fadeCompletedTransfers(state, leadership, wantsToLeave(turn, leadership), time);
   for (const peer of leadership.peers) {
+    if (peer.timedOutTransfers !== null) fadeTimedOutTransfers(state, peer, peer.timedOutTransfers, time);
     // The wait of a willing replica runs in advance, because this node's service can become unwilling at any time.
     const isWanted = (state.isReplica && peer.isWilling) || isPreferred(turn, peer);
     if (isWanted && isReady(turn, peer)) peer.readySinceMs ??= time.nowMs;
@@ -40,9 +42,9 @@ export function reviewLeadership(turn: Turn, leadership: Leadership): void {
     // Until its first reply, a peer only seems healthy.
     if (peer.heartbeatsAnswered === 0) continue;
     if (!isReady(turn, peer)) continue;
-    // Restart the waits, so that a failed transfer is not retried at once. Proposals are held during each attempt.
-    peer.readySinceMs = null;
+    // If this node is elected again at once, its slowness must last for another wait.
     state.delay.slowMs = 0;
+    state.delay.hungMs = 0;
     return beginTransfer(turn, peer, null, reason);
   }
 }
@@ -52,22 +54,28 @@ function reasonFor(turn: Turn, leadership: Leadership, peer: Progress): Transfer
   const { state, time } = turn;
   // The leader applies a command first, so the followers get one timeout to report that they have halted too.
   if (state.haltedMs !== null && time.nowMs - state.haltedMs >= state.timeoutMs) return 'halted';
+  if (peer.timedOutTransfers !== null && isBackingOff(state, peer.timedOutTransfers, time)) return null;
   const isSteady = peer.readySinceMs !== null && time.nowMs - peer.readySinceMs >= steadyMs(state, peer);
   if (isSteady && isMoreWilling(state, peer)) return 'unwilling';
-  // For the reasons above, any successor is better than none. For those below, this leader still serves.
-  if (peer.isUnfit) return null;
+  // For the reasons above, any successor is better than none. For those below, it must serve better than this leader.
   if (peer.unapplied > 0) return null;
-  if (state.unapplied > 0 && yieldsForBacklog(turn, leadership)) return 'behind';
-  if (isSteady && isPreferred(turn, peer)) return 'priority';
+  if (!peer.isUnfit) {
+    if (state.unapplied > 0 && yieldsForBacklog(turn, leadership)) return 'behind';
+    if (isSteady && isPreferred(turn, peer)) return 'priority';
+  }
   if (state.options.rules.slowLeaderHandover && yieldsForSpeed(turn, peer)) return 'slow';
   return null;
 }
 
-/** The wait doubles with each transfer to a target that commits nothing, or of work that fails on every replica. */
+function wantsToLeave(turn: Turn, { peers }: Leadership): boolean {
+  const { delay, service } = turn.state;
+  if (service.will !== 'willing') return true;
+  if (delay.slowMs > 0 || delay.hungMs > 0) return true;
+  return peers.some((peer) => isPreferred(turn, peer));
+}
+
 function steadyMs(state: RaftState, peer: Progress): number {
-  const target = isMoreWilling(state, peer) ? null : peer.id;
-  const times = state.preferredTransfers?.to === target ? state.preferredTransfers.times : 0;
-  return Math.min(longestWaitMs, steadyTimeouts * state.timeoutMs * 2 ** times);
+  return steadyWaitMs(state, isMoreWilling(state, peer) ? null : peer.id);
 }
 
 function isMoreWilling({ service }: RaftState, peer: Progress): boolean {
@@ -83,6 +91,12 @@ function yieldsForBacklog({ state, time }: Turn, { since }: Leadership): boolean
 function yieldsForSpeed({ state }: Turn, peer: Progress): boolean {
   // A slow job is better than none.
   if (state.service.will === 'willing' && !peer.isWilling) return false;
+  // A peer that has failed as leader might stop the writes altogether.
+  if (peer.isUnfit && !peer.wasSlow) return false;
+  // No write completes beside a hung state machine, so even a slow successor is better.
+  if (state.delay.hungMs >= steadyMs(state, peer)) return true;
+  // The load that made the peer slow may have followed the leadership here, and would follow it back.
+  if (peer.isUnfit && !state.delay.hasLedFast) return false;
   if (state.delay.slowMs < steadyMs(state, peer)) return false;
   return isMuchFaster(state, peer);
 }
@@ -91,6 +105,8 @@ function isPreferred({ state }: Turn, peer: Progress): boolean {
   // Priorities decide only between equally willing replicas.
   if (state.service.will !== (peer.isWilling ? 'willing' : 'unwilling')) return false;
   if (priorityOf(state.options, peer.id) <= priorityOf(state.options, state.id)) return false;
+  // A slow peer would only hand the lead back.
+  if (state.options.rules.slowLeaderHandover && isMuchSlower(peer, delayMsOf(state.delay))) return false;
   return canKeepLead(state, peer);
 }
 

@@ -34,7 +34,8 @@ import {
   type Turn,
 } from '../turn.js';
 import { isUnfit } from '../extensions/fitness.js';
-import { sampleDelay } from '../extensions/slow-leader.js';
+import { fadeRecord } from '../extensions/fading.js';
+import { timeFollower } from '../extensions/slow-leader.js';
 
 /**
  * Receives a heartbeat or a batch of entries from the leader (AppendEntries, §5.2 and §5.3). Any message with
@@ -133,6 +134,7 @@ function recordLeaderContact(turn: Turn, message: AppendEntries, arrived: Time):
   if (state.gaps !== null) adoptTimeout(state, message, isNewLeader);
   extendFollowerLease(state, state.contact);
   state.failedRounds = 0;
+  if (state.unfit !== null && message.entries.length === 0) fadeRecord(turn, state.unfit);
   if (state.yieldedTo.length > 0) state.yieldedTo = [];
   // Close any open round, which could depose this leader while this node's lease is live. The election timer must
   // then be armed again, or the node would never campaign if this leader failed.
@@ -282,9 +284,12 @@ function sendAppendEntriesReply(
   };
   if (message.survey !== undefined && success) reply.roundTrips = takeSurvey(turn, message.survey);
   if (state.unapplied > 0) reply.unapplied = state.unapplied;
-  if (state.unfit !== null && isUnfit(state, time)) reply.isUnfit = true;
+  if (state.unfit !== null && isUnfit(state, time)) {
+    reply.isUnfit = true;
+    if (state.unfit.cause === 'slowLeader') reply.wasSlow = true;
+  }
   if (state.options.rules.slowLeaderHandover && reply.entryCount === 0)
-    reply.delayMs = sampleDelay(state, time);
+    reply.delayMs = timeFollower(state, time);
   if (isReplica)
     reply.promiseMs = state.leaderId === message.from ? Math.min(timeoutMs, storedLease.durableMs) : 0;
   if (isReplica) reply.isWilling = service.will === 'willing';

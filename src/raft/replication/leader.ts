@@ -11,7 +11,7 @@ import type { ProposalRequest } from '../inputs.js';
 import {
   isLeaderActive,
   isLeaderConfirmed,
-  quorumCheckDueMs,
+  usualQuorumCheckDueMs,
   quorumContactMs,
 } from '../extensions/follower-lease.js';
 import { lastIndexOf, termAt, type RaftLog } from '../log.js';
@@ -35,7 +35,9 @@ import { heartbeatSamples, sampleRoundTrip } from '../extensions/round-trips.js'
 import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
 import { armTimerAt, reply, type Turn } from '../turn.js';
-import { extraCommitWaitMs } from '../extensions/unfit-waits.js';
+import { extraCommitWaitMs, extraQuorumWaitMs } from '../extensions/unfit-waits.js';
+import { fadeRecord } from '../extensions/fading.js';
+import { timeQuorum } from '../extensions/prompt-quorum.js';
 import { reviewLeadership } from '../extensions/review.js';
 
 /** Sends a heartbeat to all peers at once. */
@@ -49,6 +51,7 @@ export function handleHeartbeatTimeout(turn: Turn): void {
 
 function sendHeartbeats(turn: Turn, commitIndex: LogIndex): void {
   if (turn.state.leadership !== null) reviewLeadership(turn, turn.state.leadership);
+  if (turn.state.unfit !== null) fadeRecord(turn, turn.state.unfit);
   const survey = advanceSurvey(turn.state);
   for (const peer of turn.state.leadership?.peers ?? []) sendHeartbeat(turn, peer, commitIndex, survey);
 }
@@ -115,7 +118,9 @@ function shortenHeartbeatInterval(turn: Turn): void {
  */
 export function handleQuorumCheck(turn: Turn): void {
   const { state, time } = turn;
-  const deadlineMs = quorumCheckDueMs(state, time);
+  const usualMs = usualQuorumCheckDueMs(state, time);
+  // An unfit leader's extra wait can end at any time, so it is added only once the usual wait is over.
+  const deadlineMs = time.runningMs < usualMs ? usualMs : usualMs + extraQuorumWaitMs(state, time);
   // The timer was armed with exactly this value, so equality means that the deadline has passed.
   if (time.runningMs >= deadlineMs) becomeFollower(turn, 'quorumLost', 'electionTimer');
   else if (isStuck(turn)) becomeFollower(turn, 'noProgress', 'electionTimer');
@@ -166,8 +171,11 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   if (peer === undefined || message.sent.nowMs > time.nowMs || matched > lastIndexOf(state.log)) return;
   if (isOutdated(peer, message)) return;
 
-  const sinceMs = state.gaps === null ? 0 : quorumContactMs(state, time, 'runningMs');
+  const sinceMs =
+    state.gaps !== null || leadership.timesQuorum ? quorumContactMs(state, time, 'runningMs') : 0;
   recordPeerContact(state, peer, message);
+  if (leadership.timesQuorum)
+    timeQuorum(state, leadership, sinceMs, quorumContactMs(state, time, 'runningMs'), time);
   if (state.isReplica) shortenHeartbeatInterval(turn);
   if (leadership.replied !== null) recordAcknowledgement(turn, peer.id);
   if (state.gaps !== null) {
@@ -249,6 +257,7 @@ function recordPeerContact({ options }: RaftState, peer: Progress, message: Appe
   peer.isWilling = isWilling;
   peer.isHalted = message.isHalted ?? false;
   peer.isUnfit = message.isUnfit ?? false;
+  peer.wasSlow = message.wasSlow ?? false;
   peer.unapplied = message.unapplied ?? 0;
   peer.reportedMs = promiseMs ?? 0;
   if (promiseMs !== undefined) return;

@@ -32,6 +32,15 @@ export interface Distance {
   quorumMs: number;
 }
 
+/** The backoff of transfers to one peer (`transfer-backoff.ts`). Times are on the `now` clock. */
+export interface TimedOutTransfers {
+  readonly times: number;
+  /** When the last transfer timed out. */
+  readonly lastMs: number;
+  /** When the peer was last seen to lag. */
+  readonly laggedMs: number;
+}
+
 /** Invariant: `0 <= matchIndex < nextIndex <= last index of the leader's log + 1`. */
 export interface Progress {
   readonly id: NodeId;
@@ -76,7 +85,11 @@ export interface Progress {
   unapplied: number;
   /** Whether the peer reports that it is unfit to lead (`fitness.ts`). */
   isUnfit: boolean;
-  /** The delay that the peer adds to a write (`slow-leader.ts`), or infinity if it reports none. */
+  /** Whether the peer is unfit only because it was slow as leader. */
+  wasSlow: boolean;
+  /** This leader's automatic transfers to the peer that have timed out, or null if there are none. */
+  timedOutTransfers: TimedOutTransfers | null;
+  /** The delay that the peer adds to a write (`delay.ts`), or infinity if it reports none. */
   delayMs: number;
   /** Since when the peer has been ready to lead, on the `now` clock (`review.ts`). */
   readySinceMs: number | null;
@@ -130,6 +143,8 @@ export function createProgress(id: NodeId, lastIndex: LogIndex, store?: string):
     isHalted: false,
     unapplied: 0,
     isUnfit: false,
+    wasSlow: false,
+    timedOutTransfers: null,
     delayMs: Infinity,
     readySinceMs: null,
     heard: noPeak,

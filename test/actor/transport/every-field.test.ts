@@ -72,6 +72,7 @@ const fieldsByType: { [Each in Message as Each['type']]: WithEveryField<Omit<Eac
     isWilling: true,
     isHalted: true,
     isUnfit: true,
+    wasSlow: true,
     delayMs: 1,
     unapplied: 1,
     roundTrips: [['n3', 1]],

@@ -8,6 +8,7 @@ import {
 } from '../../../src/raft/extensions/disks.js';
 import { candidate, follower, followerOf, leader, type TestNode } from '../harness.js';
 import { T } from '../setup.js';
+import { unfitRecord } from './unfit-record.js';
 
 /** Records the write times of n1, n2 and so on. These helpers count in election timeouts. */
 function withDisks(node: TestNode, disks: readonly number[]): TestNode {
@@ -56,7 +57,7 @@ test("a follower's wait grows towards the slowest disk with each term without an
 
 test('a writing leader goes silent after T, unless its quorum is slow or it is unfit', (t) => {
   const unfit = leader();
-  unfit.state.unfit = { cause: 'slowWrite', failures: 1, forMs: T, untilMs: Infinity, heldTerm: 0 };
+  unfit.state.unfit = unfitRecord();
   t.deepEqual([limitOf(leader(), 3), limitOf(leader(), 3, 3), limitOf(unfit, 3)], [1, 9, 10]);
 });
 

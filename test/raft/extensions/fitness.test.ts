@@ -7,6 +7,7 @@ import { extraQuorumWaitMs, takeHoldBackMs } from '../../../src/raft/extensions/
 import type { Leadership, RaftState } from '../../../src/raft/state.js';
 import { followerOf, leader, type TestNode } from '../harness.js';
 import { commands, T, type Setup } from '../setup.js';
+import { unfitRecord } from './unfit-record.js';
 
 /** Defaults to a leader that has committed, and loses its quorum after T. */
 interface Ending {
@@ -32,8 +33,10 @@ function judge(
 
 const failed = { led: { ready: false } };
 const preferred = { setup: { options: { priorities: { n1: 1 } } }, led: { isByTransfer: true } };
-const unfit = { cause: 'noCommit' as const, failures: 1, forMs: 100 * T, untilMs: Infinity, heldTerm: 0 };
+const unfit = unfitRecord();
 const expired = { ...unfit, untilMs: 0 };
+const worn = { unfit: expired };
+const served = { ...preferred, ledMs: 5 * T };
 
 const endings: readonly [title: string, ending: Ending, forMs: number][] = [
   ['has committed', { state: { unfit } }, 0],
@@ -50,10 +53,30 @@ const endings: readonly [title: string, ending: Ending, forMs: number][] = [
   ['is preferred and lasts T', preferred, 20 * T],
   ['is preferred and lasts 5 T', { ...preferred, ledMs: 5 * T }, 2.5 * T],
   ['is preferred and lasts 50 T', { ...preferred, ledMs: 50 * T }, 0],
+  ['is preferred and has served after many failures', { ...served, state: worn }, 90 * T],
+  ['is preferred and has served before a slow write', { ...served, state: { ...worn, flushMs: T } }, 90 * T],
   [
-    'is preferred and was unfit for longer than it lasts',
-    { ...preferred, ledMs: 50 * T, state: { unfit: expired } },
+    'is preferred and has served with a long timeout',
+    { ...served, ledMs: 5000, state: { ...worn, timeoutMs: 500 } },
+    25_000,
+  ],
+  [
+    'is preferred and has served with a very long timeout',
+    { ...served, ledMs: 15_000, state: { ...worn, timeoutMs: 3000 } },
+    60_000,
+  ],
+  [
+    'is preferred and has served before it made no progress',
+    { ...served, state: worn, reason: 'noProgress' },
     200 * T,
+  ],
+  ['is preferred and has not served', { ...preferred, state: worn }, 200 * T],
+  ['is preferred and has led without a commit', { ...served, ...failed, state: worn }, 200 * T],
+  ['has served before a slow write', { ledMs: 5 * T, state: { ...worn, flushMs: T } }, 200 * T],
+  [
+    'had a slow vote and then a prompt quorum',
+    { state: { roundTripMs: 2 * T }, led: { promptMs: 5 * T } },
+    0,
   ],
   ['is preferred and got no transfer', { setup: preferred.setup }, 0],
   ['got a transfer and is not preferred', { led: preferred.led }, 0],

@@ -7,6 +7,7 @@ import { stepWhileWriting } from '../../../src/raft/step.js';
 import { followerOf, leader, type TestNode } from '../harness.js';
 import { Outcome } from '../outcome.js';
 import { commands, T, type Setup } from '../setup.js';
+import { unfitRecord } from './unfit-record.js';
 
 /** What a peer adds to its replies. With `storesNothing` it replies only to heartbeats, and with `isMute` never. */
 type Report = Partial<AppendEntriesReply> & { readonly storesNothing?: boolean; readonly isMute?: boolean };
@@ -172,12 +173,25 @@ for (const [reason, situation, timeouts] of [
   });
 }
 
-test('a failed transfer is retried only after another wait', (t) => {
-  const situation = { ...priority, n3: { storesNothing: true } };
-  const node = start(situation);
-  run(situation, node);
-  t.is(run(situation, node), 'priority to n3 after 10 T');
-});
+for (const [reason, base] of Object.entries({ priority, unwilling, behind, slow })) {
+  test(`regression: a transfer for the reason ${reason} that times out backs off until its target keeps up`, (t) => {
+    const healed = { ...base, n2: { isHalted: true } };
+    const situation = { ...healed, n3: { storesNothing: true } };
+    const node = start(situation);
+    run(situation, node);
+    for (const timeouts of [21, 41, 81])
+      t.is(run(situation, node, 90), `${reason} to n3 after ${timeouts} T`);
+    run(situation, node, 2);
+    node
+      .peer('n3')
+      .repliesToAppend(
+        new Outcome(node.effects)
+          .all('appendEntries')
+          .findLast(({ entries, to }) => to === 'n3' && entries.length > 0)!,
+      );
+    t.is(run(healed, node, 90), `${reason} to n3 after 50 T`);
+  });
+}
 
 test('the review does not replace a transfer in progress', (t) => {
   const situation = { ...halted, ...both({ storesNothing: true }) };
@@ -195,7 +209,7 @@ test('a leader that hands over for its speed is unfit for 200 T', (t) => {
 test('regression: a load that follows the leader does not settle at one round of transfers an hour', (t) => {
   const node = start({
     ...slow,
-    state: { unfit: { cause: 'slowLeader', failures: 1, forMs: 3_600_000, untilMs: 0, heldTerm: 0 } },
+    state: { unfit: unfitRecord({ cause: 'slowLeader', forMs: 3_600_000, untilMs: 0 }) },
   });
   run(slow, node);
   t.like(node.state.unfit, { forMs: 7_200_000 });

@@ -1,7 +1,7 @@
 /** The measure of the rule `slowLeaderHandover`. */
 import assert from 'node:assert/strict';
 import test from 'ava';
-import { isMuchFaster, sampleDelay } from '../../../src/raft/extensions/slow-leader.js';
+import { isMuchFaster, timeFollower } from '../../../src/raft/extensions/slow-leader.js';
 import type { RaftState } from '../../../src/raft/state.js';
 import { leader } from '../harness.js';
 import { stateOf } from '../setup.js';
@@ -11,7 +11,7 @@ function steadyMs(state: RaftState, stallMs: number, applyMs: number | null): nu
   let delayMs = 0;
   for (let beat = 1; beat <= 3000; beat += 1) {
     state.delay.applyMs = applyMs;
-    delayMs = sampleDelay(state, { nowMs: beat * stallMs, runningMs: 0 });
+    delayMs = timeFollower(state, { nowMs: beat * stallMs, runningMs: 0 });
   }
   return Math.round(delayMs);
 }
@@ -28,14 +28,14 @@ test('one slow call barely raises the delay, and counts once', (t) => {
   const state = stateOf();
   const time = { nowMs: 0, runningMs: 0 };
   state.delay.applyMs = 60_000;
-  const delayMs = sampleDelay(state, time);
+  const delayMs = timeFollower(state, time);
   t.true(delayMs > 0 && delayMs < 1);
-  t.is(sampleDelay(state, time), delayMs);
+  t.is(timeFollower(state, time), delayMs);
 });
 
 test('regression: a running clock that starts ahead does not turn the delay into NaN', (t) => {
   const state = stateOf();
-  sampleDelay(state, { nowMs: 0, runningMs: 1000 });
+  timeFollower(state, { nowMs: 0, runningMs: 1000 });
   t.is(steadyMs(state, 10, null), 10);
 });
 

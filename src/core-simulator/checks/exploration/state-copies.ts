@@ -72,6 +72,9 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
       surveyAge: 0,
       commitMs: 0,
       isByTransfer: false,
+      timesQuorum: false,
+      promptMs: 0,
+      settledSinceMs: 0,
       refusedMs: Infinity,
       pending: rest.pending.map((proposal) => ({ ...proposal, atMs: 0 })),
       // Keeping this would make every instant of 10 election timeouts a distinct state. Its only effect is a
@@ -91,6 +94,7 @@ export function normalizeState(state: RaftState, time: Time): RaftState {
           // Entries are resent at the earliest possible time.
           repliedInMs: 0,
           readySinceMs: peer.readySinceMs === null ? null : peer.readySinceMs - time.nowMs,
+          timedOutTransfers: null,
           isResending: false,
           heartbeatsAnswered: 0,
           // This time only makes the leader drop replies, which message loss already covers.
