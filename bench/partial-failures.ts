@@ -3,11 +3,15 @@
  * a quorum can work. Everything runs in virtual time, so a seed repeats its case exactly.
  *
  * `partial-failures.js [--seed FIRST] [--cases 2000] [--trace] [FOLDER]`, as for that search. `--graphs` enumerates
- * small graphs instead, and `--handover` measures the rule `slowLeaderHandover`. The exit code is 1 if a target is missed.
+ * small graphs instead, and `--handover` measures the rule `slowLeaderHandover`. `--compare` checks this
+ * build, and lists the cases in which it commits less than half of what FOLDER does. `--histories` compares the outage
+ * after many healed faults with a new cluster's. The exit code is 1 if a target is missed.
  */
+import { World } from '../src/core-simulator/world.js';
 import { holds, isOlder, lastPositionOf } from '../src/raft/log.js';
 import { standardRules } from '../src/raft/options.js';
 import { checkTarget, printHeader, size } from './support/harness.js';
+import { searchHistories } from './support/history-search.js';
 import {
   describePartialCase,
   drawPartialCase,
@@ -17,7 +21,13 @@ import {
 import { runPartialCase, type PartialRun } from './support/partial-run.js';
 import { printEvent, readSearch } from './support/search.js';
 
-const { Engine, seeds, isSet } = await readSearch('graphs', 'handover');
+const {
+  Engine: NamedEngine,
+  folder,
+  seeds,
+  isSet,
+} = await readSearch('graphs', 'handover', 'compare', 'histories');
+const Engine = isSet('compare') ? World : NamedEngine;
 const rules = { ...standardRules, slowLeaderHandover: isSet('handover') };
 /** The second half of a run shows the state in which the cluster stays. */
 const runMs = isSet('graphs') ? 4000 : 40_000;
@@ -25,23 +35,68 @@ const maxLateElections = 4;
 /** A healthy write takes about 1 ms. */
 const healthyMs = 3;
 
-const cases = isSet('graphs')
-  ? graphCases()
-  : seeds.map(drawPartialCase).filter((one) => !isSet('handover') || hasHealthyQuorum(one));
-printHeader(
-  `Partial failures in ${cases.length} ${isSet('graphs') ? 'graphs' : `cases from seed ${seeds[0]}`}`,
-);
-const findings = cases.map(examine);
-const healthy = findings.filter(({ one }) => hasHealthyQuorum(one));
-report('cases without writes', findings, ({ isStopped, hasConflict }) => isStopped && !hasConflict);
-report('healthy quorums that resume late', healthy, ({ isLate }) => isLate);
-report('healthy quorums that keep electing', healthy, ({ isRestless }) => isRestless);
-const conflicts = findings.filter(({ isStopped, hasConflict }) => isStopped && hasConflict);
-console.log(
-  `Outside the promise, conflicting logs stop the writes of ${conflicts.length} cases`,
-  ...conflicts.map(({ one }) => one.seed),
-);
-if (isSet('handover')) {
+if (isSet('histories') && ['graphs', 'handover', 'compare'].some(isSet))
+  refuse('Expected --histories without --graphs, --handover and --compare');
+if (isSet('compare') && folder === undefined) refuse('Expected a FOLDER with --compare');
+if (isSet('histories')) searchHistories(Engine, seeds, isSet('trace'));
+else searchLastingFaults();
+
+function refuse(message: string): never {
+  console.error(message);
+  return process.exit(2);
+}
+
+function searchLastingFaults(): void {
+  const cases = isSet('graphs')
+    ? graphCases()
+    : seeds.map(drawPartialCase).filter((one) => !isSet('handover') || hasHealthyQuorum(one));
+  printHeader(
+    `Partial failures in ${cases.length} ${isSet('graphs') ? 'graphs' : `cases from seed ${seeds[0]}`}`,
+  );
+  const findings = cases.map(examine);
+  const healthy = findings.filter(({ one }) => hasHealthyQuorum(one));
+  report('cases without writes', findings, ({ isStopped, hasConflict }) => isStopped && !hasConflict);
+  const reading = findings.filter(({ one }) => one.hasReads);
+  report('cases with writes but no reads', reading, ({ isStarved }) => isStarved);
+  // Only writes at a fixed rate form batches, which reads could break up.
+  report(
+    'busy cases whose reads halve the writes',
+    reading.filter(({ one }) => one.isBusy),
+    ({ one }) => 2 * countWrites(Engine, one) < countWrites(Engine, { ...one, hasReads: false }),
+  );
+  report('healthy quorums that resume late', healthy, ({ isLate }) => isLate);
+  report('healthy quorums that keep electing', healthy, ({ isRestless }) => isRestless);
+  const conflicts = findings.filter(({ isStopped, hasConflict }) => isStopped && hasConflict);
+  console.log(
+    `Outside the promise, conflicting logs stop the writes of ${conflicts.length} cases`,
+    ...conflicts.map(({ one }) => one.seed),
+  );
+  if (isSet('handover')) checkHandover(healthy);
+  if (isSet('compare')) listSlowerCases(cases);
+}
+
+function listSlowerCases(cases: readonly PartialCase[]): void {
+  const counts = cases.map((one) => ({
+    one,
+    own: countWrites(Engine, one),
+    other: countWrites(NamedEngine, one),
+  }));
+  const slower = counts.filter(({ own, other }) => 2 * own < other);
+  const faster = counts.filter(({ own, other }) => own > 2 * other);
+  console.log(
+    `Against ${folder}, ${faster.length} cases commit more than twice as much, and ${slower.length} less than half`,
+  );
+  for (const { one, own, other } of slower)
+    console.log(
+      `  seed ${one.seed}: ${describePartialCase(one)}\n    ${own} writes against ${other} in ${runMs} ms`,
+    );
+}
+
+function countWrites(Build: typeof World, one: PartialCase): number {
+  return runPartialCase(Build, one, rules, (atMs) => atMs >= runMs).writes.length;
+}
+
+function checkHandover(healthy: readonly Finding[]): void {
   const slow = healthy.filter(({ one }) =>
     isSlowRun(runPartialCase(Engine, one, standardRules, (atMs) => atMs >= runMs)),
   );
@@ -60,6 +115,7 @@ interface Finding {
   readonly one: PartialCase;
   readonly summary: string;
   readonly isStopped: boolean;
+  readonly isStarved: boolean;
   readonly hasConflict: boolean;
   readonly isLate: boolean;
   readonly isRestless: boolean;
@@ -67,9 +123,11 @@ interface Finding {
 }
 
 function examine(one: PartialCase): Finding {
+  const isReading = (run: PartialRun, atMs: number): boolean => !one.hasReads || isServed(run.reads, atMs);
   // A run without writes goes on, because a sick leader's try lasts longer beside slow disks or with a grown timeout.
   const isOver = (atMs: number, run: PartialRun): boolean =>
-    (isWriting(run, atMs) && (atMs >= runMs || !hasHealthyQuorum(one))) || atMs >= 5 * runMs;
+    (isServed(run.writes, atMs) && isReading(run, atMs) && (atMs >= runMs || !hasHealthyQuorum(one))) ||
+    atMs >= 5 * runMs;
   const run = runPartialCase(Engine, one, rules, isOver, isSet('trace') ? printEvent : undefined);
   const times = [0, ...run.writes.map(({ atMs }) => atMs), run.endMs];
   const gapMs = Math.max(...times.map((atMs, at) => atMs - (times[at - 1] ?? 0)));
@@ -85,7 +143,8 @@ function examine(one: PartialCase): Finding {
   return {
     one,
     summary: `longest wait ${Math.round(gapMs)} ms; ${writes} writes and ${elections} elections in the second half`,
-    isStopped: !isWriting(run, run.endMs),
+    isStopped: !isServed(run.writes, run.endMs),
+    isStarved: isServed(run.writes, run.endMs) && !isReading(run, run.endMs),
     hasConflict: isBlockedByConflict(one, run),
     isLate: gapMs > limitMs,
     isRestless: !one.isAdaptive && elections > maxLateElections,
@@ -93,9 +152,9 @@ function examine(one: PartialCase): Finding {
   };
 }
 
-/** Whether five writes have committed within the last half of a run's length, and well after the faults. */
-function isWriting({ writes }: PartialRun, nowMs: number): boolean {
-  return (writes.at(-5)?.atMs ?? 0) > Math.max(runMs / 4, nowMs - runMs / 2);
+/** Whether five requests have succeeded within the last half of a run's length, and well after the faults. */
+function isServed(replies: readonly { readonly atMs: number }[], nowMs: number): boolean {
+  return (replies.at(-5)?.atMs ?? 0) > Math.max(runMs / 4, nowMs - runMs / 2);
 }
 
 function isInSecondHalf({ atMs }: { readonly atMs: number }): boolean {

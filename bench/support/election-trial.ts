@@ -24,6 +24,8 @@ export interface Setup {
   readonly loss: number;
   /** A fixed election timeout that suits the network. It is also the unit of the case's waits. */
   readonly timeoutMs: number;
+  /** Replaces the default heartbeat interval. */
+  readonly heartbeatMs?: number;
   readonly isAdaptive: boolean;
   readonly exitNotice: boolean;
   /** The index of the voter with a higher priority, if any. */
@@ -45,6 +47,7 @@ export class Trial {
   /** The most voters that can fail. */
   readonly minority: number;
   elections = 0;
+  heartbeats = 0;
   onReply: NonNullable<WorldObserver['replied']> = (_, requestId, { type }) =>
     this.#outcomes.set(requestId, type);
   readonly #random: RandomState;
@@ -64,6 +67,7 @@ export class Trial {
       ...(one.isAdaptive
         ? { adaptiveTimeout, electionTimeoutMs: adaptiveTimeout.minMs }
         : { electionTimeoutMs: one.timeoutMs }),
+      ...(one.heartbeatMs === undefined ? {} : { heartbeatMs: one.heartbeatMs }),
       priorities: one.preferred === null ? {} : { [`n${one.preferred + 1}`]: 1 },
       rules: { ...rules, exitNotice: rules.exitNotice && one.exitNotice },
     });
@@ -89,7 +93,8 @@ export class Trial {
         log?.(node, effect, nowMs);
       },
       replied: (...reply) => this.onReply(...reply),
-      stepped: ({ id }, _input, _time, effects) => {
+      stepped: ({ id }, input, _time, effects) => {
+        if (input.type === 'timer' && input.timer === 'heartbeat') this.heartbeats += 1;
         const ms = this.#slowDisks.get(id);
         if (ms !== undefined && effects.some(({ type }) => type === 'persist')) this.world.stallDisk(id, ms);
       },
@@ -222,6 +227,14 @@ export class Trial {
 
   slowDisk(id: NodeId, ms: number = drawBetween(streamOf(this.case.seed, 'disk'), 20, 100)): void {
     this.#slowDisks.set(id, ms);
+  }
+
+  /** Restores the links and the slow disks, and restarts the crashed nodes. */
+  heal(): void {
+    this.world.heal();
+    this.setDelays(this.case.delays);
+    this.#slowDisks.clear();
+    for (const id of this.members) this.world.restart(id);
   }
 
   loseNextTimeoutNow(): void {

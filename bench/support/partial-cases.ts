@@ -28,6 +28,8 @@ export interface PartialCase {
   readonly preferred?: number | null;
   /** Whether writes arrive at a fixed rate, instead of one after another. */
   readonly isBusy?: boolean;
+  /** Whether a second client reads, at a fixed rate or one read after another, like the writer. */
+  readonly hasReads?: boolean;
 }
 
 /** Cases that release 0.4.0 fails. They take the first seeds, so that a short run includes them. */
@@ -76,6 +78,7 @@ export function drawPartialCase(seed: number): PartialCase {
     exitNotice: drawInt(random, 2) === 0,
     preferred: pick(random, [null, null, drawInt(random, voters)]),
     isBusy: drawInt(random, 6) === 0,
+    hasReads: seed % 2 === 0,
   };
 }
 
@@ -141,6 +144,7 @@ export function describePartialCase(one: PartialCase): string {
     one.exitNotice && 'exit notices',
     typeof one.preferred === 'number' && `n${one.preferred + 1} preferred`,
     one.isBusy && 'busy',
+    one.hasReads && 'reads',
     ...one.faults.map(([node, kind, ...values]) =>
       kind === 'cut to'
         ? `n${node + 1}↛n${Number(values) + 1}`

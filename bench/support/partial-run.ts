@@ -1,4 +1,4 @@
-/** Runs a case of `partial-failures.ts` in virtual time, with a client that keeps writing. */
+/** Runs a case of `partial-failures.ts` in virtual time, with a client that keeps writing and one that may read. */
 import type { SimulatedNode } from '../../src/core-simulator/node.js';
 import type { WorldObserver } from '../../src/core-simulator/observer.js';
 import type { World } from '../../src/core-simulator/world.js';
@@ -10,6 +10,7 @@ import { T, type NodeFault, type PartialCase } from './partial-cases.js';
 export interface PartialRun {
   readonly world: World;
   readonly writes: { readonly atMs: number; readonly tookMs: number }[];
+  readonly reads: { readonly atMs: number }[];
   /** The leader at the start, and each later one. */
   readonly leaders: { readonly atMs: number; readonly node: number }[];
   /** The longest election timeout that a leader had. */
@@ -51,10 +52,16 @@ export function runPartialCase(
     (a, b) => Math.max(lossOf(a), lossOf(b)) / 100,
   );
 
-  const run: PartialRun = { world, writes: [], leaders: [], timeoutMs: 0, endMs: 0 };
+  const run: PartialRun = { world, writes: [], reads: [], leaders: [], timeoutMs: 0, endMs: 0 };
   const sentMs = new Map<number, number>();
-  let [dueMs, term] = [0, 0];
+  const pendingReads = new Set<number>();
+  let [dueMs, readDueMs, term] = [0, 0, 0];
   trial.onReply = ({ backlog, state }, requestId, { type }, nowMs) => {
+    if (pendingReads.delete(requestId)) {
+      if (type === 'readable') run.reads.push({ atMs: nowMs - startMs });
+      if (state.currentTerm >= term) readDueMs = nowMs + pauseMs;
+      return;
+    }
     const doneMs = Math.max(nowMs, (backlog.at(-1)?.appliedNs ?? 0) / 1e6);
     if (type === 'committed')
       run.writes.push({ atMs: nowMs - startMs, tookMs: doneMs - (sentMs.get(requestId) ?? 0) });
@@ -66,7 +73,7 @@ export function runPartialCase(
         world.stall(nodeAt(trial, node).id, stallMs);
     const leader = world.leader();
     if (leader !== undefined && leader.state.currentTerm > term) {
-      [dueMs, term] = [0, leader.state.currentTerm];
+      [dueMs, readDueMs, term] = [0, 0, leader.state.currentTerm];
       run.leaders.push({ atMs, node: leader.index });
     }
     if (leader !== undefined && (one.isBusy ? atMs % (2 * tickMs) === 0 : world.nowMs >= dueMs)) {
@@ -74,6 +81,13 @@ export function runPartialCase(
       dueMs = Infinity;
       sentMs.set(atMs + 1, world.nowMs);
       if (!world.propose(leader.id, 0, atMs + 1)) dueMs = 0;
+    }
+    // At a fixed rate, each read arrives between two writes.
+    const isReadDue = one.isBusy ? atMs % (2 * tickMs) === tickMs : world.nowMs >= readDueMs;
+    if (leader !== undefined && one.hasReads && isReadDue) {
+      readDueMs = Infinity;
+      pendingReads.add(atMs + 2);
+      if (!world.read(leader.id, atMs + 2)) readDueMs = 0;
     }
     world.run(tickMs);
     run.endMs += tickMs;

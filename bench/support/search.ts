@@ -11,6 +11,8 @@ import { ownBuild, size } from './harness.js';
 interface Search {
   /** The core simulator of the build to measure. */
   readonly Engine: typeof World;
+  /** The other build that the command line names, if any. */
+  readonly folder: string | undefined;
   readonly seeds: readonly number[];
   readonly isSet: (flag: string) => boolean;
 }
@@ -39,6 +41,7 @@ export async function readSearch(...switches: string[]): Promise<Search> {
   const { World: Engine } = (await import(engine)) as { World: typeof World };
   return {
     Engine,
+    folder: positionals[0],
     seeds: Array.from({ length }, (_, at) => firstSeed + at),
     isSet: (flag) => flag in values,
   };
