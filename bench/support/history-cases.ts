@@ -33,8 +33,8 @@ export interface History extends Setup {
   readonly lastFault: FaultKind;
 }
 
-/** Faults that release 0.5.0 remembers. They take the first seeds, so that a short run includes them. */
-const regressions: readonly (Partial<History> & Pick<History, 'lastFault'>)[] = [
+/** Faults that leave an unfit record. They take the first seeds, so that a short run includes them. */
+const fixedCases: readonly (Partial<History> & Pick<History, 'lastFault'>)[] = [
   { lastFault: 'disk stall' },
   { lastFault: 'slow disk', slowLeaderHandover: true },
   { lastFault: 'sends no entries' },
@@ -43,13 +43,13 @@ const regressions: readonly (Partial<History> & Pick<History, 'lastFault'>)[] = 
 /** Returns the history of a seed. */
 export function drawHistory(seed: number): History {
   const drawn = drawRandomHistory(seed);
-  const regression = regressions[seed - 1];
-  if (regression === undefined) return drawn;
+  const fixed = fixedCases[seed - 1];
+  if (fixed === undefined) return drawn;
   const row = [0.1, 0.1, 0.1];
   const network = { voters: row.length, learners: 0, network: 'local', delays: row.map(() => row) };
   const options = { isAdaptive: false, heartbeatMs: T / 3, preferred: null, slowLeaderHandover: false };
-  const episode: Episode = { kind: regression.lastFault, target: 'leader', faultyTimeouts: 15, healthyTimeouts: 60 };
-  return { ...drawn, ...network, ...options, ...regression, episodes: Array.from({ length: 20 }, () => episode) };
+  const episode: Episode = { kind: fixed.lastFault, target: 'leader', faultyTimeouts: 15, healthyTimeouts: 60 };
+  return { ...drawn, ...network, ...options, ...fixed, episodes: Array.from({ length: 20 }, () => episode) };
 }
 
 /** Draws 10 to 30 episodes. In half of the histories, all of them have the kind of the last fault. */
