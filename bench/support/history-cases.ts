@@ -48,7 +48,12 @@ export function drawHistory(seed: number): History {
   const row = [0.1, 0.1, 0.1];
   const network = { voters: row.length, learners: 0, network: 'local', delays: row.map(() => row) };
   const options = { isAdaptive: false, heartbeatMs: T / 3, preferred: null, slowLeaderHandover: false };
-  const episode: Episode = { kind: fixed.lastFault, target: 'leader', faultyTimeouts: 15, healthyTimeouts: 60 };
+  const episode: Episode = {
+    kind: fixed.lastFault,
+    target: 'leader',
+    faultyTimeouts: 15,
+    healthyTimeouts: 60,
+  };
   return { ...drawn, ...network, ...options, ...fixed, episodes: Array.from({ length: 20 }, () => episode) };
 }
 
