@@ -1,6 +1,6 @@
 /**
  * The mailbox of a node, used both on real threads and in the simulation. The control lane has priority over
- * the data lane. Each lane is first in, first out, with five exceptions:
+ * the data lane. Each lane is first in, first out, with six exceptions:
  *
  * - The `start` item goes before everything.
  * - An expired heartbeat timer goes before messages.
@@ -9,6 +9,8 @@
  *   replies) that are already queued, so that the node does not mistake its own stall for the failure of a peer.
  * - A flood of stale messages goes behind both lanes. It could otherwise keep the control lane from ever being
  *   empty, and no proposal or entry would be handled.
+ * - A proposal or read takes later ones with it, so that they share a write or a round of heartbeats. The items
+ *   that they pass are then first in their lane, so none of them starves.
  */
 import { maxProposalsAtOnce } from '../base/limits.js';
 import { isSameStore } from '../raft/configuration.js';
@@ -112,28 +114,43 @@ export class Mailbox {
     return mail?.type === 'read' ? this.#withReadsBehind(mail, data) : mail;
   }
 
-  /** Merges consecutive proposals, up to one batch, so that they share one write. */
+  /**
+   * Merges the queued proposals in order, up to one batch, so that they share one write. They pass all other data:
+   * a message could as well have arrived later, and a request that still waits is concurrent with them.
+   */
   #withProposalsBehind(first: ProposeMail, { queue }: Lane): Mail {
     const requests = [...first.requests];
+    const passed: Mail[] = [];
     let bytes = bytesIn(first);
-    for (let next = queue.first; next?.type === 'propose'; next = queue.first) {
-      bytes += bytesIn(next);
-      if (requests.length + next.requests.length > maxProposalsAtOnce || bytes > maxBatchBytes) break;
+    for (let next = queue.first; next !== undefined && laneOf(next) === 'data'; next = queue.first) {
+      if (next.type === 'propose') {
+        bytes += bytesIn(next);
+        if (requests.length + next.requests.length > maxProposalsAtOnce || bytes > maxBatchBytes) break;
+        this.#leave(next);
+        requests.push(...next.requests);
+      } else passed.push(next);
       queue.shift();
-      this.#leave(next);
-      requests.push(...next.requests);
     }
+    queue.putBack(passed);
     return { ...first, requests };
   }
 
-  /** Merges consecutive reads, so that one round of heartbeats confirms them all. */
+  /**
+   * Merges the queued reads, so that one round of heartbeats confirms them all. They pass no proposal, so that a
+   * read on a sole voter sees every proposal that arrived before it.
+   */
   #withReadsBehind(first: Extract<Mail, { type: 'read' }>, { queue }: Lane): Mail {
     const requestIds = [...first.requestIds];
-    for (let next = queue.first; next?.type === 'read'; next = queue.first) {
+    const passed: Mail[] = [];
+    for (let next = queue.first; next !== undefined && laneOf(next) === 'data'; next = queue.first) {
+      if (next.type === 'propose') break;
+      if (next.type === 'read') {
+        this.#leave(next);
+        requestIds.push(...next.requestIds);
+      } else passed.push(next);
       queue.shift();
-      this.#leave(next);
-      requestIds.push(...next.requestIds);
     }
+    queue.putBack(passed);
     return { ...first, requestIds };
   }
 
@@ -328,6 +345,17 @@ class Queue {
 
   push(mail: Mail): void {
     this.#mails.push(mail);
+  }
+
+  /** Returns items that were shifted to the head of the queue, in the given order. */
+  putBack(mails: readonly Mail[]): void {
+    if (mails.length > this.#taken) {
+      this.#mails = mails.concat(this.waiting());
+      this.#taken = 0;
+      return;
+    }
+    this.#taken -= mails.length;
+    for (const [at, mail] of mails.entries()) this.#mails[this.#taken + at] = mail;
   }
 
   /** Inserts the item before the first one that matches `isLater`, or at the end if none does. */

@@ -17,13 +17,13 @@ import {
   type Configuration,
   type Members,
 } from './configuration.js';
-import { quorumWriteTimeoutMs } from './extensions/disks.js';
+import { quorumWriteTimeoutMs, writeMsOf } from './extensions/disks.js';
 import type { MembershipOutcome } from './effects.js';
 import type { Input } from './inputs.js';
 import { invariant } from './invariant.js';
 import { isLeaderConfirmed } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf } from './log.js';
-import { createProgress, findPeer } from './replication/progress.js';
+import { createProgress, findPeer, type Progress } from './replication/progress.js';
 import { replicateAndPersist } from './replication/replicator.js';
 import { isInstalling } from './replication/snapshots.js';
 import type { CatchUp, Leadership, MembershipChange, RaftState } from './state.js';
@@ -43,6 +43,9 @@ const catchUpTimeouts = 10;
  * its removal.
  */
 const removalNoticeTimeouts = 3;
+
+/** A wait allows for this many writes or round trips, because the awaited one may queue behind another. */
+const stepsPerWait = 2;
 
 export function handleChangeMembers(turn: Turn, request: Extract<Input, { type: 'changeMembers' }>): void {
   const { state, time } = turn;
@@ -144,7 +147,7 @@ function advanceCatchUp(
   const behind = laggingVoters(turn, leadership, catchUp);
   // When all disks are slow, a round takes two writes: the new voter's before it replies, and the leader's
   // before it reads the reply.
-  const roundMs = Math.max(state.timeoutMs, 2 * quorumWriteTimeoutMs(state));
+  const roundMs = Math.max(replyTimeoutMs(state), 2 * quorumWriteTimeoutMs(state));
   if (behind.length > 0) {
     const timeoutMsOf = (id: NodeId): number =>
       catchUpTimeouts * roundMs + (leadership.peers.find((peer) => peer.id === id)?.linkPatienceMs ?? 0);
@@ -172,7 +175,7 @@ function advanceCatchUp(
       oldVoters: isSame ? null : configuration.voters,
     });
     advanceChange(turn);
-  } else if (runningMs - doneMs >= state.timeoutMs) {
+  } else if (runningMs - doneMs >= newQuorumTimeoutMs(turn, leadership, catchUp, roundMs)) {
     abortChange(turn, change, catchUp, { type: 'newQuorumMissing' });
   } else {
     leadership.change = { ...change, catchUp: { ...catchUp, doneMs } };
@@ -209,22 +212,43 @@ function laggingVoters({ state, time }: Turn, leadership: Leadership, catchUp: C
 
 /**
  * Whether a quorum of the target voters has caught up and has replied to a message sent during this round,
- * within the last election timeout. Otherwise the group might never commit again: if c is removed from {a, b,
+ * within `replyTimeoutMs`. Otherwise the group might never commit again: if c is removed from {a, b,
  * c} while b is dead, a alone is not a quorum of {a, b}. An older reply is not enough, because b may have
  * died since.
  */
-function hasLiveQuorum(
-  { state, time }: Turn,
-  { peers }: Leadership,
-  { target, goal, sinceMs }: CatchUp,
-): boolean {
-  const isReady = (id: NodeId): boolean => {
-    if (id === state.id) return true;
-    const { matchIndex = 0, contact = null } = peers.find((peer) => peer.id === id) ?? {};
-    if (matchIndex < goal || contact === null || contact.runningMs < sinceMs) return false;
-    return time.nowMs - contact.nowMs < state.timeoutMs;
-  };
-  return isQuorum({ ...target, oldVoters: null }, target.voters.filter(isReady));
+function hasLiveQuorum(turn: Turn, leadership: Leadership, catchUp: CatchUp): boolean {
+  const ready = livePeers(turn, leadership, catchUp).filter(({ matchIndex }) => matchIndex >= catchUp.goal);
+  return isQuorumWithLeader(turn.state, catchUp.target, ready);
+}
+
+/**
+ * Returns how long the leader waits for `hasLiveQuorum`. Silent voters get one round. A quorum that replies is
+ * only behind, so it gets as many rounds as a new voter, at the pace of its slowest disk and link.
+ */
+function newQuorumTimeoutMs(turn: Turn, leadership: Leadership, catchUp: CatchUp, roundMs: number): number {
+  const { state } = turn;
+  const live = livePeers(turn, leadership, catchUp);
+  if (!isQuorumWithLeader(state, catchUp.target, live)) return roundMs;
+  const pacesMs = live.map(({ id, linkPatienceMs }) => stepsPerWait * writeMsOf(state, id) + linkPatienceMs);
+  return maxRounds * Math.max(roundMs, ...pacesMs);
+}
+
+/** Returns the target voters that have recently replied to a message of this round. */
+function livePeers({ state, time }: Turn, { peers }: Leadership, { target, sinceMs }: CatchUp): Progress[] {
+  return peers.filter(({ id, contact }) => {
+    if (!target.voters.includes(id) || contact === null || contact.runningMs < sinceMs) return false;
+    return time.nowMs - contact.nowMs < replyTimeoutMs(state);
+  });
+}
+
+function isQuorumWithLeader(state: RaftState, target: Members, peers: readonly Progress[]): boolean {
+  const voters = target.voters.filter((id) => id === state.id || peers.some((peer) => peer.id === id));
+  return isQuorum({ ...target, oldVoters: null }, voters);
+}
+
+/** Returns how long a live peer's reply may take: it crosses the link, and then waits for the leader's write. */
+function replyTimeoutMs(state: RaftState): number {
+  return Math.max(state.timeoutMs, stepsPerWait * ((state.roundTripMs ?? 0) + writeMsOf(state, state.id)));
 }
 
 /**

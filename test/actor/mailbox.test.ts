@@ -74,7 +74,7 @@ function takeAll(mailbox: Mailbox): Mail[] {
 
 test('pitfall 12: votes, heartbeats, their replies and transfers overtake bulk traffic, and each lane keeps its order', (t) => {
   const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
-  const data = [message(append(2)), propose(1), message(appendReply({ entryCount: 2 })), propose(2)];
+  const data = [message(append(2)), propose(1), message(appendReply({ entryCount: 2 })), read(2)];
   const control = [
     message(heartbeat()),
     message(voteRequest()),
@@ -347,16 +347,15 @@ test('the mailbox age is that of the oldest item in either lane, and an empty ma
   t.is(mailbox.ageMs(50), 20);
 });
 
-test('consecutive queued proposals are taken together, up to one batch, and no later item overtakes them', (t) => {
+test('queued proposals are taken together and in order, up to one batch', (t) => {
   const mailbox = new Mailbox({ control: 10, data: 2_000 }, { size: 4 }, standardRules);
   const long = JSON.stringify('x'.repeat(200_000));
   const bulk = message(append(2));
   const waiting = [propose(1), propose(2), bulk, propose(3, long), propose(4), propose(5, long), propose(6)];
   for (const mail of waiting) mailbox.offer(mail);
   t.deepEqual(takeAll(mailbox), [
-    together(propose(1), propose(2)),
+    together(propose(1), propose(2), propose(3, long), propose(4)),
     bulk,
-    together(propose(3, long), propose(4)),
     together(propose(5, long), propose(6)),
   ]);
   t.is(mailbox.counts.data, 0);
@@ -374,6 +373,30 @@ test('a long queue is taken in order while more items are added', (t) => {
     takeAll(mailbox),
     Array.from({ length: 100 }, (_, at) => wish(200 + at)),
   );
+});
+
+for (const [name, between] of Object.entries<Mail>({
+  'a read': read(9),
+  'an acknowledgement': message(appendReply({ entryCount: 2 })),
+  'a batch of entries': message(append(2)),
+  'a membership change': wish(9),
+})) {
+  test(`regression: ${name} does not break up a write batch, and goes before the next one`, (t) => {
+    const mailbox = new Mailbox({ control: 10, data: 10 }, { size: 4 }, standardRules);
+    for (const mail of [propose(1), between, propose(2), wish(8), propose(3)]) mailbox.offer(mail);
+    t.deepEqual(mailbox.take(), together(propose(1), propose(2), propose(3)));
+    mailbox.offer(propose(4));
+    t.deepEqual(takeAll(mailbox), [between, wish(8), propose(4)]);
+    t.like(mailbox.counts, { control: 0, data: 0 });
+  });
+}
+
+test('reads pass acknowledgements, but no proposal', (t) => {
+  const mailbox = new Mailbox({ control: 20, data: 20 }, { size: 4 }, standardRules);
+  const ack = message(appendReply({ entryCount: 2 }));
+  const rest = [propose(3), read(4), wish(5), wish(6)];
+  for (const mail of [read(1), ack, read(2), ...rest]) mailbox.offer(mail);
+  t.deepEqual(takeAll(mailbox), [{ ...read(1), requestIds: [1, 2] }, ack, ...rest]);
 });
 
 test('consecutive queued reads are taken together', (t) => {
