@@ -51,10 +51,10 @@ export function timeLeader(state: RaftState, { peers }: Leadership, time: Time):
 }
 
 /** Whether the leader's state machine has finished nothing since the last sample, while a follower's keeps up. */
-function hangsAlone({ delay, unapplied }: RaftState, peers: readonly Progress[]): boolean {
+function hangsAlone({ commitIndex, delay, unapplied }: RaftState, peers: readonly Progress[]): boolean {
   if (unapplied === 0) return false;
   if (delay.applyMs !== null) return false;
-  return peers.some((peer) => peer.unapplied === 0);
+  return peers.some((peer) => peer.matchIndex >= commitIndex && peer.unapplied === 0);
 }
 
 /** Whether a peer would commit in less than half the leader's time, with a quorum that excludes the leader. */

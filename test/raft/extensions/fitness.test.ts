@@ -57,12 +57,12 @@ const endings: readonly [title: string, ending: Ending, forMs: number][] = [
   ['is preferred and has served before a slow write', { ...served, state: { ...worn, flushMs: T } }, 90 * T],
   [
     'is preferred and has served with a long timeout',
-    { ...served, ledMs: 5000, state: { ...worn, timeoutMs: 500 } },
+    { ...served, ledMs: 5000, state: { unfit: { ...expired, forMs: longestWaitMs }, timeoutMs: 500 } },
     25_000,
   ],
   [
     'is preferred and has served with a very long timeout',
-    { ...served, ledMs: 15_000, state: { ...worn, timeoutMs: 3000 } },
+    { ...served, ledMs: 15_000, state: { unfit: { ...expired, forMs: longestWaitMs }, timeoutMs: 3000 } },
     60_000,
   ],
   [
@@ -105,8 +105,10 @@ test('the extra wait grows with each failure, up to 15 T', (t) => {
 test('a leader that has failed lets the others campaign first, once', (t) => {
   const node = leader();
   node.advance(2 * T);
-  node.fire('quorumCheck');
-  t.deepEqual(node.fire('election').sent, []);
+  t.like(node.fire('quorumCheck').event('becameUnfit'), { reason: 'noCommit' });
+  const held = node.fire('election');
+  t.deepEqual(held.sent, []);
+  t.like(held.event('unfitWait'), { waitsFor: 'rivals', forMs: T });
   t.is(node.fire('election').all('preVoteRequest').length, 2);
 });
 

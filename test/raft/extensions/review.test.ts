@@ -26,6 +26,7 @@ interface Situation {
 function start(situation: Situation): TestNode {
   const node = leader(situation.setup);
   Object.assign(node.state, situation.state);
+  node.state.delay.at = node.time;
   if (situation.isHalted) node.step({ type: 'halted', id: 0 });
   answer(node, new Outcome(node.effects), situation);
   return node;
@@ -77,6 +78,8 @@ const unwilling = {
   setup: { isReplica: true },
   state: { service: { will: 'unwilling', endedTerm: 0 } },
 } as const;
+const hungMachine = { setup: slow.setup, state: { unapplied: 1, yieldsLeadership: false }, isIdle: true };
+const slowPriority = { setup: { ...slow.setup, ...priority.setup } };
 const hungDisk = { n2: { storesNothing: true, writeMs: 3 * T }, n3: { isWilling: false } };
 
 const situations: readonly [title: string, situation: Situation, transfer: string][] = [
@@ -152,6 +155,30 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
     'a slow leader with one faster peer',
     { ...slow, n2: { delayMs: 1, isUnfit: true } },
     'slow to n3 after 10 T',
+  ],
+  ['regression: a leader whose state machine hangs alone', hungMachine, 'slow to n2 after 10 T'],
+  [
+    'a hung leader with peers that were slow',
+    { ...hungMachine, ...both({ isUnfit: true, wasSlow: true }) },
+    'slow to n2 after 10 T',
+  ],
+  ['a hung leader with hung peers', { ...hungMachine, ...both({ unapplied: 1 }) }, 'none'],
+  ['a leader whose backlog moves', { ...hungMachine, isIdle: false }, 'none'],
+  ['a slow preferred peer', { ...slowPriority, n3: { delayMs: 50 } }, 'none'],
+  [
+    'a preferred peer that reports no delay',
+    { ...slowPriority, n3: { delayMs: Infinity } },
+    'priority to n3 after 10 T',
+  ],
+  [
+    'a halted leader with one slow peer',
+    { ...halted, setup: slow.setup, n2: { delayMs: 50 } },
+    'halted to n3 after 1 T',
+  ],
+  [
+    'a halted leader with a slow preferred peer',
+    { ...halted, ...slowPriority, n3: { delayMs: 50 } },
+    'halted to n2 after 1 T',
   ],
   ['an idle leader whose last writes were slow', { ...slow, isIdle: true }, 'none'],
   ['a slow leader with slow peers', { ...slow, ...both({ delayMs: 20 }) }, 'none'],
@@ -255,4 +282,32 @@ test('regression: a slow leader that is elected again does not start its wait ov
 test('a slow leader passes over a first successor that is no faster', (t) => {
   const setup = { ...slow.setup, voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
   t.is(run({ ...slow, setup, n2: { delayMs: 40 } }), 'slow to n3 after 10 T');
+});
+
+for (const [timeouts, wasSlow, transfer] of [
+  [95, true, 'none'],
+  [101, true, 'slow to n2 after 10 T'],
+  [101, false, 'none'],
+] as const)
+  test(`a leader that was fast for ${timeouts} T beside peers that ${wasSlow ? 'were slow' : 'failed'}: the transfer is ${transfer}`, (t) => {
+    const situation = { ...slow, ...both({ isUnfit: true, wasSlow }) };
+    const node = start(situation);
+    run({ ...situation, delayMs: 0 }, node, timeouts);
+    t.is(run(situation, node), transfer);
+  });
+
+test('the backoff of completed transfers fades only while the leader has no reason to leave', (t) => {
+  const preferredTransfers = { times: 9, lastMs: 0, to: asNodeId('n3') };
+  const n2 = { isWilling: false };
+  const cases: [Situation, number][] = [
+    [{}, 8],
+    [priority, 9],
+    [{ ...slow, n2 }, 9],
+    [{ ...unwilling, ...both(n2) }, 9],
+  ];
+  for (const [situation, times] of cases) {
+    const node = start({ ...situation, state: { ...situation.state, preferredTransfers } });
+    run(situation, node, 51);
+    t.like(node.state.preferredTransfers, { times });
+  }
 });

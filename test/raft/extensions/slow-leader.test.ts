@@ -4,7 +4,7 @@ import test from 'ava';
 import { isMuchFaster, timeFollower } from '../../../src/raft/extensions/slow-leader.js';
 import type { RaftState } from '../../../src/raft/state.js';
 import { leader } from '../harness.js';
-import { stateOf } from '../setup.js';
+import { stateOf, T } from '../setup.js';
 
 /** Returns the rounded delay after many equal samples. */
 function steadyMs(state: RaftState, stallMs: number, applyMs: number | null): number {
@@ -57,3 +57,32 @@ for (const [ownMs, otherMs, linkMs, limitMs] of [
     t.true(beats(limitMs + 1));
   });
 }
+
+/** Returns the delay after pauses that follow each other at these intervals, and then a time without a pause. */
+function afterPausesMs(pauseMs: number, intervalsMs: readonly number[], calmMs = 0): number {
+  const state = stateOf();
+  let time = { nowMs: 0, runningMs: 0 };
+  for (const ms of intervalsMs) {
+    time = { nowMs: time.nowMs + ms, runningMs: time.runningMs + ms - pauseMs };
+    timeFollower(state, time);
+  }
+  state.delay.stallMs = 0;
+  return timeFollower(state, { nowMs: time.nowMs + calmMs, runningMs: time.runningMs + calmMs });
+}
+
+test('four long pauses within 100 T are a delay until the next one is overdue', (t) => {
+  const regular = [500, 500, 500, 500];
+  t.is(afterPausesMs(90, regular, 1000), 25);
+  t.is(afterPausesMs(90, regular, 1001), 0);
+  t.is(afterPausesMs(90, regular.slice(1)), 0);
+  t.is(afterPausesMs(90, [...regular, 100 * T]), 0);
+});
+
+test('slow work is not reported after 20 idle T, and one fast write then replaces it', (t) => {
+  const state = stateOf();
+  steadyMs(state, 0, 50);
+  const later = { nowMs: 20 * T, runningMs: 20 * T };
+  t.is(timeFollower(state, later), 0);
+  state.delay.applyMs = 1;
+  t.is(Math.round(timeFollower(state, later)), 1);
+});
