@@ -5,7 +5,7 @@ import type { Flat, FlatMessage } from '../base/flat-entries.js';
 import type { LogIndex, NodeId, Term } from '../raft/brands.js';
 import type { Configuration, Members } from '../raft/configuration.js';
 import type { CampaignOutcome, MembershipOutcome, Outcome, TransferOutcome } from '../raft/effects.js';
-import type { CoreEvent, Role } from '../raft/events.js';
+import type { CoreEvent, Role, UnfitCause } from '../raft/events.js';
 import type { Input, Service, TimerName } from '../raft/inputs.js';
 import type { ConfigurationInForce, Entry } from '../raft/log.js';
 import type { CoreOptions } from '../raft/options.js';
@@ -352,6 +352,16 @@ export interface NodeStatus {
    * granted a follower lease before the restart.
    */
   readonly restartWaitMs: number;
+  /**
+   * Present while the node is unfit to lead, after a leadership that failed or was slow. It then lets other nodes
+   * campaign first, and gets no transfer for its priority.
+   */
+  readonly unfit?: {
+    /** How the node's leadership ended. */
+    readonly cause: UnfitCause;
+    /** The time until the node is fit again at the latest, in ms, unless it fails once more. */
+    readonly remainingMs: number;
+  };
   /** The leader's replication progress for each peer. It is empty if the node is not the leader. */
   readonly peers: readonly {
     /** The id of the peer. */

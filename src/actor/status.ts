@@ -4,6 +4,7 @@
  */
 import { asLogIndex } from '../raft/brands.js';
 import { isSoleVoter, isVoter } from '../raft/configuration.js';
+import { unfitnessOf } from '../raft/extensions/fitness.js';
 import { quorumLeaseEndMs } from '../raft/extensions/follower-lease.js';
 import {
   configurationInForce,
@@ -80,6 +81,7 @@ export function statusAt(
   const { contact, followerLeaseUntilMs } = state;
   const { leadership, members, lastLog } = lastTurn;
   const leads = leadership !== null && leadership === state.leadership;
+  const unfit = unfitnessOf(state, time);
   return {
     id: state.id,
     incarnation: state.incarnation,
@@ -106,5 +108,6 @@ export function statusAt(
     lastContactMs: lastTurn.role === 'follower' && contact !== null ? time.nowMs - contact.nowMs : null,
     // Before this incarnation's first contact with a leader, the only possible follower lease is the restart wait.
     restartWaitMs: contact === null ? Math.max(0, followerLeaseUntilMs - time.nowMs) : 0,
+    ...(unfit === null ? {} : { unfit }),
   };
 }

@@ -7,6 +7,7 @@ import { fetchGroupStatus, type Member, type GroupStatus } from '../replica/heal
 import { say, type Block } from '../report/blocks.js';
 import { renderText } from '../report/render/text.js';
 import type { CommandSpec } from './command.js';
+import { describeUnfitness } from '../text/unfitness.js';
 
 const table = {
   certificate: {
@@ -90,7 +91,7 @@ function blocksOf(found: GroupStatus): Block[] {
       rows,
     },
     ...members.flatMap((member) =>
-      [...notesOn(member), ...notesOnWork(member)].map((note) =>
+      [...notesOn(member), ...notesOnFitness(member), ...notesOnWork(member)].map((note) =>
         say(`${member.id}${member.address === null ? '' : ` at ${member.address}`}: ${note}`),
       ),
     ),
@@ -114,6 +115,10 @@ function isJobDown({ leader, members }: GroupStatus): boolean {
   const atLeader = members.find(({ id }) => id === leader?.id)?.work ?? null;
   if (atLeader === null || atLeader.isRunning || atLeader.unwilling === null) return false;
   return members.some(({ work }) => work !== null && work.state !== 'none');
+}
+
+function notesOnFitness({ unfit }: Member): readonly string[] {
+  return unfit === undefined ? [] : [`it is ${describeUnfitness(unfit)}`];
 }
 
 function notesOnWork({ work }: Member): readonly string[] {

@@ -178,7 +178,7 @@ function frameOf(
     const name = `${node.id === selected ? '▸' : ' '} ${node.id}`;
     return [
       name,
-      stateOf(node),
+      node.status?.unfit === undefined ? stateOf(node) : `${stateOf(node)} (unfit)`,
       ...[term, leaderId, commitIndex, appliedIndex, snapshotIndex || null, node.restarts].map((cell) =>
         String(cell ?? '–'),
       ),

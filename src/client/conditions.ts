@@ -6,6 +6,7 @@ import type { Leader } from '../supervision/leader-view.js';
 import { dropsAll, isPerfect, layersOf, type ResolvedLinkPolicy } from '../supervision/routing/link.js';
 import type { MessageKind } from '../supervision/routing/message-kind.js';
 import { ActiveFaults, loadFaults } from './active-faults.js';
+import { describeUnfitness } from '../text/unfitness.js';
 
 /** What the caller knows of the cluster, apart from the supervisor's events. */
 interface Situation {
@@ -14,6 +15,8 @@ interface Situation {
   readonly leader: Leader | null;
   /** The status of the nodes that replied, or null if none was asked. */
   readonly statuses: ReadonlyMap<NodeId, NodeStatus> | null;
+  /** The nodes that have reported being unfit to lead. A node's status takes precedence. */
+  readonly unfit?: ReadonlyMap<NodeId, NodeStatus['unfit']>;
 }
 
 const replicationKinds = {
@@ -65,7 +68,12 @@ export class Conditions {
     const { nodeIds, voters, leader, statuses } = situation;
     const lines = nodeIds.flatMap((id) => {
       const state = this.#whyStopped(id) ?? (statuses === null ? null : describeStatus(statuses.get(id)));
-      const facts = [...(state === null ? [] : [state]), ...this.#faultsOf(id, nodeIds)];
+      const unfit = this.isRunning(id) && statuses?.has(id) !== true ? situation.unfit?.get(id) : undefined;
+      const facts = [
+        ...(state === null ? [] : [state]),
+        ...(unfit === undefined ? [] : [describeUnfitness(unfit)]),
+        ...this.#faultsOf(id, nodeIds),
+      ];
       return facts.length === 0 ? [] : [`  ${id}: ${facts.join('; ')}`];
     });
     const head =
@@ -144,16 +152,17 @@ export class Conditions {
   }
 }
 
-/** Describes a running node's role, term and known leader. Without a status, the node has not replied. */
+/** Describes a running node's role, term, known leader and unfitness. Without a status, the node has not replied. */
 export function describeStatus(status: NodeStatus | undefined): string {
   if (status === undefined) return 'running, but does not reply';
-  const { role, learner, term, leaderId, participating, waitsFor } = status;
+  const { role, learner, term, leaderId, participating, waitsFor, unfit } = status;
   const facts = [
     ...(role === 'leader' ? [] : [leaderId === null ? 'knows no leader' : `follows ${leaderId}`]),
     ...(participating ? [] : ['does not vote']),
     ...(waitsFor === undefined ? [] : [`waits for ${waitsFor}`]),
   ];
-  return `${learner ? 'learner' : role} in term ${term}${facts.length === 0 ? '' : `, ${listed(facts)}`}`;
+  const state = `${learner ? 'learner' : role} in term ${term}${facts.length === 0 ? '' : `, ${listed(facts)}`}`;
+  return unfit === undefined ? state : `${state}; ${describeUnfitness(unfit)}`;
 }
 
 function describePolicy(policy: ResolvedLinkPolicy): string {

@@ -14,6 +14,7 @@ import { nodeDown, RemoteNode } from './remote-node.js';
 import { Subscribers } from './subscribers.js';
 import { Warnings } from './warnings.js';
 import { LeaderCalls } from './leader-calls.js';
+import { UnfitNodes } from './unfit-nodes.js';
 
 type CallOptions = Pick<RaceOptions, 'signal'>;
 
@@ -25,6 +26,7 @@ export class Nodes {
   readonly options: ResolvedClusterOptions;
   readonly platform: Platform;
   readonly view: LeaderView = new LeaderView();
+  readonly unfit: UnfitNodes = new UnfitNodes((id) => this.#remotes.get(id)?.incarnation);
   readonly failures: Failures;
   readonly toLeader: LeaderCalls;
   /** The latest leader that was ready, and since when. It may have been lost by now. */
@@ -129,6 +131,7 @@ export class Nodes {
   publish(events: readonly (NodeEvent | SupervisorEvent)[]): void {
     for (const event of events) {
       this.view.observe(event);
+      if (event.type === 'becameUnfit' || event.type === 'becameFit') this.unfit.observe(event);
       this.#warnings.observe(event);
       this.#observeFailure(event);
       if (event.type === 'crashed' || event.type === 'exited') this.#endIncarnation(event);

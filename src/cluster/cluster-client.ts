@@ -216,7 +216,8 @@ export class ClusterClient {
     const voters =
       [...(statuses?.values() ?? [])].find(({ configuration }) => configuration.voters.length > 0)
         ?.configuration.voters ?? nodeIds.filter((id) => !this.options.learners.includes(id));
-    return `${what} ${this.conditions.describe({ nodeIds, voters, leader: this.nodes.current, statuses })}${this.engine.origin}`;
+    const unfit = this.nodes.unfit.at(this.engine.platform.nowMs());
+    return `${what} ${this.conditions.describe({ nodeIds, voters, leader: this.nodes.current, statuses, unfit })}${this.engine.origin}`;
   }
 
   #receive(message: FromSupervisor): void {

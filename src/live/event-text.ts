@@ -9,6 +9,7 @@ import { inMs, listed } from '../text/format.js';
 import { briefText } from '../text/plain-text.js';
 import { describeDelay } from './link-text.js';
 import type { EventOf } from '../cluster/wait-for.js';
+import { describeUnfitness } from '../text/unfitness.js';
 
 /** The width of the timestamp column at the start of each line, in characters. */
 export const timeWidth = 11;
@@ -143,6 +144,12 @@ const formatters: { readonly [K in ClusterEvent['type']]?: (event: EventOf<K>) =
   elected: describeEvent,
   // A candidate steps down when it loses its round, which `roundLost` already logs.
   steppedDown: (event) => (event.from === 'leader' ? describeEvent(event) : null),
+  becameUnfit: ({ reason, forMs }) => `is ${describeUnfitness({ cause: reason, remainingMs: forMs })}`,
+  becameFit: describeEvent,
+  unfitWait: ({ waitsFor, forMs }) =>
+    waitsFor === 'rivals'
+      ? `is unfit, and holds back its campaign for ${inMs(forMs)}`
+      : `was unfit, and has waited ${inMs(forMs)} longer for its ${waitsFor}`,
   heartbeatNearMiss: describeEvent,
   timeoutChanged: describeEvent,
   storeFailed: describeEvent,

@@ -119,7 +119,7 @@ class NodeTracker {
       if (atMs < this.#quietUntilMs[event.type]) return;
       this.#quietUntilMs[event.type] = atMs + pollMs / 10;
     }
-    const change = changeOf(event);
+    const change = changeOf(event, this.#since);
     if (change?.role !== undefined && atMs >= this.#roleChangedMs) {
       this.#roleChangedMs = atMs;
       // A status has its own port and is dated by its arrival, so one that was taken before this event may
@@ -173,7 +173,7 @@ class NodeTracker {
 }
 
 /** Returns how the event changes the displayed state of its node, or null if nothing visible changes. */
-function changeOf(event: ClusterEvent): Partial<NodeView> | null {
+function changeOf(event: ClusterEvent, since: (atMs: number) => number): Partial<NodeView> | null {
   switch (event.type) {
     case 'nodeStarted':
     case 'restarted':
@@ -184,7 +184,11 @@ function changeOf(event: ClusterEvent): Partial<NodeView> | null {
     case 'shutDown':
     case 'exited':
     case 'failed':
-      return { state: 'down', role: 'follower', leader: null };
+      return { state: 'down', role: 'follower', leader: null, unfit: null };
+    case 'becameUnfit':
+      return { unfit: { cause: event.reason, untilMs: since(event.atMs + event.forMs) } };
+    case 'becameFit':
+      return { unfit: null };
     case 'hung':
       return { state: 'hung' };
     case 'suspected':

@@ -114,6 +114,7 @@ export const sceneStyle: string = `
 .node text { text-anchor: middle; fill: var(--ink); font-size: 12px; }
 .node .name { font-weight: 700; font-size: 15px; }
 .node .index { text-anchor: start; font-size: 10px; fill: var(--muted); }
+.node .unfit { font-size: 10px; font-weight: 700; fill: var(--alert); stroke: var(--paper); stroke-width: 3; paint-order: stroke; }
 .node .body { fill: var(--paper); stroke: var(--ink); stroke-width: 2; }
 .node .halo { fill: none; stroke: none; }
 .node.leader .body { fill: var(--s0); stroke: var(--s0); }

@@ -75,7 +75,8 @@ export function record<M>(cluster: Cluster<M>): Recording {
   let hasWarned = false;
   let isRecording = true;
   const scene = followScene(client, startMs, (event) => isRecording && timeline.add(event));
-  for (const event of recallPast(client, history)) for (const part of [scene, log]) part.see(event);
+  for (const event of [...recallPast(client, history), ...recallUnfit(client)])
+    for (const part of [scene, log]) part.see(event);
   const unsubscribe = nodes.observe((event) => [history, scene, log].forEach((part) => part.see(event)));
   client.onFaultsEnded.add(log.addEnded);
 
@@ -161,6 +162,20 @@ function recallPast(client: ClusterClient, history: ElectionHistory): ClusterEve
   const dated = (event: SupervisorEvent): ClusterEvent => ({ at: new Date(epochMs + event.atMs), ...event });
   for (const [event, origin] of faults) history.see(dated(event), dated(origin));
   return faults.map(([event]) => dated(event));
+}
+
+/** Returns the events of the unfit periods that began before the recording and still last. */
+function recallUnfit({ nodes: { unfit, platform }, members, conditions }: ClusterClient): ClusterEvent[] {
+  const nowMs = platform.nowMs();
+  return unfit
+    .eventsAt(nowMs)
+    .filter(({ node }) => members.nodeIds.includes(node) && conditions.faults.eventOf(node, 'down') === null)
+    .map((event) => ({
+      ...event,
+      at: new Date(platform.wallClockMs() - nowMs + event.atMs),
+      // The page must not draw the message that deposed the node back then.
+      cause: { ...event.cause, from: null },
+    }));
 }
 
 /** Follows the nodes for the page. Events drive the polls, so that a recording needs no timer. */

@@ -119,6 +119,7 @@ const change: Shape<Partial<NodeView>> = object<Partial<NodeView>>({
   committed: maybe(number),
   snapshot: maybe(number),
   timeoutMs: maybe(number),
+  unfit: maybe(orNull(object({ cause: string, untilMs: number }))),
 });
 
 /**

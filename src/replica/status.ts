@@ -10,6 +10,7 @@ import type { LinkStatus } from '../network/peer.js';
 import type { NodeId } from '../raft/brands.js';
 import type { CertificateStatus } from './renewal.js';
 import type { ReplicaClient } from './replica-client.js';
+import { describeUnfitness } from '../text/unfitness.js';
 
 /** The state of a replica, as returned by {@link Replica.status}. */
 export interface ReplicaStatus {
@@ -63,8 +64,14 @@ export async function statusOf(client: ReplicaClient): Promise<ReplicaStatus> {
   };
 }
 
-/** Adds the known leader to `what`. */
-export function describe({ id, nodes: { current } }: ReplicaClient, what: string): string {
+/** Adds the known leader to `what`, and whether this replica is unfit to lead. It asks no other thread. */
+export function describe(client: ReplicaClient, what: string): string {
+  const { id, nodes } = client;
+  const unfit = nodes.unfit.at(nodes.platform.nowMs()).get(id);
+  return `${withLeader(client, what)}${unfit === undefined ? '' : ` ${id} is ${describeUnfitness(unfit)}.`}`;
+}
+
+function withLeader({ id, nodes: { current } }: ReplicaClient, what: string): string {
   const known = current === null ? 'no leader' : `${current.id} as the leader of term ${current.term}`;
   return `${what} ${id} knows ${known}.`;
 }
@@ -78,7 +85,7 @@ export async function diagnose(client: ReplicaClient, what: string): Promise<str
   const { node, links = [], waitsFor = null } = supervised ?? {};
   const lifecycle = node?.lifecycle ?? 'up';
   return [
-    `${describe(client, what)}${waitsFor === null ? '' : ` It waits for ${waitsFor}`}`,
+    `${withLeader(client, what)}${waitsFor === null ? '' : ` It waits for ${waitsFor}`}`,
     `  ${client.id}: ${lifecycle === 'up' ? describeStatus(statuses.get(client.id)) : lifecycle}`,
     ...links.map(({ id, connected }) => `  ${id}: ${connected ? 'connected' : 'not connected'}`),
   ].join('\n');

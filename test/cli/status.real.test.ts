@@ -256,3 +256,25 @@ test.serial('status explains the mark of a state machine that is behind, which i
   t.is(code, 0);
   t.regex(stdout, /5 \(behind\).*^\(behind\): the state machine is far behind its log/msu);
 });
+
+for (const [name, unfit, expected] of [
+  [
+    'a known cause',
+    { cause: 'slowWrite', remainingMs: 2_500 },
+    /unfit to lead for the next 2\.5 s, because .* slow write/u,
+  ],
+  [
+    'the cause of a later release',
+    { cause: 'other', remainingMs: 200 },
+    /unfit to lead for the next 200 ms \(other\)/u,
+  ],
+  ['a malformed report', { cause: 1 }, /^(?!.*unfit)/u],
+] as const)
+  test.serial(`status of an unfit replica with ${name} exits with 0`, async (t) => {
+    using stub = await standIn();
+    const health = followerOf('a', 'a', { a: stub.address });
+    stub.told = { ...health, isLeading: true, node: { ...health.node, role: 'leader', unfit } };
+    const { code, stdout } = await inProcess(['status', stub.address]);
+    t.is(code, 0);
+    t.regex(stdout.replaceAll(/\s+/gu, ' '), expected);
+  });

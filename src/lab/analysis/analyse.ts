@@ -9,6 +9,7 @@ import { toMicrosecond, type Election, type Lateness, type Mark, type Phases } f
 import type { LossName } from '../faults/names.js';
 import { isOfNode, type KeptEvent } from './recorder.js';
 import type { Costs } from '../result/result.js';
+import { UnfitDelays } from './unfit-delays.js';
 
 /** The start of an election: which leader was lost, when and how. */
 export interface LeaderLoss {
@@ -19,7 +20,7 @@ export interface LeaderLoss {
   /** When the fault was injected or the leader was first suspected, on the shared clock. */
   readonly atMs: number;
   /**
-   * The voters that were up at that time, without the target of the fault. Events of other nodes are ignored.
+   * The voters that were up at that time, without the target of the fault. Other nodes count only for the waits of unfit nodes.
    */
   readonly survivors: readonly NodeId[];
 }
@@ -82,6 +83,7 @@ export class ElectionAnalysis {
   readonly #writes: (Observed<'written'> & Pick<Stamp, 'node' | 'atMs'>)[] = [];
   readonly #messages: number[] = [];
   readonly #notices: number[] = [];
+  readonly #unfitDelays = new UnfitDelays();
   #rounds = 0;
   readonly #burdenMs = new Map<NodeId, number>();
   #suspectedMs: number | null = null;
@@ -123,6 +125,7 @@ export class ElectionAnalysis {
    * arguments.
    */
   see(event: Observation, stamp: Stamp): void {
+    this.#unfitDelays.see(event, stamp);
     const node = this.#survivors.find(({ id }) => id === stamp.node);
     if (node === undefined) return;
     const { atMs } = stamp;
@@ -220,7 +223,7 @@ export class ElectionAnalysis {
     const electedMs = phases && phases.detect + phases.lostRounds + phases.preVote + phases.vote;
     const returned = fault === null && winner?.node === leader;
     // Built as one object literal, because object spreads would take longer than the rest of the analysis.
-    return {
+    const election: Election = {
       run,
       atMs: toMicrosecond(atMs),
       fault,
@@ -247,6 +250,8 @@ export class ElectionAnalysis {
       blame: null,
       timeline: null,
     };
+    const unfitDelays = winner === null ? [] : this.#unfitDelays.between(this.loss, winner.term);
+    return unfitDelays.length === 0 ? election : { ...election, unfitDelays };
   }
 
   /**

@@ -1,12 +1,19 @@
 /**
- * Finds what delayed an election apart from refused votes: late timers, slow writes, slow messages and
- * stalls. No side effects.
+ * Finds what delayed an election apart from refused votes: late timers, slow writes, slow messages,
+ * stalls and unfit nodes. No side effects.
  */
-import { stallMs, type Election, type Timeline, type TimelineRound } from '../result/election.js';
+import {
+  stallMs,
+  type Election,
+  type Timeline,
+  type TimelineRound,
+  type UnfitDelay,
+} from '../result/election.js';
 import { victoryOf, type Campaign, type Finding } from './lost-campaigns.js';
 import type { Costs } from '../result/result.js';
 import { medianOrZero } from '../result/statistics.js';
 import { inMs } from '../../text/format.js';
+import { unfitClauses } from '../../text/unfitness.js';
 
 /**
  * A delay is reported only if it is at least this much longer than typical. Writes and messages must also
@@ -65,6 +72,23 @@ export function slowFirstEntry(
       atMs + tookMs <= (readyMs ?? 0) + resolutionMs,
   );
   return slowWrites(own, typical.logWrite, 'first entry');
+}
+
+/** Describes the waits of unfit nodes, with their causes. They need no timeline. */
+export function unfitFindings({ unfitDelays = [] }: Election): Finding[] {
+  return unfitDelays.map((delay) => ({
+    text: `${describeUnfitDelay(delay)}: earlier, ${unfitClauses[delay.cause]}`,
+    lostMs: delay.forMs,
+  }));
+}
+
+/** Describes one wait of an unfit node in a short clause. */
+export function describeUnfitDelay({ node, cause, waitsFor, forMs }: UnfitDelay): string {
+  const wait =
+    waitsFor === 'rivals'
+      ? `held back its campaign for ${inMs(forMs)}`
+      : `waited ${inMs(forMs)} longer for its ${waitsFor}`;
+  return `${node} was unfit to lead (${cause}) and ${wait}`;
 }
 
 /** Reports the winner's wait between an exit notice and its campaign, if no round failed in that time. */

@@ -172,7 +172,12 @@ export class ElectionHistory {
             event.type === 'leaderKnown' ||
             ('round' in event && event.term === winner.term && event.type !== 'roundOpened')),
       );
-    const analysis = analyse(loss, events);
+    // A leader whose disk hangs reports its wait when the write ends, which can be several elections later.
+    const lateWaits = this.#events.filter(
+      (event): event is EventOf<'unfitWait'> =>
+        event.type === 'unfitWait' && event.atMs > winner.atMs && event.term >= term,
+    );
+    const analysis = analyse(loss, [...events, ...lateWaits]);
     const measured = {
       run: 1,
       atMs: Math.max(0, loss.atMs - this.#startMs),

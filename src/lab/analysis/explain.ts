@@ -2,7 +2,7 @@
 import type { RefusalReason } from '../../raft/messages.js';
 import { countOrNull, isWon, type Election, type Timeline, type WonElection } from '../result/election.js';
 import { losses } from '../faults/losses.js';
-import { electionDelays, slowFirstEntry } from './election-delays.js';
+import { electionDelays, slowFirstEntry, unfitFindings } from './election-delays.js';
 import { lostCampaigns, victoryOf, type Finding } from './lost-campaigns.js';
 import type { CellResult } from '../result/result.js';
 import { mainCauses, splitVotesOf } from './main-cause.js';
@@ -14,7 +14,8 @@ import { inTwoLines } from '../../text/two-lines.js';
 interface Explanation {
   /**
    * One short sentence with the outcome and its main cause: the part of the election that exceeds its median by most,
-   * or else the longest part. For a false election, it is the diagnosed cause.
+   * or else the longest part. For a false election, it is the diagnosed cause. An unfit node's wait comes before
+   * these if it took a fifth of the election or more.
    */
   readonly sentence: string;
   /** All clauses of the explanation, including those that the sentence omits. */
@@ -68,6 +69,7 @@ export function explain(
     ),
     findings: [
       ...[...trigger, ...(blame === null || fault !== null ? [] : [blame.evidence])].map(clause),
+      ...unfitFindings(election),
       ...campaigns,
       ...delays.wait,
       ...delays.timer,

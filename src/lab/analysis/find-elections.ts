@@ -126,6 +126,9 @@ function findLosses(
         for (const before of run.events.slice(open.from, at)) see(open, before);
       }
     }
+    // A leader whose disk hangs reports its wait when the write ends, which can be after its successor's election.
+    if (event.type === 'unfitWait' && event.waitsFor === 'disk')
+      found.findLast(({ analysis }) => analysis.loss.term <= event.term)?.analysis.see(event, event);
     if (event.type === 'started' && voters.includes(event.node)) up.add(event.node);
     if ((event.type === 'crashed' || event.type === 'exited') && event.node !== null) up.delete(event.node);
     if (event.type === 'ready' && event.term >= (leader?.term ?? 0))

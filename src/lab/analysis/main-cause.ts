@@ -4,7 +4,7 @@ import { inMs, refusalClause } from '../../text/format.js';
 import { losses } from '../faults/losses.js';
 import { countOrNull, type Blame, type Election, type Phases } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';
-import type { ElectionDelays } from './election-delays.js';
+import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';
 import type { Finding } from './lost-campaigns.js';
 
 /** What the timeline of an election shows. The lists are empty without a timeline. */
@@ -16,9 +16,15 @@ interface Evidence {
   readonly summary: CellSummary | undefined;
 }
 
+/** Unfitness is the main cause from this share of the latency. Its shortest wait, one timeout, adds to two or three. */
+const unfitShare = 0.2;
+
 /** Returns clauses that name the main cause, from the most detailed wording to the shortest. */
 export function mainCauses(election: Election, evidence: Evidence): string[] {
   const { fault, blame, phases, rounds, outcome } = election;
+  // This comes before the comparison with the median, which hides a wait that most elections of a case have.
+  const unfit = mainUnfitDelay(election);
+  if (unfit !== null) return [unfit];
   if (fault === null && blame !== null) return diagnosisOf(blame);
   if (countOrNull(rounds) === null) return ['the cause is not visible from outside the processes'];
   if (outcome === 'nobody') return [whyNobodyWon(election)];
@@ -32,6 +38,15 @@ export function mainCauses(election: Election, evidence: Evidence): string[] {
 export function splitVotesOf({ splitVotes }: Election): string[] {
   if ((countOrNull(splitVotes) ?? 0) === 0) return [];
   return [`the vote was split ${splitVotes === 1 ? 'once' : `${splitVotes} times`}`];
+}
+
+/** Names the longest wait of an unfit node, or returns null if such waits explain little of the latency. */
+function mainUnfitDelay({ unfitDelays = [], electedMs }: Election): string | null {
+  const [longest] = unfitDelays.toSorted((a, b) => b.forMs - a.forMs);
+  const totalMs = unfitDelays.reduce((sum, { forMs }) => sum + forMs, 0);
+  return longest === undefined || totalMs < unfitShare * (electedMs ?? 0)
+    ? null
+    : describeUnfitDelay(longest);
 }
 
 /** Shortens the evidence step by step. Result files store it only as text. */

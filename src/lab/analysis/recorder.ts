@@ -32,6 +32,7 @@ const keptTypes = {
   ready: 'always',
   leaderKnown: 'always',
   steppedDown: 'always',
+  unfitWait: 'always',
   termAdopted: 'always',
   timeoutChanged: 'always',
   crashed: 'always',

@@ -17,7 +17,7 @@ export interface Step {
 }
 
 /** Returns the steps in time order. Simultaneous steps keep the order in which they are listed here. */
-export function stepsOf({ fault, leader }: Election, timeline: Timeline): Step[] {
+export function stepsOf({ fault, leader, unfitDelays = [] }: Election, timeline: Timeline): Step[] {
   const { heard, notices, takeovers, suspicions, rounds, writes, leaders, known } = timeline;
   return [
     ...heard.map((contact) => step(contact, `last hears from ${leader}`)),
@@ -31,6 +31,13 @@ export function stepsOf({ fault, leader }: Election, timeline: Timeline): Step[]
       const text = `${what} after ${describeSilence(suspicion)}; its timeout was ${inMs(suspicion.timeoutMs)}`;
       return step(suspicion, text);
     }),
+    ...unfitDelays.map((delay) =>
+      step(
+        delay,
+        `is unfit to lead (${delay.cause}), and waits ${inMs(delay.forMs)} longer for its ${delay.waitsFor}`,
+        'bad',
+      ),
+    ),
     ...rounds.flatMap(stepsOfRound),
     ...writes.map((write) => step(write, `writes ${contentOf(write)}: ${inMs(write.tookMs)}`)),
     ...leaders.flatMap(({ node, term, votes, electedMs, establishedMs, readyMs }) => [

@@ -3,7 +3,7 @@
  * data, and all times are in ms.
  */
 import type { NodeId, Term } from '../../raft/brands.js';
-import type { Phase, RoundLossReason } from '../../raft/events.js';
+import type { Phase, RoundLossReason, UnfitCause } from '../../raft/events.js';
 import type { TimerName } from '../../raft/inputs.js';
 import type { RefusalReason } from '../../raft/messages.js';
 import type { LossName } from '../faults/names.js';
@@ -134,6 +134,22 @@ export interface Election {
    * others.
    */
   readonly timeline: Timeline | null;
+  /** The longer waits of unfit nodes that delayed the winner's election. Absent if there were none. */
+  readonly unfitDelays?: readonly UnfitDelay[] | undefined;
+}
+
+/** A wait that delayed an election, and that a node made only because it was unfit to lead. */
+export interface UnfitDelay {
+  /** The unfit node. */
+  readonly node: NodeId;
+  /** Why the node was unfit. */
+  readonly cause: UnfitCause;
+  /** The node held back its campaign for its `rivals`, or kept leading while it waited for its `quorum` or its `disk`. */
+  readonly waitsFor: 'rivals' | 'quorum' | 'disk';
+  /** When a fit node would have stopped waiting, in ms since the loss of the leader. */
+  readonly atMs: number;
+  /** How much longer the node waited, in ms. */
+  readonly forMs: number;
 }
 
 /** An election with a winner and measured phases. `knownMs` can still be null under contention. */

@@ -32,6 +32,7 @@ import {
   type Shape,
 } from './shape.js';
 import type { Summary } from './statistics.js';
+import { unfitClauses } from '../../text/unfitness.js';
 
 /** A larger file may not fit in a string, and is read line by line. */
 const maxTextBytes = 2 ** 28;
@@ -224,6 +225,17 @@ const election: Shape<ReadElection> = object<ReadElection>({
   // faster.
   resolutionMs: maybe(number),
   observerCpuMs: maybe(number),
+  unfitDelays: maybe(
+    listOf(
+      object({
+        node,
+        cause: oneOf(unfitClauses),
+        waitsFor: oneOf({ rivals: 0, quorum: 0, disk: 0 }),
+        atMs: number,
+        forMs: number,
+      }),
+    ),
+  ),
 });
 
 function filledIn(read: ReadElection, faultOfCell: Cell['fault']): Election {

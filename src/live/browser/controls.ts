@@ -55,7 +55,8 @@ export async function call(...request: Call): Promise<void> {
 export function showControls(): void {
   const id = selectedNode();
   const view = timeline.viewAt(clock.atMs).nodes[id ?? ''];
-  find('chosen').textContent = id === null || view === undefined ? 'No leader' : describeNode(id, view);
+  find('chosen').textContent =
+    id === null || view === undefined ? 'No leader' : describeNode(id, view, clock.atMs);
   const buttonsFor = (to: Action['to'] | undefined): string[] =>
     actions
       .filter((verb) => verb.to === to && allowedMethods.has(verb.call('', '')[0]))

@@ -64,8 +64,8 @@ export function sceneOf(
       return {
         ...place,
         classes: `node ${roleOf(view)}${chosen}${options.marked.has(place.id) ? ' marked' : ''}`,
-        label: describeNode(place.id, view),
-        markup: nodeMarkup(place, view),
+        label: describeNode(place.id, view, options.atMs),
+        markup: nodeMarkup(place, view, options.atMs),
       };
     }),
   };
@@ -76,19 +76,29 @@ export function roleOf({ state, role }: NodeView): string {
 }
 
 /** Describes a node's state in one line, for screen readers and the control panel. */
-export function describeNode(id: string, view: NodeView): string {
+export function describeNode(id: string, view: NodeView, atMs: number): string {
   const { term, last, committed, leader, state } = view;
   const follows = state === 'up' && view.role === 'follower' && leader !== null ? ` of ${leader}` : '';
   const log = last > committed ? `, ${last - committed} not committed` : '';
-  return `${id}, ${roleOf(view)}${follows}, term ${term}, ${last} ${last === 1 ? 'entry' : 'entries'}${log}`;
+  const seconds = unfitSeconds(view, atMs);
+  const unfit = seconds > 0 ? `, unfit to lead for ${seconds} s (${view.unfit?.cause})` : '';
+  return `${id}, ${roleOf(view)}${follows}, term ${term}, ${last} ${last === 1 ? 'entry' : 'entries'}${log}${unfit}`;
 }
 
-function nodeMarkup({ id, radius }: NodePosition, view: NodeView): string {
+/** Returns the rest of a node's unfit period in whole seconds, or 0 if the node is fit. */
+function unfitSeconds({ state, unfit }: NodeView, atMs: number): number {
+  return state === 'down' ? 0 : Math.max(0, Math.ceil(((unfit?.untilMs ?? atMs) - atMs) / 1000));
+}
+
+function nodeMarkup({ id, radius }: NodePosition, view: NodeView, atMs: number): string {
   const isSmall = radius < 24;
   const role = escapeMarkup(roleOf(view));
   const term = isSmall ? '' : `<text class="term" y="14">term ${escapeMarkup(view.term)}</text>`;
+  const seconds = unfitSeconds(view, atMs);
+  const unfit =
+    seconds > 0 ? `<text class="unfit" y="${isSmall ? -radius - 8 : -15}">unfit ${seconds} s</text>` : '';
   return `<circle class="halo" r="${radius + 9}"/><circle class="body" r="${radius}"/>
-    <text class="name" y="${isSmall ? 4 : 0}">${escapeMarkup(id)}</text>${term}
+    <text class="name" y="${isSmall ? 4 : 0}">${escapeMarkup(id)}</text>${term}${unfit}
     ${isSmall ? '' : `<text class="role" y="${-radius - 12}">${role}</text>${logMarkup(view, radius + 12)}`}`;
 }
 

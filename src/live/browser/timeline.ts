@@ -74,6 +74,8 @@ export interface NodeView {
   readonly snapshot: number;
   /** The node's election timeout. */
   readonly timeoutMs: number;
+  /** The node's latest period of being unfit to lead, which may have expired. `untilMs` is a time of the timeline. */
+  readonly unfit?: { readonly cause: string; readonly untilMs: number } | null;
 }
 
 /** The state assumed for a node until its first status arrives. */

@@ -56,6 +56,8 @@ export interface Member {
   readonly appliedIndex: number | null;
   /** Whether the state machine is far behind the log. That is normal after a start, so it is no problem. */
   readonly isBehind: boolean | null;
+  /** Present while the member is unfit to lead. That ends by itself, so it is no problem. */
+  readonly unfit?: { readonly cause: string; readonly remainingMs: number };
   readonly connectedTo: readonly string[] | null;
   readonly certificate: CertificateStatus | null;
   /** Empty if the member is healthy. */
@@ -247,10 +249,19 @@ function describe(
     commitIndex: node?.commitIndex ?? null,
     appliedIndex: node?.appliedIndex ?? null,
     isBehind: typeof node?.isBehind === 'boolean' ? node.isBehind : null,
+    ...readUnfit(node?.unfit),
     connectedTo:
       members?.filter((other) => other.connected && other.id !== id).map((other) => other.id) ?? null,
     certificate: certificate && { endsAt: certificate.endsAt, daysLeft: certificate.daysLeft },
   };
+}
+
+/** Accepts any cause, because a later release may add one. */
+function readUnfit(unfit: unknown): Pick<Member, 'unfit'> {
+  if (!isRecord(unfit)) return {};
+  const { cause, remainingMs } = unfit;
+  if (typeof cause !== 'string' || typeof remainingMs !== 'number' || remainingMs <= 0) return {};
+  return { unfit: { cause: sanitize(cause), remainingMs } };
 }
 
 function describeWork(work: unknown): WorkStatus | null {

@@ -49,6 +49,8 @@ export interface ReplicaHealth {
     readonly applyLagMs?: number | undefined;
     /** Whether that lag ranks the node last for leadership. Older versions omit it. */
     readonly isBehind?: boolean | undefined;
+    /** Present while the node is unfit to lead. Older versions omit it, and {@link isReplicaHealth} does not validate it. */
+    readonly unfit?: NodeStatus['unfit'];
   } | null;
   /** All members, including this replica. Before the group has formed, those in the `members` option. */
   readonly members: readonly {
@@ -115,6 +117,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
       appliedIndex: node.appliedIndex,
       applyLagMs: node.applyLagMs,
       isBehind: node.isBehind,
+      unfit: node.unfit,
     },
     members: [...new Set([...voters, ...learners])].map((id) => {
       const link = links.find((other) => other.id === id);

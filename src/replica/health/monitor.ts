@@ -13,6 +13,7 @@ import { noWork, unwillingReasons } from './work-status.js';
 import type { ProcessStatus } from '../supervisor-messages.js';
 import { linksDown, type LinkDown } from './reachability.js';
 import type { ReplicaHealth } from './health.js';
+import { unfitClauses } from '../../text/unfitness.js';
 
 interface Monitored {
   status(): ProcessStatus;
@@ -231,6 +232,11 @@ function scrapeGauges(health: ReplicaHealth, { links, refused }: ProcessStatus):
     '1 while the state machine is far behind, so that the replica ranks last as a successor',
     node?.isBehind,
   );
+  const unfit = new Gauge(
+    named('unfit_left_seconds', 'Remaining time for which this replica is unfit to lead, by cause', 'cause'),
+  );
+  for (const cause of Object.keys(unfitClauses))
+    unfit.set({ cause }, node?.unfit?.cause === cause ? node.unfit.remainingMs / 1_000 : 0);
   const voters = members.filter(({ votes }) => votes);
   gauge('voters', 'Number of voting members', voters.length);
   gauge(
