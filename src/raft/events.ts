@@ -275,8 +275,8 @@ export type CoreEvent =
       readonly term: Term;
       /** Why the node is unfit. */
       readonly reason: UnfitCause;
-      /** A wait for `rivals` to campaign begins now. A leader's wait for its `quorum` or its `disk` has ended. */
-      readonly waitsFor: 'rivals' | 'quorum' | 'disk';
+      /** A wait for `rivals` to campaign begins now. A leader's wait for its `quorum`, a `commit` or its `disk` ends now. */
+      readonly waitsFor: 'rivals' | 'quorum' | 'commit' | 'disk';
       /** How much longer than on a fit node the wait is, in ms. */
       readonly forMs: number;
     }

@@ -128,7 +128,7 @@ export function becomeLeader(turn: Turn): void {
     isByTransfer: (round.token?.counter ?? 0) > 0,
     timesQuorum: state.unfit !== null || wasElectedSlowly(state),
     promptMs: 0,
-    extraDiskWaitMs: 0,
+    hasReportedDiskWait: false,
     settledSinceMs: time.nowMs,
     graceMs: state.timeoutMs,
     peers: otherMembers(configuration, state.id).map((id) => {
@@ -191,7 +191,7 @@ export function becomeFollower(
   if (reason === 'quorumLost') recordQuorumLoss(state, turn.time);
   const record = state.unfit;
   if (state.leadership !== null) {
-    reportLateStepDown(turn, state.leadership);
+    reportLateStepDown(turn);
     judgeLeadership(state, state.leadership, reason, turn.time);
   }
   const { pending = [], reads = [], change = null } = state.leadership ?? {};

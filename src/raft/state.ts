@@ -137,8 +137,8 @@ export interface Leadership {
   readonly timesQuorum: boolean;
   /** For how long all replies of the quorum have been prompt (`prompt-quorum.ts`). */
   promptMs: number;
-  /** How much longer than a fit leader this one kept sending heartbeats during its last long write. */
-  extraDiskWaitMs: number;
+  /** Whether this unfit leader has reported its longer wait for the pending write. */
+  hasReportedDiskWait: boolean;
   /** The start of the current stretch without a reason to leave (`transfer-backoff.ts`), on the `now` clock. */
   settledSinceMs: number;
   /**

@@ -43,12 +43,7 @@
  * identities (`configuration.ts`).
  */
 import { isSameStore } from './configuration.js';
-import {
-  fitLeaderLimitMs,
-  recordWriteLatency,
-  writeMsOf,
-  heartbeatWhileWritingLimitMs,
-} from './extensions/disks.js';
+import { recordWriteLatency, writeMsOf, heartbeatWhileWritingLimitMs } from './extensions/disks.js';
 import type { Effect } from './effects.js';
 import {
   handleCampaign,
@@ -76,6 +71,7 @@ import { advanceChange, handleChangeMembers } from './membership.js';
 import { markLeaseDurable, persistLeaseDuration } from './extensions/stored-lease.js';
 import { handleResendTimeout, stopResendingIfDone } from './extensions/resend.js';
 import { handleProbe } from './extensions/survey.js';
+import { reportLateSilence } from './extensions/unfit-events.js';
 import { handleMissingEntries } from './extensions/voter-entries.js';
 import { leaveGroup } from './roles.js';
 import { stepDownAfterLeaderLease } from './extensions/service.js';
@@ -159,10 +155,10 @@ export function stepWhileWriting(
   recordWriteLatency(state, state.id, Math.max(writeMsOf(state, state.id), writingMs), true);
   if (input.type === 'message') recordWriteLatency(state, input.message.from, input.message.writeMs ?? 0);
   if (writingMs >= heartbeatWhileWritingLimitMs(state, time)) return null;
-  if (state.unfit !== null && state.leadership !== null)
-    state.leadership.extraDiskWaitMs = Math.max(0, writingMs - fitLeaderLimitMs(state));
   const turn: Turn = { state, time, cause: input.id, effects: [] };
-  return dispatchWhileWriting(turn, input, writingMs) ? turn.effects : null;
+  if (!dispatchWhileWriting(turn, input, writingMs)) return null;
+  if (state.unfit !== null && state.leadership !== null) reportLateSilence(turn, state.leadership, writingMs);
+  return turn.effects;
 }
 
 function dispatchWhileWriting(turn: Turn, input: Input, writingMs: number): boolean {

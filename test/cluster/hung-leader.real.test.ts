@@ -1,10 +1,11 @@
 /** A state machine that hangs on the leader alone. The simulator cannot block one state machine, so this needs threads. */
 import test from 'ava';
 import { Cluster } from '../../src/index.js';
+import type Slowed from '../state-machines/slowed.js';
 
 test('regression: with slowLeaderHandover, a write does not wait for a command that hangs only on the leader', async (t) => {
   const hourMs = 3_600_000;
-  await using cluster = await Cluster.start({
+  await using cluster = await Cluster.start<Slowed>({
     nodes: 3,
     store: 'memory',
     stateMachine: new URL('../state-machines/slowed.js', import.meta.url),

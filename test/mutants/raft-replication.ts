@@ -395,8 +395,8 @@ export const raftReplication: MutantsByFile = {
     ],
     [
       'the quorum check runs T from its last run',
-      'const deadlineMs = quorumCheckDueMs(state, time);',
-      'const deadlineMs = time.runningMs + state.timeoutMs;',
+      'const usualMs = usualQuorumCheckDueMs(state, time);',
+      'const usualMs = time.runningMs + state.timeoutMs;',
     ],
     ['a leader ignores a higher term', 'if (message.term > state.currentTerm) {', 'if (false) {'],
     [

@@ -14,6 +14,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
     'cluster/simulator/automatic-transfers.',
     'cluster/simulator/slow-elections.',
     'cluster/simulator/faults-in-turn.',
+    'cluster/simulator/repeated-faults.',
     'core-simulator/',
   ],
   actor: ['actor/', 'replica/joining/replacement.'],

@@ -120,7 +120,7 @@ export class UnfitDelays {
   }
 }
 
-/** A leader whose disk hangs may report its wait long after its last heartbeat, which is where the wait ended. */
+/** A leader whose disk hangs reports its wait shortly before its last heartbeat, which is where the wait ended. */
 function endingAt(untilMs: number, wait: Wait): Wait {
   return { ...wait, fromMs: untilMs - (wait.untilMs - wait.fromMs), untilMs };
 }

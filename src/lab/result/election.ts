@@ -144,8 +144,8 @@ export interface UnfitDelay {
   readonly node: NodeId;
   /** Why the node was unfit. */
   readonly cause: UnfitCause;
-  /** The node held back its campaign for its `rivals`, or kept leading while it waited for its `quorum` or its `disk`. */
-  readonly waitsFor: 'rivals' | 'quorum' | 'disk';
+  /** The node held back its campaign for its `rivals`, or kept leading for its `quorum`, a `commit` or its `disk`. */
+  readonly waitsFor: 'rivals' | 'quorum' | 'commit' | 'disk';
   /** When a fit node would have stopped waiting, in ms since the loss of the leader. */
   readonly atMs: number;
   /** How much longer the node waited, in ms. */

@@ -230,7 +230,7 @@ const election: Shape<ReadElection> = object<ReadElection>({
       object({
         node,
         cause: oneOf(unfitClauses),
-        waitsFor: oneOf({ rivals: 0, quorum: 0, disk: 0 }),
+        waitsFor: oneOf({ rivals: 0, quorum: 0, commit: 0, disk: 0 }),
         atMs: number,
         forMs: number,
       }),

@@ -3,9 +3,13 @@ import type { CoreEvent } from '../events.js';
 import type { Leadership, UnfitRecord } from '../state.js';
 import { clockGrainMs } from '../time.js';
 import { observe, type Turn } from '../turn.js';
+import { fitLeaderLimitMs, heartbeatWhileWritingLimitMs } from './disks.js';
 import { unfitnessOf } from './fitness.js';
 import { usualQuorumCheckDueMs } from './follower-lease.js';
 import { extraQuorumWaitMs } from './unfit-waits.js';
+
+/** A leader reports its silence this many heartbeats ahead, because the very last one may come too late to be sent. */
+const lastHeartbeats = 2;
 
 /** Reports a new unfit period, or the early end of one. `before` is the node's record before the change. */
 export function reportFitness(turn: Turn, before: UnfitRecord | null): void {
@@ -18,16 +22,34 @@ export function reportFitness(turn: Turn, before: UnfitRecord | null): void {
   else if (before !== null && time.nowMs < before.untilMs) observe(turn, { type: 'becameFit', term });
 }
 
-/** Reports how much longer than a fit one this leader has stayed. Call this before it steps down. */
-export function reportLateStepDown(turn: Turn, leadership: Leadership): void {
+/** Reports how much longer than a fit one this leader has waited for its quorum. Call this before it steps down. */
+export function reportLateStepDown(turn: Turn): void {
   const { state, time } = turn;
   if (state.unfit === null) return;
   // During a hung write, the quorum check waits for that write on every leader.
-  if (state.flushMs >= state.timeoutMs) return reportUnfitWait(turn, 'disk', leadership.extraDiskWaitMs);
+  if (state.flushMs >= state.timeoutMs) return;
   const overdueMs = time.runningMs - usualQuorumCheckDueMs(state, time);
   // The period may have ended during the wait.
   const due = { nowMs: time.nowMs - overdueMs, runningMs: time.runningMs - overdueMs };
   reportUnfitWait(turn, 'quorum', Math.min(overdueMs, extraQuorumWaitMs(state, due)));
+}
+
+/**
+ * Reports how much longer than a fit one this leader sends heartbeats during a hung write. It does so with one of the
+ * last heartbeats, because it takes no further turn until the write ends.
+ */
+export function reportLateSilence(turn: Turn, leadership: Leadership, writingMs: number): void {
+  const { state, time } = turn;
+  const aheadMs = lastHeartbeats * state.options.heartbeatMs;
+  // The end of the period also ends the wait.
+  const limitMs = Math.min(
+    heartbeatWhileWritingLimitMs(state, time),
+    writingMs + (unfitnessOf(state, time)?.remainingMs ?? 0),
+  );
+  const isEnding = writingMs + aheadMs >= limitMs;
+  if (isEnding && !leadership.hasReportedDiskWait)
+    reportUnfitWait(turn, 'disk', limitMs - fitLeaderLimitMs(state));
+  leadership.hasReportedDiskWait = isEnding;
 }
 
 /** Reports that a wait is `forMs` longer because this node is unfit, if it is longer at all. */

@@ -38,6 +38,7 @@ import { armTimerAt, reply, type Turn } from '../turn.js';
 import { extraCommitWaitMs, extraQuorumWaitMs } from '../extensions/unfit-waits.js';
 import { fadeRecord } from '../extensions/fading.js';
 import { timeQuorum } from '../extensions/prompt-quorum.js';
+import { reportUnfitWait } from '../extensions/unfit-events.js';
 import { reviewLeadership } from '../extensions/review.js';
 
 /** Sends a heartbeat to all peers at once. */
@@ -123,7 +124,7 @@ export function handleQuorumCheck(turn: Turn): void {
   const deadlineMs = time.runningMs < usualMs ? usualMs : usualMs + extraQuorumWaitMs(state, time);
   // The timer was armed with exactly this value, so equality means that the deadline has passed.
   if (time.runningMs >= deadlineMs) becomeFollower(turn, 'quorumLost', 'electionTimer');
-  else if (isStuck(turn)) becomeFollower(turn, 'noProgress', 'electionTimer');
+  else if (isStuck(turn)) stepDownWithoutProgress(turn);
   else armTimerAt(turn, 'quorumCheck', deadlineMs, deadlineMs - time.runningMs, 'running');
 }
 
@@ -138,7 +139,7 @@ const noProgressFactor = 10;
  * entries do not count: one fast follower out of four does not make up for three that accept nothing.
  */
 function isStuck({ state, time }: Turn): boolean {
-  const { commitIndex, leadership, log, options, timeoutMs } = state;
+  const { commitIndex, leadership, log } = state;
   if (leadership === null) return false;
   const next = Math.max(commitIndex + 1, leadership.firstIndex);
   const heldBy = ({ matchIndex, receipt }: Progress): number =>
@@ -148,12 +149,23 @@ function isStuck({ state, time }: Turn): boolean {
   if (commitIndex === lastIndexOf(log) || installs) leadership.stuck = null;
   else if (leadership.stuck?.held !== held) leadership.stuck = { held, since: time };
   const sinceMs = leadership.stuck?.since.runningMs ?? time.runningMs;
-  const extraMs = extraCommitWaitMs(state, time);
-  const quorumTimeoutMs = Math.max(options.quorumPatience * timeoutMs + extraMs, quorumWriteTimeoutMs(state));
+  const quorumTimeoutMs = commitTimeoutMs(state, extraCommitWaitMs(state, time));
   // Allow extra time on slow links, where a large entry counts as progress only once it has fully arrived. A
   // connection that keeps dropping gets no extra time.
   const linksMs = leadership.peers.map((peer) => (peer.matchIndex < next ? peer.linkPatienceMs : 0));
   return time.runningMs - sinceMs >= noProgressFactor * quorumTimeoutMs + Math.max(0, ...linksMs);
+}
+
+/** Returns how long one commit may take. `extraMs` is the longer wait of an unfit leader. */
+function commitTimeoutMs(state: RaftState, extraMs: number): number {
+  return Math.max(state.options.quorumPatience * state.timeoutMs + extraMs, quorumWriteTimeoutMs(state));
+}
+
+function stepDownWithoutProgress(turn: Turn): void {
+  const { state, time } = turn;
+  const longerMs = commitTimeoutMs(state, extraCommitWaitMs(state, time)) - commitTimeoutMs(state, 0);
+  reportUnfitWait(turn, 'commit', noProgressFactor * longerMs);
+  becomeFollower(turn, 'noProgress', 'electionTimer');
 }
 
 export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply): void {

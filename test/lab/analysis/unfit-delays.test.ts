@@ -31,9 +31,16 @@ const keepLongestLog =
     await cluster.heal();
   };
 
+const loseEntries: Fault = async (cluster, id) => {
+  await cluster.slowDisk(id, 30);
+  await cluster.setLink(id, '*', { entriesLost: true });
+  void cluster.propose('lost').catch(() => {});
+};
+
 const cases: readonly (readonly [string, Fault, string | null])[] = [
   ['hears nothing', (cluster, id) => cluster.isolate(id, { direction: 'in' }), 'quorum'],
   ['has a stalled disk', stallDisk, 'disk'],
+  ['sends no entries beside a slow disk', loseEntries, 'commit'],
   ['holds up a rival with an older log', keepLongestLog(10), 'rivals'],
   ['holds back while it has no quorum', keepLongestLog(5_000), null],
   ['is isolated', (cluster, id) => cluster.isolate(id), null],
@@ -52,8 +59,6 @@ for (const [name, inject, waitsFor] of cases)
       const { term } = await cluster.transferLeadership(id);
       await inject(cluster, id);
       await cluster.waitForLeader({ afterTerm: term });
-      await cluster.sleep(1_000);
-      await cluster.heal();
       await cluster.sleep(1_000);
 
       const elections = await recording.elections();

@@ -12,7 +12,7 @@ import { unfitRecord } from './unfit-record.js';
 function unfitLeader(record: Partial<UnfitRecord> = {}, setup?: Setup): TestNode {
   const node = leader(setup);
   node.state.unfit = unfitRecord(record);
-  Object.assign(node.state.leadership!, { timesQuorum: true });
+  Object.assign(node.state.leadership ?? {}, { timesQuorum: true });
   answer(node, new Outcome(node.effects));
   return node;
 }
@@ -28,7 +28,7 @@ function lead(node: TestNode, timeouts: number, lateBeats = 0): void {
   const sent = [];
   for (const endMs = node.nowMs + timeouts * T; node.nowMs < endMs;) {
     sent.push(node.fire('heartbeat'));
-    if (sent.length > lateBeats) answer(node, sent.shift()!);
+    if (sent.length > lateBeats) answer(node, sent.shift() ?? new Outcome([]));
   }
 }
 
@@ -67,7 +67,7 @@ test('after the period, each 50 T of health halve the record until it is gone', 
 
 test('health within the period does not count towards a halving', (t) => {
   const node = unfitFollower({});
-  node.state.unfit = { ...node.state.unfit!, untilMs: node.nowMs + 45 * T };
+  node.state.unfit = unfitRecord({ untilMs: node.nowMs + 45 * T });
   follow(node, 60);
   t.is(node.state.unfit.forMs, 100 * T);
 });
@@ -156,7 +156,7 @@ test('three fast writes in a row end the longer wait for the disk of a leader th
     return heartbeatWhileWritingLimitMs(state, time) / T;
   });
   t.deepEqual(limits, [10, 10, 1, 10, 10, 10, 1]);
-  state.leadership!.ready = false;
+  Object.assign(state.leadership ?? {}, { ready: false });
   t.is(heartbeatWhileWritingLimitMs(state, time), 10 * T);
 });
 

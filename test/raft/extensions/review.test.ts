@@ -209,13 +209,7 @@ for (const [reason, base] of Object.entries({ priority, unwilling, behind, slow 
     for (const timeouts of [21, 41, 81])
       t.is(run(situation, node, 90), `${reason} to n3 after ${timeouts} T`);
     run(situation, node, 2);
-    node
-      .peer('n3')
-      .repliesToAppend(
-        new Outcome(node.effects)
-          .all('appendEntries')
-          .findLast(({ entries, to }) => to === 'n3' && entries.length > 0)!,
-      );
+    answer(node, new Outcome(node.effects.slice(-100)), healed);
     t.is(run(healed, node, 90), `${reason} to n3 after 50 T`);
   });
 }
