@@ -10,6 +10,7 @@ import { learnTimerResolution } from '../base/time/timer-resolution.js';
 import { Outcomes, type Difference } from '../machine/outcomes.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
+import { forgetFailures } from '../raft/extensions/fitness.js';
 import { mayTakeOver } from '../raft/extensions/succession.js';
 import { unreachable } from '../raft/invariant.js';
 import { configurationInForce, type ConfigurationInForce } from '../raft/log.js';
@@ -249,6 +250,7 @@ class Actor {
         entries: this.#interpreter.flushedFrom(from, limit),
         commitIndex: this.#lastTurn.commitIndex,
       }),
+      forgetFailures: () => forgetFailures(this.#state),
       query: (...query) => this.#applier.query(...query),
       enqueue: (request) => {
         const refusal = this.#refusalOf(request);

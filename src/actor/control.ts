@@ -30,7 +30,7 @@ import { serveCalls } from './remote-calls.js';
 type Request<Type extends Mail['type'] = 'propose' | 'read' | 'changeMembers' | 'transfer' | 'campaign'> =
   Type extends Type ? Omit<Extract<Mail, { readonly type: Type }>, 'arrived'> : never;
 
-interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
+interface Controlled extends Pick<NodeControl, 'status' | 'log' | 'forgetFailures'> {
   /** Absent if the node has no state machine, and so no results to compare. */
   readonly comparison?: FinalComparison | undefined;
   /** Puts a request in the mailbox. Returns the refusal if it was dropped, or null if it was queued. */
@@ -41,7 +41,8 @@ interface Controlled extends Pick<NodeControl, 'status' | 'log'> {
 
 /**
  * Requests are only enqueued, and calls only read the last completed turn, because nothing may run concurrently
- * with a turn: it could see or change state that is not yet durable.
+ * with a turn: it could see or change state that is not yet durable. The exception is `forgetFailures`, whose
+ * records are never stored and affect only timing.
  */
 export class Control {
   readonly #controlled: Controlled;
@@ -70,6 +71,7 @@ export class Control {
     const control: NodeControl = {
       status: controlled.status,
       log: controlled.log,
+      forgetFailures: controlled.forgetFailures,
       compareOutcomes: async (limitMs) =>
         await controlled.comparison?.run(limitMs, () => {
           // A read starts a round of heartbeats.

@@ -554,4 +554,6 @@ export interface NodeControl {
   transfer(to: NodeId | null): Promise<TransferOutcome>;
   /** Starts an election, as if the election timer had fired. */
   campaign(): Promise<CampaignOutcome>;
+  /** Clears the records of failed leaderships and transfers. Only benchmarks call it, between their trials. */
+  forgetFailures(): void;
 }

@@ -183,6 +183,16 @@ export class RemoteNode {
     return this.#call(async (node) => await node.campaign(), options);
   }
 
+  /** Clears the node's records of failed leaderships and transfers, if its release can do so. */
+  async forgetFailures(options?: RaceOptions): Promise<void> {
+    try {
+      await this.#call((node) => node.forgetFailures(), options);
+    } catch (error) {
+      // On a host of release 0.5.0 or earlier, the node lacks the method.
+      if (!(error instanceof Error && error.name === 'TypeError')) throw error;
+    }
+  }
+
   async log(from: number, limit: number, options?: RaceOptions): Promise<readonly LogEntry[]> {
     const { entries, commitIndex } = await this.#call((node) => node.log(from, limit), options);
     return entries.map((entry) => logEntryOf(entry, commitIndex));

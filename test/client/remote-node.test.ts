@@ -24,6 +24,7 @@ function connect(
   const node = new Control(loop, ports, {
     status: fail,
     log: fail,
+    forgetFailures: fail,
     query: fail,
     enqueue: fail,
     ...controlled,
@@ -145,5 +146,11 @@ test('regression: a query whose large answer the node has dropped is sent again,
   t.like(await remote.query('null', asLogIndex(1)), { answer: 'large' });
   t.deepEqual(steps, []);
   node.close();
+  remote.close();
+});
+
+test('a benchmark can run on a node of an earlier release, which cannot forget its failures', async (t) => {
+  const { remote } = connect({ forgetFailures: undefined });
+  await t.notThrowsAsync(remote.forgetFailures());
   remote.close();
 });

@@ -6,6 +6,7 @@ import type { NodeId, Term } from '../../raft/brands.js';
 import { settlingOf } from '../../raft/settled.js';
 import { timedOut } from '../analysis/no-leader.js';
 import type { Cell } from '../result/cell.js';
+import { forgetFailures } from './forget-failures.js';
 import { heartbeatsToLearnLinks, preferredLeader } from './network.js';
 import { pause, within } from './waiting.js';
 
@@ -20,13 +21,15 @@ export interface Settled {
 const heartbeatsToSettle = 2;
 
 /**
- * Like {@link settle}, with the leader that the case prefers. Its error also says why the case may be unable to
- * keep a leader.
+ * Like {@link settle}, with the leader that the case prefers, and with no record of earlier trials. Its error
+ * also says why the case may be unable to keep a leader.
  */
 export async function settleCase(cluster: Cluster, cell: Cell, signal: AbortSignal): Promise<Settled> {
   const heartbeats = cell.regions === undefined ? heartbeatsToSettle : heartbeatsToLearnLinks(cell);
+  const forget = (limit: AbortSignal): Promise<void> =>
+    forgetFailures(cluster, cluster.options.voters, limit);
   try {
-    return await settle(cluster, signal, preferredLeader(cell), heartbeats);
+    return await settle(cluster, signal, preferredLeader(cell), heartbeats, forget);
   } catch (error) {
     const isTimeout = error instanceof ElectorateError && error.code === 'trialTimedOut' && !signal.aborted;
     throw isTimeout ? timedOut(cell, error.message) : error;
@@ -37,6 +40,7 @@ export async function settleCase(cluster: Cluster, cell: Cell, signal: AbortSign
  * Resolves when all voters follow one leader in one term with equal logs, no restart wait is running, and
  * every voter has since acknowledged two heartbeats. Polls the nodes twice per heartbeat interval. With
  * priorities, that leader is the preferred one.
+ * @param onSteady Runs before those heartbeats, so that they spread what it changes.
  * @throws {ElectorateError} `trialTimedOut`, with the state of each voter. Also throws the error of a failed
  * voter, or the signal's reason.
  */
@@ -45,6 +49,7 @@ export async function settle(
   signal: AbortSignal,
   preferred: NodeId | null = preferredLeader({ cluster: cluster.options }),
   heartbeats: number = heartbeatsToSettle,
+  onSteady?: (signal: AbortSignal) => Promise<void>,
 ): Promise<Settled> {
   const { voters, heartbeatMs, electionTimeoutMs, electionJitterMs } = cluster.options;
   const limitMs = 10_000 + 50 * (electionTimeoutMs + electionJitterMs);
@@ -61,9 +66,10 @@ export async function settle(
         since === null ||
         steady.leader !== since.leader ||
         steady.term !== since.term
-      )
+      ) {
         since = steady;
-      else if (steady.heartbeatsAnswered >= since.heartbeatsAnswered + heartbeats) return steady;
+        if (steady !== null) await onSteady?.(limit);
+      } else if (steady.heartbeatsAnswered >= since.heartbeatsAnswered + heartbeats) return steady;
     }
   });
   if (settled !== null) return { leader: settled.leader, term: settled.term, statuses };

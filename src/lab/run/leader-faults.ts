@@ -5,6 +5,7 @@ import type { Leader } from '../../supervision/leader-view.js';
 import { invariant } from '../../raft/invariant.js';
 import { createRandom, drawBetween } from '../../raft/random.js';
 import { faults } from '../faults/faults.js';
+import { forgetFailures } from '../faults/forget-failures.js';
 import type { FaultName } from '../faults/names.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
@@ -46,6 +47,10 @@ export async function injectLeaderFaults(
     const dueMs = sharedNowMs() + everyMs;
     const leader = await leaderAfter(0);
     if (leader !== null) {
+      // Only the last target and the next one forget, because records that the contention causes belong to the
+      // measurement. A starved node does so late, and must not delay the schedule.
+      const targets = [...injected.slice(-1).map((last) => last.leader), leader.id];
+      await within(cluster.options.heartbeatMs, signal, (limit) => forgetFailures(cluster, targets, limit));
       await pausePrecisely(drawBetween(random, 0, cluster.options.heartbeatMs), signal);
       const { atMs, end } = await inject({ cluster, leader: leader.id, settings });
       injected.push({ fault, leader: leader.id, atMs });
