@@ -2,18 +2,53 @@
  * Checks that the simulation reproduces the latency distribution of real threads when given their measured
  * message and write latencies. Elections affected by a machine stall are excluded. It then compares the
  * means on networks with regions or loss, which is all that it does with `--networks`.
+ *
+ * `--fault all`, or a list of faults, compares the medians of each fault instead, with and without priorities. Each
+ * simulated trial has a new cluster, so this shows whether earlier trials affect those on threads. A miss there sets
+ * the exit code to 1.
  */
+import { parseArgs } from 'node:util';
 import { isStalled, isWon } from '../src/lab/result/election.js';
 import type { CellOptions } from '../src/lab/run/cell-options.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import type { CellResult } from '../src/lab/result/result.js';
 import { kolmogorovSmirnov, summarize } from '../src/lab/result/statistics.js';
 import type { ClusterOptions } from '../src/options/cluster-options.js';
-import { checkTarget, printHeader, figure, size } from './support/harness.js';
+import { checkMedians, faultCases, runTrials } from './support/fault-trials.js';
+import { checkTarget, printHeader, figure, ownBuild, size } from './support/harness.js';
 
+const { values } = parseArgs({
+  options: { smoke: { type: 'boolean' }, networks: { type: 'boolean' }, fault: { type: 'string' } },
+});
 printHeader('Election latency on threads vs. in simulation');
-if (!process.argv.includes('--networks')) await compareEqualLinks();
-await compareNetworks();
+const isDefault = values.fault === undefined && values.networks !== true;
+if (values.fault !== undefined) compareFaults(values.fault);
+if (isDefault) await compareEqualLinks();
+if (isDefault || values.networks === true) await compareNetworks();
+
+function compareFaults(list: string): void {
+  for (const options of faultCases(list)) {
+    const real = runTrials(ownBuild, options);
+    const simulated = runTrials(ownBuild, {
+      ...options,
+      ...simulationWith(real.costs),
+      elections: size(300, 20),
+      // The simulation has no processes to kill.
+      fault: options.fault === 'kill' ? 'crash' : options.fault,
+      cluster: { ...options.cluster, placement: undefined },
+    });
+    checkMedians(`${options.name}, threads vs. simulation`, real.electedMs, 'near', simulated.electedMs);
+  }
+}
+
+/** Returns the options of a simulation that replays measured message and write latencies. */
+function simulationWith(costs: CellResult['costs']): CellOptions {
+  return {
+    engine: 'simulation',
+    linkDelay: { type: 'sampled', ms: costs.message },
+    storeDelay: { type: 'sampled', ms: [...costs.candidateWrite, ...costs.voterWrite] },
+  };
+}
 
 async function compareEqualLinks(): Promise<void> {
   const timeouts = { electionTimeoutMs: 150, electionJitterMs: 150, heartbeatMs: 30, seed: 1 };
@@ -26,10 +61,8 @@ async function compareEqualLinks(): Promise<void> {
   for (const { cell, elections, costs } of (await runExperiment('bench', cells)).cells) {
     const simulated = await runExperiment('bench', [
       {
-        engine: 'simulation',
+        ...simulationWith(costs),
         elections: size(20_000, 200),
-        linkDelay: { type: 'sampled', ms: costs.message },
-        storeDelay: { type: 'sampled', ms: [...costs.candidateWrite, ...costs.voterWrite] },
         // The simulation needs no store, because `storeDelay` replays the measured write latencies.
         cluster: { ...sides[cell.name], store: undefined },
       },

@@ -4,6 +4,10 @@
  * alternate, each time in a new process, so that neither pays for the other's garbage collection.
  *
  * It measures a cluster with logs in memory, and replicas. With `--disk`, it measures a cluster with logs on disk.
+ *
+ * `--fault all FOLDER...`, or a list of faults, checks the election latency of `bench` instead, with and without
+ * priorities. It compares the last third of the trials with the first, and this build with each FOLDER. A miss sets
+ * the exit code to 1.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -17,6 +21,7 @@ import type { Replica } from '../src/replica/replica.js';
 import { Loopback } from '../src/systems/loopback.js';
 import { median } from '../src/lab/result/statistics.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
+import { checkMedians, faultCases, runTrials } from './support/fault-trials.js';
 import { printHeader, figure, libraryOf, size } from './support/harness.js';
 
 measureWarmNodes();
@@ -26,17 +31,47 @@ type Library = typeof import('../src/cluster/cluster.js') & typeof import('../sr
 
 const own = fileURLToPath(new URL('../..', import.meta.url));
 const { values, positionals } = parseArgs({
-  options: { smoke: { type: 'boolean' }, disk: { type: 'boolean' }, turn: { type: 'string' } },
+  options: {
+    smoke: { type: 'boolean' },
+    disk: { type: 'boolean' },
+    fault: { type: 'string' },
+    turn: { type: 'string' },
+  },
   allowPositionals: true,
 });
-if (values.turn === undefined) compare(positionals[0] ?? own);
-else console.log(JSON.stringify(await measure(values.turn)));
+for (const folder of positionals)
+  if (!existsSync(join(folder, 'dist/src/index.js')))
+    refuse(`Expected FOLDER to be a built checkout, got ${folder}`);
+if (values.turn !== undefined) console.log(JSON.stringify(await measure(values.turn)));
+else if (values.fault !== undefined) compareFaults(values.fault, positionals);
+else if (positionals.length > 1) refuse(`Expected one FOLDER without --fault, got ${positionals.join(' ')}`);
+else compare(positionals[0] ?? own);
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(2);
+}
+
+function compareFaults(list: string, others: readonly string[]): void {
+  const cases = faultCases(list);
+  printHeader(
+    'Election latency by fault, with logs on disk: late vs. early trials, and this build vs. others',
+  );
+  for (const options of cases) {
+    const ours = runTrials(own, options).electedMs;
+    const third = Math.floor(ours.length / 3);
+    checkMedians(`${options.name}, last vs. first third`, ours.slice(-third), 'near', ours.slice(0, third));
+    for (const other of others)
+      checkMedians(
+        `${options.name}, this build vs. ${other}`,
+        ours,
+        'atMost',
+        runTrials(other, options).electedMs,
+      );
+  }
+}
 
 function compare(other: string): void {
-  if (!existsSync(join(other, 'dist/src/index.js'))) {
-    console.error(`Expected FOLDER to be a built checkout, got ${other}`);
-    process.exit(2);
-  }
   const rounds = size(5, 1);
   printHeader(`This build vs. another: medians of ${rounds} rounds`);
   const pairs = Array.from({ length: rounds }, (_, round) =>

@@ -19,9 +19,9 @@ export function size(full: number, smoke: number): number {
 /** The root folder of this build. */
 export const ownBuild: string = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** Returns the URL of the module that `import 'electorate'` loads from a built checkout. */
-export function libraryOf(build: string): string {
-  return pathToFileURL(createRequire(resolve(build, 'package.json')).resolve('electorate')).href;
+/** Returns the URL of the module that an import of `entry` loads from a built checkout. */
+export function libraryOf(build: string, entry: string = 'electorate'): string {
+  return pathToFileURL(createRequire(resolve(build, 'package.json')).resolve(entry)).href;
 }
 
 /** Returns the built checkout that the command line names, if any. Exits if the folder is not one. */
