@@ -10,7 +10,8 @@ import { learnTimerResolution } from '../base/time/timer-resolution.js';
 import { Outcomes, type Difference } from '../machine/outcomes.js';
 import type { NodeId } from '../raft/brands.js';
 import { otherMembers } from '../raft/configuration.js';
-import { forgetFailures } from '../raft/extensions/fitness.js';
+import type { CoreEvent } from '../raft/events.js';
+import { forgetFailures, isUnfit } from '../raft/extensions/fitness.js';
 import { mayTakeOver } from '../raft/extensions/succession.js';
 import { unreachable } from '../raft/invariant.js';
 import { configurationInForce, type ConfigurationInForce } from '../raft/log.js';
@@ -250,7 +251,7 @@ class Actor {
         entries: this.#interpreter.flushedFrom(from, limit),
         commitIndex: this.#lastTurn.commitIndex,
       }),
-      forgetFailures: () => forgetFailures(this.#state),
+      forgetFailures: () => this.#forgetFailures(),
       query: (...query) => this.#applier.query(...query),
       enqueue: (request) => {
         const refusal = this.#refusalOf(request);
@@ -367,6 +368,13 @@ class Actor {
     this.#mailboxLoop.run();
   }
 
+  #forgetFailures(): void {
+    const state = this.#state;
+    if (isUnfit(state, this.#clock.read()))
+      this.#report({ type: 'becameFit', term: this.#lastTurn.currentTerm });
+    forgetFailures(state);
+  }
+
   /** Returns the followers that could take over from this leader. */
   #successors(): NodeId[] {
     const peers = this.#state.leadership?.peers ?? [];
@@ -444,7 +452,7 @@ class Actor {
   }
 
   /** Emits an event that was not caused by an input. */
-  #report(event: ActorEvent, atMs: number = this.#clock.read().nowMs): void {
+  #report(event: ActorEvent | CoreEvent, atMs: number = this.#clock.read().nowMs): void {
     this.#resources.reporter.add(event, this.#mailboxLoop.nextCause(null, atMs), atMs);
   }
 

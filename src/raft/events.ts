@@ -266,7 +266,7 @@ export type CoreEvent =
       /** The length of the period, in ms. No event marks its end, unless that comes early. */
       readonly forMs: number;
     }
-  /** The node's unfit period has ended early, because the node has led without a failure. */
+  /** The node's unfit period has ended early, because it has led without a failure, or a benchmark has cleared it. */
   | { readonly type: 'becameFit'; readonly term: Term }
   /** The node is unfit, and therefore delays its campaign, or has stayed leader for longer than a fit node would. */
   | {

@@ -76,6 +76,8 @@ export function unfitnessOf(
 export function forgetFailures(state: RaftState): void {
   state.unfit = null;
   state.preferredTransfers = null;
+  // A series of injected hangs would pass for regular pauses.
+  state.delay.pauses = [];
   for (const peer of state.leadership?.peers ?? []) peer.timedOutTransfers = null;
 }
 

@@ -163,8 +163,11 @@ function commitTimeoutMs(state: RaftState, extraMs: number): number {
 
 function stepDownWithoutProgress(turn: Turn): void {
   const { state, time } = turn;
-  const longerMs = commitTimeoutMs(state, extraCommitWaitMs(state, time)) - commitTimeoutMs(state, 0);
-  reportUnfitWait(turn, 'commit', noProgressFactor * longerMs);
+  const since = state.leadership?.stuck?.since ?? time;
+  // An unfit period may have ended during the wait, which is then shorter than it was allowed to be.
+  const allowedMs = noProgressFactor * commitTimeoutMs(state, extraCommitWaitMs(state, since));
+  const waitedMs = Math.min(allowedMs, time.runningMs - since.runningMs);
+  reportUnfitWait(turn, 'commit', waitedMs - noProgressFactor * commitTimeoutMs(state, 0));
   becomeFollower(turn, 'noProgress', 'electionTimer');
 }
 
