@@ -14,6 +14,7 @@ import { messageOf } from '../base/errors.js';
 import type { Block } from '../report/blocks.js';
 import { unusedName, actions } from '../live/browser/actions.js';
 import { renderText } from '../report/render/text.js';
+import { describeUnfitness } from '../text/unfitness.js';
 import { wrap } from '../report/render/wrap.js';
 import { callCluster } from '../live/calls.js';
 import { Interrupted } from './exit.js';
@@ -178,7 +179,7 @@ function frameOf(
     const name = `${node.id === selected ? '▸' : ' '} ${node.id}`;
     return [
       name,
-      node.status?.unfit === undefined ? stateOf(node) : `${stateOf(node)} (unfit)`,
+      stateOf(node),
       ...[term, leaderId, commitIndex, appliedIndex, snapshotIndex || null, node.restarts].map((cell) =>
         String(cell ?? '–'),
       ),
@@ -189,7 +190,16 @@ function frameOf(
     head: head.slice(0, shown),
     rows: cells.map((row) => row.slice(0, shown)),
   };
-  const above = [...renderText({ blocks: [table] }, { columns }).split('\n'), '', ...wrap(help, columns), ''];
+  const unfit = nodes.flatMap(({ id, status }) =>
+    status?.unfit === undefined ? [] : wrap(`${id} is ${describeUnfitness(status.unfit)}.`, columns),
+  );
+  const above = [
+    ...renderText({ blocks: [table] }, { columns }).split('\n'),
+    ...unfit,
+    '',
+    ...wrap(help, columns),
+    '',
+  ];
   // Show the latest log lines that fit. Long lines wrap, indented past the timestamp, and lose their end if
   // space runs out.
   const logLines: string[] = [];

@@ -185,7 +185,12 @@ export class ClusterClient {
         ? { ...node, role: 'leader', term: led }
         : { ...node, role: 'follower' };
     };
-    return { leader: this.nodes.current, nodes: nodes.map(withRole), ...rest };
+    const unfitNodes = this.nodes.unfit.at(this.engine.platform.nowMs());
+    const withFitness = (node: ClusterNode): ClusterNode => {
+      const unfit = unfitNodes.get(node.id);
+      return unfit === undefined || node.role === null ? node : { ...node, unfit };
+    };
+    return { leader: this.nodes.current, nodes: nodes.map(withRole).map(withFitness), ...rest };
   }
 
   stop(): Promise<void> {

@@ -1,5 +1,6 @@
 /** The data that passes between the main thread and the supervisor thread. */
 import type { MessagePort } from 'node:worker_threads';
+import type { NodeStatus } from '../actor/node-ports.js';
 import type { ResolvedClusterOptions } from '../options/cluster-options.js';
 import type { NodeId, Term } from '../raft/brands.js';
 import type { Role } from '../raft/events.js';
@@ -68,6 +69,8 @@ export interface ClusterNode extends SupervisedNode {
   readonly role: Role | null;
   /** The node's current term or, if it is down or does not reply, the last term that it is known to have had. */
   readonly term: Term;
+  /** Why the node is unfit to lead, and for how much longer. Absent if it is fit or down. */
+  readonly unfit?: NodeStatus['unfit'];
 }
 
 /** The part of {@link ClusterStatus} that the supervisor knows. Each term is the highest that the node has sent. */

@@ -2,7 +2,7 @@
 import type { RefusalReason } from '../../raft/messages.js';
 import { inMs, refusalClause } from '../../text/format.js';
 import { losses } from '../faults/losses.js';
-import { countOrNull, type Blame, type Election, type Phases } from '../result/election.js';
+import { countOrNull, type Blame, type Election, type Phases, type UnfitDelay } from '../result/election.js';
 import type { CellSummary } from '../result/result.js';
 import { describeUnfitDelay, type ElectionDelays } from './election-delays.js';
 import type { Finding } from './lost-campaigns.js';
@@ -40,13 +40,22 @@ export function splitVotesOf({ splitVotes }: Election): string[] {
   return [`the vote was split ${splitVotes === 1 ? 'once' : `${splitVotes} times`}`];
 }
 
-/** Names the longest wait of an unfit node, or returns null if such waits explain little of the latency. */
+/** Names the unfit node that waited longest in total, or returns null if such waits explain little of the latency. */
 function mainUnfitDelay({ unfitDelays = [], electedMs }: Election): string | null {
-  const [longest] = unfitDelays.toSorted((a, b) => b.forMs - a.forMs);
-  const totalMs = unfitDelays.reduce((sum, { forMs }) => sum + forMs, 0);
-  return longest === undefined || totalMs < unfitShare * (electedMs ?? 0)
-    ? null
-    : describeUnfitDelay(longest);
+  const [longest] = unfitDelays
+    .map((delay) => {
+      const alike = unfitDelays.filter(
+        ({ node, waitsFor }) => node === delay.node && waitsFor === delay.waitsFor,
+      );
+      return { ...delay, forMs: totalMsOf(alike) };
+    })
+    .toSorted((a, b) => b.forMs - a.forMs);
+  if (longest === undefined || totalMsOf(unfitDelays) < unfitShare * (electedMs ?? 0)) return null;
+  return describeUnfitDelay(longest);
+}
+
+function totalMsOf(delays: readonly UnfitDelay[]): number {
+  return delays.reduce((sum, { forMs }) => sum + forMs, 0);
 }
 
 /** Shortens the evidence step by step. Result files store it only as text. */

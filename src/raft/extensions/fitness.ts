@@ -146,8 +146,7 @@ function maxPeriodMs(state: RaftState, led: Leadership, cause: UnfitCause, time:
   if (cause === 'noProgress') return longestWaitMs;
   if (!isPreferred(state, led)) return longestWaitMs;
   if (!hasServed(state, led, time)) return longestWaitMs;
-  const limitMs = Math.min(servedMaxTimeouts * state.timeoutMs, servedMaxMs);
-  return Math.max(limitMs, failureTimeouts * state.timeoutMs);
+  return Math.min(servedMaxTimeouts * state.timeoutMs, servedMaxMs);
 }
 
 function isPreferred({ id, options }: RaftState, led: Leadership): boolean {

@@ -26,6 +26,7 @@ for (const end of ['expiry', 'restart'] as const)
     for (const call of calls) await t.throwsAsync(call, { message });
     const { unfit } = await cluster.node(id).status();
     t.is(unfit?.cause, 'slowWrite');
+    t.is((await cluster.status()).nodes.find((node) => node.id === id)?.unfit?.cause, 'slowWrite');
     await cluster.sleep((unfit?.remainingMs ?? 0) / 2);
     t.truthy((await cluster.node(id).status()).unfit);
 

@@ -82,6 +82,14 @@ test.serial('a node that holds back and is then elected delays the election by t
   const recording = record(cluster);
   await keepLongestLog(10)(cluster, id);
   await cluster.waitForLeader({ afterTerm: term });
+  const [election] = (await recording.elections())
+    .slice(-1)
+    .map((each) => ({ ...each, unfitDelays: each.unfitDelays?.flatMap((delay) => [delay, delay]) ?? [] }));
+  t.regex(
+    election === undefined ? '' : explain(election, { costs: noCosts }).sentence,
+    /for 1000 ms/u,
+    'repeated waits add up',
+  );
   t.like((await recording.elections()).at(-1), {
     winner: id,
     unfitDelays: [{ node: id, cause: 'slowWrite', waitsFor: 'rivals', forMs: 500 }],

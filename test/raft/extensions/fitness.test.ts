@@ -63,7 +63,7 @@ const endings: readonly [title: string, ending: Ending, forMs: number][] = [
   [
     'is preferred and has served with a very long timeout',
     { ...served, ledMs: 15_000, state: { unfit: { ...expired, forMs: longestWaitMs }, timeoutMs: 3000 } },
-    60_000,
+    25_000,
   ],
   [
     'is preferred and has served before it made no progress',
