@@ -24,6 +24,17 @@ export const actor: MutantsByFile = {
     ['readers wait for a node that has failed', 'return this.#failPending();', 'return;'],
   ],
   'actor/mailbox.ts': [
+    [
+      'a read breaks up a write batch',
+      'requests.push(...next.requests);\n      } else passed.push(next);',
+      'requests.push(...next.requests);\n      } else break;',
+    ],
+    ['a read passes a proposal', "if (next.type === 'propose') break;", ''],
+    [
+      'what a batch has passed is reordered',
+      'queue.putBack(passed);\n    return { ...first, requests };',
+      'queue.putBack(passed.toReversed());\n    return { ...first, requests };',
+    ],
     ['a short way: mail that was alone is lost to the next', 'if (single !== null) this.#enter(single);', ''],
     [
       'pitfall 12: bulk goes before heartbeats',

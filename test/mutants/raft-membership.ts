@@ -21,6 +21,12 @@ export const raftMembership: MutantsByFile = {
     ['identity rule 5: another store of a learner is no change', ' && places[id].store === store', ''],
   ],
   'raft/membership.ts': [
+    [
+      'a new quorum that replies gets only one round',
+      'return maxRounds * Math.max(roundMs, ...pacesMs);',
+      'return roundMs;',
+    ],
+    ['the wait for a new quorum ignores its disks', 'Math.max(roundMs, ...pacesMs)', 'roundMs'],
     ['a settled leader ignores a change', 'leadership.isChanging = true;', ''],
     ['a leader settles before it drops a removed peer', 'peer.removedUntilMs !== null', 'false'],
     ['a new address is no change', 'hasPlaces(configuration, target)', 'true'],

@@ -11,6 +11,7 @@ const suites: Readonly<Record<string, readonly string[]>> = {
   raft: [
     'raft/',
     'scenarios/',
+    'cluster/calls/slow-nodes.',
     'cluster/simulator/automatic-transfers.',
     'cluster/simulator/slow-elections.',
     'cluster/simulator/faults-in-turn.',
