@@ -221,6 +221,8 @@ export interface Delay {
   at: Time;
   /** The wait of the entries that the state machine has applied since then, if any. The driver sets it. */
   applyMs: number | null;
+  /** Whether the state machine is running a query. The driver sets it. */
+  isQuerying: boolean;
   /** The average stall between two heartbeats. */
   stallMs: number;
   /** The latest long pauses, oldest first. The array is replaced, never mutated. */
@@ -241,6 +243,10 @@ export interface Delay {
   hungMs: number;
   /** Whether this leader was fast for so long that its slowness cannot have come with the leadership. */
   hasLedFast: boolean;
+  /** Whether this leader was slow right after it took over, so that the load has followed the leadership. */
+  wasFollowed: boolean;
+  /** How often in a row such a load has ended for long, and has then returned and moved the leadership on. */
+  bursts: number;
 }
 
 /** The heartbeat gaps that an adaptive election timeout must cover. */
@@ -469,6 +475,7 @@ export function createState(init: StateInit): RaftState {
     delay: {
       at: { nowMs: 0, runningMs: 0 },
       applyMs: null,
+      isQuerying: false,
       stallMs: 0,
       pauses: [],
       pauseMs: 0,
@@ -479,6 +486,8 @@ export function createState(init: StateInit): RaftState {
       fastMs: 0,
       hungMs: 0,
       hasLedFast: false,
+      wasFollowed: false,
+      bursts: 0,
     },
     unfit: null,
     followerLeaseUntilMs: Number.NEGATIVE_INFINITY,

@@ -142,6 +142,7 @@ export const raftPartialFailures: MutantsByFile = {
   'raft/extensions/slow-leader.ts': [
     ['a voter that is sometimes faster takes over', 'delay.slowMs - passedMs', 'delay.slowMs'],
     ['an idle leader stays slow', 'time.nowMs < delay.confirmedUntilMs', 'true'],
+    ['a long query is a hang', 'delay.isQuerying', 'false'],
     ['a backlog that moves is a hang', 'delay.applyMs !== null', 'false'],
     ['a voter that reports no delay is slow', 'peer.delayMs === Infinity', 'false'],
     ['the links of a successor are ignored', '-roundTripBetween(peer, other)', '(other ? 0 : -Infinity)'],
@@ -181,7 +182,8 @@ export const raftPartialFailures: MutantsByFile = {
     ['a voter with a hung disk takes over', 'isHung ? 0', 'false ? 0'],
     ['a slow voter keeps its rank', 'isMuchSlower(b, commitMs(a))', 'false'],
     ['priority outranks speed', 'isMuchSlower(a, commitMs(b))', 'false'],
-    ['an unfit voter keeps its rank', 'a.isUnfit !== b.isUnfit', 'false'],
+    ['an unfit voter keeps its rank', 'hasFailed !== (b.isUnfit && !b.wasSlow)', 'false'],
+    ['a voter that was slow keeps its rank', 'a.wasSlow !== b.wasSlow', 'false'],
     ['a stale voter goes before an unfit one', 'upToDate !== isUpToDate(state, b)', 'false'],
   ],
   'raft/election.ts': [

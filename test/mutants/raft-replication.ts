@@ -442,8 +442,8 @@ export const raftReplication: MutantsByFile = {
     ['an outdated reply is contact during a write', 'if (!isOutdated(peer, message)) ', ''],
     [
       'a reply proves the moment of its arrival',
-      'peer, message);\n  if (state.isReplica)',
-      'peer, { ...message, sent: time });\n  if (state.isReplica)',
+      'peer, message);\n  if (leadership.timesQuorum)',
+      'peer, { ...message, sent: time });\n  if (leadership.timesQuorum)',
     ],
     [
       'identity rule 2: an acknowledgement counts by name',

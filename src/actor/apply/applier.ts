@@ -94,6 +94,8 @@ export class Applier {
   /** How long the entries that were applied since the last turn had been with the state machine, or null. */
   #applyMs: number | null = null;
   #isTimed = false;
+  /** While the delay is timed: the queries that are with the state machine, and the index after which each runs. */
+  readonly #queries = new Map<number, LogIndex>();
   #waitsFor: string | null = null;
   #stuck: string | null = null;
 
@@ -161,6 +163,10 @@ export class Applier {
     this.#isTimed = state.options.rules.slowLeaderHandover === true;
     state.delay.applyMs = this.#applyMs ?? state.delay.applyMs;
     this.#applyMs = null;
+    if (this.#isTimed) {
+      const [firstQueryIndex = Infinity] = this.#queries.values();
+      state.delay.isQuerying = firstQueryIndex <= this.#appliedIndex;
+    }
     if (this.#deps.outcomes === null) return;
     // The end of the stored log may not have been committed, and a leader may have truncated it.
     if (this.#replayIndex > 0) this.#replayIndex = Math.min(this.#replayIndex, lastIndexOf(state.log));
@@ -229,7 +235,9 @@ export class Applier {
       return;
     }
     const readIndex = this.#submittedIndex;
+    if (this.#isTimed) this.#queries.set(requestId, readIndex);
     const reply = (result: QueryResult): void => {
+      this.#queries.delete(requestId);
       if (result === deferred) this.#deps.reply(requestId, { type: 'leaderUnconfirmed', isDeferred: true });
       // The halt or the stuck call is already recorded, so the repeated call refuses the query.
       else if (isHalt(result)) this.query(requestId, json, index, isForThisNode);

@@ -16,10 +16,10 @@ import { fastLeaderTimeouts } from './slow-leader.js';
 import { reportFitness } from './unfit-events.js';
 
 /**
- * The stretch of a follower that was slow as leader, in election timeouts. It cannot see whether the load has ended or
- * has followed the leader, so the stretch must outlast the turns of all other nodes.
+ * A node that was slow needs this much longer a stretch as a follower than as leader. It cannot see whether the load has
+ * ended or has followed the leader, so the stretch must outlast the turns of all other nodes.
  */
-const slowFollowerTimeouts = 1000;
+const slowFollowerFactor = 10;
 
 /** A healthy commit takes less than this many election timeouts: a round trip, a stall and two writes. */
 const maxCommitTimeouts = 4;
@@ -59,9 +59,10 @@ function isHealthy(state: RaftState, time: Time): boolean {
   return !isUnfit(state, time) || hasPromptQuorum(state, leadership);
 }
 
-function stretchTimeouts({ role }: RaftState, { cause }: UnfitRecord): number {
+function stretchTimeouts(state: RaftState, { cause }: UnfitRecord): number {
   if (cause !== 'slowLeader') return healthyTimeouts;
-  return role === 'leader' ? fastLeaderTimeouts : slowFollowerTimeouts;
+  if (state.role === 'leader') return fastLeaderTimeouts(state);
+  return slowFollowerFactor * fastLeaderTimeouts(state);
 }
 
 function fadeOneStep(state: RaftState, record: UnfitRecord, time: Time): UnfitRecord | null {

@@ -17,7 +17,7 @@ import type { Time } from '../time.js';
 import { writeMsOf, quorumWriteTimeoutMs } from './disks.js';
 import { estimateDistances, roundTripBetween } from './distances.js';
 import { assignSlots } from './slots.js';
-import { isMuchSlower } from './slow-leader.js';
+import { commitMs, isMuchSlower } from './slow-leader.js';
 
 /** Recomputes the successors' ranks. Learners get no rank, and no peer does if `rankedSuccessors` is off. */
 export function rankSuccessors(state: RaftState, time: Time): void {
@@ -50,7 +50,8 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress, over
   if (a.isHalted !== b.isHalted) return b.isHalted;
   const upToDate = isUpToDate(state, a);
   if (upToDate !== isUpToDate(state, b)) return upToDate;
-  if (a.isUnfit !== b.isUnfit) return b.isUnfit;
+  const hasFailed = a.isUnfit && !a.wasSlow;
+  if (hasFailed !== (b.isUnfit && !b.wasSlow)) return !hasFailed;
   if (!upToDate) return hasMore(a, b);
   if ((a.unapplied === 0) !== (b.unapplied === 0)) return a.unapplied === 0;
   if (a.isWilling !== b.isWilling) return a.isWilling;
@@ -58,6 +59,8 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress, over
     if (isMuchSlower(b, commitMs(a))) return true;
     if (isMuchSlower(a, commitMs(b))) return false;
   }
+  // Present slowness counts before past slowness.
+  if (a.wasSlow !== b.wasSlow) return b.wasSlow;
   const preference = priorityOf(state.options, a.id) - priorityOf(state.options, b.id);
   if (preference !== 0 && canKeepLead(state, preference > 0 ? a : b)) return preference > 0;
   const overdue = isSilentFor(overdueMs, time, a);
@@ -73,11 +76,6 @@ function goesBefore(state: RaftState, time: Time, a: Progress, b: Progress, over
   } else if (a.matchIndex !== b.matchIndex) return hasMore(a, b);
   // A smaller lead is noise.
   return leadMs > state.options.successorSlotMs / 2;
-}
-
-/** The least time in which a peer would commit as leader. A distant peer gains nothing from a short delay. */
-function commitMs({ delayMs, distance }: Progress): number {
-  return delayMs + (distance?.quorumMs ?? 0);
 }
 
 function hasMore(a: Progress, b: Progress): boolean {

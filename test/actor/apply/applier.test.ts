@@ -331,3 +331,21 @@ test('a node asks its state machine only for the results that its own clients wa
     [index + 2, index + 3],
   ]);
 });
+
+test('regression: the core learns that the state machine is busy with a query, and not with a command', async (t) => {
+  const node = leader({ rules: { slowLeaderHandover: true } });
+  const { applier, advance } = applierOf(node);
+  const isQuerying = (): boolean => {
+    applier.reportLag(node.state, node.time);
+    return node.state.delay.isQuerying;
+  };
+  t.false(isQuerying());
+  applier.query(1, 'null', 0);
+  t.true(isQuerying());
+  await advance();
+  t.false(isQuerying());
+  commitLong(node, 1);
+  applier.advance(node.state, node.time);
+  applier.query(2, 'null', 0);
+  t.false(isQuerying(), 'this query waits behind the command');
+});

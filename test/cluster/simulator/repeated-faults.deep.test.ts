@@ -135,3 +135,19 @@ test('a preferred node that was slow leads again in an idle cluster', async (t) 
   await cluster.heal();
   await t.notThrowsAsync(cluster.waitFor('ready', { node: 'n1', timeoutMs: 210 * T }));
 });
+
+test('regression: a load that follows the leader in bursts moves it ever more rarely', async (t) => {
+  await using cluster = await start({ rules });
+  const transfers = [];
+  for (let burst = 0; burst < rounds; burst += 1) {
+    const { term } = await cluster.waitForLeader();
+    for (let stays = false; !stays; await cluster.heal()) {
+      const { id } = await cluster.waitForLeader();
+      await cluster.slowDisk(id, 60);
+      stays = await writeWhileLeading(cluster, id, 20);
+    }
+    for (let write = 0; write < 8; write += 1) await Promise.all([cluster.propose(0), cluster.sleep(20 * T)]);
+    transfers.push((await cluster.waitForLeader()).term - term);
+  }
+  t.true(transfers[0] !== 0 && transfers.includes(0), String(transfers));
+});

@@ -305,3 +305,15 @@ test('the backoff of completed transfers fades only while the leader has no reas
     t.like(node.state.preferredTransfers, { times });
   }
 });
+
+test('regression: a long query is no hang, because its client would repeat it on each successor', (t) => {
+  const node = start(hungMachine);
+  node.state.delay.isQuerying = true;
+  t.is(run(hungMachine, node), 'none');
+});
+
+test('regression: a voter that was slow goes before one that is slow, but behind one that never was', (t) => {
+  const situation = { ...halted, setup: slow.setup, n2: { isUnfit: true, wasSlow: true } };
+  t.is(run({ ...situation, n3: { delayMs: 50 } }), 'halted to n2 after 1 T');
+  t.is(run(situation), 'halted to n3 after 1 T');
+});
