@@ -7,7 +7,7 @@ import { libraryOf } from './harness.js';
 const [build, json] = process.argv.slice(2) as [string, string];
 const { runExperiment } = (await import(
   libraryOf(build, 'electorate/lab')
-)) as typeof import('../../src/lab.js');
+)) as typeof import('../../src/lab/run/experiment.js');
 for (const { elections, costs } of (await runExperiment('bench', [JSON.parse(json) as CellOptions])).cells) {
   const trials: Trials = {
     electedMs: elections.filter(isFaultInduced).map(({ electedMs }) => electedMs),
