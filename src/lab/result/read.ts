@@ -292,7 +292,14 @@ const run: Shape<Run> = partly<Run>({
   withoutLeaderMs: number,
   handovers: maybe(number),
   nearMisses: number,
-  clients: orNull(partly<NonNullable<Run['clients']>>({ outageMs: number, longestWaitMs: maybe(number) })),
+  clients: orNull(
+    partly<NonNullable<Run['clients']>>({
+      outageMs: number,
+      longestWaitMs: maybe(number),
+      latency: maybe(object({ p50Ms: number, p99Ms: number, maxMs: number })),
+      method: maybe(object({ name: string, deadlineMs: number })),
+    }),
+  ),
 });
 
 const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: readonly ReadElection[] }>({

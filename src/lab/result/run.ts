@@ -34,7 +34,7 @@ export interface Run {
   readonly violations: number;
   /** Availability as seen by open-loop clients. Null without clients. */
   readonly clients: {
-    /** The number of writes sent. */
+    /** The number of writes sent. A write that was retried counts once. */
     readonly sent: number;
     /** The number of writes acknowledged as committed, even if the state machine then rejected the command. */
     readonly acknowledged: number;
@@ -52,6 +52,32 @@ export interface Run {
      * results of earlier releases.
      */
     readonly longestWaitMs?: number | undefined;
+    /**
+     * The latency of all writes, from when each was due until it was acknowledged. A failed write counts as at least
+     * `method.deadlineMs`. Absent if no write was due, and in results of earlier releases.
+     */
+    readonly latency?:
+      | {
+          /** The median, in ms. */
+          readonly p50Ms: number;
+          /** The 99th percentile, in ms. */
+          readonly p99Ms: number;
+          /** The maximum, in ms. */
+          readonly maxMs: number;
+        }
+      | undefined;
+    /**
+     * How the client measured. Absent in results of earlier releases, whose client sent each write once, left a leader
+     * after one election timeout, and omitted the writes that were due while its own thread was paused.
+     */
+    readonly method?:
+      | {
+          /** `scheduled`: writes are due at fixed times, follow the leader, and are retried until their deadline. */
+          readonly name: string;
+          /** How long after it was sent a write fails, in ms. */
+          readonly deadlineMs: number;
+        }
+      | undefined;
   } | null;
   /**
    * The times for which a follower heard nothing from its leader, as fractions of the current election
