@@ -13,6 +13,7 @@ import { counted, inMs } from '../text/format.js';
 import { spin } from './burn.js';
 import { burnInProcesses, burnInThreads, startNeighbours, type Neighbours } from './burners.js';
 import { burnersOn } from './containers/container-loads.js';
+import { declareLoad, type DeclaredLoad, type Traits } from './declared-load.js';
 import { allHave, eachOf, minShare, minBusyMs, waitEvidence, writeEvidence } from './evidence.js';
 import type { LoadGenerator } from './load-generator.js';
 import {
@@ -43,20 +44,28 @@ export interface Contention {
   readonly generators: readonly LoadGenerator[];
 }
 
-interface Kind {
+interface Kind extends Traits {
   /** One example of each syntax. */
   readonly forms: readonly string[];
   readonly about: string;
+  /** Matches a text after `@` that selects no nodes. */
+  readonly modifier?: RegExp;
   /** @throws {ElectorateError} `invalidOption` */
   readonly read: (level: Level) => LoadGenerator;
 }
 
+const niceness = /^nice[-+.\d]*$/u;
+
 export const contentions: Readonly<Record<string, Kind>> = {
   burners: {
     forms: ['burners:4', 'burners:2x@nice5'],
+    modifier: niceness,
     about: 'busy-looping threads in the same process; 2x means two per CPU',
+    pauses: false,
+    isLimit: false,
+    perNode: { kind: 'burners', target: 'all', isDefault: false },
     read: (level) => {
-      if (level.target === null || /^nice[-+.\d]*$/u.test(level.target))
+      if (level.target === null || niceness.test(level.target))
         return burners('burners', burnInThreads, level);
       const [count, nodes] = [countOf(level), nodesOf(level, null)];
       const text = `burners:${count}${targetText(nodes)}`;
@@ -65,12 +74,19 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   processes: {
     forms: ['processes:2x'],
+    modifier: niceness,
     about: 'busy-looping processes; 2x means two per CPU',
+    pauses: false,
+    isLimit: false,
+    perNode: null,
     read: (level) => burners('processes', burnInProcesses, level),
   },
   realtime: {
     forms: ['realtime:400/1000'],
     about: 'real-time processes occupy every CPU for 400 ms of every 1000 ms',
+    pauses: true,
+    isLimit: false,
+    perNode: { kind: 'stop', target: 'current-leader', isDefault: false },
     read: (level) => {
       const cycle = dutyCycleOf(untargeted(level));
       const { forMs, everyMs, random } = cycle;
@@ -90,6 +106,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
   spawns: {
     forms: ['spawns:16'],
     about: '16 processes that spawn short-lived processes in a loop',
+    pauses: false,
+    isLimit: false,
+    perNode: null,
     read: (level) => {
       const count = countOf(untargeted(level));
       const load = cpuLoad({ kind: 'spawns', text: `spawns:${count}` }, () =>
@@ -102,6 +121,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
   starve: {
     forms: ['starve:4x@leader'],
     about: 'the thread of a node runs at the lowest priority and competes with busy processes',
+    pauses: false,
+    isLimit: false,
+    perNode: { kind: 'starve', target: 'all', isDefault: false },
     read: (level) => {
       const [count, nodes] = [countOf(level), nodesOf(level, null)];
       if (nodes === 'current-leader')
@@ -125,6 +147,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
     forms: ['hog:100/500@leader', 'hog:100/500@current-leader'],
     about:
       'the event loop of a node is blocked for 100 ms of every 500 ms; @leader stays on the first leader, @current-leader moves to each new one',
+    pauses: false,
+    isLimit: false,
+    perNode: { kind: 'hog', target: 'current-leader', isDefault: false },
     read: (level) => {
       const [cycle, nodes] = [dutyCycleOf(level), nodesOf(level, null)];
       return {
@@ -145,23 +170,36 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   quota: {
     forms: ['quota:50', 'quota:50/100', 'quota:50@pod'],
+    modifier: /^pod$/u,
     about:
       'a cgroup CPU quota of 50 % of one CPU per period (100 ms), as in a container; @pod sets it on the parent cgroup',
+    pauses: true,
+    isLimit: true,
+    perNode: { kind: 'quota', target: 'all', isDefault: false },
     read: (level) => quota({ ...level, amount: level.amount.replace(/^([\d.]+) ?%/u, '$1') }),
   },
   stop: {
     forms: ['stop:400/2000'],
     about: 'the process is suspended, as when a host pauses a virtual machine',
+    pauses: true,
+    isLimit: false,
+    perNode: { kind: 'stop', target: 'current-leader', isDefault: false },
     read: (level) => suspend('stop', level),
   },
   freeze: {
     forms: ['freeze:400/2000'],
     about: 'the cgroup of the process is frozen, as by `docker pause`',
+    pauses: true,
+    isLimit: false,
+    perNode: { kind: 'stop', target: 'current-leader', isDefault: false },
     read: (level) => suspend('freeze', level),
   },
   memory: {
     forms: ['memory:200', 'memory:200@leader'],
     about: 'nodes allocate 200 MB/s and retain some of it, which causes garbage collection',
+    pauses: false,
+    isLimit: false,
+    perNode: { kind: 'memory', target: 'current-leader', isDefault: true },
     read: (level) => {
       const megabytesPerSecond = amountOf(level, 'MB/s', maxMegabytesPerSecond);
       const nodes = nodesOf(level, 'all');
@@ -187,6 +225,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
   main: {
     forms: ['main:3000/5000'],
     about: 'the main thread is blocked for 3000 ms of every 5000 ms',
+    pauses: false,
+    isLimit: false,
+    perNode: null,
     read: (level) => {
       const cycle = dutyCycleOf(untargeted(level));
       let blockedMs = 0;
@@ -211,6 +252,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
   pool: {
     forms: ['pool:32'],
     about: '32 password hashes (async pbkdf2) are always queued in the thread pool of Node.js',
+    pauses: false,
+    isLimit: false,
+    perNode: null,
     read: (level) => {
       const count = countOf(untargeted(level));
       let load: PoolLoad | null = null;
@@ -227,6 +271,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
   flood: {
     forms: ['flood:1x'],
     about: 'each node sends each peer a full mailbox of messages ten times per second, beside proposals',
+    pauses: false,
+    isLimit: false,
+    perNode: null,
     read: (level) => {
       const { amount } = untargeted(level);
       const fill = amount.endsWith('x') ? numberOf(amount.slice(0, -1)) : Number.NaN;
@@ -253,6 +300,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
   disk: {
     forms: ['disk:20', 'disk:200/1000@leader'],
     about: 'each disk write takes 20 ms longer, or writes stall for 200 ms of every 1000 ms',
+    pauses: false,
+    isLimit: false,
+    perNode: { kind: 'disk', target: 'current-leader', isDefault: true },
     read: (level) => {
       const nodes = nodesOf(level, 'all');
       const common = { nodes, takes: 'disk' } as const;
@@ -280,6 +330,9 @@ export const contentions: Readonly<Record<string, Kind>> = {
     forms: ['flushes:4'],
     about:
       '4 other processes write and fsync files in the temporary folder, or in the data folder if one is given',
+    pauses: false,
+    isLimit: false,
+    perNode: null,
     read: (level) => {
       const count = countOf(untargeted(level));
       let others: Neighbours | null = null;
@@ -314,11 +367,7 @@ export function readContention(text: string, cores: number = availableParallelis
   if (written === 'none') return { text: written, generators: [] };
   if (written.includes(','))
     refuseOption('contention', written, 'to be one scenario without commas (`+` combines loads)');
-  const generators = written.split('+').map((part) => {
-    const word = part.trim();
-    const [, name = '', amount = '', target = null] = /^([^:]*):?([^@]*)(?:@(.*))?$/su.exec(word) ?? [];
-    const kind = name.toLowerCase();
-    const entry = Object.hasOwn(contentions, kind) ? contentions[kind] : undefined;
+  const generators = partsOf(written).map(({ entry, word, amount, target }) => {
     if (entry === undefined) {
       const forms = Object.values(contentions).flatMap((each) => each.forms);
       return refuseOption('contention', word, `to be \`none\` or like ${forms.join(', ')}`);
@@ -342,6 +391,28 @@ export function readContention(text: string, cores: number = availableParallelis
     );
   }
   return { text: written, generators };
+}
+
+/**
+ * Returns what each load of a contention declares, in the order of its generators. It validates nothing, because the
+ * text may come from a result of another machine or release.
+ */
+export function declaredLoads(text: string): DeclaredLoad[] {
+  if (text.trim() === 'none') return [];
+  const unknown: Traits = { pauses: false, isLimit: false, perNode: null };
+  return partsOf(text).map(({ kind, entry, target, ...level }) =>
+    declareLoad(kind, entry ?? unknown, level, entry?.modifier?.test(target ?? '') ? null : target),
+  );
+}
+
+function partsOf(text: string): (Omit<Level, 'cores'> & { kind: string; entry: Kind | undefined })[] {
+  return text.split('+').map((part) => {
+    const word = part.trim();
+    const [, name = '', amount = '', target = null] = /^([^:]*):?([^@]*)(?:@(.*))?$/su.exec(word) ?? [];
+    const kind = name.toLowerCase();
+    const entry = Object.hasOwn(contentions, kind) ? contentions[kind] : undefined;
+    return { kind, entry, word, amount, target };
+  });
 }
 
 /** Whether a load acts on the processes of single nodes, so that each node needs its own. */

@@ -83,11 +83,15 @@ export function nodesOf(level: Level, otherwise: NodeChoice | null): NodeChoice 
       refuse(level, 'to name a target: @leader, @current-leader, @follower, @all or nodes like @n1:n2')
     );
   }
-  if (target === 'leader' || target === 'current-leader' || target === 'follower' || target === 'all')
-    return target;
+  if (isNamedChoice(target)) return target;
   const ids = target.split(':');
   if (ids.every(isNodeId) && new Set(ids).size === ids.length) return ids;
   return refuse(level, 'to name @leader, @current-leader, @follower, @all or distinct nodes like @n1:n2');
+}
+
+/** Whether a target is one of the words that select nodes, and not a list of node ids. */
+export function isNamedChoice(target: string): target is Extract<NodeChoice, string> {
+  return target === 'leader' || target === 'current-leader' || target === 'follower' || target === 'all';
 }
 
 export function nodesText(nodes: NodeChoice): string {

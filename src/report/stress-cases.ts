@@ -1,7 +1,8 @@
 /** Judges the cases of a stress test: whether the cluster held, broke, or was not put to the test. */
 import type { Election } from '../lab/result/election.js';
 import type { CellResult } from '../lab/result/result.js';
-import { testsContention, type Run } from '../lab/result/run.js';
+import { testsContention } from '../lab/result/loads.js';
+import type { Run } from '../lab/result/run.js';
 import { outcomeWords } from './words.js';
 
 /** One benchmark case with its completed runs. */

@@ -2,7 +2,7 @@
 import type { Cell } from '../result/cell.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult } from '../result/result.js';
-import { testsContention } from '../result/run.js';
+import { testsContention } from '../result/loads.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {

@@ -12,7 +12,7 @@ import { blameCauses, phaseNames, toMicrosecond, type Election, type Timeline } 
 import { faultNames } from '../faults/names.js';
 import { readLines } from './long-result.js';
 import type { Cell } from './cell.js';
-import type { Run } from './run.js';
+import type { Run, RunLoad } from './run.js';
 import type { Calls, CellResult, Costs, Result } from './result.js';
 import {
   boolean,
@@ -272,16 +272,32 @@ const summary = partly<object>(
   sameFor(['splitVotes', 'falseElections', 'byHost', 'saved'], maybe(count)),
 ) as Shape<never>;
 
+const cpuQuota = maybe(orNull(object({ cpus: number, throttled: number })));
+
 const machine = partly<{ readonly [K in keyof Result['machine']]: unknown }>({
   memoryBytes: maybe(number),
   busy: maybe(numberOrNull),
   timerResolutionMs: maybe(number),
   fileSystem: maybe(object({ type: string, inMemory: boolean })),
-  cpuQuota: maybe(orNull(object({ cpus: number, throttled: number }))),
+  cpuQuota,
   memoryLimitBytes: maybe(numberOrNull),
   niceness: maybe(number),
   stolen: maybe(number),
 }) as Shape<Result['machine']>;
+
+const load: Shape<RunLoad> = object<RunLoad>({
+  text: string,
+  kind: string,
+  pauses: orNull(oneOf({ together: 0, singly: 0 })),
+  isLimit: boolean,
+  selector: orNull(string),
+  followsLeader: boolean,
+  perNodeForm: string,
+  exerted: boolean,
+  nodes: listOf(string),
+  ledMs: numberOrNull,
+  othersLedMs: numberOrNull,
+});
 
 const run: Shape<Run> = partly<Run>({
   run: number,
@@ -289,6 +305,8 @@ const run: Shape<Run> = partly<Run>({
     object<NonNullable<Run['missing']>>({ type: oneOf(['skipped', 'failed']), reason: string }),
   ),
   durationMs: number,
+  loads: maybe(listOf(load)),
+  commandQuota: cpuQuota,
   withoutLeaderMs: number,
   handovers: maybe(number),
   nearMisses: number,

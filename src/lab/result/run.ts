@@ -1,4 +1,5 @@
 /** The record of one run under contention. */
+import type { DeclaredLoad } from '../../contention/declared-load.js';
 import type { Summary } from './statistics.js';
 
 /** One run under contention. Each run has its own cluster in its own process. */
@@ -16,6 +17,13 @@ export interface Run {
   readonly exerted: boolean;
   /** A description of the measurements on which `exerted` is based. */
   readonly evidence: string;
+  /** What each part of the contention did. Absent if it was not measured, and in results of earlier releases. */
+  readonly loads?: readonly RunLoad[] | undefined;
+  /**
+   * The CPU quota around the whole command, as from `docker run --cpus`: its number of CPUs, and the fraction of its
+   * periods in which it throttled this run. Null without a quota. Absent in results of earlier releases.
+   */
+  readonly commandQuota?: { readonly cpus: number; readonly throttled: number } | null | undefined;
   /** When the contention ended, in ms since the run began. Later elections measure recovery. */
   readonly relievedMs: number;
   /**
@@ -130,10 +138,14 @@ export interface RunSeries {
   readonly leader: readonly (string | null)[];
 }
 
-/**
- * Whether a run tested its contention. A CPU quota on its own is a limit and not a load: a cluster that needs less CPU
- * is never throttled, and has still run under it.
- */
-export function testsContention(contention: string | null, { missing, exerted }: Run): boolean {
-  return missing === null && (exerted || /^(?:none|quota:[^+]*)$/u.test(contention ?? 'none'));
+/** One part of a contention, and what it did in one run. */
+export interface RunLoad extends DeclaredLoad {
+  /** Whether this load measurably took effect. */
+  readonly exerted: boolean;
+  /** The nodes that had the load at any time. A load without a selector hits all of them. Empty if unknown. */
+  readonly nodes: readonly string[];
+  /** How long a node with this load led, in ms. Null if unknown. */
+  readonly ledMs: number | null;
+  /** How long a node without this load led, in ms. Null if unknown. */
+  readonly othersLedMs: number | null;
 }

@@ -7,7 +7,7 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import { Cluster } from '../../cluster/cluster.js';
 import type { NodeProcesses } from '../../contention/containers/node-containers.js';
 import { followProcesses } from '../../contention/containers/follow-processes.js';
-import { needsProcesses, readContention } from '../../contention/contentions.js';
+import { declaredLoads, needsProcesses, readContention } from '../../contention/contentions.js';
 import { startContention } from '../../contention/start-contention.js';
 import type { Evidence, NodePause } from '../../contention/pressure.js';
 import { PressureWatch } from '../../contention/watch-pressure.js';
@@ -16,11 +16,12 @@ import { Clients } from '../faults/clients.js';
 import { toMicrosecond, type Election } from '../result/election.js';
 import { defaultFault } from '../faults/faults.js';
 import { findElections, withTimeline, type InjectedLeaderFault } from '../analysis/find-elections.js';
-import { withoutLeaderMs } from '../analysis/leaderless.js';
+import { leadershipsOf, withoutLeaderMs } from '../analysis/leaderless.js';
 import { minOutageMs, outagesOf, waitsOf } from '../analysis/outages.js';
 import { abortOnStoreFailure, pauseUnless } from '../faults/waiting.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
+import { reachOf } from '../result/loads.js';
 import type { Run } from '../result/run.js';
 import type { Costs } from '../result/result.js';
 import { RunWatch } from './run-watch.js';
@@ -145,6 +146,10 @@ export async function runUnderContention(
   const { long: gaps, ...gapFigures } = heartbeatGapsOf(during, counted.heartbeats, injected);
   const stalls = counted.stalls.filter((stall) => !isInjected(stall, injected));
   const writes = { dueMs: clients?.dueMs ?? [], ackedMs: acknowledged?.map(({ ackedMs }) => ackedMs) ?? [] };
+  const periods = leadershipsOf(during).map((span) => ({
+    leader: span.leader,
+    ms: span.untilMs - span.fromMs,
+  }));
   const charted = { ...during, slices: withThrottledNodes(during.slices, outside.pauses) };
   return {
     found: withTimelines(found.filter(({ isHandover }) => !isHandover)),
@@ -159,6 +164,11 @@ export async function runUnderContention(
           : shown
               .map((part) => `${part.text}${part.exerted ? '' : ' had no effect'}: ${part.evidence}`)
               .join('; '),
+      loads: declaredLoads(contention.text).map((load, at) => ({
+        ...load,
+        exerted: shown.some((each) => each.exerted && each.text === contention.generators[at]?.text),
+        ...reachOf(load, { ids: cluster.nodeIds, first: leader, periods }),
+      })),
       relievedMs: toMicrosecond(relievedMs - fromMs),
       withoutLeaderMs: toMicrosecond(withoutLeaderMs(during)),
       handovers: found.filter(({ isHandover, analysis }) => isHandover && analysis.loss.atMs <= untilMs)

@@ -21,6 +21,7 @@ import { invariant } from '../../raft/invariant.js';
 import type { ContendedReport, ContendedTask } from './contended-run.js';
 import type { Task } from './cell-log.js';
 import type { Cell } from '../result/cell.js';
+import { watchWithheldCpu } from '../result/machine.js';
 import type { Run } from '../result/run.js';
 import type { FromRun, ToRun } from './run-process.js';
 import { electionLimitMs } from '../faults/waiting.js';
@@ -168,19 +169,27 @@ class RunProcess {
       this.#send({ type: 'interrupt' });
     });
     const messages = on(this.#child, 'message', { signal: ended.signal, close: ['close'] });
+    // This process reads the command's quota, because a load may have moved the child into another cgroup.
+    let withheld: ReturnType<typeof watchWithheldCpu> | undefined;
+    let commandQuota: Run['commandQuota'];
     try {
       await this.#containers.prepare(cluster.voters.length + cluster.learners.length);
       this.#send({ type: 'run', task });
       for await (const [message] of messages as AsyncIterable<[FromRun]>) {
         // Node.js may use the channel too, so a message of no known type is ignored.
-        if (message.type === 'analysed') return message.report;
+        if (message.type === 'analysed')
+          return { ...message.report, run: { ...message.report.run, commandQuota } };
         if (message.type === 'failed') throw failed(message.reason);
         if (message.type === 'located') await this.#containers.update(message.processes);
         else if (message.type === 'settled') {
+          withheld = watchWithheldCpu();
           for (const { text, held } of this.#outside) held.begin(seedOf(task.seed, text));
           this.#send({ type: 'exerted' });
         } else if (message.type === 'began') this.hasBegun = !signal.aborted;
-        else if (message.type === 'measured') this.#send(await this.#relieve());
+        else if (message.type === 'measured') {
+          commandQuota = withheld?.().cpuQuota;
+          this.#send(await this.#relieve());
+        }
       }
     } catch (error) {
       ended.signal.throwIfAborted();
