@@ -29,6 +29,7 @@ const slow = new Set([
  */
 const alone = new Set([
   'busy-false-elections.js',
+  'client-cross-check.js',
   'overload.js',
   'peers.js',
   'replicas.js',

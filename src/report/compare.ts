@@ -56,7 +56,7 @@ const verdictWords: Partial<Record<ComparedFigure['figure'], readonly [worse: st
   unanswered: ['more likely to serve no client', 'less likely to serve no client'],
   refused: ['more likely to refuse a request', 'less likely to refuse a request'],
   ...sameWords(['writesPerSecond', 'readsPerSecond'], 'lower in throughput', 'higher in throughput'),
-  ...sameWords(['writeP50', 'writeP99'], 'slower to write', 'faster to write'),
+  ...sameWords(['writeP50', 'writeP99', 'writeMax'], 'slower to write', 'faster to write'),
   ...sameWords(['readP50', 'readP99'], 'slower to read', 'faster to read'),
   ...sameWords(
     ['outage', 'longestGap', 'unserved', 'longestWait'],
@@ -240,6 +240,7 @@ const figureWords: Readonly<Record<ComparedFigure['figure'], string>> = {
   writesPerSecond: 'throughput, writes/s',
   writeP50: 'write latency p50, ms',
   writeP99: 'write latency p99, ms',
+  writeMax: 'write latency max, ms',
   longestGap: 'longest write outage, ms',
   readsPerSecond: 'throughput, reads/s',
   readP50: 'read latency p50, ms',

@@ -82,7 +82,7 @@ const columns = {
   ],
   'stress.json': [
     'case,contention,run,status,exerted,measuredMs,falseElections,falseElectionsPerMinute,saved,nearMisses,withoutLeaderMs,longestWaitMs,outageMs,longestGapShare,longestStallMs,faults,unelected,electedP50Ms,violations,reason',
-    'handovers',
+    'handovers,writeP50Ms,writeP99Ms,writeMaxMs,writesSent,writesAcknowledged',
   ],
 };
 

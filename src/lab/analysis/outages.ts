@@ -1,15 +1,7 @@
-/**
- * Computes client-visible outages from when writes were due and when they were acknowledged. No side effects.
- */
+/** Computes client-visible outages from when writes were due and when they were acknowledged. It does no I/O. */
 import { toMicrosecond } from '../result/election.js';
+import { LongestSpans } from './longest-spans.js';
 import type { Span } from './spans.js';
-
-/** The times of client writes, unordered, in ms on one clock. */
-interface Writes {
-  /** When each write was due, whether or not it was acknowledged. */
-  readonly dueMs: readonly number[];
-  readonly ackedMs: readonly number[];
-}
 
 /** The periods in which writes were due and none was acknowledged. */
 interface Outages {
@@ -18,6 +10,8 @@ interface Outages {
   readonly longestOutageMs: number;
   /** The longest period, even if it was too short to count as an outage. */
   readonly longestWaitMs: number;
+  /** The longest wait of each part of the run. */
+  readonly waits: readonly Span[];
 }
 
 /**
@@ -26,36 +20,48 @@ interface Outages {
  */
 export const minOutageMs = 150;
 
-/** Sums up the waits. One counts as an outage if it is longer than `leastMs`. */
-export function outagesOf(writes: Writes, during: Span, leastMs: number): Outages {
-  const waitsMs = waitsOf(writes, during).map(({ fromMs, untilMs }) => untilMs - fromMs);
-  const outagesMs = waitsMs.filter((ms) => ms > leastMs);
-  const longestWaitMs = toMicrosecond(waitsMs.reduce((longest, ms) => Math.max(longest, ms), 0));
-  return {
-    outages: outagesMs.length,
-    outageMs: toMicrosecond(outagesMs.reduce((sum, ms) => sum + ms, 0)),
-    longestOutageMs: outagesMs.length === 0 ? 0 : longestWaitMs,
-    longestWaitMs,
-  };
-}
-
 /**
  * A wait starts with the first write that is due after an acknowledgement, and ends with the next
  * acknowledgement of any write or with the measurement. Idle time is therefore not a wait, and one slow or
  * lost write does not prolong it while others succeed.
  */
-export function waitsOf({ dueMs, ackedMs }: Writes, during: Span): Span[] {
-  const due = inOrder(dueMs, during);
-  const waits: Span[] = [];
-  let pending = 0;
-  for (const untilMs of [...inOrder(ackedMs, during), during.untilMs]) {
-    const fromMs = due[pending] ?? untilMs;
-    if (fromMs < untilMs) waits.push({ fromMs, untilMs });
-    while ((due[pending] ?? Number.POSITIVE_INFINITY) < untilMs) pending += 1;
-  }
-  return waits;
-}
+export class Waits {
+  readonly #nextDueMs: (atMs: number) => number;
+  readonly #longest = new LongestSpans();
+  #outages = 0;
+  #outageMs = 0;
+  /** When the current wait began, or the next one will. */
+  #fromMs: number;
 
-function inOrder(moments: readonly number[], during: Span): number[] {
-  return moments.filter((atMs) => atMs >= during.fromMs && atMs <= during.untilMs).toSorted((a, b) => a - b);
+  /** @param nextDueMs Returns when the first write at or after a time is due, whether or not it is sent by then. */
+  constructor(firstDueMs: number, nextDueMs: (atMs: number) => number) {
+    this.#fromMs = firstDueMs;
+    this.#nextDueMs = nextDueMs;
+  }
+
+  /** Records an acknowledgement. The times must not decrease. */
+  acknowledge(atMs: number): void {
+    const waitMs = atMs - this.#fromMs;
+    if (waitMs <= 0) return;
+    this.#longest.add({ fromMs: this.#fromMs, untilMs: atMs });
+    if (waitMs > minOutageMs) {
+      this.#outages += 1;
+      this.#outageMs += waitMs;
+    }
+    this.#fromMs = this.#nextDueMs(atMs);
+  }
+
+  /** Ends the current wait as an acknowledgement would, and sums up all waits. */
+  end(atMs: number): Outages {
+    this.acknowledge(atMs);
+    const waits = this.#longest.spans;
+    const longestWaitMs = toMicrosecond(Math.max(0, ...waits.map(({ fromMs, untilMs }) => untilMs - fromMs)));
+    return {
+      outages: this.#outages,
+      outageMs: toMicrosecond(this.#outageMs),
+      longestOutageMs: this.#outages === 0 ? 0 : longestWaitMs,
+      longestWaitMs,
+      waits,
+    };
+  }
 }

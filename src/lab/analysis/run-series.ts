@@ -1,5 +1,4 @@
 /** Condenses the recording of a run into a few short time series, whatever its length. No side effects. */
-import type { Acknowledged } from '../faults/clients.js';
 import type { RunSeries } from '../result/run.js';
 import type { LongGap } from '../blame/heartbeat-gaps.js';
 import { leadershipsOf } from './leaderless.js';
@@ -9,13 +8,16 @@ import type { Slice, WatchedRun } from './watched-run.js';
 /** A period in which one node was stalled or writing. */
 export interface NodeSpan extends Span {
   readonly node: string;
+  /** For how much of the period, if not for all of it. */
+  readonly share?: number;
 }
 
 interface Observed {
   readonly stalls: readonly NodeSpan[];
   readonly writes: readonly NodeSpan[];
   readonly gaps: readonly LongGap[];
-  readonly acknowledged: readonly Acknowledged[];
+  /** Client writes, from when they were due until they were acknowledged. */
+  readonly acknowledged: readonly Span[];
   /** The periods in which writes were due and none was acknowledged. */
   readonly waits: readonly Span[];
 }
@@ -71,7 +73,7 @@ export function seriesOf(
     sharedGapMs: gapsBy('sharedGapMs'),
     timedOutMs: steps.max(gaps.filter(({ timedOut }) => timedOut).map(({ atMs, gapMs }) => [atMs, gapMs])),
     clientMs: steps.max([
-      ...acknowledged.map(({ sentMs, ackedMs }) => [ackedMs, ackedMs - sentMs] as const),
+      ...acknowledged.map(({ fromMs, untilMs }) => [untilMs, untilMs - fromMs] as const),
       ...waits.flatMap((wait) =>
         steps
           .split(wait)

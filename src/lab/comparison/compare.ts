@@ -35,7 +35,8 @@ export interface ComparedFigure extends Difference {
    * - Throughput runs: `longestGap` is the longest write outage, `refused` the percentage of refused requests, and
    * `newTerms` is per run.
    * - Contention runs: `needless` (false elections), `nearMisses`, `leaderless` (ms) and `unserved` (client outage, ms)
-   * are per minute. `longestWait` is the longest client wait of a run.
+   * are per minute. `longestWait` is the longest client wait of a run. `writeP50`, `writeP99` and `writeMax` are the
+   * write latency of a run, and are compared only if both results have it.
    */
   readonly figure: Figure;
   /** The statistic that is compared. `p99` needs 300 samples per side. */
@@ -412,7 +413,7 @@ const deciding: ReadonlySet<Figure> = new Set([
   ...(['elected', 'committed', 'outage', 'recovered', 'unelected', 'unanswered', 'falseElections'] as const),
   ...rates,
   ...(['writeP50', 'writeP99', 'readP50', 'readP99', 'longestGap', 'refused', 'newTerms'] as const),
-  ...(['needless', 'leaderless', 'unserved', 'longestWait'] as const),
+  ...(['needless', 'leaderless', 'unserved', 'longestWait', 'writeMax'] as const),
 ]);
 
 function judge(

@@ -33,6 +33,7 @@ export type Figure =
   | 'writesPerSecond'
   | 'writeP50'
   | 'writeP99'
+  | 'writeMax'
   | 'longestGap'
   | 'readsPerSecond'
   | 'readP50'
@@ -199,6 +200,9 @@ function contentionSamples({ runs, elections }: CellResult): Map<Figure, Samples
     ['leaderless', leaderless],
     ['unserved', of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes))],
     ['longestWait', of(({ clients }) => clients?.longestWaitMs)],
+    ['writeP50', of(({ clients }) => clients?.latency?.p50Ms)],
+    ['writeP99', of(({ clients }) => clients?.latency?.p99Ms)],
+    ['writeMax', of(({ clients }) => clients?.latency?.maxMs)],
   ]);
 }
 

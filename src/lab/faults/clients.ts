@@ -1,5 +1,5 @@
 /**
- * Open-loop clients: each writes at a fixed interval, without waiting for earlier writes. They measure the
+ * The clients of `bench`: each writes at a fixed interval, without waiting for earlier writes. They measure the
  * outage that an election causes.
  */
 import { EventEmitter } from 'node:events';
@@ -40,7 +40,6 @@ export class Clients implements Disposable {
   readonly #ended = new AbortController();
   readonly #acknowledged: Acknowledged[] = [];
   readonly #timers: Cancel[] = [];
-  readonly #dueMs: number[] = [];
   readonly #replies = new EventEmitter();
 
   /**
@@ -53,34 +52,13 @@ export class Clients implements Disposable {
     for (let client = 0; client < count; client += 1) {
       const guess = new LeaderGuess(voters, leader, electionTimeoutMs);
       const afterMs = (client * intervalMs) / count;
-      let dueMs = sharedNowMs() + afterMs;
-      const tick = (): void => {
-        const nowMs = sharedNowMs();
-        // If this thread stalled, the write is late. Record when it was due, because a real client would have
-        // been waiting since then.
-        this.#dueMs.push(Math.min(dueMs, nowMs));
-        dueMs = nowMs + intervalMs;
-        void this.#write(guess);
-      };
+      const tick = (): void => void this.#write(guess);
       const begin = (): void => {
         tick();
         this.#timers.push(heldInterval(intervalMs, tick));
       };
       this.#timers.push(heldTimeout(afterMs, begin));
     }
-  }
-
-  /**
-   * When each write so far was due, on the shared clock. That is before it was sent if this thread was late.
-   * The array keeps growing.
-   */
-  get dueMs(): readonly number[] {
-    return this.#dueMs;
-  }
-
-  /** The writes acknowledged so far. The array keeps growing. */
-  get acknowledged(): readonly Acknowledged[] {
-    return this.#acknowledged;
   }
 
   /**

@@ -42,7 +42,7 @@ export interface Run {
   readonly violations: number;
   /** Availability as seen by open-loop clients. Null without clients. */
   readonly clients: {
-    /** The number of writes sent. A write that was retried counts once. */
+    /** The number of writes that were due. A write that was retried counts once. */
     readonly sent: number;
     /** The number of writes acknowledged as committed, even if the state machine then rejected the command. */
     readonly acknowledged: number;
@@ -61,8 +61,8 @@ export interface Run {
      */
     readonly longestWaitMs?: number | undefined;
     /**
-     * The latency of all writes, from when each was due until it was acknowledged. A failed write counts as at least
-     * `method.deadlineMs`. Absent if no write was due, and in results of earlier releases.
+     * The latency of all writes, from when each was due until it was acknowledged. A failed write counts as the slowest
+     * write, and as at least `method.deadlineMs`. Absent if no write was due, and in results of earlier releases.
      */
     readonly latency?:
       | {

@@ -2,8 +2,10 @@
  * One contention run, inside its child process: starts a cluster, applies the contention and analyses what
  * happened.
  */
+import { once } from 'node:events';
 import { cpus } from 'node:os';
-import { sharedNowMs } from '../../base/time/clock.js';
+import { nodeEventLoop, sharedNowMs } from '../../base/time/clock.js';
+import { realSleep } from '../../base/time/real-timers.js';
 import { Cluster } from '../../cluster/cluster.js';
 import type { NodeProcesses } from '../../contention/containers/node-containers.js';
 import { followProcesses } from '../../contention/containers/follow-processes.js';
@@ -12,12 +14,12 @@ import { startContention } from '../../contention/start-contention.js';
 import type { Evidence, NodePause } from '../../contention/pressure.js';
 import { PressureWatch } from '../../contention/watch-pressure.js';
 import type { NodeId } from '../../raft/brands.js';
-import { Clients } from '../faults/clients.js';
+import { ClusterWriter } from '../client/cluster-writer.js';
+import { ScheduledClient } from '../client/scheduled-client.js';
 import { toMicrosecond, type Election } from '../result/election.js';
 import { defaultFault } from '../faults/faults.js';
 import { findElections, withTimeline, type InjectedLeaderFault } from '../analysis/find-elections.js';
 import { leadershipsOf, withoutLeaderMs } from '../analysis/leaderless.js';
-import { minOutageMs, outagesOf, waitsOf } from '../analysis/outages.js';
 import { abortOnStoreFailure, pauseUnless } from '../faults/waiting.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
@@ -72,6 +74,8 @@ const maxTimelines = 20;
 const maxStalls = 1_000;
 /** An injected hang begins at most this long after the time at which it is recorded. */
 const hangDelayMs = 100;
+/** After Ctrl-C, the load stays on for the open writes only this long, so that the command ends soon. */
+const interruptGraceMs = 500;
 
 /**
  * Performs one run. The measurement starts once the cluster is stable and before the contention starts, so
@@ -94,13 +98,15 @@ export async function runUnderContention(
     onEvent: (event) => recorder.see(event),
   });
   abortOnStoreFailure(cluster, broken);
+  const writer = new ClusterWriter(cluster, sharedNowMs);
+  if (cell.clients !== null) await writer.openSession(signal);
   const { leader } = await settle(cluster, signal);
   await using threads = await watchThreads(cluster);
   const watch = await RunWatch.begin(cluster);
   const fromMs = sharedNowMs();
   // Start the clients before the contention. Starting CPU burners takes seconds, which would otherwise have
   // no writes.
-  using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader);
+  using client = cell.clients && new ScheduledClient(writer.write, cell.clients, nodeEventLoop);
   const contention = readContention(cell.contention ?? 'none', cores);
   const followed = needsProcesses(contention) ? await followProcesses(cluster, leader, parent.locate) : null;
   await parent.exert();
@@ -110,16 +116,18 @@ export async function runUnderContention(
   const injected = fault === null ? [] : await injectLeaderFaults(cluster, fault, schedule);
   if (fault === null) await pauseUnless(interrupted, schedule.forMs, signal);
 
+  const untilMs = sharedNowMs();
+  // The open writes finish under the load, or they would look too fast. They also finish before the samples arrive,
+  // which blocks this thread after a long run.
+  const draining = client?.end();
+  await Promise.race([draining, graceAfter(interrupted)]);
   const { samples, ...system } = await threads.end();
-  // End the measurement at the last sample. This thread may have been starved since then, and that time was
-  // not monitored.
-  const untilMs = samples.at(-1)?.atMs ?? sharedNowMs();
   watch.stop();
-  clients?.[Symbol.dispose]();
   await exerted.end();
   await followed?.end();
   const outside = await parent.relieve();
   const counted = await watch.end();
+  const served = await draining;
   const relievedMs = sharedNowMs();
   const recovers = cell.recovery && !interrupted.aborted;
   const recovered = recovers
@@ -137,15 +145,14 @@ export async function runUnderContention(
     cores: cpus().length || 1,
     taken: new Set(contention.generators.map(({ takes }) => takes)),
   };
-  const acknowledged = clients?.acknowledged ?? null;
+  const acknowledged = client && writer.firstWrites;
   const found = findElections(seen, [...injected, ...recovered], { run: number, acknowledged })
     // Drop elections that began while the contention was ending. They belong neither to the contention nor to
     // the recovery.
     .filter(({ analysis: { loss } }) => loss.atMs <= untilMs || loss.atMs >= relievedMs);
   const during = { ...seen, measured: { fromMs, untilMs } };
   const { long: gaps, ...gapFigures } = heartbeatGapsOf(during, counted.heartbeats, injected);
-  const stalls = counted.stalls.filter((stall) => !isInjected(stall, injected));
-  const writes = { dueMs: clients?.dueMs ?? [], ackedMs: acknowledged?.map(({ ackedMs }) => ackedMs) ?? [] };
+  const stalls = counted.stalls.filter((stall) => stall.fromMs < untilMs && !isInjected(stall, injected));
   const periods = leadershipsOf(during).map((span) => ({
     leader: span.leader,
     ms: span.untilMs - span.fromMs,
@@ -174,11 +181,7 @@ export async function runUnderContention(
       handovers: found.filter(({ isHandover, analysis }) => isHandover && analysis.loss.atMs <= untilMs)
         .length,
       violations: counted.violations + sharedTerms(during),
-      clients: clients && {
-        sent: clients.dueMs.length,
-        acknowledged: clients.acknowledged.length,
-        ...outagesOf(writes, during.measured, minOutageMs),
-      },
+      clients: served?.figures ?? null,
       ...gapFigures,
       timeouts: timeoutsOf(during),
       ...stallFigures(stalls),
@@ -186,11 +189,16 @@ export async function runUnderContention(
         stalls,
         writes: counted.writes,
         gaps,
-        acknowledged: acknowledged ?? [],
-        waits: waitsOf(writes, during.measured),
+        acknowledged: served?.acknowledged ?? [],
+        waits: served?.waits ?? [],
       }),
     },
   };
+}
+
+async function graceAfter(interrupted: AbortSignal): Promise<void> {
+  if (!interrupted.aborted) await once(interrupted, 'abort');
+  await realSleep(interruptGraceMs);
 }
 
 /** Whether the stall is a hang that was injected as a fault, and so no effect of the contention. */

@@ -6,6 +6,7 @@ import type { ClusterEvent } from '../../supervision/events.js';
 import type { Pressure } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Heartbeats } from '../blame/heartbeat-gaps.js';
+import { BusyTime } from '../analysis/busy-time.js';
 import type { NodeSpan } from '../analysis/run-series.js';
 import type { Run } from '../result/run.js';
 
@@ -17,6 +18,7 @@ const lastPollTimeoutMs = 2_000;
 interface NodeCounts {
   blockedMs: number;
   allocatedMb: number;
+  readonly writing: BusyTime;
   /** The number of dropped messages, by incarnation of the node. */
   readonly dropped: Map<number, number>;
 }
@@ -42,7 +44,6 @@ export class RunWatch {
   readonly #onTime: Heartbeats['onTime'][number][] = [];
   readonly #late: LateHeartbeat[] = [];
   readonly #nearMisses: Heartbeats['nearMisses'][number][] = [];
-  readonly #writes: NodeSpan[] = [];
   readonly #writesMs: number[] = [];
   readonly #stalls: NodeSpan[] = [];
   #fullest = 0;
@@ -51,7 +52,10 @@ export class RunWatch {
   private constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#tallies = new Map(
-      cluster.nodeIds.map((id) => [id, { blockedMs: 0, allocatedMb: 0, dropped: new Map() }]),
+      cluster.nodeIds.map((id) => [
+        id,
+        { blockedMs: 0, allocatedMb: 0, writing: new BusyTime(), dropped: new Map() },
+      ]),
     );
     this.#unsubscribe = cluster.subscribe((event) => this.#see(event));
     this.#timer = setInterval(() => this.#pollAll(), pollMs);
@@ -84,7 +88,9 @@ export class RunWatch {
     return {
       violations: this.#violations,
       stalls: this.#stalls,
-      writes: this.#writes,
+      writes: [...this.#tallies].flatMap(([node, { writing }]) =>
+        writing.slots.map((slot) => ({ ...slot, node })),
+      ),
       burdened: [...this.#tallies].map(([node, { blockedMs, allocatedMb }]) => ({
         node,
         blockedMs,
@@ -102,7 +108,7 @@ export class RunWatch {
         this.#stalls.push(spanOf(event));
         return;
       case 'written':
-        this.#writes.push(spanOf(event));
+        this.#tallies.get(event.node)?.writing.add(spanOf(event));
         this.#writesMs.push(event.durationMs);
         return;
       case 'heartbeatNearMiss':

@@ -118,6 +118,11 @@ function contentionRows({ cell, runs, elections }: CellResult, from: number): Ro
         : Object.fromEntries(Object.keys(figures).map((name) => [name, null]))),
       reason: run.missing?.reason,
       handovers: run.missing === null ? run.handovers : null,
+      writeP50Ms: run.clients?.latency?.p50Ms,
+      writeP99Ms: run.clients?.latency?.p99Ms,
+      writeMaxMs: run.clients?.latency?.maxMs,
+      writesSent: run.clients?.sent,
+      writesAcknowledged: run.clients?.acknowledged,
     };
   });
 }

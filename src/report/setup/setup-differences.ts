@@ -64,8 +64,21 @@ function originOf({ experiment, version, complete }: Result): Facts {
 }
 
 /** No release before 0.4.0 reused threads, and that one did so without recording it. */
-function methodOf({ version }: Result, { reusedThreads }: CellResult): Facts {
-  return { 'thread reuse': reusedThreads ?? (/^0\.[1-3]\./u.test(version) ? false : undefined) };
+function methodOf({ version }: Result, { reusedThreads, runs }: CellResult): Facts {
+  return {
+    'thread reuse': reusedThreads ?? (/^0\.[1-3]\./u.test(version) ? false : undefined),
+    'client method': clientMethodOf(runs),
+  };
+}
+
+/** Releases up to 0.5.0 recorded no method. */
+function clientMethodOf(runs: CellResult['runs']): string | undefined {
+  const [clients] = runs.flatMap((run) => run.clients ?? []);
+  if (clients === undefined) return undefined;
+  const { method } = clients;
+  return method === undefined
+    ? 'one try per write'
+    : `${method.name}, ${method.deadlineMs / 1000} s deadline`;
 }
 
 function machineOf({ machine }: Result): Facts {

@@ -1,56 +1,57 @@
 import test from 'ava';
 import type { PressureSample } from '../../../src/contention/pressure.js';
-import { outagesOf } from '../../../src/lab/analysis/outages.js';
+import { Waits } from '../../../src/lab/analysis/outages.js';
 import { slicesOf, suspensionsOf } from '../../../src/lab/blame/slices.js';
 import { commonOf, lengthOf, unionOf, without, type Span } from '../../../src/lab/analysis/spans.js';
 import { partitionPoint } from '../../../src/lab/analysis/watched-run.js';
 
-const during = { fromMs: 1000, untilMs: 2000 };
 const none = { outages: 0, outageMs: 0, longestOutageMs: 0 };
 
 /** Returns `count` timestamps, 20 ms apart. */
 const beats = (fromMs: number, count = 50): number[] =>
   Array.from({ length: count }, (_, at) => fromMs + 20 * at);
 
+/** Returns the outages of a measurement that ends at 2000 ms. */
+function outagesOf({ dueMs, ackedMs }: Record<'dueMs' | 'ackedMs', number[]>): ReturnType<Waits['end']> {
+  const nextDueMs = (atMs: number): number => Math.min(...dueMs.filter((ms) => ms >= atMs));
+  const waits = new Waits(nextDueMs(0), nextDueMs);
+  for (const atMs of ackedMs.toSorted((a, b) => a - b)) waits.acknowledge(atMs);
+  return waits.end(2000);
+}
+
 test('writes acknowledged within the timeout are no outage, however rare they are', (t) => {
   const dueMs = [...beats(1000), ...beats(1001)];
-  t.like(outagesOf({ dueMs, ackedMs: dueMs.map((atMs) => atMs + 4) }, during, 15), none);
-  t.like(outagesOf({ dueMs: [1100], ackedMs: [1104] }, during, 15), none);
-  t.like(outagesOf({ dueMs: [], ackedMs: [] }, during, 15), none);
+  t.like(outagesOf({ dueMs, ackedMs: dueMs.map((atMs) => atMs + 4) }), none);
+  t.like(outagesOf({ dueMs: [1100], ackedMs: [1104] }), none);
+  t.like(outagesOf({ dueMs: [], ackedMs: [] }), none);
   // One write is lost and one is slow, while the others are acknowledged.
   const ackedMs = beats(1000)
     .filter((atMs) => atMs !== 1200)
     .map((atMs) => atMs + (atMs === 1400 ? 300 : 4));
-  t.like(outagesOf({ dueMs: beats(1000), ackedMs }, during, 100), none);
+  t.like(outagesOf({ dueMs: beats(1000), ackedMs }), none);
 });
 
 test('an outage lasts from the first unacknowledged write to the next acknowledgement or the end', (t) => {
   const dueMs = beats(1000);
   const ackedMs = dueMs.filter((atMs) => atMs < 1200 || atMs >= 1500).map((atMs) => atMs + 4);
   const one = { outages: 1, outageMs: 304, longestOutageMs: 304 };
-  t.like(outagesOf({ dueMs, ackedMs }, during, 100), one);
+  t.like(outagesOf({ dueMs, ackedMs }), one);
   // All acknowledgements arrive together when the outage ends.
   const late = dueMs.map((atMs) => (atMs >= 1300 && atMs < 1600 ? 1600 : atMs) + 4);
-  t.like(outagesOf({ dueMs, ackedMs: late }, during, 100), one);
-  t.is(outagesOf({ dueMs: beats(1100, 30), ackedMs: [] }, during, 100).outageMs, 900);
-  // Timestamps outside the measured period do not count.
-  t.is(outagesOf({ dueMs: [500, 1900, 2500], ackedMs: [700, 2050] }, during, 50).outageMs, 100);
+  t.like(outagesOf({ dueMs, ackedMs: late }), one);
+  t.is(outagesOf({ dueMs: beats(1100, 30), ackedMs: [] }).outageMs, 900);
 });
 
-test('outages add up, the longest is reported, and timestamps may be unsorted', (t) => {
+test('outages add up, the longest is reported, and a wait of 150 ms is none', (t) => {
   const writes = { dueMs: [1010, 1210, 1310, 1410, 1910], ackedMs: [1200, 1211, 1710, 1911] };
-  t.like(outagesOf(writes, during, 100), { outages: 2, outageMs: 590, longestOutageMs: 400 });
-  const mixed = { dueMs: [1900, 1100, 1500], ackedMs: [2000, 1600, 1200] };
-  t.deepEqual(
-    [100, 99].map((leastMs) => outagesOf(mixed, during, leastMs).outages),
-    [0, 3],
-  );
+  t.like(outagesOf(writes), { outages: 2, outageMs: 590, longestOutageMs: 400 });
+  t.is(outagesOf({ dueMs: [1100, 1500], ackedMs: [1250, 1651] }).outageMs, 151);
 });
 
-test('the longest wait is reported however short it is, and whatever counts as an outage', (t) => {
+test('the longest wait is reported however short it is', (t) => {
   const writes = { dueMs: [1100, 1200], ackedMs: [1104, 1237] };
-  t.deepEqual([10, 150].map((leastMs) => outagesOf(writes, during, leastMs).longestWaitMs), [37, 37]); // prettier-ignore
-  t.is(outagesOf({ dueMs: [], ackedMs: [] }, during, 150).longestWaitMs, 0);
+  t.is(outagesOf(writes).longestWaitMs, 37);
+  t.is(outagesOf({ dueMs: [], ackedMs: [] }).longestWaitMs, 0);
 });
 
 const span = (fromMs: number, untilMs: number): Span => ({ fromMs, untilMs });

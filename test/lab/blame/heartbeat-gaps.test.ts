@@ -48,7 +48,7 @@ test('the series of a run puts the load, the gaps, the client wait and the leade
     ...nothing,
     stalls: [{ node: n1, fromMs: 1390, untilMs: 1440 }],
     gaps: heartbeatGapsOf(run, { ...punctual, late: [late(1100, 5, { sharedGapMs: 80 })] }, []).long,
-    acknowledged: [{ sentMs: 1001, ackedMs: 1004, term: 1 }],
+    acknowledged: [{ fromMs: 1001, untilMs: 1004 }],
     waits: [{ fromMs: 1400, untilMs: 1610 }],
   });
   t.is(stepMs, 20);

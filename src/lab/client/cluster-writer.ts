@@ -1,0 +1,56 @@
+/** Writes to a cluster as a script does, with `cluster.propose`, which follows the leader. */
+import { ElectorateError } from '../../base/errors.js';
+import { commitWrite, type Acknowledged } from '../faults/clients.js';
+import { within } from '../faults/waiting.js';
+import { writeDeadlineMs, type Write } from './scheduled-client.js';
+
+type Proposer = Parameters<typeof commitWrite>[0];
+
+/** Supplies the `write` of a `ScheduledClient`, and keeps the few writes that can end the outage of an election. */
+export class ClusterWriter {
+  readonly #cluster: Proposer;
+  readonly #nowMs: () => number;
+  readonly #firstWrites: Acknowledged[] = [];
+  /** The latest term, the time of its first acknowledgement, and when the latest of its kept writes was sent. */
+  #latest = { term: 0, firstAckedMs: 0, lastSentMs: 0 };
+
+  constructor(cluster: Proposer, nowMs: () => number) {
+    this.#cluster = cluster;
+    this.#nowMs = nowMs;
+  }
+
+  /**
+   * The first acknowledged writes of each term, up to one that was sent after the term's first acknowledgement. The
+   * previous leader was lost before that, so they include the first write that was sent after the loss.
+   */
+  get firstWrites(): readonly Acknowledged[] {
+    return this.#firstWrites;
+  }
+
+  /**
+   * Writes once before the measurement. The first proposal opens a session, and so takes two commits instead of one.
+   * @throws The signal's reason.
+   */
+  async openSession(signal: AbortSignal): Promise<void> {
+    try {
+      await within(writeDeadlineMs, signal, this.write);
+    } catch (error) {
+      signal.throwIfAborted();
+      // A cluster that takes no writes is a result, which the measurement will show.
+      if (!(error instanceof ElectorateError)) throw error;
+    }
+  }
+
+  readonly write: Write = async (signal) => {
+    const sentMs = this.#nowMs();
+    const term = await commitWrite(this.#cluster, signal);
+    const ackedMs = this.#nowMs();
+    if (term > this.#latest.term) this.#latest = { term, firstAckedMs: ackedMs, lastSentMs: -Infinity };
+    const latest = this.#latest;
+    if (term === latest.term) {
+      if (sentMs <= latest.lastSentMs || latest.lastSentMs > latest.firstAckedMs) return;
+      latest.lastSentMs = sentMs;
+    }
+    this.#firstWrites.push({ sentMs, ackedMs, term });
+  };
+}
