@@ -5,7 +5,9 @@ import type { CellResult, Result } from '../lab/result/result.js';
 import { countBound, inOrder, nearestRank, shareBound, summarize } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block } from '../report/blocks.js';
-import { formatDuration, formatRate } from '../report/stress-cases.js';
+import { formatDuration, formatRate, judge } from '../report/stress-cases.js';
+import { writeLatencyMs, type WriteStatistic } from '../report/stress-clients.js';
+import { leftLeaderNote, sharedPauseNotes } from '../report/stress-loads.js';
 import { counted, latencyInMs } from '../report/words.js';
 
 /** The highest value of a figure that each case may have. */
@@ -16,6 +18,8 @@ export type Limit = { readonly max: number } & (
       readonly name: string;
       readonly share: number | null;
     }
+  /** A statistic of each run, so that the worst run decides. */
+  | { readonly figure: 'writeLatency'; readonly statistic: WriteStatistic }
   | { readonly figure: 'clientWait' }
   /** A count over all runs of a case, or a rate. `max` is then per minute, and `per` is the unit that the user wrote. */
   | { readonly figure: 'falseElections'; readonly per: 'minute' | 'hour' | null }
@@ -23,7 +27,7 @@ export type Limit = { readonly max: number } & (
 
 /** Returns whether all cases are within all limits, and the sentences that say so. No limits give no sentences. */
 export function checkLimits(
-  { cells, complete }: Result,
+  { cells, complete, machine }: Result,
   limits: readonly Limit[],
 ): { passed: boolean; blocks: Block[] } {
   if (limits.length === 0) return { passed: true, blocks: [] };
@@ -67,9 +71,17 @@ export function checkLimits(
     ({ cell, runs }) => cell.contention !== 'none' && runs.some(({ exerted }) => !exerted),
   );
   const doubt = `The contention did not take effect in every run of ${listed(idle.map(({ cell }) => cell.name))}, so the limits prove less there.`;
+  const cases = cells.map((each) => judge(each, machine));
+  // A shared pause hides false elections, but clients feel it in full.
+  const limitsElections = limits.some(({ figure }) => figure === 'falseElections');
   return {
     passed: true,
-    blocks: [...met, ...(idle.length === 0 ? [] : [say(doubt, 'warning')])],
+    blocks: [
+      ...met,
+      ...(idle.length === 0 ? [] : [say(doubt, 'warning')]),
+      ...leftLeaderNote(cases),
+      ...(limitsElections ? sharedPauseNotes(cases) : []),
+    ],
   };
 }
 
@@ -84,6 +96,8 @@ function valueOf(measured: CellResult, limit: Limit): number {
         ? latencies.reduce((sum, ms) => sum + ms, 0) / latencies.length
         : nearestRank(inOrder(latencies), limit.share);
     }
+    case 'writeLatency':
+      return writeLatencyMs(runs, limit.statistic) ?? Infinity;
     case 'clientWait': {
       const waits =
         runs.length > 0
@@ -102,6 +116,7 @@ function minutesOf({ runs }: CellResult): number {
 
 function nameOf(limit: Limit): string {
   if (limit.figure === 'latency') return `Election latency ${limit.name}`;
+  if (limit.figure === 'writeLatency') return `Write latency ${limit.statistic}`;
   if (limit.figure === 'clientWait') return 'The longest client wait';
   return limit.per !== null ? 'The false election rate' : 'The false election count';
 }
@@ -135,12 +150,14 @@ function reservationOf(measured: CellResult, limit: Limit): Reservation | null {
   switch (limit.figure) {
     case 'latency':
       return latencyReservation(latenciesOf(measured), limit);
-    case 'clientWait': {
-      if (!isOverTime) return maximumReservation(latenciesOf(measured, 'outageMs').length);
-      const minutes = minutesOf(measured);
-      const text = `${formatDuration(minutes)} of measurement shows only that longer waits occur fewer than ${formatRate((60 * countBound(0)) / minutes)} times per hour, with 95 % confidence`;
-      return { doubt: 1 / minutes, text };
-    }
+    case 'writeLatency':
+      return limit.statistic === 'max'
+        ? waitReservation(measured)
+        : writeReservation(measured, limit.statistic);
+    case 'clientWait':
+      return isOverTime
+        ? waitReservation(measured)
+        : maximumReservation(latenciesOf(measured, 'outageMs').length);
     case 'falseElections': {
       if (isOverTime) return rateReservation(measured, limit);
       const faults = latenciesOf(measured).length;
@@ -149,6 +166,25 @@ function reservationOf(measured: CellResult, limit: Limit): Reservation | null {
       return { doubt: bound, text };
     }
   }
+}
+
+function waitReservation(measured: CellResult): Reservation {
+  const minutes = minutesOf(measured);
+  const text = `${formatDuration(minutes)} of measurement shows only that longer waits occur fewer than ${formatRate((60 * countBound(0)) / minutes)} times per hour, with 95 % confidence`;
+  return { doubt: 1 / minutes, text };
+}
+
+/** One stall delays many writes, so they are not independent samples, and give no confidence bound. */
+function writeReservation({ runs }: CellResult, statistic: 'p50' | 'p99'): Reservation | null {
+  const sent = runs.reduce((sum, { clients }) => sum + (clients?.sent ?? 0), 0);
+  const needed = samplesNeeded(statistic === 'p50' ? 0.5 : 0.99);
+  const text = `it rests on ${counted(sent, 'write')}, and a reliable ${statistic} needs ${needed}`;
+  return sent < needed ? { doubt: needed / sent, text } : null;
+}
+
+/** The tail above a percentile should hold at least three samples. */
+function samplesNeeded(share: number): number {
+  return Math.round(3 / (1 - share));
 }
 
 function latencyReservation(
@@ -166,8 +202,7 @@ function latencyReservation(
         : `its 95 % confidence interval reaches ${inMs(high)}`;
     return high <= max ? null : { doubt: high, text: `${basis}, and ${why}` };
   }
-  // The tail above a percentile should hold at least three elections.
-  const needed = Math.round(3 / (1 - share));
+  const needed = samplesNeeded(share);
   if (length < needed)
     return {
       doubt: needed / length,

@@ -112,11 +112,11 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     description:
       'Creates CPU, memory or disk contention, counts false elections (a healthy leader is replaced), ' +
       'and identifies the thread that caused each one. Takes under three minutes. Options accept comma-separated lists, such as --election-timeout 50,150. ' +
-      'With @leader, @follower, @n1 or @all, the loads quota, burners and stop hit each node separately.',
+      'With a selector such as @all, @current-leader or @n1, the loads quota, burners and stop hit each node separately.',
     examples: [
       'stress',
-      'stress --contention quota:10@leader+burners:1@leader',
-      'stress --contention stop:90/100@leader --election-timeout 50,150',
+      'stress --contention quota:10@all',
+      'stress --contention stop:90/100@current-leader --election-timeout 50,300',
       'stress --contention disk:50@leader --rule slowLeaderHandover=off,on',
       'stress --contention burners:4x --fail-above false-elections=0',
       'stress --contention burners:4x,stop:400/2000 --runs 5 --recovery',
@@ -132,7 +132,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       ...stressOptionTable,
       rule: ruleOption,
       name: cellOptionTable['name'] as OptionSpec,
-      failAbove: limitsOption('false-elections=0,client-wait=500ms'),
+      failAbove: limitsOption('false-elections=0,write-p99=500ms'),
       csv: csvOption,
     },
     takesLists: true,

@@ -5,7 +5,7 @@ import type { Options } from './command.js';
 import { parseMs } from './flag-values.js';
 
 const forms =
-  '200ms (the p50), p99=200ms, max=1s, mean=150ms, client-wait=500ms, false-elections=0 or false-elections=2/min';
+  '200ms (the p50), p99=200ms, max=1s, mean=150ms, write-p50=20ms, write-p99=200ms, write-max=1s, client-wait=500ms, false-elections=0 or false-elections=2/min';
 
 /**
  * Parses the values of all `--fail-above` flags, each a comma-separated list of limits. Limits on different figures add
@@ -57,6 +57,7 @@ function parseList(text: string): { word: string; limit: Limit }[] {
 
 function kindOf(limit: Limit): string {
   if (limit.figure === 'latency') return limit.name;
+  if (limit.figure === 'writeLatency') return `write-${limit.statistic}`;
   return limit.figure === 'falseElections' && limit.per !== null ? 'falseElectionRate' : limit.figure;
 }
 
@@ -71,10 +72,13 @@ function parseLimit(word: string): Limit {
   }
   const percentile = Number(/^p(\d+(?:\.\d+)?)$/u.exec(name)?.[1]);
   const share = name === 'max' ? 1 : name === 'mean' ? null : percentile / 100;
-  const isKnown = name === 'clientwait' || share === null || (share > 0 && share <= 1);
+  const statistic = (['p50', 'p99', 'max'] as const).find((each) => name === `write${each}`);
+  const isKnown =
+    name === 'clientwait' || statistic !== undefined || share === null || (share > 0 && share <= 1);
   const ms = parseMs(value);
   if (!isKnown || ms === null) refuseOption('failAbove', word, `to be a limit such as ${forms}`);
   const max = checkValue('failAbove', { type: 'number', above: 0 }, ms);
+  if (statistic !== undefined) return { figure: 'writeLatency', statistic, max };
   return name === 'clientwait' ? { figure: 'clientWait', max } : { figure: 'latency', name, share, max };
 }
 
@@ -87,8 +91,12 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
   switch (limit.figure) {
     case 'latency':
       return isStress && fault === undefined
-        ? 'to be a limit such as false-elections=0 or client-wait=500ms, because election latency needs `fault`'
+        ? 'to be a limit such as false-elections=0 or write-p99=500ms, because election latency needs `fault`'
         : null;
+    case 'writeLatency':
+      if (!isStress)
+        return 'to be a limit such as client-wait=500ms (only `electorate stress` has a write latency)';
+      return clients === 0 ? 'to limit the write latency only with `clients` of 1 or more' : null;
     case 'clientWait':
       return system === undefined && (clients ?? (isStress ? 1 : 0)) === 0
         ? 'to limit the client wait only with `clients` of 1 or more'

@@ -12,6 +12,7 @@ import { refuseOption } from '../options/option-table.js';
 import type { Report } from '../report/blocks.js';
 import { isMeasured } from '../report/setup/conditions.js';
 import { csvOf } from '../report/render/csv.js';
+import { hasFailed } from '../lab/analysis/case-problems.js';
 import { checkLimits } from './check-limits.js';
 import { renderPage } from '../report/render/page.js';
 import { renderPictures, renderSheet } from '../report/render/pictures.js';
@@ -159,19 +160,4 @@ function withTempFiles(name: string, flags: OutputFlags): OutputFlags {
   // Several commands can start in the same second.
   const fresh = join(folder, `electorate-${name}-${stamp}-${randomBytes(3).toString('hex')}`);
   return { ...flags, json: `${fresh}.json`, report: `${fresh}.html` };
-}
-
-/**
- * Returns true if recommended timeouts failed verification, a benchmark elected no leader, a case or a run
- * failed, or a term had two leaders.
- */
-function hasFailed({ experiment, advice, cells }: Result): boolean {
-  const runs = cells.flatMap((cell) => cell.runs);
-  return (
-    advice?.holds === false ||
-    cells.some(({ failure }) => failure !== undefined) ||
-    (experiment === 'bench' &&
-      cells.some(({ cell, summary }) => cell.writes === null && summary.electedMs === null)) ||
-    runs.some(({ missing, violations }) => missing?.type === 'failed' || violations > 0)
-  );
 }

@@ -8,7 +8,7 @@ import { onPage, say, type Block, type Report } from './blocks.js';
 import { conditions, warnings } from './setup/conditions.js';
 import { cellCurves } from './shared.js';
 import { judge } from './stress-cases.js';
-import { perNodeForm, sharedPauses, slowLeaderNote } from './stress-loads.js';
+import { limitationOf, perNodeForms, slowLeaderNote } from './stress-loads.js';
 import { counted, percent } from './words.js';
 
 type Facts = Extract<Block, { type: 'facts' }>['facts'];
@@ -38,7 +38,7 @@ export function adviceReport(result: Result): Report {
       say(inTwoLines(...places.map((place) => `Recommended for ${subject}${place}: ${values}.`)), 'answer'),
       verdictOf(advice, cells),
       { type: 'paste', text: configSnippet(advice) },
-      ...stressNotes(cells),
+      ...stressNotes(result),
       {
         type: 'heading',
         text: 'Settings for other Raft implementations (latency computed, not measured)',
@@ -62,14 +62,14 @@ function idleLoadWarning(cells: Result['cells']): Block[] {
 }
 
 /** Says why `stress` can name a shorter timeout under the same load, and what the advice costs with a slow leader. */
-function stressNotes(cells: Result['cells']): Block[] {
-  const sampled = cells.filter(({ cell }) => cell.name === 'stalls').map(judge);
+function stressNotes({ cells, machine }: Result): Block[] {
+  const sampled = cells.filter(({ cell }) => cell.name === 'stalls').map((each) => judge(each, machine));
   if (sampled.length === 0) return [];
-  const [shared] = sharedPauses(sampled);
+  const shared = sampled.filter((each) => limitationOf(each) === 'sharedPause');
   const text =
-    shared === undefined
+    shared.length === 0
       ? 'The advice lets a leader survive stalls that are too rare for a short run, so `stress` may name a shorter timeout.'
-      : `The load paused all nodes together, which does not test the timeout, so \`stress\` may see no false election with a much shorter one. The advice covers such a pause of the leader alone, as in separate containers. To test that, run \`stress --contention ${perNodeForm(shared)}\`.`;
+      : `The load paused all nodes together, which does not test the timeout, so \`stress\` may see no false election with a much shorter one. The advice covers such a pause of the leader alone, as in separate containers. To test that, run \`stress --contention ${perNodeForms(shared)}\`.`;
   return [say(text), ...slowLeaderNote(sampled)];
 }
 

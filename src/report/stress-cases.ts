@@ -1,8 +1,9 @@
 /** Judges the cases of a stress test: whether the cluster held, broke, or was not put to the test. */
 import type { Election } from '../lab/result/election.js';
+import type { Machine } from '../lab/result/machine.js';
 import type { CellResult } from '../lab/result/result.js';
-import { testsContention } from '../lab/result/loads.js';
-import type { Run } from '../lab/result/run.js';
+import { loadsOf, testsContention, throttlingQuotaOf } from '../lab/result/loads.js';
+import type { Run, RunLoad } from '../lab/result/run.js';
 import { outcomeWords } from './words.js';
 
 /** One benchmark case with its completed runs. */
@@ -11,6 +12,12 @@ export interface Contended {
   readonly contention: string;
   readonly of: CellResult;
   readonly runs: readonly Run[];
+  /** Each load of each completed run. */
+  readonly loads: readonly (readonly RunLoad[])[];
+  /** Whether a CPU quota around the whole command throttled a run. */
+  readonly isThrottled: boolean;
+  /** The longest heartbeat gap as a fraction of the election timeout. Null if the gaps are unknown. */
+  readonly gapShare: number | null;
   /** The total duration of the completed runs. */
   readonly minutes: number;
   /** The elections that started without an injected fault, including those that pre-vote averted. */
@@ -22,13 +29,17 @@ export interface Contended {
   readonly verdict: 'held' | 'broke' | 'ineffective' | 'unmeasured';
 }
 
-export function judge(of: CellResult): Contended {
+export function judge(of: CellResult, machine: Machine): Contended {
   const runs = of.runs.filter(({ missing }) => missing === null);
+  const gaps = runs.flatMap(({ heartbeatGaps }) => heartbeatGaps?.max ?? []);
   return {
     name: of.cell.name,
     contention: of.cell.contention ?? 'none',
     of,
     runs,
+    loads: runs.map((run) => loadsOf(of.cell, run)),
+    isThrottled: runs.some((run) => throttlingQuotaOf(run, machine) !== null),
+    gapShare: gaps.length === 0 ? null : Math.max(...gaps),
     minutes: runs.reduce((sum, { durationMs }) => sum + durationMs, 0) / 60_000,
     suspicions: of.elections.filter(({ fault }) => fault === null),
     verdict: verdictOf(of, runs),
@@ -48,6 +59,22 @@ function verdictOf(
 /** Whether a case broke, or ran in full under its load. */
 export function isTested({ verdict }: Contended): boolean {
   return verdict === 'held' || verdict === 'broke';
+}
+
+/** Returns the cases with a load, or all cases if none has one. */
+export function withoutControls(cases: readonly Contended[]): readonly Contended[] {
+  const loaded = cases.filter(({ contention }) => contention !== 'none');
+  return loaded.length > 0 ? loaded : cases;
+}
+
+/** Returns the distinct contentions of these cases. */
+export function contentionsOf(cases: readonly Contended[]): string[] {
+  return [...new Set(cases.map(({ contention }) => contention))];
+}
+
+/** Adds up the false elections of these cases. */
+export function falseElectionsOf(cases: readonly Contended[]): number {
+  return cases.reduce((sum, { of }) => sum + of.summary.falseElections, 0);
 }
 
 /** Returns the longest gap that exceeded the timeout without counting, because the follower was stalled, or 0. */
@@ -81,7 +108,7 @@ export function formatDuration(minutes: number): string {
   return minutes < 120 ? `${formatRate(minutes)} minutes` : `${formatRate(minutes / 60)} hours`;
 }
 
-/** The share of the election timeout from which a heartbeat gap is a near miss. */
+/** The share of the election timeout from which a heartbeat gap is a near miss, and the timeout has no margin. */
 const nearMissShare = 0.8;
 
 /**
@@ -90,7 +117,7 @@ const nearMissShare = 0.8;
  */
 export function closestCall(cases: readonly Contended[]): { of: Contended; text: string } | null {
   const [closest] = cases
-    .flatMap((of) => of.runs.map(({ heartbeatGaps }) => ({ of, share: heartbeatGaps?.max ?? 0 })))
+    .map((of) => ({ of, share: of.gapShare ?? 0 }))
     .toSorted((a, b) => b.share - a.share);
   if (closest === undefined || closest.share < nearMissShare) return null;
   return {

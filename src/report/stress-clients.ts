@@ -1,44 +1,99 @@
-/** What the clients of a stress test got: their longest wait and the share of their writes that was acknowledged. */
+/** What the clients of a stress test got, and whether two settings differ in that by more than noise. */
+import type { Run } from '../lab/result/run.js';
 import { inMs } from '../text/format.js';
 import type { Contended } from './stress-cases.js';
 
 /** The clients' figures of one case, or the worst of each figure over several cases. */
 export interface Service {
-  readonly waitMs: number;
-  /** Whether `waitMs` is only an upper bound. Earlier releases recorded no wait below the election timeout. */
-  readonly isBound: boolean;
+  /** The write p99 of the worst run. Earlier releases did not record it, so their longest wait takes its place. */
+  readonly delayMs: number;
+  /** What `delayMs` is. The earliest releases recorded no wait below the election timeout, which is then a bound. */
+  readonly figure: 'p99' | 'wait' | 'waitBound';
+  /** The delay that occurred in both halves of every run, so that a single stall of the machine cannot explain it. */
+  readonly repeatedDelayMs: number;
+  /** The share of the writes that was acknowledged: over all runs, in the worst run and in the best. */
   readonly share: number;
+  readonly minShare: number;
+  readonly maxShare: number;
 }
 
+/** A statistic of the write latency. */
+export type WriteStatistic = 'p50' | 'p99' | 'max';
+
 /** Smaller differences between two cases also occur between two runs of one case. */
-const noise = { share: 0.05, waitMs: 100, waitFactor: 2 };
+const noise = { share: 0.05, delayMs: 100, delayFactor: 2 };
+
+/** Returns a statistic of the worst run, because percentiles cannot be pooled, or null if no run recorded it. */
+export function writeLatencyMs(runs: readonly Run[], statistic: WriteStatistic): number | null {
+  const all = runs.flatMap(({ clients }) => clients?.latency?.[`${statistic}Ms`] ?? []);
+  return all.length === 0 ? null : Math.max(...all);
+}
+
+/** Returns the longest time in which writes were due and none was acknowledged, or null if no write was sent. */
+export function longestWait({ runs, of }: Contended): Pick<Service, 'delayMs' | 'figure'> | null {
+  const clients = runs.flatMap((run) => (run.clients?.sent ? run.clients : []));
+  if (clients.length === 0) return null;
+  const delayMs = Math.max(...clients.map((each) => each.longestWaitMs ?? each.longestOutageMs));
+  return delayMs === 0 && clients.some(({ longestWaitMs }) => longestWaitMs === undefined)
+    ? { delayMs: of.cell.cluster.electionTimeoutMs, figure: 'waitBound' }
+    : { delayMs, figure: 'wait' };
+}
 
 /** Returns null if no client sent a write. */
 export function serviceOf(cases: readonly Contended[]): Service | null {
-  const all = cases.flatMap(({ runs, of }): Service[] => {
-    const clients = runs.flatMap((run) => run.clients ?? []);
-    const sum = (key: 'sent' | 'acknowledged'): number =>
-      clients.reduce((total, each) => total + each[key], 0);
-    if (sum('sent') === 0) return [];
-    const ms = Math.max(...clients.map((each) => each.longestWaitMs ?? each.longestOutageMs));
-    const isBound = ms === 0 && clients.some(({ longestWaitMs }) => longestWaitMs === undefined);
-    const waitMs = isBound ? of.cell.cluster.electionTimeoutMs : ms;
-    return [{ waitMs, isBound, share: sum('acknowledged') / sum('sent') }];
-  });
-  const [slowest] = all.toSorted((a, b) => b.waitMs - a.waitMs);
-  return slowest === undefined ? null : { ...slowest, share: Math.min(...all.map(({ share }) => share)) };
+  const all = cases.flatMap((each) => serviceOfCase(each) ?? []);
+  const [slowest] = all.toSorted((a, b) => b.delayMs - a.delayMs);
+  if (slowest === undefined) return null;
+  return {
+    ...slowest,
+    repeatedDelayMs: Math.max(...all.map(({ repeatedDelayMs }) => repeatedDelayMs)),
+    share: Math.min(...all.map(({ share }) => share)),
+    minShare: Math.min(...all.map(({ minShare }) => minShare)),
+    maxShare: Math.min(...all.map(({ maxShare }) => maxShare)),
+  };
 }
 
-/** Whether clients clearly got more from `a` than from `b`. The share decides before the wait. */
+function serviceOfCase(each: Contended): Service | null {
+  const wait = longestWait(each);
+  if (wait === null) return null;
+  const p99Ms = writeLatencyMs(each.runs, 'p99');
+  const runs = each.runs.flatMap(({ clients, series }) => (clients?.sent ? { ...clients, series } : []));
+  const sum = (key: 'sent' | 'acknowledged'): number => runs.reduce((total, run) => total + run[key], 0);
+  const shares = runs.map(({ acknowledged, sent }) => acknowledged / sent);
+  const delays = runs.flatMap(({ latency, longestWaitMs, longestOutageMs, series }) => [
+    latency?.p99Ms ?? longestWaitMs ?? longestOutageMs,
+    ...(series === undefined ? [] : maximaOfHalves(series.clientMs)),
+  ]);
+  return {
+    ...(p99Ms === null ? wait : { delayMs: p99Ms, figure: 'p99' }),
+    repeatedDelayMs: Math.min(...delays),
+    share: sum('acknowledged') / sum('sent'),
+    minShare: Math.min(...shares),
+    maxShare: Math.max(...shares),
+  };
+}
+
+function maximaOfHalves(values: readonly (number | null)[]): number[] {
+  const middle = Math.floor(values.length / 2);
+  return [values.slice(0, middle), values.slice(middle)].map((half) =>
+    Math.max(0, ...half.map((value) => value ?? 0)),
+  );
+}
+
+/**
+ * Whether clients clearly got more from the worst run of `a` than from the best run of `b`. The share decides first,
+ * because the p99 stops at the writes' deadline once 1 % of them fail.
+ */
 export function servesBetter(a: Service | null, b: Service | null): boolean {
   if (a === null || b === null) return false;
-  if (Math.abs(a.share - b.share) >= noise.share) return a.share > b.share;
-  return !b.isBound && b.waitMs >= Math.max(noise.waitFactor * a.waitMs, a.waitMs + noise.waitMs);
+  if (a.minShare - b.maxShare >= noise.share) return true;
+  if (b.share - a.share >= noise.share) return false;
+  return b.repeatedDelayMs >= Math.max(noise.delayFactor * a.delayMs, a.delayMs + noise.delayMs);
 }
 
-/** Formats the longest wait with its unit. */
-export function formatWait({ waitMs, isBound }: Service): string {
-  return `${isBound ? '<' : ''}${inMs(waitMs)}`;
+/** Formats the delay with its unit. */
+export function formatDelay({ delayMs, figure }: Service): string {
+  return `${figure === 'waitBound' ? '<' : ''}${inMs(delayMs)}`;
 }
 
 /** Formats the share in per cent, without the unit. Only a share of all or no writes is shown as 100 or 0. */
@@ -50,5 +105,7 @@ export function formatShare({ share }: Service): string {
 
 /** Names both figures for a headline. */
 export function describeService(service: Service): string {
-  return `max client wait ${formatWait(service)}, ${formatShare(service)} % of writes acknowledged`;
+  return service.figure === 'p99'
+    ? `write p99 ${formatDelay(service)}, ${formatShare(service)} % acknowledged`
+    : `max client wait ${formatDelay(service)}, ${formatShare(service)} % of writes acknowledged`;
 }

@@ -1,68 +1,111 @@
 /**
- * Recognizes the two effects of a load that a count of false elections hides: a pause of all nodes together, and a
- * slow leader that keeps its role. Loads are read as text, because a result may come from another machine or release.
+ * Recognizes the effects of a load that a count of false elections hides: a pause of all nodes together, a load that
+ * is not on the leader, and a slow leader that keeps its role.
  */
-import type { Run } from '../lab/result/run.js';
+import { perNodeContention } from '../contention/declared-load.js';
+import { loadsOf } from '../lab/result/loads.js';
+import type { Run, RunLoad } from '../lab/result/run.js';
 import { listed } from '../text/format.js';
 import { say, type Block } from './blocks.js';
-import { hiddenGapMs, type Contended } from './stress-cases.js';
+import { contentionsOf, withoutControls, type Contended } from './stress-cases.js';
+import { percent } from './words.js';
 
-/** One part of a contention, such as `hog:100/500@leader`. */
-interface Part {
-  readonly kind: string;
-  readonly amount: string;
-  /** The node selector. It is empty if the part has none. */
-  readonly target: string;
-}
+/** Why a case cannot confirm an election timeout, however quiet it was. */
+export type Limitation = 'sharedPause' | 'commandQuota' | 'leftLeader' | 'followersOnly';
 
 /** A leader is slow if clients wait this long on average, and this many times as long as without contention. */
 const slow = { ms: 15, factor: 2 };
 /** The number of election timeouts after which `slowLeaderHandover` acts. */
 const handoverTimeouts = 10;
 
-function partsOf(contention: string): Part[] {
-  return contention.split('+').map((text) => {
-    const [load = '', ...suffixes] = text.split('@').map((each) => each.trim());
-    const [kind = '', amount = ''] = load.replaceAll(' ', '').split(':');
-    const target = suffixes.find((each) => !/^(?:pod|nice-?\d+)$/u.test(each)) ?? '';
-    return { kind: kind.toLowerCase(), amount, target };
-  });
+/** Returns null if the case tested the election timeout. */
+export function limitationOf(each: Contended): Limitation | null {
+  if (pausedAll(each)) return 'sharedPause';
+  if (each.isThrottled) return 'commandQuota';
+  if (loadsThatLeft(each).length > 0) return 'leftLeader';
+  return each.loads.some((loads) => loads.length > 0 && loads.every(isOnFollowers)) ? 'followersOnly' : null;
 }
 
-/** Returns the contentions that paused all nodes at the same moments, in any of these cases. */
-export function sharedPauses(cases: readonly Contended[]): string[] {
-  const paused = cases.filter((each) => partsOf(each.contention).some((part) => pausedAll(part, each)));
-  return [...new Set(paused.map(({ contention }) => contention))];
+function pausedAll({ loads }: Contended): boolean {
+  return loads.flat().some(({ pauses, exerted }) => pauses === 'together' && exerted);
 }
 
-function pausedAll({ kind, target }: Part, each: Contended): boolean {
-  if (!['quota', 'stop', 'freeze', 'realtime'].includes(kind)) return false;
-  const tookEffect = ({ exerted, series }: Run): boolean =>
-    exerted ||
-    (kind === 'quota' ? series?.load.throttled.some((share) => share > 0) === true : hiddenGapMs(each) > 0);
-  return target === '' && each.runs.some(tookEffect);
+function loadsThatLeft({ loads, of }: Contended): RunLoad[] {
+  // The earliest releases did not record who led, but any election may have replaced the first leader.
+  const hadElection = of.elections.some(({ outcome }) => outcome !== 'saved');
+  return loads
+    .flat()
+    .filter((load) =>
+      load.othersLedMs === null
+        ? load.selector === 'leader' && hadElection
+        : load.othersLedMs > 0 && !isOnFollowers(load),
+    );
 }
 
-/** Rewrites a contention so that its pauses hit only the leader. */
-export function perNodeForm(contention: string): string {
-  const texts = contention.split('+');
-  const parts = partsOf(contention).map(({ kind, amount, target }, at) => {
-    if (target !== '') return texts[at];
-    if (kind === 'freeze' || kind === 'realtime') return `stop:${amount}@leader`;
-    return ['quota', 'burners', 'stop'].includes(kind) ? `${kind}:${amount}@leader` : texts[at];
-  });
-  return parts.join('+');
+function isOnFollowers({ selector, ledMs, othersLedMs }: RunLoad): boolean {
+  return selector === 'follower' || (selector !== 'leader' && ledMs === 0 && othersLedMs !== 0);
+}
+
+/** Returns a clause about the contentions that `subject` names. */
+export function describeLimitation(limitation: Limitation, subject: string): string {
+  return {
+    sharedPause: `${subject} paused all nodes together`,
+    commandQuota: "the command's CPU quota paused all nodes together",
+    leftLeader: `${subject} left the leader`,
+    followersOnly: `${subject} spared the leader`,
+  }[limitation];
+}
+
+/** Whether a load or the command's own quota paused all nodes at the same moments. */
+export function hadSharedPause(each: Contended): boolean {
+  return pausedAll(each) || each.isThrottled;
+}
+
+/** Returns the value of `--contention` that applies the loads of these cases to single nodes, and to every leader. */
+export function perNodeForms(cases: readonly Contended[]): string {
+  return [...new Set(cases.flatMap(({ loads }) => loads.map(perNodeContention)))].join(',');
 }
 
 /** Says that a shared pause proves nothing about the timeout, and names the load that does. */
-export function sharedPauseNote(cases: readonly Contended[]): Block[] {
-  const loads = sharedPauses(cases);
-  if (loads.length === 0) return [];
-  const forms = [...new Set(loads.map(perNodeForm))].join(',');
+export function sharedPauseNotes(cases: readonly Contended[]): Block[] {
+  const paused = cases.filter(pausedAll);
+  const reason = 'does not test the election timeout, because a paused follower does not count that time';
+  const byLoad =
+    `Pausing all nodes together (${listed(contentionsOf(paused))}) ${reason}. ` +
+    `To pause single nodes, use \`--contention ${perNodeForms(paused)}\`. \`advise\` assumes that case, and recommends a timeout longer than the pause.`;
+  const byQuota =
+    `The CPU quota around this command paused all nodes together. That ${reason}. ` +
+    'Raise the quota until it no longer throttles the run, and pause single nodes instead, as with `--contention stop:90/100@current-leader`.';
+  return [
+    ...(paused.length > 0 ? [say(byLoad, 'warning')] : []),
+    ...(withoutControls(cases).some(({ isThrottled }) => isThrottled) ? [say(byQuota, 'warning')] : []),
+  ];
+}
+
+/** Says that a load stayed on a former leader, and names the load that reaches every leader. */
+export function leftLeaderNote(cases: readonly Contended[]): Block[] {
+  const left = cases.filter((each) => loadsThatLeft(each).length > 0);
+  if (left.length === 0) return [];
+  const shares = left
+    .flatMap(loadsThatLeft)
+    .flatMap(({ ledMs, othersLedMs }) =>
+      ledMs === null || othersLedMs === null ? [] : ledMs / (ledMs + othersLedMs),
+    );
+  const led =
+    shares.length === 0
+      ? ''
+      : `: in one run, a loaded node led for ${percent(Math.min(...shares))} of the time`;
   const text =
-    `Pausing all nodes together (${listed(loads)}) does not test the election timeout, because a paused follower does not count that time. ` +
-    `To pause one node, as in separate containers, use \`--contention ${forms}\`. \`advise\` assumes that case, and recommends a timeout longer than the pause.`;
+    `The load left the leader (${listed(contentionsOf(left))})${led}. ` +
+    `The figures therefore do not show what happens if every leader has that load. To test that, use \`--contention ${perNodeForms(left)}\`.`;
   return [say(text, 'warning')];
+}
+
+/** Says why a sweep of timeouts does not judge by a load on followers. */
+export function followersOnlyNote(cases: readonly Contended[]): Block[] {
+  const spared = cases.filter((each) => limitationOf(each) === 'followersOnly');
+  const text = `A load on followers (${listed(contentionsOf(spared))}) confirms no timeout, because a loaded node can become the leader. To test that, use \`--contention ${perNodeForms(spared)}\`.`;
+  return spared.length === 0 ? [] : [say(text)];
 }
 
 /** Suggests `slowLeaderHandover` if a loaded leader kept its role while writes were slow, and no case has the rule. */
@@ -72,13 +115,11 @@ export function slowLeaderNote(cases: readonly Contended[]): Block[] {
   // The fastest control is the one that the machine disturbed least.
   const [idleMs = 0] = controls.map(({ series }) => meanOf(series?.clientMs ?? [])).toSorted((a, b) => a - b);
   const slowMs = Math.max(slow.ms, slow.factor * idleMs);
-  const shared = sharedPauses(cases);
   const found = cases.filter(
-    (each) => !shared.includes(each.contention) && each.runs.some((run) => hadSlowLeader(each, run, slowMs)),
+    (each) => !hadSharedPause(each) && each.runs.some((run) => hadSlowLeader(each, run, slowMs)),
   );
   if (found.length === 0) return [];
-  const where =
-    found.length === 1 ? found[0]?.name : listed([...new Set(found.map((each) => each.contention))]);
+  const where = found.length === 1 ? found[0]?.name : listed(contentionsOf(found));
   return [
     say(
       `A slow leader kept its role and delayed writes (${where}). To see whether a leadership transfer helps, run \`stress\` with \`--rule slowLeaderHandover=off,on\`.`,
@@ -86,13 +127,15 @@ export function slowLeaderNote(cases: readonly Contended[]): Block[] {
   ];
 }
 
-function hadSlowLeader({ contention, of }: Contended, { series, durationMs }: Run, slowMs: number): boolean {
+function hadSlowLeader({ of }: Contended, run: Run, slowMs: number): boolean {
+  const { series, durationMs } = run;
   if (series === undefined) return false;
   const { voters, electionTimeoutMs } = of.cell.cluster;
-  const first = series.leader.find((id) => id !== null);
-  // `@all` and `@current-leader` match no node here, because the next leader would be just as slow.
+  // A handover cannot escape a load that hits every node or follows the leader.
   const loaded = new Set(
-    partsOf(contention).flatMap(({ target }) => (target === 'leader' ? (first ?? []) : target.split(':'))),
+    loadsOf(of.cell, run).flatMap(({ nodes, followsLeader }) =>
+      followsLeader || voters.every((id) => nodes.includes(id)) ? [] : nodes,
+    ),
   );
   const led = series.leader.flatMap((id, at) =>
     id !== null && loaded.has(id) ? [series.clientMs[at] ?? null] : [],

@@ -2,9 +2,15 @@
 import type { Run } from '../lab/result/run.js';
 import type { Block } from './blocks.js';
 import { hiddenGapMs, isTested, type Contended } from './stress-cases.js';
-import { formatShare, serviceOf } from './stress-clients.js';
+import {
+  formatShare,
+  longestWait,
+  serviceOf,
+  writeLatencyMs,
+  type WriteStatistic,
+} from './stress-clients.js';
 import { textOf, type Grid } from './stress-grid.js';
-import { sharedPauses } from './stress-loads.js';
+import { hadSharedPause } from './stress-loads.js';
 import { digits, optionWords } from './words.js';
 
 /** A column of the table of figures. Without `isKept`, it is left out if it is 0 or empty in every case. */
@@ -14,7 +20,15 @@ interface Column {
   readonly of: (each: Contended) => string;
   readonly isKept?: true;
   /** Whether the column is left to the page's details, so that the table fits a terminal. */
-  readonly isDetail?: (isSweep: boolean, hasFaults: boolean) => boolean;
+  readonly isDetail?: (contents: Contents) => boolean;
+}
+
+/** What a result has, and so which columns compete for the width of a terminal. */
+interface Contents {
+  readonly isSweep: boolean;
+  readonly hasFaults: boolean;
+  readonly hasLatency: boolean;
+  readonly hasFailedWrites: boolean;
 }
 
 function sumOf({ runs }: Contended, part: (run: Run) => number): string {
@@ -29,16 +43,33 @@ const columns: readonly Column[] = [
     isKept: true,
   },
   {
+    head: 'write p50, ms',
+    note: '',
+    of: (each) => writeLatency(each, 'p50'),
+  },
+  {
+    head: 'write p99, ms',
+    note: 'Write: the latency from when a write was due, in the worst run; a failed write counts as its deadline or more.',
+    of: (each) => writeLatency(each, 'p99'),
+  },
+  { head: 'write max, ms', note: '', of: (each) => writeLatency(each, 'max') },
+  {
     head: 'max client wait, ms',
     note: 'Wait: writes were due and none was acknowledged (acked).',
-    of: longestWait,
+    of: formatWait,
+    isDetail: ({ hasLatency }) => hasLatency,
   },
-  { head: 'writes acked', note: '', of: acknowledgedShare },
+  {
+    head: 'writes acked',
+    note: '',
+    of: acknowledgedShare,
+    isDetail: ({ hasLatency, hasFailedWrites }) => hasLatency && !hasFailedWrites,
+  },
   {
     head: 'averted by pre-vote',
     note: 'Averted by pre-vote: a follower timed out, but its pre-vote failed.',
     of: ({ of }) => digits(of.summary.saved),
-    isDetail: (isSweep) => isSweep,
+    isDetail: ({ isSweep }) => isSweep,
   },
   {
     head: 'handovers',
@@ -60,7 +91,7 @@ const columns: readonly Column[] = [
     head: 'no leader, ms',
     note: 'No leader: total time in which no leader could reach a quorum.',
     of: (each) => sumOf(each, (run) => run.withoutLeaderMs),
-    isDetail: (isSweep, hasFaults) => isSweep && !hasFaults,
+    isDetail: ({ isSweep, hasFaults, hasLatency }) => (isSweep || hasLatency) && !hasFaults,
   },
 ];
 
@@ -74,7 +105,13 @@ export function figureTables(
   const shown = columns.filter(
     ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
   );
-  const further = shown.filter(({ isDetail }) => isDetail?.(grid !== null, hasFaults));
+  const contents: Contents = {
+    isSweep: grid !== null,
+    hasFaults,
+    hasLatency: cells.some(({ runs }) => writeLatencyMs(runs, 'p99') !== null),
+    hasFailedWrites: (serviceOf(cells)?.share ?? 1) < 1,
+  };
+  const further = shown.filter(({ isDetail }) => isDetail?.(contents));
   const main = shown.filter((column) => !further.includes(column));
   const notes = [
     ...(cells.every(isTested) ? [] : ['–: none, but the case was not fully tested.']),
@@ -120,9 +157,8 @@ function tableOf(
 
 /** Names the longest gap that a stalled follower did not count. A shared pause has a note of its own. */
 function hiddenGapNote(cells: readonly Contended[]): string[] {
-  const shared = sharedPauses(cells);
   const [longest] = cells
-    .filter((each) => each.verdict === 'held' && hiddenGapMs(each) > 0 && !shared.includes(each.contention))
+    .filter((each) => each.verdict === 'held' && hiddenGapMs(each) > 0 && !hadSharedPause(each))
     .toSorted((a, b) => hiddenGapMs(b) - hiddenGapMs(a));
   if (longest === undefined) return [];
   return [
@@ -130,16 +166,21 @@ function hiddenGapNote(cells: readonly Contended[]): string[] {
   ];
 }
 
-function longestGap({ runs, suspicions }: Contended): string {
+function longestGap({ runs, suspicions, gapShare }: Contended): string {
+  if (gapShare === null) return '';
   // Earlier releases left out the gaps that ended in a timeout.
   if (suspicions.length > 0 && runs.some(({ timedOutGaps }) => timedOutGaps === undefined)) return '';
-  const share = Math.max(...runs.map(({ heartbeatGaps }) => heartbeatGaps?.max ?? 0));
-  return `${Math.round(100 * share)}${runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0) ? '*' : ''}`;
+  return `${Math.round(100 * gapShare)}${runs.some(({ timedOutGaps = 0 }) => timedOutGaps > 0) ? '*' : ''}`;
 }
 
-function longestWait(each: Contended): string {
-  const service = serviceOf([each]);
-  return service === null ? '' : `${service.isBound ? '<' : ''}${digits(service.waitMs)}`;
+function writeLatency({ runs }: Contended, statistic: WriteStatistic): string {
+  const ms = writeLatencyMs(runs, statistic);
+  return ms === null ? '' : digits(ms);
+}
+
+function formatWait(each: Contended): string {
+  const wait = longestWait(each);
+  return wait === null ? '' : `${wait.figure === 'waitBound' ? '<' : ''}${digits(wait.delayMs)}`;
 }
 
 function acknowledgedShare(each: Contended): string {

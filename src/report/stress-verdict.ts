@@ -3,17 +3,18 @@ import { minOutageMs } from '../lab/analysis/outages.js';
 import { listed } from '../text/format.js';
 import { inTwoLines } from '../text/two-lines.js';
 import { say, type Block } from './blocks.js';
-import { closestCall, isTested, type Contended } from './stress-cases.js';
 import {
-  describeService,
-  formatShare,
-  formatWait,
-  servesBetter,
-  serviceOf,
-  type Service,
-} from './stress-clients.js';
-import { describeValue, timeoutOption, type Grid } from './stress-grid.js';
-import { sharedPauses } from './stress-loads.js';
+  closestCall,
+  contentionsOf,
+  falseElectionsOf,
+  isTested,
+  withoutControls,
+  type Contended,
+} from './stress-cases.js';
+import { describeService, formatShare, formatDelay, servesBetter, serviceOf } from './stress-clients.js';
+import { timeoutOption, type Grid } from './stress-grid.js';
+import { describeLimitation, hadSharedPause, limitationOf } from './stress-loads.js';
+import { failureOf, instabilityOf, missingMarginOf, settingsOf, type Setting } from './stress-settings.js';
 import { counted } from './words.js';
 
 interface Verdict {
@@ -21,141 +22,137 @@ interface Verdict {
   readonly wordings: readonly string[];
   /** The cases that the headline presents as free of false elections. */
   readonly held?: readonly Contended[];
-}
-
-/** One combination of the swept cluster options, with its cases under all loads. */
-interface Setting {
-  readonly name: string;
-  /** The swept options other than that of the grid's columns. */
-  readonly variant: string;
-  /** The election timeout, if it is swept and fixed. */
-  readonly timeoutMs: number | null;
-  readonly cases: readonly Contended[];
-  readonly isComplete: boolean;
-  readonly service: Service | null;
+  /** Sentences that explain the choice. */
+  readonly notes?: readonly string[];
 }
 
 /** A smaller share of acknowledged writes is an outage, however short each wait was. */
 const minShare = 0.9;
 
 /**
- * Returns the headline, and a note if a case that it names came close to a false election.
+ * Returns the headline, and notes on the margin and on ties.
  * @param isComplete Whether a case that is absent was never planned. Otherwise it counts as not measured.
  */
 export function verdictBlocks(cases: readonly Contended[], grid: Grid | null, isComplete: boolean): Block[] {
-  const { wordings, held = [] } = (grid && sweepVerdict(cases, grid, isComplete)) ?? countVerdict(cases);
+  const {
+    wordings,
+    held = [],
+    notes = [],
+  } = (grid && sweepVerdict(cases, grid, isComplete)) ?? countVerdict(cases);
   const call = closestCall(held);
+  const sentences = [
+    ...notes,
+    ...(call === null ? [] : [`The margin was small: ${call.text} (${call.of.name}).`]),
+  ];
   return [
     say(inTwoLines(...wordings), 'answer'),
-    ...(call === null ? [] : [say(`The margin was small: ${call.text} (${call.of.name}).`)]),
+    ...(sentences.length === 0 ? [] : [say(sentences.join(' '))]),
   ];
 }
 
-/** Returns null if the sweep has no fixed timeouts, and no setting served clients better than another. */
+/** Returns null if the sweep varies no setting of the nodes, or tested no load. */
 function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: boolean): Verdict | null {
   if (!grid.isSetting) return null;
   const cases = withoutControls(all);
-  const loads = loadsOf(cases);
-  const shared = grid.option === timeoutOption ? sharedPauses(cases) : [];
-  const judged = loadsOf(cases.filter(isTested)).filter((load) => !shared.includes(load));
-  if (judged.length === 0 && shared.length > 0) {
-    const figures = figuresOf(cases.filter(({ contention }) => shared.includes(contention)));
-    const subjects = [listed(shared), 'the load'];
-    return {
-      wordings: subjects.map(
-        (load) => `No timeout is confirmed, because ${load} paused all nodes together (${figures}).`,
-      ),
-    };
-  }
-  if (judged.length === 0) return null;
+  const loads = contentionsOf(cases);
+  // If a load missed the leader at one timeout, the timeouts did not have the same load.
+  const limited = grid.option === timeoutOption ? cases.filter((each) => limitationOf(each) !== null) : [];
+  const judged = contentionsOf(cases.filter(isTested)).filter(
+    (load) => !contentionsOf(limited).includes(load),
+  );
+  if (judged.length === 0) return limitedVerdict(cases, limited);
   const settings = settingsOf(grid, judged, isComplete);
-  const count =
-    judged.length < loads.length ? `${judged.length} of ${loads.length} loads` : `${loads.length} loads`;
   const places = [
     judged[0] === 'none' ? ' without contention' : ` under ${listed(judged)}`,
-    ...(loads.length > 1 ? [` under ${count}`] : []),
-    '',
+    ...(judged.length < loads.length
+      ? [` under ${judged.length} of ${loads.length} loads`]
+      : [...(loads.length > 1 ? [` under ${loads.length} loads`] : []), '']),
   ];
   const fixed = settings.filter(({ timeoutMs }) => timeoutMs !== null);
-  const upFrom = (from: Setting): Setting[] =>
-    fixed.slice(fixed.indexOf(from)).filter(({ variant }) => variant === from.variant);
-  // A timeout with false elections in its control is not stable, even if its loaded runs had none.
-  const controls = settingsOf(grid, ['none'], isComplete);
-  const failsIdle = ({ name }: Setting): boolean =>
-    controls.some((control) => control.name === name && falseElectionsOf(control.cases) > 0);
-  const shortest = fixed.find((each) => upFrom(each).every((one) => hasHeld(one) && !failsIdle(one)));
-  // The setting that false elections alone would select is the one that another has to beat.
-  const choice = shortest ?? fixed.at(-1);
-  const tradeOff = clientVerdict(settings, choice === undefined ? settings : [choice], places);
-  if (tradeOff !== null || choice === undefined) return tradeOff;
-  const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in one variant'}`];
-  const word = (sentence: (name: string, place: string) => string): string[] =>
-    names.flatMap((name) => places.map((place) => sentence(name, place)));
-  const clients = clientsOf(choice.cases);
-  if (shortest === undefined)
-    return {
-      wordings: word(
-        (name, place) => `No timeout is confirmed${place}: ${name} ${flawOf(choice)}${clients}.`,
-      ),
-    };
-  return {
-    wordings: word((name, place) =>
-      hadOutage(choice)
-        ? `A timeout of ${name} avoided false elections${place}, but not an outage${clients}.`
-        : `The shortest stable timeout${place} is ${name} (${figuresOf(choice.cases)}).`,
-    ),
-    held: upFrom(shortest).flatMap((each) => each.cases),
-  };
-}
-
-/** Returns the settings in the order of the grid's columns. */
-function settingsOf(
-  { option, values, rows }: Grid,
-  loads: readonly string[],
-  isComplete: boolean,
-): Setting[] {
-  const judged = rows.filter(({ contention }) => loads.includes(contention));
-  const variants = [...new Set(judged.map(({ variant }) => variant))];
-  return values.flatMap((value, at) =>
-    variants.flatMap((variant) => {
-      const planned = judged.filter((row) => row.variant === variant).map((row) => row.cases[at]);
-      const cases = planned.filter((each) => each !== undefined);
-      if (cases.length === 0 && isComplete) return [];
-      const timeoutMs = option === timeoutOption && typeof value === 'number' ? value : null;
-      const name = timeoutMs === null ? describeValue(option, value) : `${timeoutMs} ms`;
-      return {
-        name: variant === '' ? name : `${name} with ${variant}`,
-        variant,
-        timeoutMs,
-        cases,
-        isComplete: cases.every(isTested) && (isComplete || cases.length === planned.length),
-        service: serviceOf(cases),
-      };
-    }),
+  const stable = fixed.filter(({ variant }, at) =>
+    fixed.slice(at).every((each) => each.variant !== variant || instabilityOf(each) === null),
+  );
+  // The setting that stability alone would select is the one that another has to beat.
+  const choice = stable[0] ?? fixed.at(-1);
+  if (choice === undefined)
+    return clientVerdict(settings, settings, places) ?? { ...countVerdict(all), notes: tieNote(settings) };
+  return (
+    clientVerdict(settings, [choice], places) ?? {
+      wordings: timeoutWordings(choice, places),
+      notes:
+        stable.length === 0
+          ? []
+          : [
+              ...marginNotes(choice, fixed.slice(0, fixed.indexOf(choice))),
+              ...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)),
+            ],
+    }
   );
 }
 
-function hasHeld({ isComplete, cases }: Setting): boolean {
-  return isComplete && cases.every(({ verdict }) => verdict === 'held');
+/** Says why no load could confirm a timeout. Returns null if no case was limited. */
+function limitedVerdict(cases: readonly Contended[], limited: readonly Contended[]): Verdict | null {
+  const [limitation = null] = limited.map(limitationOf);
+  if (limitation === null) return null;
+  const loads = contentionsOf(limited.filter((each) => limitationOf(each) === limitation));
+  const figures = figuresOf(cases.filter(({ contention }) => loads.includes(contention)));
+  const claims = [listed(loads), 'the load'].map(
+    (subject) => `No timeout is confirmed, because ${describeLimitation(limitation, subject)}`,
+  );
+  return { wordings: [` (${figures}).`, '.'].flatMap((end) => claims.map((claim) => `${claim}${end}`)) };
 }
 
-/** An injected fault always makes clients wait, so its cases do not count. */
-function hadOutage({ cases }: Setting): boolean {
+/** @param choice The shortest stable timeout, or the longest timeout if none is stable. */
+function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
+  const instability = instabilityOf(choice);
+  const complaint = complaintOf(choice);
+  const claim = (name: string, place: string): string =>
+    instability === null
+      ? `The shortest stable timeout${place} is ${name}${complaint === null ? '' : `, but ${complaint}`}`
+      : `No timeout is confirmed${place}: ${name} ${instability}`;
+  const figures =
+    (instability ?? complaint) === null ? ` (${figuresOf(choice.cases)})` : clientsOf(choice.cases);
+  const names = [choice.name, `${choice.timeoutMs} ms${choice.variant === '' ? '' : ' in one variant'}`];
+  return [figures, ''].flatMap((end) =>
+    names.flatMap((name) => places.map((place) => `${claim(name, place)}${end}.`)),
+  );
+}
+
+/** Says how clients suffered, or returns null. An injected fault always makes them wait, so its cases do not count. */
+function complaintOf({ cases }: Setting): string | null {
   const service = serviceOf(cases.filter(({ of }) => of.cell.fault === null));
-  return service !== null && (service.share < minShare || (!service.isBound && service.waitMs > minOutageMs));
+  if (service === null) return null;
+  if (service.share < minShare) return 'writes failed';
+  return service.figure !== 'waitBound' && service.delayMs > minOutageMs ? 'writes were slow' : null;
 }
 
-/** Says what rules a setting out whatever its clients got, or returns null. */
-function failureOf({ cases, isComplete }: Setting): string | null {
-  if (cases.some(({ runs }) => runs.some(({ violations }) => violations > 0)))
-    return 'had two leaders in one term';
-  if (cases.some(({ of }) => of.summary.unelected > 0)) return 'elected no leader after a fault';
-  return isComplete ? null : 'was not fully tested';
+/** Explains why the next shorter timeout lost although the table shows no false election, and an unknown margin. */
+function marginNotes(choice: Setting, shorter: readonly Setting[]): string[] {
+  const next = shorter.findLast(({ variant }) => variant === choice.variant);
+  return [
+    ...(next === undefined || falseElectionsOf(next.cases) > 0
+      ? []
+      : [`A timeout of ${next.name} ${instabilityOf(next)}.`]),
+    ...(choice.cases.some(({ gapShare }) => gapShare === null)
+      ? ['The margin is unknown, because the heartbeat gaps were not measured.']
+      : []),
+  ];
 }
 
-function flawOf(setting: Setting): string {
-  if (hasHeld(setting)) return 'had false elections without contention';
-  return failureOf(setting) ?? `still had ${counted(falseElectionsOf(setting.cases), 'false election')}`;
+/** Names the settings as a tie if each was tested, and none served clients clearly better than another. */
+function tieNote(settings: readonly Setting[]): string[] {
+  const isTie =
+    settings.length > 1 &&
+    settings.every(
+      (each) =>
+        failureOf(each) === null &&
+        each.service !== null &&
+        !settings.some(({ service }) => servesBetter(service, each.service)),
+    );
+  const names = listed(settings.map(({ name }) => name));
+  return isTie
+    ? [`For clients, it is a tie between ${names}: these runs cannot tell their difference from noise.`]
+    : [];
 }
 
 /** Sets the setting that served clients best against a rival, if it clearly beat one. */
@@ -168,13 +165,14 @@ function clientVerdict(
     rivals.findLast((rival) => rival.isComplete && servesBetter(service, rival.service));
   const better = settings
     .filter((each) => failureOf(each) === null && beatenBy(each) !== undefined)
+    .filter((each) => each.timeoutMs === null || missingMarginOf(each) === null)
     .toSorted((a, b) => falseElectionsOf(a.cases) - falseElectionsOf(b.cases));
   const best =
     better.find((each) => !better.some(({ service }) => servesBetter(service, each.service))) ?? better[0];
   const rival = best && beatenBy(best);
   if (best === undefined || rival === undefined || rival.service === null) return null;
   const figures = figuresOf(best.cases);
-  const others = `${falseElectionsOf(rival.cases)}, ${formatWait(rival.service)}, ${formatShare(rival.service)} %`;
+  const others = `${falseElectionsOf(rival.cases)}, ${formatDelay(rival.service)}, ${formatShare(rival.service)} %`;
   return {
     wordings: [
       ...places.map(
@@ -184,7 +182,7 @@ function clientVerdict(
       ...places.map((place) => `Clients did best${place} with ${best.name} (${figures}).`),
       `Clients did best with one of ${settings.length} settings (${figures}).`,
     ],
-    held: hasHeld(best) ? best.cases : [],
+    held: falseElectionsOf(best.cases) === 0 ? best.cases : [],
   };
 }
 
@@ -219,30 +217,25 @@ function countVerdict(cases: readonly Contended[]): Verdict {
   if (quiet.length === 0)
     return untested.length > 0
       ? { wordings: word('Inconclusive') }
-      : { wordings: word(`No false elections without contention${clientsOf(cases)}`), held: cases };
-  const loads = loadsOf(quiet);
+      : {
+          wordings: word(`No false elections without contention${reservationOf(cases)}${clientsOf(cases)}`),
+          held: cases,
+        };
+  const loads = contentionsOf(quiet);
   const summary =
     loads.length === quiet.length
       ? `under ${counted(loads.length, 'load')}`
       : `in ${quiet.length} cases with contention`;
   const names = namesOf(quiet, '');
-  const rest = `${sharedPauses(quiet).length === loads.length ? ', but all nodes paused together' : ''}${clientsOf(quiet)}`;
+  const rest = `${reservationOf(quiet)}${clientsOf(quiet)}`;
   const places = [...(names === '' ? [] : [` under ${names}`]), ` ${summary}`, ''];
   return { wordings: word(...places.map((place) => `No false elections${place}${rest}`)), held: quiet };
 }
 
-/** Returns the cases with a load, or all cases if none has one. */
-export function withoutControls(cases: readonly Contended[]): readonly Contended[] {
-  const loaded = cases.filter(({ contention }) => contention !== 'none');
-  return loaded.length > 0 ? loaded : cases;
-}
-
-function loadsOf(cases: readonly Contended[]): string[] {
-  return [...new Set(cases.map(({ contention }) => contention))];
-}
-
-function falseElectionsOf(cases: readonly Contended[]): number {
-  return cases.reduce((sum, { of }) => sum + of.summary.falseElections, 0);
+/** Qualifies the claim that these cases had no false election. */
+function reservationOf(quiet: readonly Contended[]): string {
+  if (quiet.every(hadSharedPause)) return ', but all nodes paused together';
+  return quiet.some((each) => limitationOf(each) === 'leftLeader') ? ', but a load left the leader' : '';
 }
 
 function figuresOf(cases: readonly Contended[]): string {

@@ -9,19 +9,34 @@ import { listed } from '../text/format.js';
 import { onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './setup/conditions.js';
 import { cellCurves, timesTable } from './shared.js';
-import { describeProof, judge, worstFirst, type Contended } from './stress-cases.js';
+import {
+  contentionsOf,
+  describeProof,
+  falseElectionsOf,
+  judge,
+  withoutControls,
+  worstFirst,
+  type Contended,
+} from './stress-cases.js';
 import { gridChart, gridOf, timeoutOption, type Grid } from './stress-grid.js';
-import { perNodeForm, sharedPauseNote, sharedPauses, slowLeaderNote } from './stress-loads.js';
+import {
+  followersOnlyNote,
+  hadSharedPause,
+  leftLeaderNote,
+  limitationOf,
+  sharedPauseNotes,
+  slowLeaderNote,
+} from './stress-loads.js';
 import { runBlocks } from './stress-runs.js';
 import { figureTables } from './stress-table.js';
-import { verdictBlocks, withoutControls } from './stress-verdict.js';
+import { verdictBlocks } from './stress-verdict.js';
 import { causeWords, counted, outcomeWords, percent } from './words.js';
 
 /** The number of false elections that the report explains in words. */
 const maxExplained = 3;
 
 export function stressReport(result: Result): Report {
-  const cells = result.cells.map(judge);
+  const cells = result.cells.map((each) => judge(each, result.machine));
   const measured = cells.filter(({ runs }) => runs.length > 0);
   const broken = cells
     .filter(({ runs }) => runs.some(({ violations }) => violations > 0))
@@ -43,7 +58,9 @@ export function stressReport(result: Result): Report {
       ...untestedWarnings(cells),
       ...controlWarning(cells),
       ...main,
-      ...sharedPauseNote(measured),
+      ...sharedPauseNotes(measured),
+      ...leftLeaderNote(measured),
+      ...(grid?.option === timeoutOption ? followersOnlyNote(measured) : []),
       ...slowLeaderNote(measured),
       ...causeNote(measured, grid),
       ...proofOf(cells, grid),
@@ -68,9 +85,7 @@ export function stressReport(result: Result): Report {
 /** The verdict of a sweep covers only the loads, so an unstable control must be named. */
 function controlWarning(cells: readonly Contended[]): Block[] {
   const judged = withoutControls(cells);
-  const count = cells
-    .filter((each) => !judged.includes(each))
-    .reduce((sum, { of }) => sum + of.summary.falseElections, 0);
+  const count = falseElectionsOf(cells.filter((each) => !judged.includes(each)));
   const text = `The control without contention had ${counted(count, 'false election')}, so the load alone does not explain these figures.`;
   return count === 0 ? [] : [say(text, 'warning')];
 }
@@ -96,11 +111,10 @@ function causeNote(cells: readonly Contended[], grid: Grid | null): Block[] {
   return sentences.length === 0 ? [] : [say(sentences.join(' '))];
 }
 
-/** Says what the cases without a false election prove. A control or a shared pause proves nothing about a load. */
+/** Says what the cases without a false election prove. A control, a shared pause or a load that left proves nothing. */
 function proofOf(cells: readonly Contended[], grid: Grid | null): Block[] {
-  const shared = sharedPauses(cells);
   const quiet = withoutControls(cells).filter(
-    ({ verdict, contention }) => verdict === 'held' && !shared.includes(contention),
+    (each) => each.verdict === 'held' && !hadSharedPause(each) && limitationOf(each) !== 'leftLeader',
   );
   if (quiet.length === 0) return [];
   const advise =
@@ -110,10 +124,12 @@ function proofOf(cells: readonly Contended[], grid: Grid | null): Block[] {
   return [say(`${describeProof(Math.min(...quiet.map(({ minutes }) => minutes)))}${advise}`)];
 }
 
-/** Adds the CPU load that uses a quota up, on the nodes that have the quota or else on the leader. */
-function withBurner(quota: string): string {
-  const perNode = perNodeForm(quota);
-  return `${perNode}+burners:1@${perNode.split('@').at(-1)}`;
+/** If the only load of these cases is a quota, names the CPU load that uses it up. */
+function unusedQuotaRemedy(cases: readonly Contended[]): string {
+  const [[quota, ...others] = []] = cases.flatMap(({ loads }) => loads);
+  if (quota?.isLimit !== true || others.length > 0) return '';
+  const contention = `${quota.perNodeForm}+burners:1@${quota.followsLeader ? 'current-leader' : 'all'}`;
+  return ` The cluster alone needs less CPU than the quota allows. If your service uses the quota up, test that with \`--contention ${contention}\`.`;
 }
 
 /**
@@ -121,7 +137,7 @@ function withBurner(quota: string): string {
  * that the cluster withstood. The cases of one contention share their warnings.
  */
 function untestedWarnings(cells: readonly Contended[]): Block[] {
-  return [...new Set(cells.map(({ contention }) => contention))].flatMap((contention) => {
+  return contentionsOf(cells).flatMap((contention) => {
     const own = cells.filter((each) => each.contention === contention);
     const runs = own.flatMap(({ of }) => of.runs);
     const name = own.length === 1 ? own[0]?.name : contention;
@@ -146,13 +162,11 @@ function untestedWarnings(cells: readonly Contended[]): Block[] {
         ),
       ),
       ...warn(
-        contention.includes('+')
+        own.some(({ loads }) => loads.some(({ length }) => length > 1))
           ? 'at least one part of the contention did not take effect'
           : 'the contention stayed below its target level',
         idle,
-        /^quota:[^+]*$/iu.test(contention)
-          ? ` The cluster alone needs less CPU than the quota allows. If your service uses the quota up, test that with \`--contention ${withBurner(contention)}\`.`
-          : '',
+        unusedQuotaRemedy(own),
       ),
     ];
   });

@@ -228,7 +228,7 @@ test('advice says why stress can name a shorter timeout, under a headline of two
   for (const [contention, reason] of [
     ['none', /too rare for a short run/u],
     ['hog:100/500@current-leader+disk:200/1000@current-leader', /too rare for a short run/u],
-    ['stop:400/2000', /all nodes together.*`stress --contention stop:400\/2000@leader`/u],
+    ['stop:400/2000', /all nodes together.*`stress --contention stop:400\/2000@current-leader`/u],
   ] as const) {
     const cells = [cellOf({ name: 'stalls', contention }, [], [runOf()])];
     const report = advised({ delayMs: 1, writeMs: 2.4, stalls: null }, { cells });

@@ -217,10 +217,7 @@ test('the grid has false elections per minute by timeout, and marks what was not
 test('a timeout holds under a quota that the cluster never used up, and the report says so', (t) => {
   const report = sweepOf('iiii', {}, 'quota:50');
   t.regex(headlineOf(report), /stable timeout under quota:50 is 25 ms/u);
-  t.regex(
-    renderText(report, { columns: 1000 }),
-    /in 4 of 4 runs.*--contention quota:50@leader\+burners:1@leader/u,
-  );
+  t.regex(renderText(report, { columns: 1000 }), /in 4 of 4 runs.*--contention quota:50@all\+burners:1@all/u);
 });
 
 function gridFor(variants: readonly Record<string, string | number>[]): string[][] {
@@ -288,7 +285,7 @@ function withGap(of: CellResult, share: number): CellResult {
   return { ...of, runs: [runOf({ heartbeatGaps: summarize([0.2, share]) })] };
 }
 
-test('a timeout that held says so if a heartbeat gap came close to it', (t) => {
+test('regression: a timeout is not stable if a heartbeat gap came close to it', (t) => {
   const gridWith = (...loads: (readonly number[])[]): Report => {
     const cells = loads.flatMap((shares, load) =>
       shares.map((share, at) =>
@@ -300,13 +297,10 @@ test('a timeout that held says so if a heartbeat gap came close to it', (t) => {
     );
     return reportOf(resultOf('stress', cells));
   };
-  t.regex(
-    textOf(gridWith([1.2, 0.98, 0.5])),
-    /is 50 ms .*\n\nThe margin was small: .* 98 % .*\(burners:1, 50\)/u,
-  );
+  t.regex(textOf(gridWith([1.2, 0.98, 0.5])), /is 100 ms .*\n\nA timeout of 50 ms had no margin, .* 98 % /u);
   t.notRegex(textOf(gridWith([1.2, 0.79, 0.5])), /margin/u);
-  t.regex(textOf(gridWith([1.2, 0.5, 0.9])), /is 50 ms .*\n\nThe margin .*\(burners:1, 100\)/u);
-  t.regex(textOf(gridWith([0.99, 0.5], [1.2, 0.85], [0.5, 0.3])), /margin .* 85 % .*\(burners:2, 50\)/u);
+  t.regex(textOf(gridWith([1.2, 0.5, 0.9])), /^No timeout is confirmed.*100 ms had no margin/u);
+  t.regex(textOf(gridWith([0.99, 0.5], [1.2, 0.85], [0.5, 0.3])), /50 ms had no margin, .* 85 % /u);
   t.regex(textOf(reportOf(resultOf('stress', [withGap(caseOf('burners:1', 'h'), 0.98)]))), /margin .* 98 %/u);
 });
 
@@ -338,11 +332,11 @@ function servedSweep(loads: readonly string[], short: Served, long: Served): Rep
 const verdicts: readonly (readonly [Served, Served, RegExp])[] = [
   [['b', 120, 980], ['h', 2873, 140], /with 50 ms \(1 false election, .* 120 ms, 98 % .*\) than with 300 ms \(0, 2,?873 ms, 14 %\)/u],
   [['b', 70, 990], ['h', 400, 1000], /better.* with 50 ms/u],
-  [['b', 70, 500], ['h', 400, 1000], /300 ms avoided false elections.*but not an outage/u],
-  [['h', 2873, 990], ['h', 2900, 990], /50 ms avoided .*but not an outage .*2,?873 ms, 99 %/u],
+  [['b', 70, 500], ['h', 400, 1000], /is 300 ms, but writes were slow/u],
+  [['h', 2873, 990], ['h', 2900, 990], /is 50 ms, but writes were slow .*2,?873 ms, 99 %/u],
   [['h', 900, 600], ['h', 20, 1000], /better.* with 300 ms/u],
   [['b', 20, 1000], ['h', 60, 999], /stable timeout .* is 300 ms \(0 false elections, .* 60.0 ms, 99.9 %/u],
-  [['i', 5, 1000], ['h', 900, 0], /300 ms avoided .* 0 % of writes/u],
+  [['i', 5, 1000], ['h', 900, 0], /is 300 ms, but writes failed .* 0 % of writes/u],
   [['b', 300, 900], ['b', 400, 900], /^No timeout is confirmed.* 400 ms, 90 %/u],
 ]; // prettier-ignore
 
@@ -379,11 +373,11 @@ test('the verdict of a sweep of a rule names the value that served clients bette
 test('regression: a pause of all nodes confirms no timeout, and the report names the load that does', (t) => {
   const quiet: Served = ['h', 20, 1000];
   for (const [load, perNode] of [
-    ['stop:400/2000', 'stop:400/2000@leader'],
-    ['freeze:400/2000', 'stop:400/2000@leader'],
-    ['realtime:400/1000', 'stop:400/1000@leader'],
-    ['quota:50@pod', 'quota:50@leader'],
-    ['burners:2+quota:50+disk:20', 'burners:2@leader+quota:50@leader+disk:20'],
+    ['stop:400/2000', 'stop:400/2000@current-leader'],
+    ['freeze:400/2000', 'stop:400/2000@current-leader'],
+    ['realtime:400/1000', 'stop:400/1000@current-leader'],
+    ['quota:50@pod', 'quota:50@all'],
+    ['burners:2+quota:50+disk:20', 'burners:2@all+quota:50@all+disk:20'],
   ] as const) {
     const report = servedSweep([load], quiet, quiet);
     t.regex(headlineOf(report), /^No timeout is confirmed, because .* paused all nodes together/u);

@@ -1,7 +1,7 @@
 /** Finds what keeps the measurements of a benchmark case from supporting a verdict. No side effects. */
 import type { Cell } from '../result/cell.js';
 import { isFaultInduced } from '../result/election.js';
-import type { CellResult } from '../result/result.js';
+import type { CellResult, Result } from '../result/result.js';
 import { testsContention } from '../result/loads.js';
 
 /** A reason why a case could not be compared, or not completely. */
@@ -82,6 +82,21 @@ export function flawOf(measured: CellResult): { readonly what: string; readonly 
   }
   const hasData = runs.length + throughput.length > 0 || elections.some(isFaultInduced);
   return hasData ? null : { what: 'was not measured', why: '' };
+}
+
+/**
+ * Returns true if recommended timeouts failed verification, a benchmark elected no leader, a case or a run
+ * failed, or a term had two leaders.
+ */
+export function hasFailed({ experiment, advice, cells }: Result): boolean {
+  const runs = cells.flatMap((cell) => cell.runs);
+  return (
+    advice?.holds === false ||
+    cells.some(({ failure }) => failure !== undefined) ||
+    (experiment === 'bench' &&
+      cells.some(({ cell, summary }) => cell.writes === null && summary.electedMs === null)) ||
+    runs.some(({ missing, violations }) => missing?.type === 'failed' || violations > 0)
+  );
 }
 
 function isSkipped({ runs }: CellResult): boolean {

@@ -28,21 +28,24 @@ export function verdictDisagreements({ scenario, result, logs, report }: Observe
     between(`${cell.name}: the longest wait`, longestWaitMs, ...seen.waitMs);
     if (cell.fault === null && !scenario.factors.includes('priorities'))
       between(`${cell.name}: the false elections`, summary.falseElections, ...seen.elections);
-    const checkText = (where: string, [, elections, wait, share]: readonly string[]): void => {
+    const checkText = (where: string, [, elections, p99, share = '100']: readonly string[]): void => {
       const percent = (100 * seen.committed) / seen.sent;
       between(
         `${cell.name}: the false elections in ${where}`,
         elections?.replace('–', '0'),
         summary.falseElections,
       );
-      between(`${cell.name}: the wait in ${where}`, wait, longestWaitMs - 0.51, longestWaitMs + 0.51);
+      const p99Ms = runs[0]?.clients?.latency?.p99Ms ?? Number.NaN;
+      between(`${cell.name}: the write p99 in ${where}`, p99, p99Ms - 0.51, p99Ms + 0.51);
       between(`${cell.name}: the share in ${where}`, share, percent - 0.51, percent + 0.51);
     };
     const timeoutMs = cell.cluster.electionTimeoutMs;
-    const row = ` ${cell.contention} (?:${timeoutMs} |${cell.fault} )?(\\d+|–) ([\\d.,]+) ([\\d.]+) %`;
+    const row = ` ${cell.contention} (?:${timeoutMs} |${cell.fault} )?(\\d+|–) [\\d.,]+ ([\\d.,]+) [\\d.,]+(?: ([\\d.]+) %)?`;
     checkText('the table', new RegExp(row, 'u').exec(table) ?? []);
     if (cell.contention === 'none') continue;
-    const named = new RegExp(` ${timeoutMs} ms \\((\\d+)\\D+([\\d.,]+) ms, ([\\d.]+) %`, 'u').exec(headline);
+    const named = new RegExp(` ${timeoutMs} ms \\((\\d+)[^)]*? ([\\d.,]+) ms, ([\\d.]+) %`, 'u').exec(
+      headline,
+    );
     if (named !== null) checkText('the headline', named);
     // A busy machine can also stall all nodes, so only an injected pause must be named.
     const isNamed = report.includes('Pausing all nodes together');
