@@ -7,7 +7,7 @@ import {
 } from '../lab/comparison/compare.js';
 import { listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
-import type { SetupDifference } from './setup/setup-differences.js';
+import { clientMethodLabel, type SetupDifference } from './setup/setup-differences.js';
 import { counted, formatDifference, digits, percent, phaseWords } from './words.js';
 import { inTwoLines } from '../text/two-lines.js';
 
@@ -41,11 +41,15 @@ export function comparisonReport(
       verdictOf(comparison, maxRegression),
       ...problems.map(({ text, type }) => say(text, type === 'note' ? 'warning' : 'bad')),
       ...undecided(cells),
+      ...(differing.some(({ name }) => name === clientMethodLabel) ? [say(differentClients)] : []),
       ...cells.flatMap(cellBlocks),
       ...(cells.length === 0 ? [] : [say(method, 'quiet')]),
     ],
   };
 }
+
+const differentClients =
+  'Different clients measured these results. The write latency is compared only if both have it, so measure the older result again.';
 
 /** How each deciding metric reads when it is worse, and when it is better. */
 const verdictWords: Partial<Record<ComparedFigure['figure'], readonly [worse: string, better: string]>> = {

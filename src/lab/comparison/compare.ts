@@ -190,7 +190,7 @@ export function compareCases(a: readonly Result[], b: readonly Result[], maxRegr
     .filter(([, results]) => results.some(({ complete }) => complete === false))
     .map(([side]): CaseProblem => ({ type: 'weak', name: '', text: `The ${side} result ended early.` }));
   const doubts = cells.flatMap((each, at) => [
-    ...suspicionOf(each, maxRegression),
+    ...suspicionOf(tables[at] as Table, each, maxRegression),
     ...hiddenByDrift(tables[at] as Table, each, maxRegression),
   ]);
   const isSecondUnstable = b
@@ -219,12 +219,23 @@ function pairingProblem([first, second, isLeftOver]: CasePair, a: Result, b: Res
 
 /** Too few samples show nothing, but a figure that looks this many times worse must not pass for lack of them. */
 const suspiciousRatio = 2;
+/** One short stall of the machine doubles a stress run's write latency of a few milliseconds. */
+const latencyNoiseMs = 20;
 
-function suspicionOf({ b: side, figures }: ComparedCells, maxRegression: number): CaseProblem[] {
-  const isSuspicious = ({ figure, statistic, decides, interval, a, b }: ComparedFigure): boolean => {
+function suspicionOf(
+  { rows }: Table,
+  { b: side, figures }: ComparedCells,
+  maxRegression: number,
+): CaseProblem[] {
+  const isSuspicious = (
+    { figure, statistic, decides, interval, a, b }: ComparedFigure,
+    at: number,
+  ): boolean => {
+    const isStressLatency = side.cell.contention !== null && writeLatencies.has(figure);
+    const noise = isStressLatency ? latencyNoiseMs : shiftByMethod(rows[at]?.turns ?? []);
     const isFarWorse = rates.has(figure)
       ? b < a * Math.min(1 / suspiciousRatio, 1 - maxRegression)
-      : b > a * Math.max(suspiciousRatio, 1 + maxRegression);
+      : b - noise > a * Math.max(suspiciousRatio, 1 + maxRegression);
     return decides && statistic === 'mean' && interval === null && isFarWorse;
   };
   const what =
@@ -373,7 +384,17 @@ function judgeRow(
     drifts: drifts && !isFailure,
     isCount: isFailure || turns.some(([{ exposure }]) => exposure !== undefined),
   });
-  return judge({ figure, statistic, ...difference }, maxRegression);
+  const shift = shiftByMethod(turns);
+  const interval =
+    difference.interval && ([difference.interval[0] - shift, difference.interval[1] + shift] as const);
+  return judge({ figure, statistic, ...difference, interval }, maxRegression);
+}
+
+/** Returns how much of a difference may come from the sides' different clients. More samples do not reduce it. */
+function shiftByMethod(turns: Table['rows'][number]['turns']): number {
+  return Math.max(
+    ...turns.map(([a, b]) => (a.client?.method === b.client?.method ? 0 : (a.client?.shift ?? 0))),
+  );
 }
 
 function quietSamples(elections: readonly Election[]): Samples {
@@ -408,12 +429,14 @@ function differenceOver(
 const distributions: ReadonlySet<Figure> = new Set(['elected', 'campaign', 'outage']);
 /** The metrics for which higher is better. */
 const rates: ReadonlySet<Figure> = new Set(['writesPerSecond', 'readsPerSecond']);
+const writeLatencies: ReadonlySet<Figure> = new Set(['writeP50', 'writeP99', 'writeMax']);
 /** The metrics that a user of the cluster feels. docs/compare.md lists them. */
 const deciding: ReadonlySet<Figure> = new Set([
   ...(['elected', 'committed', 'outage', 'recovered', 'unelected', 'unanswered', 'falseElections'] as const),
   ...rates,
-  ...(['writeP50', 'writeP99', 'readP50', 'readP99', 'longestGap', 'refused', 'newTerms'] as const),
-  ...(['needless', 'leaderless', 'unserved', 'longestWait', 'writeMax'] as const),
+  ...writeLatencies,
+  ...(['readP50', 'readP99', 'longestGap', 'refused', 'newTerms'] as const),
+  ...(['needless', 'leaderless', 'unserved', 'longestWait'] as const),
 ]);
 
 function judge(

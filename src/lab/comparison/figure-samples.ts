@@ -51,7 +51,15 @@ export interface Samples {
   readonly values: readonly number[];
   /** Set if the values are rates of an event: the number of faults, runs or minutes in which it was counted. */
   readonly exposure?: number;
+  /** Set if the values depend on the client: its method, and by how much another method alone can shift their mean. */
+  readonly client?: { readonly method: string | undefined; readonly shift: number };
 }
+
+/**
+ * How much longer the same wait can look to another client, beyond one interval between its writes. After a pause, the
+ * scheduled client sends the overdue writes before it reads a reply, while the released client omitted them.
+ */
+const catchUpMs = 10;
 
 const electionFigures: readonly ElectionFigure[] = [
   'elected',
@@ -173,7 +181,7 @@ function throughputSamples({ cell, throughput }: CellResult): Map<Figure, Sample
 }
 
 /** The figures of a contention run are per minute, because runs can differ in length. */
-function contentionSamples({ runs, elections }: CellResult): Map<Figure, Samples> {
+function contentionSamples({ cell, runs, elections }: CellResult): Map<Figure, Samples> {
   const measured = runs
     .filter(({ missing, durationMs }) => missing === null && durationMs > 0)
     .map((run) => ({ ...run, minutes: run.durationMs / 60_000 }));
@@ -194,12 +202,16 @@ function contentionSamples({ runs, elections }: CellResult): Map<Figure, Samples
   const leaderless = of(({ run, handovers, withoutLeaderMs, minutes }) =>
     handovers === undefined && silenced.has(run) ? undefined : withoutLeaderMs / minutes,
   );
+  const method = measured[0]?.clients?.method?.name;
+  const shiftMs = (cell.clients?.intervalMs ?? 0) + catchUpMs;
+  const outagesPerMinute = measured.reduce((sum, { clients }) => sum + (clients?.outages ?? 0), 0) / exposure;
+  const unserved = of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes));
   return new Map<Figure, Samples>([
     ['needless', { ...needless, exposure }],
     ['nearMisses', { ...of(({ nearMisses, minutes }) => nearMisses / minutes), exposure }],
     ['leaderless', leaderless],
-    ['unserved', of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes))],
-    ['longestWait', of(({ clients }) => clients?.longestWaitMs)],
+    ['unserved', { ...unserved, client: { method, shift: shiftMs * outagesPerMinute } }],
+    ['longestWait', { ...of(({ clients }) => clients?.longestWaitMs), client: { method, shift: shiftMs } }],
     ['writeP50', of(({ clients }) => clients?.latency?.p50Ms)],
     ['writeP99', of(({ clients }) => clients?.latency?.p99Ms)],
     ['writeMax', of(({ clients }) => clients?.latency?.maxMs)],

@@ -20,6 +20,9 @@ export interface SetupDifference {
   readonly second: string;
 }
 
+/** The name of the difference between two clients of `stress`. */
+export const clientMethodLabel = 'client method';
+
 type Facts = Readonly<Record<string, unknown>>;
 
 /**
@@ -67,7 +70,7 @@ function originOf({ experiment, version, complete }: Result): Facts {
 function methodOf({ version }: Result, { reusedThreads, runs }: CellResult): Facts {
   return {
     'thread reuse': reusedThreads ?? (/^0\.[1-3]\./u.test(version) ? false : undefined),
-    'client method': clientMethodOf(runs),
+    [clientMethodLabel]: clientMethodOf(runs),
   };
 }
 

@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
-import type { Cluster, ClusterEvent, NodeHandle } from '../../../src/index.js';
+import type { Cluster, ClusterEvent } from '../../../src/index.js';
 
 /** A call of a method that injects a fault. */
 export interface Injection {
@@ -22,7 +22,7 @@ export interface Request {
   readonly doneMs: number;
 }
 
-/** A write of a measuring client, which chooses the node itself. */
+/** A write of the client of `stress`. */
 export interface ClientWrite {
   readonly sentMs: number;
   committedMs: number | null;
@@ -104,23 +104,21 @@ function watchClusters(methods: Record<string, Method>, folder: string): void {
     wrap(method, (cluster, _result, _args, sentMs) =>
       logs.get(cluster)?.[kind].push({ sentMs, doneMs: nowMs() }),
     );
-  // The clients write first, and share a signal. The writes with which a fault stalls a disk have another.
-  const clientSignals = new Map<Cluster, AbortSignal | undefined>();
-  wrap('node', (cluster, result) => {
-    const node = result as NodeHandle;
-    const { propose } = node;
-    node.propose = (value, options) => {
-      if (!clientSignals.has(cluster)) clientSignals.set(cluster, options?.signal);
-      const write: ClientWrite = { sentMs: nowMs(), committedMs: null };
-      if (clientSignals.get(cluster) === options?.signal) logs.get(cluster)?.clientWrites.push(write);
-      const reply = propose(value, options);
-      reply.then(
-        () => (write.committedMs = nowMs()),
-        (error: { code?: unknown }) => (write.committedMs = error.code === 'commandFailed' ? nowMs() : null),
-      );
-      return reply;
-    };
-  });
+  // The client of `stress` writes null. Its first write opens a session, before the measurement.
+  const withSession = new Set<Cluster>();
+  const propose = methods['propose'] as Method;
+  methods['propose'] = function (...args) {
+    const write: ClientWrite = { sentMs: nowMs(), committedMs: null };
+    const reply = propose.apply(this, args) as Promise<unknown>;
+    if (args[0] !== null) return reply;
+    if (withSession.has(this)) logs.get(this)?.clientWrites.push(write);
+    withSession.add(this);
+    reply.then(
+      () => (write.committedMs = nowMs()),
+      (error: { code?: unknown }) => (write.committedMs = error.code === 'commandFailed' ? nowMs() : null),
+    );
+    return reply;
+  };
   wrap('stop', (cluster) => {
     const name = `${String(process.hrtime.bigint()).padStart(24, '0')}.json`;
     writeFileSync(join(folder, name), JSON.stringify(logs.get(cluster)));

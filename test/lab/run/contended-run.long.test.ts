@@ -54,6 +54,26 @@ test.serial('clients write before the contention begins, however long it takes t
   t.true((heartbeatGaps?.count ?? 0) > 0);
 });
 
+for (const [contention, minP99Ms] of Object.entries({ 'disk:400': 400, 'main:600/1000': 500 }))
+  test.serial(
+    `regression: under ${contention}, every scheduled write is acknowledged, and late`,
+    async (t) => {
+      const cell = resolveCell({
+        contention,
+        durationMs: 1200,
+        clients: 1,
+        cluster: { nodes: 3, store: 'memory', electionTimeoutMs: 300 },
+      });
+      const { signal } = new AbortController();
+      const { clients, durationMs } = (
+        await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, idleParent, signal)
+      ).run;
+      t.true((clients?.sent ?? 0) > (0.8 * durationMs) / 10, `${clients?.sent} in ${durationMs} ms`);
+      t.is(clients?.acknowledged, clients?.sent);
+      t.true((clients?.latency?.p99Ms ?? 0) >= minP99Ms);
+    },
+  );
+
 test.serial('the warning about a combined contention names the part that had no effect', async (t) => {
   const contention = 'main:50/100+quota:50';
   const cell = resolveCell({ contention, durationMs: 500, cluster: quick });
