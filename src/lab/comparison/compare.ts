@@ -393,7 +393,9 @@ function judgeRow(
 /** Returns how much of a difference may come from the sides' different clients. More samples do not reduce it. */
 function shiftByMethod(turns: Table['rows'][number]['turns']): number {
   return Math.max(
-    ...turns.map(([a, b]) => (a.client?.method === b.client?.method ? 0 : (a.client?.shift ?? 0))),
+    ...turns.map(([a, b]) =>
+      a.client?.method === b.client?.method ? 0 : Math.max(a.client?.shift ?? 0, b.client?.shift ?? 0),
+    ),
   );
 }
 

@@ -10,6 +10,7 @@ import {
   type Phases,
 } from '../result/election.js';
 import type { CellResult } from '../result/result.js';
+import { clientShiftOf } from './client-shift.js';
 
 /** The figures of elections after a fault. */
 type ElectionFigure =
@@ -54,12 +55,6 @@ export interface Samples {
   /** Set if the values depend on the client: its method, and by how much another method alone can shift their mean. */
   readonly client?: { readonly method: string | undefined; readonly shift: number };
 }
-
-/**
- * How much longer the same wait can look to another client, beyond one interval between its writes. After a pause, the
- * scheduled client sends the overdue writes before it reads a reply, while the released client omitted them.
- */
-const catchUpMs = 10;
 
 const electionFigures: readonly ElectionFigure[] = [
   'elected',
@@ -203,15 +198,23 @@ function contentionSamples({ cell, runs, elections }: CellResult): Map<Figure, S
     handovers === undefined && silenced.has(run) ? undefined : withoutLeaderMs / minutes,
   );
   const method = measured[0]?.clients?.method?.name;
-  const shiftMs = (cell.clients?.intervalMs ?? 0) + catchUpMs;
-  const outagesPerMinute = measured.reduce((sum, { clients }) => sum + (clients?.outages ?? 0), 0) / exposure;
+  const client = (shiftOf: (run: (typeof measured)[number]) => number): NonNullable<Samples['client']> => ({
+    method,
+    shift: measured.reduce((sum, run) => sum + shiftOf(run) / measured.length, 0),
+  });
   const unserved = of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes));
   return new Map<Figure, Samples>([
     ['needless', { ...needless, exposure }],
     ['nearMisses', { ...of(({ nearMisses, minutes }) => nearMisses / minutes), exposure }],
     ['leaderless', leaderless],
-    ['unserved', { ...unserved, client: { method, shift: shiftMs * outagesPerMinute } }],
-    ['longestWait', { ...of(({ clients }) => clients?.longestWaitMs), client: { method, shift: shiftMs } }],
+    ['unserved', { ...unserved, client: client((run) => clientShiftOf(cell, run).outageMs / run.minutes) }],
+    [
+      'longestWait',
+      {
+        ...of(({ clients }) => clients?.longestWaitMs),
+        client: client((run) => clientShiftOf(cell, run).waitMs),
+      },
+    ],
     ['writeP50', of(({ clients }) => clients?.latency?.p50Ms)],
     ['writeP99', of(({ clients }) => clients?.latency?.p99Ms)],
     ['writeMax', of(({ clients }) => clients?.latency?.maxMs)],

@@ -58,6 +58,30 @@ test('client waits decide across client methods, beyond what the method alone ex
   t.deepEqual(findings(before, withClients(twoWaitsOf(425))), ['unserved', 'longestWait']);
 });
 
+test('waits that only just became outages are no regression across client methods', (t) => {
+  const before = withClients({ outages: 0, outageMs: 0, longestWaitMs: 145 });
+  t.deepEqual(findings(before, withClients({ ...scheduled, ...twoWaitsOf(160) })), []);
+  t.deepEqual(findings(before, withClients({ ...scheduled, ...twoWaitsOf(200) })), [
+    'unserved',
+    'longestWait',
+  ]);
+});
+
+function underQuota(result: Result): Result {
+  const cells = result.cells
+    .slice(-1)
+    .map((each) => ({ ...each, cell: { ...each.cell, contention: 'quota:20' } }));
+  return { ...result, cells };
+}
+
+test('regression: under a quota, the writes that the released client omitted explain longer waits', (t) => {
+  const before = withClients({ sent: 100, outages: 0, outageMs: 0, longestWaitMs: 130 });
+  const now = (ms: number): Result => withClients({ ...scheduled, sent: 200, ...twoWaitsOf(ms) });
+  t.deepEqual(findings(underQuota(before), underQuota(now(250))), []);
+  t.deepEqual(findings(underQuota(before), underQuota(now(600))), ['unserved', 'longestWait']);
+  t.deepEqual(findings(before, now(250)), ['unserved', 'longestWait']);
+});
+
 for (const [field, figure] of Object.entries({ p50Ms: 'writeP50', p99Ms: 'writeP99', maxMs: 'writeMax' }))
   test(`${figure} decides between stress results that both have it, and with one run only if far worse`, (t) => {
     const found = [
