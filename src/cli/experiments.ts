@@ -3,13 +3,13 @@ import { contentions } from '../contention/contentions.js';
 import { ablate } from '../lab/experiments/ablate.js';
 import { adviseOptionTable, adviseTimeouts } from '../lab/experiments/advise.js';
 import { cellOptionTable } from '../lab/run/cell-options.js';
-import { runExperiment, type ExperimentRun } from '../lab/run/experiment.js';
+import { resolveCells, runExperiment, type ExperimentRun } from '../lab/run/experiment.js';
 import { faults } from '../lab/faults/faults.js';
 import { faultNames } from '../lab/faults/names.js';
 import { figure16OptionTable, measureFigure16 } from '../lab/experiments/figure-16.js';
 import { longLinksOptionTable, measureDynatune, measureWideArea } from '../lab/experiments/long-links.js';
 import type { Result } from '../lab/result/result.js';
-import { stress, stressOptionTable } from '../lab/experiments/stress.js';
+import { stress, stressCells, stressOptionTable } from '../lab/experiments/stress.js';
 import type { OptionSpec, OptionTable } from '../options/option-table.js';
 import { clusterOptionTable } from '../options/cluster-options.js';
 import { measureSystems } from '../systems/measure.js';
@@ -18,6 +18,7 @@ import type { CommandSpec, Options } from './command.js';
 import { csvOption, outputTable } from './output/output.js';
 import { ruleOption } from './rule-flag.js';
 import { runAndReport } from './run-experiment.js';
+import { announceSkippedLoads } from './skipped-loads.js';
 
 interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {
   readonly measure: (options: readonly Options[], run: ExperimentRun) => Promise<Result>;
@@ -140,7 +141,10 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       '--contention --duration --runs --fault --nodes --election-timeout --fail-above --json --csv --report'.split(
         ' ',
       ),
-    measure: (cases, run) => stress(cases, run),
+    measure: async (cases, run) => {
+      await announceSkippedLoads(resolveCells(stressCells(cases)), run.signal);
+      return await stress(cases, run);
+    },
   },
   advise: {
     description:

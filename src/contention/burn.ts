@@ -8,6 +8,12 @@ export function spin(ms: number): void {
   while (performance.now() < endMs);
 }
 
+/** Returns the CPU time that all threads of this process have used. */
+export function processCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 /** The length of one busy loop, after which a burner can check whether to stop. */
 export const spinMs = 5;
 

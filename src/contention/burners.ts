@@ -14,9 +14,10 @@ import { checkNotBundled } from '../base/installation.js';
 import { maxBurners, maxDurationMs } from '../base/limits.js';
 import { hasStartedCluster } from '../cluster/cluster.js';
 import { checkValue } from '../options/option-table.js';
-import { spinMs } from './burn.js';
+import { processCpuMs, spinMs } from './burn.js';
+import type { BusyLoad } from './cpu-use.js';
 import { HelperThread } from './helper-thread.js';
-import type { NeighbourLoad } from './neighbour.js';
+import { cpuTickMs, type NeighbourLoad } from './neighbour.js';
 import type { RunningLoad } from './running-load.js';
 
 const run = promisify(execFile);
@@ -29,7 +30,7 @@ const run = promisify(execFile);
  * @throws {ElectorateError} `startFailed`, for example if the priority is not permitted. No thread is left
  * running.
  */
-export async function burnInThreads(count: number, nice: number): Promise<RunningLoad> {
+export async function burnInThreads(count: number, nice: number): Promise<BusyLoad> {
   checkNotBundled();
   const entry = new URL('../../workers/cpu-burner.js', import.meta.url);
   const threads = Array.from(
@@ -49,7 +50,9 @@ export async function burnInThreads(count: number, nice: number): Promise<Runnin
       // Load must not keep a script running that has failed before it could end the load.
       worker.unref();
     }
-    return { end };
+    // Node.js 20 has no CPU time per thread. Beside busy loops, the other threads add little.
+    const beforeMs = processCpuMs();
+    return { end, count, cpuMs: () => processCpuMs() - beforeMs };
   } catch (error) {
     await end();
     throw error;
@@ -57,7 +60,7 @@ export async function burnInThreads(count: number, nice: number): Promise<Runnin
 }
 
 /** Like {@link burnInThreads}, with one process per burner. */
-export function burnInProcesses(count: number, nice: number): Promise<RunningLoad> {
+export function burnInProcesses(count: number, nice: number): Promise<BusyLoad> {
   return startNeighbours(count, steadyBurn, nice);
 }
 
@@ -71,7 +74,7 @@ const steadyBurn: NeighbourLoad = { type: 'burn', forMs: spinMs, restMs: 0 };
 /** A niceness, or `realtime` for SCHED_FIFO, which preempts all normal processes. */
 type Priority = number | 'realtime';
 
-export interface Neighbours extends RunningLoad {
+export interface Neighbours extends BusyLoad {
   /** Returns the total number of flushes by all of the processes. */
   readonly flushes: () => number;
 }
@@ -110,7 +113,7 @@ async function prepareNeighbours(
       stdio: ['pipe', 'pipe', 'inherit'],
     }),
   );
-  let flushes = 0;
+  let reports = 0;
   // Writing to a process that has exited fails. Ignore that, because `isReady` reports the exit.
   for (const { stdin } of children) stdin.on('error', () => {});
   const ended = children.map(hasEnded);
@@ -122,11 +125,18 @@ async function prepareNeighbours(
     await Promise.all(children.map((child) => isReady(child, priority)));
     const begin = (): void => {
       for (const { stdin, stdout } of children) {
-        stdout.on('data', ({ length }: Buffer) => (flushes += length));
+        stdout.on('data', ({ length }: Buffer) => (reports += length));
         stdin.write('begin\n');
       }
     };
-    return { begin, end, pids: children.flatMap(({ pid }) => pid ?? []), flushes: () => flushes };
+    return {
+      begin,
+      end,
+      pids: children.flatMap(({ pid }) => pid ?? []),
+      count,
+      flushes: () => reports,
+      cpuMs: () => (load.type === 'flush' ? 0 : reports * cpuTickMs),
+    };
   } catch (error) {
     await end();
     throw error;
@@ -201,7 +211,9 @@ async function isReady(child: ChildProcess, priority: Priority): Promise<void> {
     else if (priority !== 0) setPriority(child.pid, priority);
   } catch (error) {
     const remedy =
-      priority === 'realtime' ? '. Real-time priority needs `chrt` from util-linux, and root' : '';
+      priority === 'realtime'
+        ? '. Real-time priority needs `chrt` from util-linux, and root with CAP_SYS_NICE, which most containers lack'
+        : '';
     throw notStarted(
       `Cannot run CPU burner processes at priority ${priority}: ${messageOf(error).trim()}${remedy}`,
     );

@@ -13,9 +13,11 @@ import { counted, inMs } from '../text/format.js';
 import { spin } from './burn.js';
 import { burnInProcesses, burnInThreads, startNeighbours, type Neighbours } from './burners.js';
 import { burnersOn } from './containers/container-loads.js';
+import { watchCpuUse, type BusyLoad } from './cpu-use.js';
+import type { Evidence } from './pressure.js';
 import { declareLoad, type DeclaredLoad, type Traits } from './declared-load.js';
 import { allHave, eachOf, minShare, minBusyMs, waitEvidence, writeEvidence } from './evidence.js';
-import type { LoadGenerator } from './load-generator.js';
+import type { LoadContext, LoadGenerator, Restricted } from './load-generator.js';
 import {
   amountOf,
   countOf,
@@ -91,16 +93,16 @@ export const contentions: Readonly<Record<string, Kind>> = {
       const cycle = dutyCycleOf(untargeted(level));
       const { forMs, everyMs, random } = cycle;
       if (random) refuse(level, 'to have a fixed period, without ~');
-      const others = (count: number): Promise<RunningLoad> =>
+      const others = (count: number): Promise<BusyLoad> =>
         startNeighbours(count, { type: 'burn', forMs, restMs: everyMs - forMs }, 'realtime');
       const text = `realtime:${dutyCycleText(cycle)}`;
-      const load = cpuLoad(
-        { kind: 'realtime', text },
-        () => others(level.cores),
-        () => others(1),
-      );
-      if (process.platform === 'linux') return load;
-      return { ...load, refusal: async () => 'real-time priority is only available on Linux' };
+      return cpuLoad({ kind: 'realtime', text }, level, () => others(level.cores), {
+        refusal: async () =>
+          process.platform === 'linux'
+            ? await failureOf(() => others(1))
+            : 'real-time priority is only available on Linux',
+        substitute: `stop:${dutyCycleText(cycle)}`,
+      });
     },
   },
   spawns: {
@@ -111,11 +113,12 @@ export const contentions: Readonly<Record<string, Kind>> = {
     perNode: null,
     read: (level) => {
       const count = countOf(untargeted(level));
-      const load = cpuLoad({ kind: 'spawns', text: `spawns:${count}` }, () =>
-        startNeighbours(count, { type: 'spawn' }),
-      );
-      if (process.platform !== 'win32') return load;
-      return { ...load, refusal: async () => 'the load spawns `true`, which Windows does not have' };
+      const begin = (): Promise<BusyLoad> => startNeighbours(count, { type: 'spawn' });
+      return cpuLoad({ kind: 'spawns', text: `spawns:${count}` }, level, begin, {
+        refusal: async () =>
+          process.platform === 'win32' ? 'the load spawns `true`, which Windows does not have' : null,
+        substitute: `processes:${level.amount}`,
+      });
     },
   },
   starve: {
@@ -129,18 +132,15 @@ export const contentions: Readonly<Record<string, Kind>> = {
       if (nodes === 'current-leader')
         refuse(
           level,
-          'to have a fixed target such as @leader, because only root can give a former leader its priority back',
+          'to have a fixed target such as @all, because only root can give a former leader its priority back',
         );
-      return {
-        kind: 'starve',
-        text: `starve:${count}${targetText(nodes)}`,
-        nodes,
-        takes: 'processor',
+      const generator = { kind: 'starve', text: `starve:${count}${targetText(nodes)}` };
+      const load = cpuLoad(generator, level, ({ cluster, nodes: ids }) => starve(cluster, ids, count), {
         refusal: async () =>
           process.platform === 'linux' ? null : 'per-thread priorities are only available on Linux',
-        begin: ({ cluster, nodes: ids }) => starve(cluster, ids, count),
-        evaluate: waitEvidence,
-      };
+        substitute: `processes:${level.amount}`,
+      });
+      return { ...load, nodes };
     },
   },
   hog: {
@@ -169,14 +169,14 @@ export const contentions: Readonly<Record<string, Kind>> = {
     },
   },
   quota: {
-    forms: ['quota:50', 'quota:50/100', 'quota:50@pod'],
+    forms: ['quota:50', 'quota:500m', 'quota:50/100', 'quota:50@pod'],
     modifier: /^pod$/u,
     about:
-      'a cgroup CPU quota of 50 % of one CPU per period (100 ms), as in a container; @pod sets it on the parent cgroup',
+      'a cgroup CPU quota of 50 % of one CPU (500m in Kubernetes) per period (100 ms), as in a container; @pod sets it on the parent cgroup',
     pauses: true,
     isLimit: true,
     perNode: { kind: 'quota', target: 'all', isDefault: false },
-    read: (level) => quota({ ...level, amount: level.amount.replace(/^([\d.]+) ?%/u, '$1') }),
+    read: quota,
   },
   stop: {
     forms: ['stop:400/2000'],
@@ -455,38 +455,52 @@ function clashes(a: LoadGenerator, b: LoadGenerator): boolean {
 
 function burners(
   kind: string,
-  burn: (count: number, nice: number) => Promise<RunningLoad>,
+  burn: (count: number, nice: number) => Promise<BusyLoad>,
   level: Level,
 ): LoadGenerator {
   const [count, nice] = [countOf(level), niceOf(level)];
   const priority = nice === 0 ? '' : `@nice${nice}`;
   const generator = { kind: kind + priority, text: `${kind}:${count}${priority}` };
-  return cpuLoad(generator, () => burn(count, nice), nice === 0 ? null : () => burn(1, nice));
+  return cpuLoad(generator, level, () => burn(count, nice), {
+    refusal: async () => (nice === 0 ? null : await failureOf(() => burn(1, nice))),
+    substitute: `${kind}:${level.amount}`,
+  });
 }
 
-/**
- * @param trial Starts a minimal version of the load, to test whether it is permitted. Null if it needs no
- * privileges.
- */
+/** A load that competes for the CPUs. Its evidence is the cluster's run-queue delay or, without that, its CPU time. */
 function cpuLoad(
   generator: Pick<LoadGenerator, 'kind' | 'text'>,
-  begin: () => Promise<RunningLoad>,
-  trial: (() => Promise<RunningLoad>) | null = null,
+  { cores }: Level,
+  begin: (context: LoadContext) => Promise<BusyLoad>,
+  restricted: Restricted,
 ): LoadGenerator {
+  let cpuUse: Evidence | null = null;
   return {
     ...generator,
+    ...restricted,
     nodes: null,
     takes: 'processor',
-    refusal: async () => {
-      try {
-        await (await trial?.())?.end();
-        return null;
-      } catch (error) {
-        if (error instanceof ElectorateError) return error.message;
-        throw error;
-      }
+    begin: async (context) => {
+      const load = await begin(context);
+      const judge = watchCpuUse(load, cores);
+      return {
+        end: () => {
+          cpuUse = judge();
+          return load.end();
+        },
+      };
     },
-    begin,
-    evaluate: waitEvidence,
+    evaluate: (pressure) => (pressure.threads === null && cpuUse !== null ? cpuUse : waitEvidence(pressure)),
   };
+}
+
+/** Starts and ends a minimal version of a load. Resolves with the reason if that is not permitted, or with null. */
+async function failureOf(trial: () => Promise<RunningLoad>): Promise<string | null> {
+  try {
+    await (await trial()).end();
+    return null;
+  } catch (error) {
+    if (error instanceof ElectorateError) return error.message;
+    throw error;
+  }
 }

@@ -8,8 +8,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { isAlive, killTree, sendSignal, usersOfFolder } from '../base/process/process-tree.js';
 import { nothingHeld, type Held, type ToGuard } from '../cluster/watchdog.js';
-import { systemFolders } from './cgroup/cgroup-folders.js';
-import { membersOf, removeGroup } from './cgroup/temporary-cgroup.js';
+import { membersOf, systemFolders } from './cgroup/cgroup-folders.js';
+import { removeGroup } from './cgroup/temporary-cgroup.js';
 
 /** The maximum time to wait for the processes to exit. */
 const cleanUpMs = 10_000;

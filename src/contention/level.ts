@@ -31,6 +31,9 @@ export interface Level {
   readonly cores: number;
 }
 
+/** `burners:4x` is a default of `stress`, so it must be valid however many CPUs there are. */
+const alwaysAllowedPerCore = 4;
+
 /** @throws {ElectorateError} `invalidOption` */
 export function refuse({ word }: Level, rule: string): never {
   return refuseOption('contention', word, rule);
@@ -42,9 +45,10 @@ export function countOf(level: Level): number {
   const isMultiple = amount.endsWith('x');
   const given = numberOf(isMultiple ? amount.slice(0, -1) : amount);
   const count = isMultiple ? Math.ceil(given * cores) : given;
-  return Number.isSafeInteger(count) && count >= 1 && count <= maxBurners
+  const max = Math.max(maxBurners, alwaysAllowedPerCore * cores);
+  return Number.isSafeInteger(count) && count >= 1 && count <= max
     ? count
-    : refuse(level, `to have a count from 1 to ${maxBurners}, or a multiple of the CPU count like 2x`);
+    : refuse(level, `to have a count from 1 to ${max}, or a multiple of the CPU count like 2x`);
 }
 
 /** Parses a niceness such as `@nice5`. Returns 0 if there is none. */
@@ -80,7 +84,7 @@ export function nodesOf(level: Level, otherwise: NodeChoice | null): NodeChoice 
   if (target === null) {
     return (
       otherwise ??
-      refuse(level, 'to name a target: @leader, @current-leader, @follower, @all or nodes like @n1:n2')
+      refuse(level, 'to name a target: @current-leader, @all, @leader, @follower or nodes like @n1:n2')
     );
   }
   if (isNamedChoice(target)) return target;

@@ -20,25 +20,29 @@ export type LoadGenerator = {
   readonly nodes: NodeChoice | null;
   /** The resource that this load takes away. Waits for any other resource are attributed to the machine. */
   readonly takes: Resource;
-  /**
-   * Resolves with the reason why this machine or user cannot run the load, or null if it can. Omitted if the
-   * load always works.
-   */
-  readonly refusal?: () => Promise<string | null>;
-} & (
-  | {
-      /** Starts the load from the thread that owns the cluster. Resolves when it is running. */
-      readonly begin: (context: LoadContext) => Promise<RunningLoad>;
-      /** Decides from the measurements whether the load took effect. */
-      readonly evaluate: (pressure: Pressure) => Evidence;
-    }
-  /**
-   * Prepares a load that acts on the cluster's process from outside. Called right after the spawn, before the
-   * process starts its threads.
-   */
-  | { readonly hold: (held: HeldProcess) => Promise<ExternalLoad> }
-  | ContainerLoad
-);
+} & (Restricted | { readonly refusal?: never }) &
+  (
+    | {
+        /** Starts the load from the thread that owns the cluster. Resolves when it is running. */
+        readonly begin: (context: LoadContext) => Promise<RunningLoad>;
+        /** Decides from the measurements whether the load took effect. */
+        readonly evaluate: (pressure: Pressure) => Evidence;
+      }
+    /**
+     * Prepares a load that acts on the cluster's process from outside. Called right after the spawn, before the
+     * process starts its threads.
+     */
+    | { readonly hold: (held: HeldProcess) => Promise<ExternalLoad> }
+    | ContainerLoad
+  );
+
+/** A load that some machines or users cannot run. */
+export interface Restricted {
+  /** Resolves with the reason why this machine or user cannot run the load, or null if it can. */
+  readonly refusal: () => Promise<string | null>;
+  /** The nearest load that needs less, in `--contention` syntax. It may have a substitute of its own. */
+  readonly substitute: string;
+}
 
 /** A load that acts from outside on single nodes, each of which needs a process of its own. */
 export interface ContainerLoad {
@@ -66,7 +70,7 @@ interface ContainerContext {
   readonly ended: AbortSignal;
 }
 
-interface LoadContext {
+export interface LoadContext {
   readonly cluster: Cluster;
   /** The targeted nodes, or all nodes if the load affects the whole process. */
   readonly nodes: readonly NodeId[];

@@ -1,9 +1,9 @@
 /** The main code of a noisy-neighbour process, which competes with a cluster for CPU or disk. */
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { fsyncSync, openSync, unlinkSync, writeSync } from 'node:fs';
+import { existsSync, fsyncSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { spin } from './burn.js';
+import { processCpuMs, spin } from './burn.js';
 
 /** The action that the process repeats. */
 export type NeighbourLoad =
@@ -14,21 +14,36 @@ export type NeighbourLoad =
   /** Spawns a process that exits at once. */
   | { readonly type: 'spawn' };
 
+/** The CPU time that one character of a busy process's output stands for. */
+export const cpuTickMs = 10;
+
 const chunk = Buffer.alloc(1_000_000, 'x');
 
 /**
- * The main function. It prints `ready`, starts on the first input, and prints one character per flush. It
- * exits when stdin closes, so it never outlives its parent.
+ * The main function. It prints `ready`, starts on the first input, and prints one character per flush or
+ * {@link cpuTickMs}. It exits when stdin closes, so it never outlives its parent.
  */
 export function disturb(load: NeighbourLoad): void {
   const act = actOf(load);
+  // Each report wakes the parent, so there is none where the kernel has better evidence.
+  const report = load.type === 'flush' || existsSync('/proc/self/schedstat') ? null : cpuReporter();
   const turn = (): void => {
     act();
+    report?.();
     if (load.type === 'burn' && load.restMs > 0) setTimeout(turn, load.restMs);
     else setImmediate(turn);
   };
   process.stdin.once('data', turn).on('end', end).on('close', end).on('error', end);
   process.stdout.on('error', end).write('ready\n');
+}
+
+function cpuReporter(): () => void {
+  let reportedMs = processCpuMs();
+  return () => {
+    const ticks = Math.floor((processCpuMs() - reportedMs) / cpuTickMs);
+    reportedMs += ticks * cpuTickMs;
+    if (ticks > 0) process.stdout.write('.'.repeat(ticks));
+  };
 }
 
 function actOf(load: NeighbourLoad): () => void {

@@ -4,13 +4,15 @@ import type { Burden } from '../actor/burden.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { fixedDelay } from '../options/delay.js';
 import { ElectorateError } from '../base/errors.js';
+import { sharedNowMs } from '../base/time/clock.js';
 import type { NodeId } from '../raft/brands.js';
 import { burnInProcesses } from './burners.js';
+import type { BusyLoad } from './cpu-use.js';
 import type { DutyCycle } from './level.js';
 import { passed, repeat, type RunningLoad } from './running-load.js';
 
 /** The `Cluster` methods used here. Their effects persist when a node restarts. */
-type BurdenedCluster = Pick<Cluster, 'burden' | 'slowDisk' | 'stallDisk'>;
+type BurdenedCluster = Pick<Cluster, 'burden' | 'slowDisk'>;
 
 /** The loads that are in force. A node can only drop all its loads at once, so the others must be laid again. */
 const laid = new WeakMap<BurdenedCluster, Set<{ readonly id: NodeId; readonly one: Burden }>>();
@@ -49,21 +51,35 @@ export function slowDisks(
   return doToEach(nodes, slow(delayMs), (id) => slow(0)(id).catch(unlessDown));
 }
 
-/** Starts `count` CPU burner processes, and gives the threads of the nodes the lowest priority. */
+/** Starts `count` CPU burner processes, and gives the threads of the nodes the lowest priority, also after a restart. */
 export async function starve(
-  cluster: Pick<Cluster, 'status'>,
+  cluster: Pick<Cluster, 'status' | 'subscribe'>,
   ids: readonly NodeId[],
   count: number,
-): Promise<RunningLoad> {
+): Promise<BusyLoad> {
   const { nodes } = await cluster.status();
-  const threads = nodes.flatMap(({ id, threadId }) => (ids.includes(id) ? (threadId ?? []) : []));
-  const before = threads.map((thread) => getPriority(thread));
   const burning = await burnInProcesses(count, 0);
-  for (const thread of threads) setPriority(thread, constants.priority.PRIORITY_LOW);
+  const lowered = new Map<NodeId, { readonly thread: number; readonly before: number }>();
+  const lower = (id: NodeId, thread: number | null): void => {
+    if (thread === null || !ids.includes(id)) return;
+    try {
+      // A restart may reuse the thread, whose priority is then low already.
+      lowered.set(id, { thread, before: lowered.get(id)?.before ?? getPriority(thread) });
+      setPriority(thread, constants.priority.PRIORITY_LOW);
+    } catch {
+      // Lowering a priority needs no privileges, so the thread has exited.
+    }
+  };
+  for (const { id, threadId } of nodes) lower(id, threadId);
+  const unsubscribe = cluster.subscribe((event) => {
+    if (event.type === 'restarted' && event.node !== null) lower(event.node, event.threadId);
+  });
   return {
+    ...burning,
     end: async () => {
+      unsubscribe();
       await burning.end();
-      for (const [at, thread] of threads.entries()) restore(thread, before[at] ?? 0);
+      for (const { thread, before } of lowered.values()) restore(thread, before);
     },
   };
 }
@@ -93,22 +109,47 @@ async function doToEach(
   }
 }
 
-/** Stalls the disk writes of the nodes periodically. */
+/** Stalls the disk writes of the nodes periodically. A node that comes back during a stall gets the rest of it. */
 export function stallDisks(
-  cluster: BurdenedCluster,
+  cluster: Pick<Cluster, 'stallDisk' | 'subscribe'>,
   nodes: readonly NodeId[],
   cycle: DutyCycle,
   seed: number,
 ): RunningLoad {
-  const stall = async (forMs: number): Promise<void> => {
-    await Promise.all(nodes.map((id) => cluster.stallDisk(id, { forMs }).catch(unlessDown)));
+  /** The nodes whose disk an injected fault has stalled. A timed stall would replace that one, and so end it. */
+  const faulty = new Set<NodeId>();
+  let untilMs = 0;
+  const stall = async (ids: readonly NodeId[], forMs: number): Promise<void> => {
+    await Promise.all(
+      ids.filter((id) => !faulty.has(id)).map((id) => cluster.stallDisk(id, { forMs }).catch(unlessDown)),
+    );
   };
-  return repeat(cycle, seed, async (signal) => {
-    await stall(cycle.forMs);
+  let rejoined: Promise<unknown> = Promise.resolve();
+  const unsubscribe = cluster.subscribe((event) => {
+    const { node } = event;
+    if (node === null || !nodes.includes(node)) return;
+    const isHealed = event.type === 'faultHealed' && event.fault === 'stallDisk';
+    if (event.type === 'diskStalled' && event.untilMs === null) faulty.add(node);
+    else if (event.type === 'diskStalled' || isHealed) faulty.delete(node);
+    if (event.type !== 'restarted' && !isHealed) return;
+    const leftMs = untilMs - sharedNowMs();
+    if (leftMs > 0) rejoined = Promise.all([rejoined, stall([node], leftMs)]);
+    // `end` reports the failure.
+    rejoined.catch(() => {});
+  });
+  const stalls = repeat(cycle, seed, async (signal) => {
+    untilMs = sharedNowMs() + cycle.forMs;
+    await stall(nodes, cycle.forMs);
     if (await passed(cycle.forMs, signal)) return;
     // The load was stopped early. Cancel the current stall by replacing it with one that ends at once.
-    await stall(Number.MIN_VALUE);
+    await stall(nodes, Number.MIN_VALUE);
   });
+  return {
+    end: async () => {
+      unsubscribe();
+      await Promise.all([stalls.end(), rejoined]);
+    },
+  };
 }
 
 /** Ignores `nodeDown`. The experiment may have crashed the node, and then it needs no load. */

@@ -9,16 +9,19 @@ import { readContention } from './contentions.js';
 export function readScenarios(given: readonly string[]): string[] {
   refuseBareLevels(given.flatMap((text) => text.split(',')).map((text) => text.trim()));
   const texts = ['none', ...given.map((text) => text.trim()).filter((text) => text !== 'none')];
-  const canonical = texts.map((text) =>
-    readContention(text)
-      .generators.map((each) => each.text)
-      .join('+'),
-  );
+  const canonical = texts.map(canonicalText);
   const twice = texts.find((_, at) => canonical.indexOf(canonical[at] ?? '') !== at);
   // The scenario is the cell's name, so it must be unique.
   if (twice !== undefined)
     refuseOption('contentions', texts, `to have no duplicates (\`${twice}\` appears twice)`);
   return texts;
+}
+
+/** Returns a text that is the same for all spellings of a scenario. */
+export function canonicalText(scenario: string): string {
+  return readContention(scenario)
+    .generators.map(({ text }) => text)
+    .join('+');
 }
 
 /** Refuses a list of levels after one kind, such as `burners:1,2,4`, and spells out what was meant. */
@@ -34,8 +37,8 @@ function refuseBareLevels(texts: readonly string[]): void {
   }
   if (groups.length === texts.length) return;
   const meant = groups.flatMap(({ prefix, levels }) => {
-    const needsTarget = /(?:hog|starve):$/iu.test(prefix);
-    const target = /@[^+,]*/u.exec(levels.join(','))?.[0] ?? (needsTarget ? '@leader' : '');
+    const needed = /hog:$/iu.test(prefix) ? '@current-leader' : /starve:$/iu.test(prefix) ? '@all' : '';
+    const target = /@[^+,]*/u.exec(levels.join(','))?.[0] ?? needed;
     return levels.map((level) => prefix + (level.includes('@') ? level : level.replace(/(?=\+)|$/u, target)));
   });
   refuseOption(

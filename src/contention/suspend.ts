@@ -3,7 +3,7 @@
  * cgroup freezer.
  */
 import { sharedNowMs } from '../base/time/clock.js';
-import { sendSignal, stopTree } from '../base/process/process-tree.js';
+import { TreeSuspender } from '../base/process/tree-suspender.js';
 import { inMs } from '../text/format.js';
 import { minShare, minBusyMs } from './evidence.js';
 import type { LoadGenerator } from './load-generator.js';
@@ -16,23 +16,20 @@ interface Suspender {
   readonly refusal: () => Promise<string | null>;
   readonly hold: (
     held: HeldProcess,
-  ) => Promise<AsyncDisposable & { readonly halt: (isHalted: boolean) => void }>;
+  ) => Promise<AsyncDisposable & { readonly halt: (isHalted: boolean) => void | Promise<void> }>;
 }
 
 const suspenders: Readonly<Record<'stop' | 'freeze', Suspender>> = {
   stop: {
     refusal: async () => (process.platform === 'win32' ? "processes can't be suspended on Windows" : null),
     hold: async ({ pid }) => {
-      let stopped: readonly number[] = [];
+      const tree = new TreeSuspender(() => [pid]);
       return {
-        halt: (isHalted) => {
-          if (isHalted) {
-            // This throws if the process has exited.
-            process.kill(pid, 0);
-            stopped = stopTree(pid);
-          }
-          // The root resumes last. Should the command die meanwhile, the watchdog finds the others through it.
-          else for (const each of stopped.toReversed()) sendSignal(each, 'SIGCONT');
+        halt: async (isHalted) => {
+          if (!isHalted) return tree.resume();
+          // This throws if the process has exited.
+          process.kill(pid, 0);
+          await tree.suspend();
         },
         [Symbol.asyncDispose]: async () => {},
       };
@@ -54,7 +51,11 @@ const suspenders: Readonly<Record<'stop' | 'freeze', Suspender>> = {
 export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenerator {
   const cycle = dutyCycleOf(level);
   const text = `${kind}:${dutyCycleText(cycle)}`;
-  const common = { kind, takes: 'all', refusal: suspenders[kind].refusal } as const;
+  const substitute =
+    kind === 'freeze'
+      ? `stop:${dutyCycleText(cycle)}`
+      : `hog:${dutyCycleText(cycle)}@${level.target ?? 'all'}`;
+  const common = { kind, takes: 'all', substitute, refusal: suspenders[kind].refusal } as const;
   if (level.target !== null) {
     if (kind === 'freeze')
       refuse(level, 'to have no @target, because it applies to the whole process (stop takes a target)');
@@ -74,10 +75,10 @@ export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenera
         begin: (seed) => {
           beganMs = sharedNowMs();
           running = repeat(cycle, seed, async (signal) => {
-            if (!isThere(() => held.halt(true))) return;
+            if (!(await isThere(() => held.halt(true)))) return;
             const fromMs = sharedNowMs();
             await passed(cycle.forMs, signal);
-            isThere(() => held.halt(false));
+            await isThere(() => held.halt(false));
             times += 1;
             totalMs += sharedNowMs() - fromMs;
           });
@@ -100,9 +101,9 @@ export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenera
 }
 
 /** Runs `act`, and returns false if it throws because the process has exited. */
-function isThere(act: () => void): boolean {
+async function isThere(act: () => void | Promise<void>): Promise<boolean> {
   try {
-    act();
+    await act();
     return true;
   } catch {
     return false;

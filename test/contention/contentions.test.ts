@@ -1,6 +1,7 @@
 import test from 'ava';
 import { checkNodes, contentions, readContention } from '../../src/contention/contentions.js';
 import type { Pressure, Evidence } from '../../src/contention/pressure.js';
+import { stressCells } from '../../src/lab/experiments/stress.js';
 import { asNodeId } from '../../src/raft/brands.js';
 
 function shortest(text: string): string {
@@ -179,4 +180,16 @@ test('the pool contention takes a count and no target', (t) => {
   t.is(readContention('pool:16x', 2).generators[0]?.text, 'pool:32');
   t.throws(() => readContention('pool:0'), { message: /count from 1 to 1024/u });
   t.throws(() => readContention('pool:32@leader'), { message: /no @target/u });
+});
+
+test('a quota accepts the millicores of Kubernetes', (t) => {
+  t.is(readContention('quota:100m@all', 2).generators[0]?.text, 'quota:10@all');
+  t.is(readContention('quota:1255m/50', 2).generators[0]?.text, 'quota:125.5/50');
+  for (const text of ['quota:9m', 'quota:2001m', 'quota:m', 'quota:10%m'])
+    t.throws(() => readContention(text, 2), { message: /from 10m to 2000m/u });
+});
+
+test('the default scenarios of stress are valid on any number of CPUs', (t) => {
+  for (const cores of [1, 257, 1024])
+    for (const { contention } of stressCells({})) t.notThrows(() => readContention(contention ?? '', cores));
 });

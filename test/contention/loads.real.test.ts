@@ -81,8 +81,7 @@ function clusterWith(error: Error): {
       calls.emit(String(count));
       return { atMs: 0 };
     },
-    slowDisk: async () => ({ atMs: 0 }) as never,
-    burden: async () => ({ atMs: 0 }) as never,
+    subscribe: () => () => {},
   };
   return { cluster, calls };
 }

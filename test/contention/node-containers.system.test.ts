@@ -5,7 +5,8 @@ import type { ExecutionContext } from 'ava';
 import { treeOf } from '../../src/base/process/process-tree.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 import { findCgroup } from '../../src/contention/cgroup/cgroup.js';
-import { membersOf } from '../../src/contention/cgroup/temporary-cgroup.js';
+import { membersOf } from '../../src/contention/cgroup/cgroup-folders.js';
+import { NodeContainer } from '../../src/contention/containers/node-container.js';
 import { NodeContainers } from '../../src/contention/containers/node-containers.js';
 import { readContention } from '../../src/contention/contentions.js';
 import { eventually } from '../cluster/support.js';
@@ -126,4 +127,17 @@ withSignals.serial('stop@all suspends the nodes in turn', async (t) => {
   const { first, second } = await start(t, 'stop:30000/60000@all');
   await eventually(async () => stateOf(second) === 'T');
   t.not(stateOf(first), 'T');
+});
+
+withSignals.serial('a node that was down when its pause began gets the rest of it', async (t) => {
+  await using watchdog = await Watchdog.start();
+  const container = new NodeContainer(n1, watchdog);
+  const ended = new AbortController();
+  const paused = container.suspend(60_000, ended.signal);
+  const restarted = idleProcess(t);
+  container.setProcess(restarted);
+  await eventually(async () => stateOf(restarted) === 'T');
+  ended.abort();
+  await paused;
+  t.is(container.pauses.length, 1);
 });

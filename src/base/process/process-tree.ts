@@ -3,24 +3,33 @@
  * along with its own session, which would take it out of the command's job control and, on Linux, out of the
  * command's share of the CPU. Our children therefore stay in the command's group, and are found by parentage.
  */
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { promisify } from 'node:util';
 
-interface Entry {
+export interface ProcessEntry {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
 }
+
+const tableFlags = ['-o', 'pid=', '-o', 'ppid=', '-o', 'pgid='];
+const psOptions = { encoding: 'utf8', maxBuffer: 2 ** 26 } as const;
 
 /**
  * Lists a process and its descendants, parents first. A descendant in another process group, such as a watchdog, is
  * left out. On Windows, where children end with their parent, the list has only the process itself.
  *
  * @param visit Called with each process before its children are looked up.
+ * @param listed A result of {@link listWithPs} to use instead of asking the system.
  */
-export function treeOf(root: number, visit: (pid: number) => void = () => {}): number[] {
+export function treeOf(
+  root: number,
+  visit: (pid: number) => void = () => {},
+  listed?: readonly ProcessEntry[],
+): number[] {
   visit(root);
-  const table = listsChildren() ? null : processTable();
+  const table = listed ?? (listsChildren() ? null : processTable());
   const group = (table?.find(({ pid }) => pid === root) ?? entryOf(root))?.group;
   const tree = [root];
   for (const parent of tree) {
@@ -73,21 +82,40 @@ export function usersOfFolder(folder: string): number[] {
     .map((line) => Number.parseInt(line, 10));
 }
 
+/** Lists all processes without blocking this thread. The list is empty if `ps` fails. */
+export async function listWithPs(): Promise<ProcessEntry[]> {
+  try {
+    return parseTable((await promisify(execFile)('/bin/ps', ['-A', ...tableFlags], psOptions)).stdout);
+  } catch {
+    return [];
+  }
+}
+
+/** Whether a process is in the process group of this one, or descends from a member of it. Only for Linux. */
+export function isInOwnJob(pid: number): boolean {
+  if (pid === process.pid) return true;
+  const entry = entryOf(pid);
+  return entry !== null && (entry.group === entryOf(process.pid)?.group || isInOwnJob(entry.parent));
+}
+
 /** Whether the kernel lists each thread's children, which is much faster than reading all processes. */
 function listsChildren(): boolean {
   return existsSync(`/proc/self/task/${process.pid}/children`);
 }
 
-function childrenOf(parent: number): Entry[] {
+function childrenOf(parent: number): ProcessEntry[] {
   return listOrEmpty(`/proc/${parent}/task`)
     .flatMap((thread) => readOrEmpty(`/proc/${parent}/task/${thread}/children`).match(/\d+/gu) ?? [])
     .flatMap((pid) => entryOf(Number(pid)) ?? []);
 }
 
-function processTable(): Entry[] {
+function processTable(): ProcessEntry[] {
   if (process.platform === 'win32') return [];
   if (process.platform === 'linux') return procIds().flatMap((pid) => entryOf(pid) ?? []);
-  const table = ps('-o', 'pid=', '-o', 'ppid=', '-o', 'pgid=');
+  return parseTable(ps(...tableFlags));
+}
+
+function parseTable(table: string): ProcessEntry[] {
   return [...table.matchAll(/(\d+) +(\d+) +(\d+)/gu)].map(([, pid, parent, group]) => ({
     pid: Number(pid),
     parent: Number(parent),
@@ -96,14 +124,14 @@ function processTable(): Entry[] {
 }
 
 function ps(...flags: string[]): string {
-  return spawnSync('/bin/ps', ['-A', ...flags], { encoding: 'utf8', maxBuffer: 2 ** 26 }).stdout ?? '';
+  return spawnSync('/bin/ps', ['-A', ...flags], psOptions).stdout ?? '';
 }
 
 function procIds(): number[] {
   return listOrEmpty('/proc').map(Number).filter(Number.isInteger);
 }
 
-function entryOf(pid: number): Entry | null {
+function entryOf(pid: number): ProcessEntry | null {
   const [, parent, group] = statOf(pid);
   return group === undefined ? null : { pid, parent: Number(parent), group: Number(group) };
 }

@@ -8,6 +8,7 @@ import {
   rmdirSync,
   writeFileSync,
 } from 'node:fs';
+import { join } from 'node:path';
 
 /** Each method throws the system error on failure. */
 export interface CgroupFolders {
@@ -32,6 +33,27 @@ export const systemFolders: CgroupFolders = {
   write: (path, text) => writeFileSync(path, text, { flag: 'r+' }),
   checkWritable: (path) => accessSync(path, constants.W_OK),
 };
+
+/**
+ * Returns the PIDs in a cgroup.
+ *
+ * @throws The system error, for example if the cgroup does not exist.
+ */
+export function membersOf(folder: string, folders: CgroupFolders = systemFolders): number[] {
+  const text = folders.read(join(folder, 'cgroup.procs')).trim();
+  return text === '' ? [] : text.split('\n').map(Number);
+}
+
+/** Moves the processes of one cgroup into another, as far as they can be moved. */
+export function moveMembers(from: string, to: string, folders: CgroupFolders): void {
+  for (const pid of membersOf(from, folders)) {
+    try {
+      folders.write(join(to, 'cgroup.procs'), String(pid));
+    } catch {
+      // The process has probably exited. If it has not, the caller finds that the cgroup is not empty.
+    }
+  }
+}
 
 /** Returns the code of a system error, such as `ENOENT`. */
 export function codeOf(error: unknown): unknown {

@@ -21,7 +21,7 @@ const maxAttempts = 5;
  * For `cpu`, that is the root or a cgroup without processes. The kernel would also enable `cpu` in a cgroup
  * with processes, but that cgroup turns `domain threaded`, and none of its children can then take a process.
  *
- * @throws An error with the remedy if there is no such cgroup.
+ * @throws The system error, or an error with the remedy, if there is no such cgroup.
  */
 export function parentFor(controller: Controller, own: Cgroup, folders: CgroupFolders): string {
   for (let at = own.folder; ; at = dirname(at)) {
@@ -33,6 +33,8 @@ export function parentFor(controller: Controller, own: Cgroup, folders: CgroupFo
     const isEmpty = isDomain && folders.read(join(at, 'cgroup.procs')).trim() === '';
     if (hasCpu && (type === 'root' || isEmpty)) return at;
     if (at !== own.mount && at !== dirname(at)) continue;
+    // The remedies below are of no use to someone who may not change the hierarchy.
+    folders.checkWritable(join(at, 'cgroup.procs'));
     if (!isDomain) {
       throw new Error(
         `the cgroup ${at} is of type \`${type}\`, so its children cannot hold processes. Restart the container, or write -cpu to its cgroup.subtree_control`,
@@ -44,7 +46,7 @@ export function parentFor(controller: Controller, own: Cgroup, folders: CgroupFo
       );
     }
     throw new Error(
-      `${at} is the root of a container's cgroup namespace and holds processes, so its children cannot have a CPU quota. Move those processes into a child cgroup, or limit the container itself, as with \`docker run --cpus 0.5\``,
+      `${at} is the root of a container's cgroup namespace and holds processes, so its children cannot have a CPU quota. Move those processes into a child cgroup, or run outside the container`,
     );
   }
 }
@@ -105,15 +107,17 @@ export function restoreCpu(parent: string, folders: CgroupFolders): void {
 }
 
 /** Only the machine's real root has no `cgroup.type`. The root of a cgroup namespace has one. */
-function typeOf(folder: string, folders: CgroupFolders): string {
+export function typeOf(folder: string, folders: CgroupFolders): string {
   return readIfPresent(join(folder, 'cgroup.type'), folders) ?? 'root';
 }
 
-function listsCpu(path: string, folders: CgroupFolders): boolean {
+/** Whether a file with a list of controllers exists and has `cpu`. */
+export function listsCpu(path: string, folders: CgroupFolders): boolean {
   return readIfPresent(path, folders)?.split(' ').includes('cpu') ?? false;
 }
 
-function readIfPresent(path: string, folders: CgroupFolders): string | null {
+/** Returns the trimmed text of a file, or null if there is no such file. */
+export function readIfPresent(path: string, folders: CgroupFolders): string | null {
   try {
     return folders.read(path).trim();
   } catch (error) {

@@ -1,9 +1,12 @@
 /** Moves the process of a run into a temporary cgroup, and ensures that the cgroup is removed afterwards. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { ownCgroup, type Cgroup, type Controller } from './cgroup.js';
-import { codeOf, systemFolders, type CgroupFolders } from './cgroup-folders.js';
+import { systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { enableCpu, parentFor } from './cgroup-v2.js';
+import { leafOfOwnScope, vacateScope } from './own-scope.js';
+import { remedyFor } from './remedies.js';
 import { TemporaryCgroup, removeGroup } from './temporary-cgroup.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 
@@ -61,7 +64,10 @@ export async function refusalOf(
     what(made.inner);
     return null;
   } catch (error) {
-    return `cannot use a temporary cgroup: ${messageOf(error)}${remedyFor(error, own)}`;
+    const remedy = remedyFor(error, controller, own, folders);
+    // Each trial has another name. Without it, all runs give the same reason.
+    const message = messageOf(error).replace(/electorate-\d+-\d+-trial/u, 'electorate-…');
+    return `cannot use a temporary cgroup: ${message}${remedy === null ? '' : `. ${remedy}`}`;
   }
 }
 
@@ -116,21 +122,25 @@ async function makeGroups(
   own: Cgroup,
   folders: CgroupFolders,
 ): Promise<AsyncDisposable & Readonly<Record<'outer' | 'inner', TemporaryCgroup>>> {
-  const parent = own.version === 2 ? parentFor(controller, own, folders) : own.folder;
+  const enablesCpu = own.version === 2 && controller === 'cpu';
+  const leaf = enablesCpu ? leafOfOwnScope(own, folders) : null;
+  const home = leaf ?? own.folder;
+  const parent = own.version === 2 && leaf === null ? parentFor(controller, own, folders) : own.folder;
   // In v2, moving a process needs write access to the common ancestor of its old and new cgroup.
   if (own.version === 2) folders.checkWritable(join(parent, 'cgroup.procs'));
+  removeAbandoned(parent, folders);
   groupsMade += 1;
   const folder = join(parent, `electorate-${process.pid}-${groupsMade}-${of}`);
   const held: string[] = [];
   const make = (path: string): TemporaryCgroup => {
-    watchdog.holdCgroup({ folder: path, home: own.folder });
+    watchdog.holdCgroup({ folder: path, home });
     held.unshift(path);
     return new TemporaryCgroup(own, path, folders);
   };
   const remove = async (): Promise<void> => {
     try {
       for (const path of held) {
-        await removeGroup(path, own, folders);
+        await removeGroup(path, { folder: home }, folders);
         watchdog.releaseCgroup(path);
       }
     } catch (error) {
@@ -140,7 +150,7 @@ async function makeGroups(
   };
   try {
     const outer = make(folder);
-    const enablesCpu = own.version === 2 && controller === 'cpu';
+    if (leaf !== null) vacateScope(leaf, folders);
     if (enablesCpu) enableCpu(folder, folders);
     const inner = enablesCpu || isAbove ? make(join(folder, 'container')) : outer;
     return { outer, inner, [Symbol.asyncDispose]: remove };
@@ -150,14 +160,17 @@ async function makeGroups(
   }
 }
 
-/** Returns a sentence to append to a system error, or nothing if the error has no known remedy. */
-function remedyFor(error: unknown, { version }: Cgroup): string {
-  const code = codeOf(error);
-  if (code === 'EROFS') {
-    return '. The cgroup file system is read-only, as in most containers: run outside the container, or use `docker run --cpus` or `docker pause` on it';
+/** Removes the empty cgroups of commands that were killed together with their watchdogs. */
+function removeAbandoned(parent: string, folders: CgroupFolders): void {
+  for (const name of folders.children(parent)) {
+    const owner = Number(/^electorate-(\d+)-\d+-(?:\d+|trial)$/u.exec(name)?.[1]);
+    if (Number.isNaN(owner) || owner === process.pid || existsSync(`/proc/${owner}`)) continue;
+    const folder = join(parent, name);
+    try {
+      for (const child of folders.children(folder)) folders.remove(join(folder, child));
+      folders.remove(folder);
+    } catch {
+      // The cgroup still has processes, or belongs to another user.
+    }
   }
-  if (code !== 'EACCES' && code !== 'EPERM') return '';
-  return version === 1
-    ? '. Run as root'
-    : '. Run as root, or in a cgroup that is delegated to you: `systemd-run --user --scope -p Delegate=yes COMMAND`';
 }

@@ -19,12 +19,12 @@ interface Limit {
 export function quota(level: Level): LoadGenerator {
   const { amount, cores, target } = level;
   const [first = '', second = '100', ...rest] = amount.split('/');
-  const limit = { percent: numberOf(first), periodMs: numberOf(second), isAbove: target === 'pod' };
+  const limit = { percent: percentOf(first), periodMs: numberOf(second), isAbove: target === 'pod' };
   const { percent, periodMs } = limit;
   const max = 100 * cores;
   const nodes = target === null || limit.isAbove ? null : nodesOf(level, null);
   if (rest.length > 0 || !(percent >= 1 && percent <= max)) {
-    refuse(level, `to be from 1 to ${max} percent of one CPU`);
+    refuse(level, `to be from 1 to ${max} percent of one CPU, or from 10m to ${10 * max}m`);
   }
   // The kernel accepts a period of 1 ms to 1 s, and a quota of at least 1 ms (see sched-bwc).
   if (!(periodMs >= 1 && periodMs <= 1000)) refuse(level, 'to have a period of 1 to 1000 ms');
@@ -35,22 +35,24 @@ export function quota(level: Level): LoadGenerator {
     kind: 'quota',
     text: `quota:${percent}${periodMs === 100 ? '' : `/${periodMs}`}${limit.isAbove ? '@pod' : onNodes}`,
     takes: 'processor',
-    refusal: async () => {
-      const reason = await refusalOf('cpu', (group) => group.limit(percent, periodMs));
-      return reason && `${reason}. The nearest load that works here is \`${nearestLoad(limit, onNodes)}\``;
-    },
+    refusal: () => refusalOf('cpu', (group) => group.limit(percent, periodMs)),
+    substitute: nearestLoad(limit, onNodes),
     ...(nodes === null
       ? { nodes, hold: (held: HeldProcess) => holdInQuota(limit, held) }
       : quotaOn(nodes, percent, periodMs)),
   };
 }
 
+/** Parses `10`, `10%` or, in the millicores of Kubernetes, `100m`. */
+function percentOf(text: string): number {
+  return text.endsWith('m') ? numberOf(text.slice(0, -1)) / 10 : numberOf(text.replace(/ ?%$/u, ''));
+}
+
 /** Returns a load that needs no privileges, and pauses for as long as the fewest busy threads that exhaust the quota. */
 function nearestLoad({ percent, periodMs }: Limit, target: string): string {
   const threads = Math.floor(percent / 100) + 1;
   const pausedMs = Math.max(0.001, Number((periodMs * (1 - percent / 100 / threads)).toFixed(3)));
-  const cycle = `${pausedMs}/${periodMs}`;
-  return process.platform === 'win32' ? `hog:${cycle}${target || '@all'}` : `stop:${cycle}${target}`;
+  return `stop:${pausedMs}/${periodMs}${target}`;
 }
 
 /**

@@ -5,8 +5,9 @@
 import { dirname, join } from 'node:path';
 import { heldSleep } from '../../base/time/held-timers.js';
 import type { Cgroup } from './cgroup.js';
-import { codeOf, systemFolders, type CgroupFolders } from './cgroup-folders.js';
+import { codeOf, moveMembers, systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { restoreCpu } from './cgroup-v2.js';
+import { restoreScope } from './own-scope.js';
 import { parseCpuStat, type Throttling } from '../readings.js';
 
 /** How long to retry removing an emptied cgroup. A process that has just exited may remain in it briefly. */
@@ -80,7 +81,7 @@ export async function removeGroup(
 ): Promise<void> {
   for (let leftMs = removalMs; ; leftMs -= retryMs) {
     try {
-      for (const pid of membersOf(folder, folders)) move(pid, home, folders);
+      moveMembers(folder, home, folders);
       folders.remove(folder);
       break;
     } catch (error) {
@@ -94,22 +95,5 @@ export async function removeGroup(
   } catch (error) {
     if (codeOf(error) !== 'ENOENT') throw error;
   }
-}
-
-/**
- * Returns the PIDs in a cgroup.
- *
- * @throws The system error, for example if the cgroup does not exist.
- */
-export function membersOf(folder: string, folders: CgroupFolders = systemFolders): number[] {
-  const text = folders.read(join(folder, 'cgroup.procs')).trim();
-  return text === '' ? [] : text.split('\n').map(Number);
-}
-
-function move(pid: number, folder: string, folders: CgroupFolders): void {
-  try {
-    folders.write(join(folder, 'cgroup.procs'), String(pid));
-  } catch {
-    // The process has probably exited. If it has not, removing the cgroup fails and reports the error.
-  }
+  restoreScope(home, folders);
 }

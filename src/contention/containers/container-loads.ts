@@ -42,8 +42,6 @@ export function burnersOn(nodes: NodeChoice, count: number): ContainerLoad {
     prepare: () => prepareBurners(count),
     beginIn: async (container, { prepared }) => container.burn(prepared ?? (await prepareBurners(count))),
     evaluateIn: ({ targets }) => {
-      if (process.platform !== 'linux')
-        return { exerted: false, evidence: "this operating system does not report the burners' CPU time" };
       const burned = targets.map(({ id, burnedMs }) => ({ node: id, amount: burnedMs }));
       const isLimited = targets.every(({ wasLimited }) => wasLimited);
       const note = isLimited ? '' : ' (without a quota on their node, burners compete with all nodes)';

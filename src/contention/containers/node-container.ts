@@ -1,5 +1,6 @@
 /** Everything that belongs to one node, and is throttled or paused together: its process and its CPU burners. */
-import { sendSignal, stopTree, treeOf } from '../../base/process/process-tree.js';
+import { treeOf } from '../../base/process/process-tree.js';
+import { TreeSuspender } from '../../base/process/tree-suspender.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { heldInterval } from '../../base/time/held-timers.js';
 import type { Watchdog } from '../../cluster/watchdog.js';
@@ -22,7 +23,7 @@ export class NodeContainer implements AsyncDisposable {
   readonly pauses: NodePause[] = [];
   /** The kernel's counters of the node's cgroup since the run began, or null if they are unavailable. */
   throttling: Throttling | null = null;
-  /** The CPU time of the burners that have ended. It stays 0 if the system does not report it. */
+  /** The CPU time of the burners that have ended. */
   burnedMs = 0;
   /** Whether the node has had a quota of its own. */
   wasLimited = false;
@@ -33,8 +34,13 @@ export class NodeContainer implements AsyncDisposable {
   readonly #burners = new Set<number>();
   #pid: number | null = null;
   #cgroup: HeldGroup | null = null;
-  /** The suspended processes, or null outside a suspension. */
-  #stopped: number[] | null = null;
+  readonly #suspender = new TreeSuspender(() => [
+    ...(this.#pid === null ? [] : [this.#pid]),
+    ...this.#burners,
+  ]);
+  #isSuspended = false;
+  /** When the node last got a process, on the shared clock. */
+  #startedMs = 0;
 
   constructor(id: NodeId, watchdog: Watchdog) {
     this.id = id;
@@ -45,7 +51,9 @@ export class NodeContainer implements AsyncDisposable {
   setProcess(pid: number | null): void {
     if (pid === this.#pid) return;
     this.#pid = pid;
-    if (pid !== null) this.#admit(pid);
+    if (pid === null) return;
+    this.#startedMs = sharedNowMs();
+    this.#admit(pid);
   }
 
   /** Gives the node a cgroup of its own, without a quota. */
@@ -103,6 +111,8 @@ export class NodeContainer implements AsyncDisposable {
         this.burnedMs += Math.max(0, cpuTimeMs(pid) - startupMs);
         this.#burners.delete(pid);
       }
+      // The burners report their own CPU time where the kernel does not.
+      this.burnedMs += burners.cpuMs();
       await burners.end();
       for (const { release } of held) release();
     };
@@ -119,17 +129,16 @@ export class NodeContainer implements AsyncDisposable {
     return { end };
   }
 
-  /** Suspends the node and its burners for `forMs`, or until the signal aborts. */
+  /** Suspends the node and its burners for `forMs`, or until the signal aborts. A restart does not end that. */
   async suspend(forMs: number, signal: AbortSignal): Promise<void> {
-    const pid = this.#pid;
-    if (pid === null || this.#stopped !== null) return void (await passed(forMs, signal));
-    const stopped = [pid, ...this.#burners].flatMap(stopTree);
-    this.#stopped = stopped;
-    const fromMs = sharedNowMs();
+    if (this.#isSuspended) return void (await passed(forMs, signal));
+    this.#isSuspended = true;
+    await this.#suspender.suspend();
+    const [fromMs, wasUp] = [sharedNowMs(), this.#pid !== null];
     await passed(forMs, signal);
-    this.#record('suspended', fromMs);
-    this.#stopped = null;
-    for (const each of stopped.toReversed()) sendSignal(each, 'SIGCONT');
+    if (wasUp || this.#pid !== null) this.#record('suspended', wasUp ? fromMs : this.#startedMs);
+    this.#suspender.resume();
+    this.#isSuspended = false;
   }
 
   /** @throws {ElectorateError} `leftBehind` */
@@ -149,10 +158,11 @@ export class NodeContainer implements AsyncDisposable {
   }
 
   #admit(root: number): void {
-    this.#stopped?.push(...stopTree(root));
+    this.#suspender.includeNew();
+    if (this.#cgroup === null) return;
     for (const pid of treeOf(root)) {
       try {
-        this.#cgroup?.group.admit(pid);
+        this.#cgroup.group.admit(pid);
       } catch (error) {
         // An injected fault may have killed the process already.
         if (codeOf(error) !== 'ESRCH') throw error;

@@ -2,7 +2,7 @@
 import type { Cell } from '../result/cell.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
-import { testsContention } from '../result/loads.js';
+import { couldNotTell, testsContention } from '../result/loads.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -57,7 +57,7 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
       problemOf(cell, 'unmeasured', `measures ${kindA} in the first result and ${kindB} in the second`),
     ];
   const idle = sides.filter(([, turns]) => turns.every(hadNoEffect));
-  return idle.length === 1
+  return idle.length === 1 && !idle[0]?.[1].every(({ runs }) => runs.every(couldNotTell))
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
     : [];
 }

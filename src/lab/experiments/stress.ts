@@ -36,7 +36,7 @@ interface StressOptions extends Pick<CellOptions, CellOption> {
   /**
    * The contention scenarios to run, such as `['burners:4x', 'stop:400/2000']`. `+` combines several in one
    * scenario. The baseline `none` always runs first. If `quota`, `burners` or `stop` has a target, as in
-   * `'stop:400/2000@leader'`, all scenarios run with one process per node.
+   * `'stop:400/2000@current-leader'`, all scenarios run with one process per node.
    *
    * @default ten common scenarios
    */
@@ -93,7 +93,7 @@ export const stressOptionTable: OptionTable = {
  * ```js
  * import { stress } from 'electorate/lab';
  *
- * const { cells } = await stress({ contentions: ['hog:400/1000@leader'], durationMs: 3000 });
+ * const { cells } = await stress({ contentions: ['hog:400/1000@current-leader'], durationMs: 3000 });
  * for (const { cell, summary } of cells) console.log(cell.name, summary.falseElections);
  * ```
  */
@@ -101,8 +101,12 @@ export async function stress(
   options: StressOptions | StressVariants = {},
   run: ExperimentRun = {},
 ): Promise<Result> {
-  const cells = isList(options) ? cellsOfVariants(options) : cellsOf(options);
-  return await runExperiment('stress', placedAlike(cells), run);
+  return await runExperiment('stress', stressCells(options), run);
+}
+
+/** Returns the cells that {@link stress} measures. */
+export function stressCells(options: StressOptions | StressVariants): CellOptions[] {
+  return placedAlike(isList(options) ? cellsOfVariants(options) : cellsOf(options));
 }
 
 /** Gives all cells the placement that any of them needs, so that they stay comparable with the baseline. */

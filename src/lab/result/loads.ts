@@ -58,6 +58,11 @@ export function testsContention(contention: string | null, { missing, exerted, l
   );
 }
 
+/** Whether an earlier release ran a CPU load outside Linux, where it recorded every such load as having no effect. */
+export function couldNotTell({ loads, evidence }: Run): boolean {
+  return loads === undefined && /this operating system does not report/u.test(evidence);
+}
+
 /**
  * Returns the CPU quota around the whole command if it throttled the run, which pauses all nodes together. Earlier
  * releases recorded it only for the experiment as a whole.

@@ -12,6 +12,7 @@ import { ownProcessEnvironment } from '../../base/process/launch.js';
 import { killTree } from '../../base/process/process-tree.js';
 import { seedOf } from '../../base/random-streams.js';
 import { makeProcessFolder } from '../../data-dir/process-folder.js';
+import { whyUnavailable } from '../../contention/availability.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
 import { NodeContainers } from '../../contention/containers/node-containers.js';
 import type { ExternalLoad } from '../../contention/load-generator.js';
@@ -50,11 +51,12 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   const { run, signal } = task;
   const cores = availableParallelism();
   const contention = readContention(cell.contention ?? 'none', cores);
-  for (const { refusal } of contention.generators) {
-    const reason = (await refusal?.()) ?? null;
-    // Ctrl-C may have killed a process of the trial.
-    signal.throwIfAborted();
-    if (reason !== null) return task.ran(missingRun(run, { type: 'skipped', reason }));
+  const unavailable = await whyUnavailable(contention.text);
+  // Ctrl-C may have killed a process of the trial.
+  signal.throwIfAborted();
+  if (unavailable !== null) {
+    const reason = `${unavailable.reason}. The nearest load that works here is \`${unavailable.nearest}\``;
+    return task.ran(missingRun(run, { type: 'skipped', reason }));
   }
   // Each run gets its own watchdog, so that the next run still has one if this one is killed.
   await using watchdog = await Watchdog.start();

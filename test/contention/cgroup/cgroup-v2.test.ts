@@ -188,9 +188,39 @@ const obstacles: readonly (readonly [string, RegExp, (machine: Machine) => void]
   ],
   [
     'a read-only mount',
-    /read-only.*docker run --cpus/u,
+    /read-only.*outside the container/u,
     ({ folders }) => (folders.beforeChange = () => 'EROFS'),
   ],
+  ...(
+    [
+      ['EROFS', /read-only/u],
+      ['EACCES', /Run as root, or outside the container$/u],
+    ] as const
+  ).map(
+    ([code, remedy]) =>
+      [
+        `${code} in a container`,
+        remedy,
+        (machine: Machine) => {
+          machine.folders.write(control(slice), '+cpu');
+          machine.own = { version: 2, folder: session, mount: session };
+          machine.folders.beforeChange = () => code;
+        },
+      ] as const,
+  ),
+  ...['session-1.scope', 'user@7.service/run.scope'].map(
+    (scope) =>
+      [
+        `no delegation of cpu, in ${scope}`,
+        /does not delegate the cpu controller.*user@\.service/u,
+        (machine: Machine) => {
+          const user = join(root, 'user-7.slice');
+          for (const name of ['', 'user@7.service', scope]) machine.folders.make(join(user, name));
+          machine.own = { version: 2, folder: join(user, scope), mount: root };
+          machine.folders.beforeChange = () => 'EACCES';
+        },
+      ] as const,
+  ),
   [
     'the root of a namespace',
     /root of a container's cgroup namespace.*Move those processes into a child cgroup/u,
@@ -225,3 +255,38 @@ test.serial('cgroup v2: the trial of a quota leaves no change', async (t) => {
   t.is(await tryQuota(t, machine), null);
   t.deepEqual(machine.folders.describe(), before);
 });
+
+for (const isShared of [false, true]) {
+  test(`cgroup v2: a quota goes ${isShared ? 'beside a scope with other jobs' : "inside the command's own scope"}`, async (t) => {
+    const machine = new Machine();
+    const scope = join(slice, 'run.scope');
+    machine.folders.write(control(slice), '+cpu');
+    machine.folders.make(scope);
+    machine.folders.write(join(scope, 'cgroup.procs'), String(process.pid));
+    // No system has a process with this id.
+    if (isShared) machine.folders.write(join(scope, 'cgroup.procs'), String(2 ** 30));
+    machine.own = { version: 2, folder: scope, mount: root };
+    const held = { ...machine.spawn(), pid: process.pid };
+    const before = machine.folders.describe();
+    {
+      await using _ = await machine.limit(held);
+      t.is(dirname(dirname(machine.folders.folderOf(held.pid))), isShared ? slice : scope);
+      t.is(machine.fileOf(held, 'cpu.max'), '50000 100000');
+    }
+    t.deepEqual(machine.folders.describe(), before);
+  });
+}
+
+test.serial(
+  'cgroup v2: the next run removes what a command left when it died with its watchdog',
+  async (t) => {
+    const machine = new Machine();
+    const before = machine.folders.describe();
+    const left = join(slice, `electorate-${2 ** 30}-1-5`);
+    machine.folders.make(left);
+    enableCpu(left, machine.folders);
+    machine.folders.make(join(left, 'container'));
+    await tryQuota(t, machine);
+    t.deepEqual(machine.folders.describe(), before);
+  },
+);

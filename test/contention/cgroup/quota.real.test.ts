@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import test from 'ava';
 import type { HeldProcess } from '../../../src/contention/cgroup/hold-in-cgroup.js';
 import type { ExternalLoad } from '../../../src/contention/load-generator.js';
-import type { CgroupFolders } from '../../../src/contention/cgroup/cgroup-folders.js';
+import { membersOf, type CgroupFolders } from '../../../src/contention/cgroup/cgroup-folders.js';
 import { holdInQuota } from '../../../src/contention/cgroup/quota.js';
-import { membersOf, removeGroup, TemporaryCgroup } from '../../../src/contention/cgroup/temporary-cgroup.js';
+import { removeGroup, TemporaryCgroup } from '../../../src/contention/cgroup/temporary-cgroup.js';
 import { FakeKernel, root } from '../fake-kernel.js';
 
 /** Fakes cgroup v1 as a kernel provides it, except that the given calls fail. */

@@ -44,6 +44,20 @@ check 'as a user with delegation' ' works: ' 3 "su user -c '$probe quota:10 free
 check 'two runs at once' ' works: ' 2 "su user -c '$probe quota:10 & $probe quota:10/500; wait'"
 check 'after SIGKILL' '^dying' 1 "su user -c 'exec $probe --die quota:10+freeze:59000/60000'"
 
+# Runs a command as the only job of a delegated scope, as `systemd-run --user --scope` does.
+scope=$cg/delegated/run.scope
+echo +cpu > $cg/delegated/cgroup.subtree_control
+su user -c "mkdir $scope"
+printf '%s\n' "echo \$\$ > $scope/cgroup.procs" 'exec su user -c "$*"' > /in-scope
+check 'in a scope of its own' ' works: ' 2 "sh /in-scope $probe quota:10 freeze:1000/2000+quota:10"
+check 'after SIGKILL in a scope' '^dying' 1 "sh /in-scope $probe --die quota:10+freeze:59000/60000"
+# The last step stands for systemd, which removes only what is inside the scope.
+check 'after SIGKILL of the whole scope' '^killed' 1 "sh /in-scope $probe quota:10+freeze:59000/60000 &
+  until grep -qs 'frozen 1' $scope/*/container/cgroup.events; do sleep 1; done
+  echo 1 > $scope/cgroup.kill && echo killed
+  until grep -q 'populated 0' $scope/cgroup.events; do sleep 1; done
+  find $scope -depth -type d -exec rmdir {} + && mkdir $scope"
+
 enter undelegated
 check 'as a user without delegation' 'refused: .*systemd-run' 2 "su user -c '$probe quota:10 freeze:1000/2000'"
 
@@ -51,6 +65,8 @@ enter container
 echo +cpu > $cg/container/cgroup.subtree_control
 check 'in the root of a cgroup namespace' '^quota.*refused: .*namespace\|^freeze.* works: ' 2 \
   "/usr/bin/unshare --cgroup --mount sh -c 'umount $cg && mount -t cgroup2 cgroup2 $cg && $probe quota:10 freeze:1000/2000'"
+check 'in a read-only container' 'refused: .*read-only, as' 2 \
+  "/usr/bin/unshare --cgroup --mount sh -c 'umount $cg && mount -t cgroup2 -o ro cgroup2 $cg && $probe quota:10 freeze:1000/2000'"
 
 echo finished
 poweroff -f

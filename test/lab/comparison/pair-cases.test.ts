@@ -186,3 +186,8 @@ test('too few samples do not hide a figure that looks more than twice as bad', (
 test('clients on one side only are named', (t) => {
   t.deepEqual(typesOf([sweepOf({ clients: 2 })], [sweepOf({})]), ['note']);
 });
+
+test('a baseline that could not confirm its burners outside Linux still compares', (t) => {
+  const evidence = 'this operating system does not report how long threads wait for a CPU';
+  t.deepEqual(typesOf([stressWith([{ exerted: false, evidence }])], [stressWith([{}])]), []);
+});

@@ -58,7 +58,7 @@ test('a list of levels after one kind is refused with the spelling that works', 
   for (const [written, meant] of [
     ['burners:1,2,4', 'burners:1,burners:2,burners:4'],
     ['none,quota:25,50,disk:20', 'none,quota:25,quota:50,disk:20'],
-    ['hog:100/500,200/500', 'hog:100/500@leader,hog:200/500@leader'],
+    ['hog:100/500,200/500', 'hog:100/500@current-leader,hog:200/500@current-leader'],
     ['hog:100/500,200/500@n2:n3', 'hog:100/500@n2:n3,hog:200/500@n2:n3'],
     ['quota:50+burners:1,2x', 'quota:50+burners:1,quota:50+burners:2x'],
   ] as const) {

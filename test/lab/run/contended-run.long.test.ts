@@ -1,5 +1,4 @@
 /** Tests contention runs in this process, with a stub that applies no external contention. */
-import { existsSync } from 'node:fs';
 import test from 'ava';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { runUnderContention, type ContendedReport } from '../../../src/lab/run/contended-run.js';
@@ -25,8 +24,6 @@ async function run(contention: string, durationMs: number, beginningMs = 0): Pro
   return await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, holder, signal);
 }
 
-const tellsWaiting = existsSync('/proc/self/schedstat');
-
 for (const contention of [
   'burners:4x',
   'hog:20/50@leader+memory:100@follower',
@@ -39,9 +36,7 @@ for (const contention of [
   test.serial(`${contention}: shows in the measurements`, async (t) => {
     const { exerted, evidence, durationMs } = (await run(contention, 600)).run;
     t.true(durationMs >= 600);
-    // On other platforms the run is not reported as a success either, and gives the reason.
-    if (contention.startsWith('burners') && !tellsWaiting) t.regex(evidence, /does not report/);
-    else t.true(exerted, evidence);
+    t.true(exerted, evidence);
   });
 }
 

@@ -1,0 +1,57 @@
+/** Says before a stress test which contentions it will skip, and prints a command that works on this machine. */
+import { basename, delimiter, dirname } from 'node:path';
+import { onEveryLeader, whyUnavailable } from '../contention/availability.js';
+import { canonicalText } from '../contention/scenarios.js';
+import type { Cell } from '../lab/result/cell.js';
+import { listed } from '../text/format.js';
+import { stderrLine } from './exit.js';
+
+/** Prints each reason once, however many cases it concerns. It prints nothing if every contention works. */
+export async function announceSkippedLoads(
+  cells: readonly Cell[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const skippedByReason = new Map<string, string[]>();
+  const working = new Map<string, string>();
+  for (const text of new Set(cells.map(({ contention }) => contention))) {
+    if (text === null || text === 'none') continue;
+    const unavailable = await whyUnavailable(text);
+    // Ctrl-C may have killed a process of the trial.
+    if (signal?.aborted) return;
+    const nearest = unavailable?.nearest ?? onEveryLeader(text);
+    working.set(canonicalText(nearest), nearest);
+    if (unavailable !== null)
+      skippedByReason.set(unavailable.reason, [...(skippedByReason.get(unavailable.reason) ?? []), text]);
+  }
+  if (skippedByReason.size === 0) return;
+  for (const [reason, texts] of skippedByReason)
+    process.stderr.write(stderrLine(`warning: ${listed(texts)} will be skipped: ${reason}.`));
+  // The command is not wrapped, so that it can be pasted.
+  process.stderr.write(
+    `The nearest command that works here:\n  ${commandWith([...working.values()].join(','))}\n`,
+  );
+}
+
+/** Returns the running command with another value of `--contention`. */
+function commandWith(contentions: string): string {
+  const [, script = '', ...args] = process.argv;
+  const others = args.filter(
+    (arg, at) => !/^--contention(?:=|$)/u.test(arg) && args[at - 1] !== '--contention',
+  );
+  const words = others.toSpliced(others.indexOf('stress') + 1, 0, '--contention', contentions);
+  return [...launcherOf(script), ...words].map(shellWord).join(' ');
+}
+
+function launcherOf(script: string): string[] {
+  const folder = dirname(script);
+  // A package manager puts `node_modules/.bin` on the PATH of its child, but not on that of the user's shell.
+  const isOnPath = basename(folder) !== '.bin' && process.env['PATH']?.split(delimiter).includes(folder);
+  return isOnPath ? [basename(script)] : ['node', script];
+}
+
+function shellWord(word: string): string {
+  // PowerShell reads a comma as a list.
+  if (process.platform === 'win32')
+    return /^[\w:./\\=-]+$/u.test(word) ? word : `"${word.replaceAll('"', '""')}"`;
+  return /^[\w@%+=:,./-]+$/u.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
