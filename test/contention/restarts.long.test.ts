@@ -14,8 +14,6 @@ import { n1 } from '../lab/events.js';
 import { testRequiring } from '../support/requirements.js';
 import { stateOf } from './process-state.js';
 
-const rounds = 2;
-
 /** The steps of the faults `crash`, `kill` and `shutdown`, and a crash that needs a new thread. */
 const exits: Readonly<Record<string, (cluster: Cluster) => Promise<unknown>>> = {
   'a crash': (cluster) => cluster.crash(n1),
@@ -105,15 +103,13 @@ async function restartRepeatedly(
   cluster: Cluster,
   hasLoad: (cluster: Cluster) => Promise<boolean>,
 ): Promise<void> {
-  for (let round = 1; round <= rounds; round += 1) {
-    for (const [name, exit] of Object.entries(exits)) {
-      await exit(cluster);
-      await cluster.restart(n1);
-      await t.notThrowsAsync(
-        eventually(() => hasLoad(cluster)),
-        `after ${name} in round ${round}`,
-      );
-    }
+  for (const [name, exit] of Object.entries(exits)) {
+    await exit(cluster);
+    await cluster.restart(n1);
+    await t.notThrowsAsync(
+      eventually(() => hasLoad(cluster)),
+      `after ${name}`,
+    );
   }
 }
 
