@@ -2,7 +2,7 @@
 import { flawOf, hadNoEffect } from '../lab/analysis/case-problems.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
-import { countBound, inOrder, nearestRank, shareBound, summarize } from '../lab/result/statistics.js';
+import { countBound, inOrder, nearestRank, rankOf, shareBound, summarize } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block } from '../report/blocks.js';
 import { formatDuration, formatRate, judge } from '../report/stress-cases.js';
@@ -24,6 +24,8 @@ export type Limit = { readonly max: number } & (
   /** A count over all runs of a case, or a rate. `max` is then per minute, and `per` is the unit that the user wrote. */
   | { readonly figure: 'falseElections'; readonly per: 'minute' | 'hour' | null }
 );
+
+const writeShares: Readonly<Record<WriteStatistic, number>> = { p50: 0.5, p99: 0.99, max: 1 };
 
 /** Returns whether all cases are within all limits, and the sentences that say so. No limits give no sentences. */
 export function checkLimits(
@@ -96,8 +98,13 @@ function valueOf(measured: CellResult, limit: Limit): number {
         ? latencies.reduce((sum, ms) => sum + ms, 0) / latencies.length
         : nearestRank(inOrder(latencies), limit.share);
     }
-    case 'writeLatency':
-      return writeLatencyMs(runs, limit.statistic) ?? Infinity;
+    case 'writeLatency': {
+      // A failed write is recorded at its deadline, but must not meet a limit above that.
+      const isFailedWrite = runs.some(
+        ({ clients }) => clients !== null && clients.acknowledged < rankOf(writeShares[limit.statistic], clients.sent),
+      );
+      return isFailedWrite ? Infinity : (writeLatencyMs(runs, limit.statistic) ?? Infinity);
+    }
     case 'clientWait': {
       const waits =
         runs.length > 0
@@ -177,7 +184,7 @@ function waitReservation(measured: CellResult): Reservation {
 /** One stall delays many writes, so they are not independent samples, and give no confidence bound. */
 function writeReservation({ runs }: CellResult, statistic: 'p50' | 'p99'): Reservation | null {
   const sent = runs.reduce((sum, { clients }) => sum + (clients?.sent ?? 0), 0);
-  const needed = samplesNeeded(statistic === 'p50' ? 0.5 : 0.99);
+  const needed = samplesNeeded(writeShares[statistic]);
   const text = `it rests on ${counted(sent, 'write')}, and a reliable ${statistic} needs ${needed}`;
   return sent < needed ? { doubt: needed / sent, text } : null;
 }

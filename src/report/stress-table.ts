@@ -9,7 +9,7 @@ import {
   writeLatencyMs,
   type WriteStatistic,
 } from './stress-clients.js';
-import { textOf, type Grid } from './stress-grid.js';
+import { textOf, timeoutOption, type Grid } from './stress-grid.js';
 import { hadSharedPause } from './stress-loads.js';
 import { digits, optionWords } from './words.js';
 
@@ -55,13 +55,13 @@ const columns: readonly Column[] = [
   { head: 'write max, ms', note: '', of: (each) => writeLatency(each, 'max') },
   {
     head: 'max client wait, ms',
-    note: 'Wait: writes were due and none was acknowledged (acked).',
+    note: 'Wait: writes were due and none was acknowledged.',
     of: formatWait,
     isDetail: ({ hasLatency }) => hasLatency,
   },
   {
-    head: 'writes acked',
-    note: '',
+    head: 'acked',
+    note: 'Acked: the writes that were acknowledged.',
     of: acknowledgedShare,
     isDetail: ({ hasLatency, hasFailedWrites }) => hasLatency && !hasFailedWrites,
   },
@@ -83,8 +83,8 @@ const columns: readonly Column[] = [
     isDetail: () => true,
   },
   {
-    head: 'max gap, % of timeout',
-    note: 'Gap: how long a follower ran without hearing from the leader; * if it timed out, which need not cause an election.',
+    head: 'max gap, %',
+    note: 'Gap: how long a follower ran without hearing from the leader, in % of the timeout; * if it timed out, which need not cause an election.',
     of: longestGap,
   },
   {
@@ -138,8 +138,7 @@ function tableOf(
   notes: readonly string[],
 ): Block {
   const figuresOf = (each: Contended): string[] => shown.map(({ of }) => of(each));
-  const swept =
-    grid === null ? [] : [`${optionWords(grid.option).words}${grid.option.endsWith('Ms') ? ', ms' : ''}`];
+  const swept = grid === null ? [] : [headOf(grid.option)];
   return {
     type: 'table',
     head: ['Contention', ...swept, ...shown.map(({ head }) => head)],
@@ -153,6 +152,12 @@ function tableOf(
       ) ?? cells.map((each) => [each.name, ...figuresOf(each)]),
     note: [...shown.map(({ note }) => note).filter((note) => note !== ''), ...notes].join(' '),
   };
+}
+
+/** The timeout has a short head, so that a load such as `stop:90/100@current-leader` fits one line of a terminal. */
+function headOf(option: string): string {
+  if (option === timeoutOption) return 'timeout in ms';
+  return `${optionWords(option).words}${option.endsWith('Ms') ? ', ms' : ''}`;
 }
 
 /** Names the longest gap that a stalled follower did not count. A shared pause has a note of its own. */

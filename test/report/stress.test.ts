@@ -173,7 +173,7 @@ test('the headline claims no false elections only for loads that were fully test
 test('columns that hold only zeros are left out, except the false elections', (t) => {
   const cell = cellOf({ contention: 'none' }, [], [runOf({ nearMisses: 0, withoutLeaderMs: 0 })]);
   const [table] = blocksOf(reportOf(resultOf('stress', [cell])), 'table');
-  t.deepEqual(table?.head, ['Contention', 'false elections', 'max gap, % of timeout']);
+  t.deepEqual(table?.head, ['Contention', 'false elections', 'max gap, %']);
 });
 
 /** Reports the timeouts 25, 50, 100 and 200 ms, given in reverse, under a load. A space is a case without data. */
