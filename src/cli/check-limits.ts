@@ -101,7 +101,8 @@ function valueOf(measured: CellResult, limit: Limit): number {
     case 'writeLatency': {
       // A failed write is recorded at its deadline, but must not meet a limit above that.
       const isFailedWrite = runs.some(
-        ({ clients }) => clients !== null && clients.acknowledged < rankOf(writeShares[limit.statistic], clients.sent),
+        ({ clients }) =>
+          clients !== null && clients.acknowledged < rankOf(writeShares[limit.statistic], clients.sent),
       );
       return isFailedWrite ? Infinity : (writeLatencyMs(runs, limit.statistic) ?? Infinity);
     }

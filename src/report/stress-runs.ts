@@ -62,7 +62,7 @@ function chartOf({ name, of, runs }: Contended, { run, series, timeouts, duratio
     {
       type: 'run',
       title: `Over time: ${name}`,
-      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and slowest write.${elections.length === 0 ? '' : ' Select a triangle for the details of its election.'}`,
+      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The table also counts writes that failed or ended after the run.${elections.length === 0 ? '' : ' Select a triangle for the details of its election.'}`,
       x: 's into the run',
       series,
       timeouts,

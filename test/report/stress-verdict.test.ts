@@ -247,7 +247,11 @@ test('a limit on the write latency is refused where none is measured', (t) => {
 });
 
 test('a failed write exceeds even a limit above its deadline', (t) => {
-  for (const [name, needed] of [['p50', 500], ['p99', 990], ['max', 1000]] as const) {
+  for (const [name, needed] of [
+    ['p50', 500],
+    ['p99', 990],
+    ['max', 1000],
+  ] as const) {
     const passes = (acknowledged: number): boolean =>
       gate(`write-${name}=1h`, caseOf(pause, { runs: [writes(20), writes(10_000, acknowledged)] })).passed;
     t.deepEqual([passes(needed), passes(needed - 1)], [true, false], name);
