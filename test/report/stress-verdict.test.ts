@@ -191,6 +191,32 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['repeated stalls are not noise', { [pause]: [{ ...writes(900), ...steps(900, 5, null, 900) }, writes(20)] }, better(200)],
   ['the share decides if both p99 are at the deadline', { [pause]: [writes(5000, 500), writes(5000, 950)] }, better(200)],
   ['failed writes in one run are noise', { [pause]: [{ runs: [writes(5000, 500), writes(5000, 950)] }, writes(5000, 950)] }, stable(100)],
+  ['all writes acknowledged in one run are noise', { [pause]: [writes(5000, 500), { runs: [writes(5000, 500), writes(5000)] }] }, stable(100)],
+  ['5 points of the share are not noise', { [pause]: [writes(5000, 0), writes(5000, 50)] }, better(200)],
+  ['5 points of the share outweigh the p99', { [pause]: [writes(5000, 50), writes(20, 0)] }, stable(100)],
+  ['the slowest load makes a timeout lose', { 'disk:5': [writes(20), writes(20)], [pause]: [writes(900), writes(20)] }, better(200)],
+  ['the slowest load keeps a timeout from winning', { 'disk:5': [writes(900), writes(20)], [pause]: [writes(900), writes(900)] }, stable(100)],
+  ['the load with most failed writes counts', { 'disk:5': [writes(20), writes(20)], [pause]: [writes(20, 500), writes(20)] }, better(200)],
+  ['equal failures under one load are a tie', { 'disk:5': [writes(20), writes(20)], [pause]: [writes(20, 500), writes(20, 500)] }, stable(100)],
+  ['a case without writes does not win', { [pause]: [writes(900), {}] }, stable(100)],
+  ['a case without writes does not lose', { [pause]: [{}, { runs: [{}, writes(20)] }] }, stable(100)],
+  ['the fastest of two better timeouts wins', { [pause]: [writes(2000), writes(500), writes(20)] }, better(300)],
+  ['fewer false elections decide between two better timeouts', { [pause]: [fastButBroken, writes(900), writes(20)] }, better(300)],
+  ['a timeout that beats none does not hide one that does', { [pause]: [{ ...broke, ...writes(100) }, writes(250), writes(150)] }, better(100)],
+  ['each load must have been tested', { 'disk:5': [{}, {}], [pause]: [{ exerted: false }, {}] }, stable(200)],
+  ['each run must have had its load', { [pause]: [{ runs: [{}, { exerted: false }] }, {}] }, stable(200)],
+  ['each planned run must have been made', { [pause]: [{ cell: { runs: 2 } }, {}] }, stable(200)],
+  ['a load need not be planned for each timeout', { 'disk:5': [{}], [pause]: [{}, {}] }, stable(100)],
+  ['a timeout that only the control had is not stable', { none: [{}, {}], [pause]: [broke] }, /^No timeout/u],
+  ['two leaders count even if the load had no effect', { [pause]: [{ exerted: false }, { exerted: false, violations: 1 }] }, /^No timeout.*two leaders/u],
+  ['no leader counts even if the load had no effect', { [pause]: [{ exerted: false }, { exerted: false, ...leaderless }] }, /^No timeout.*no leader/u],
+  ['clients at the bounds were served', { [pause]: [writes(150, 900), {}] }, /is 100 ms \(0 false elections, write p99 150 ms, 90 %/u],
+  ['the wait for an injected fault is expected', { [pause]: [{ cell: { fault: 'crash' }, ...writes(900) }, {}] }, /is 100 ms \(/u],
+  ['a further load on a follower does no harm', { [`${pause}+disk:5@follower`]: [{}, {}] }, stable(100)],
+  ['a follower that led for a while confirms nothing', { 'disk:5@follower': [led('disk:5@follower', 1, 9), {}] }, /^No timeout.*spared/u],
+  ['a leader that was deposed at once lost its load', { 'disk:5@leader': [led('disk:5@leader', 0, 9), {}] }, /^No timeout.*because disk:5@leader left/u],
+  ['a run without any leader spared none', { [pause]: [{ ...broke, ...led(pause, 0, 0) }, {}] }, stable(200)],
+  ['a short headline still says that loads were left out', { 'stop:1/2': [{}, {}], [`${pause}+disk:200/1000@current-leader+memory:200@all`]: [writes(20), {}] }, /under 1 of 2 loads/u],
 ];
 
 for (const [title, loads, expected] of sweeps)
@@ -256,4 +282,82 @@ test('a failed write exceeds even a limit above its deadline', (t) => {
       gate(`write-${name}=1h`, caseOf(pause, { runs: [writes(20), writes(10_000, acknowledged)] })).passed;
     t.deepEqual([passes(needed), passes(needed - 1)], [true, false], name);
   }
+});
+
+test('each variant of a sweep has its own shortest stable timeout', (t) => {
+  const cells = [
+    ...sweep({ [pause]: [broke, broke] }, { slowLeaderHandover: false }),
+    ...sweep({ [pause]: [{}, {}] }, { slowLeaderHandover: true }),
+  ];
+  t.regex(textOf(cells), /is 100 ms with slow leader handover on/u);
+});
+
+test('only a fixed election timeout is named as the shortest', (t) => {
+  const adaptive = caseOf(pause, {}, { electionTimeoutMs: 'adaptive' });
+  t.regex(textOf([...sweep({ [pause]: [broke] }), adaptive]), /^No timeout/u);
+  t.regex(textOf([10, 20].map((heartbeatMs) => caseOf(pause, {}, { heartbeatMs }))), /^No false elections/u);
+});
+
+test('a condition of the test is not recommended like a setting', (t) => {
+  t.regex(
+    textOf([20, 900].map((ms) => caseOf(pause, writes(ms), { durationMs: ms }))),
+    /^No false elections/u,
+  );
+});
+
+test('a rule can win by taking the leadership from a loaded node, with a note on its margin', (t) => {
+  const load = 'disk:50@leader';
+  const off = caseOf(load, { ...writes(900), ...led(load, 10, 0) }, { slowLeaderHandover: false });
+  const on = caseOf(load, { ...writes(20), ...led(load, 1, 9), ...gap(0.9) }, { slowLeaderHandover: true });
+  t.regex(textOf([off, on]), /^Clients did[^(]* handover on.*\nThe margin was small.*left the leader/su);
+});
+
+test('settings are no tie if one was not tested or had no writes', (t) => {
+  for (const other of [{ ...writes(20), exerted: false }, {}])
+    t.notRegex(
+      textOf([writes(20), other].map((each, at) => caseOf(pause, each, { heartbeatMs: 10 + at }))),
+      /a tie/u,
+    );
+});
+
+test('a sweep that ended early confirms only the timeouts that had every load', (t) => {
+  t.regex(textOf(sweep({ [pause]: [{}, {}] }), { complete: false }), stable(100));
+  t.regex(textOf(sweep({ [pause]: [{}, {}], 'disk:5': [{}] }), { complete: false }), /^No timeout/u);
+});
+
+test('without a sweep, the headline counts the false elections or qualifies their absence', (t) => {
+  const twice = { elections: [needlessOf('flush'), needlessOf('flush')] };
+  const failed = { ...caseOf(pause), failure: { code: 'storeFailed', message: 'full' } } as const;
+  for (const [cells, expected] of [
+    [[caseOf('none', broke), caseOf('disk:5', twice)], /^3 false elections, 2 of them under disk:5\./u],
+    [[caseOf('none', broke), caseOf('disk:5')], /^1 false election, without contention\./u],
+    [[caseOf(pause, { runs: [] })], /^Nothing was measured/u],
+    [[failed], /^Inconclusive/u],
+    [[caseOf('disk:5'), caseOf('stop:1/2')], /^No false elections under disk:5 and stop:1\/2\./u],
+    [
+      [caseOf('disk:5'), caseOf('disk:5@n1', led('disk:5@n1', 1, 9))],
+      /^No false.*, but a load left the leader/u,
+    ],
+  ] as const)
+    t.regex(textOf(cells), expected);
+});
+
+test('an earlier result is judged by the longest wait of its runs, and not by a bound', (t) => {
+  const clients = { sent: 9, acknowledged: 9, outages: 0, outageMs: 0, longestOutageMs: 0 };
+  const runs = [20, 900].map((longestWaitMs) => ({ clients: { ...clients, longestWaitMs } }));
+  t.regex(textOf(sweep({ [pause]: [{ runs }, {}] })), /but writes were slow \(max client wait 900 ms/u);
+  const cell = { cluster: { ...base.cluster, electionTimeoutMs: 200 } };
+  t.regex(textOf(sweep({ [pause]: [broke, { clients, cell }] })), /is 200 ms \(.* wait <200 ms/u);
+});
+
+test('a limit fails if its figure is missing, and passes with a caveat if one run lacked its load', (t) => {
+  for (const limit of ['p50=1h', 'mean=1h', 'client-wait=1h'])
+    t.false(gate(limit, caseOf(pause)).passed, limit);
+  const { passed, text } = gate('false-elections=0', caseOf(pause, { runs: [{}, { exerted: false }] }));
+  t.true(passed);
+  t.regex(text, /did not take effect in every run of stop/u);
+  t.notRegex(
+    gate('false-elections=0', caseOf('none', { exerted: false }), caseOf(pause)).text,
+    /take effect/u,
+  );
 });
