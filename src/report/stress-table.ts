@@ -91,7 +91,7 @@ const columns: readonly Column[] = [
     head: 'no leader, ms',
     note: 'No leader: total time in which no leader could reach a quorum.',
     of: (each) => sumOf(each, (run) => run.withoutLeaderMs),
-    isDetail: ({ isSweep, hasFaults, hasLatency }) => (isSweep || hasLatency) && !hasFaults,
+    isDetail: ({ isSweep, hasFaults }) => isSweep && !hasFaults,
   },
 ];
 
