@@ -1,7 +1,7 @@
 /**
  * Checks the client figures of `electorate stress` against an independent script, under a slow disk, a suspended process
  * and a blocked main thread. It exits with 1 unless the acknowledged shares agree within 5 percentage points, and the
- * write p99s within 25 % or 20 ms. A full run takes about a minute.
+ * write p99s within 25 % or 20 ms. A full run takes about two minutes.
  */
 import { execFileSync, fork, type ChildProcess } from 'node:child_process';
 import { on } from 'node:events';
@@ -40,7 +40,7 @@ for (const [contention, load] of Object.entries(loads)) {
 
 function byCommand(contention: string): WriteFigures {
   const main = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
-  const line = `stress --store memory --nodes ${setup.nodes} --election-timeout ${setup.electionTimeoutMs} --duration ${setup.durationMs}ms --contention ${contention} --format json`;
+  const line = `stress --store memory --nodes ${setup.nodes} --election-timeout ${setup.electionTimeoutMs} --duration ${setup.durationMs}ms --contention ${contention} --json -`;
   const text = execFileSync(process.execPath, [main, ...line.split(' ')], {
     encoding: 'utf8',
     stdio: 'pipe',
