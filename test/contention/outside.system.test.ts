@@ -291,7 +291,10 @@ async function prioritiesWhenStarved(): Promise<Record<'before' | 'during' | 'af
   const idle = spawn(process.execPath, ['-e', 'process.stdin.resume()']);
   try {
     const pid = idle.pid ?? 0;
-    const cluster = { status: async () => ({ nodes: [{ id: 'n1', threadId: pid }] }) };
+    const cluster = {
+      status: async () => ({ nodes: [{ id: 'n1', threadId: pid }] }),
+      subscribe: () => () => {},
+    };
     const before = getPriority(pid);
     const starved = await starve(cluster as unknown as Cluster, [asNodeId('n1')], 1);
     const during = getPriority(pid);
