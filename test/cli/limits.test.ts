@@ -28,6 +28,7 @@ test('a limit with stray text, a thousands separator or a contradiction is refus
     'p99=1,500',
     'p99=1,500ms',
     '5,6',
+    '500,p99=1,500',
     'p99=5,p99=6',
   ])
     t.throws(() => maximaOf(text), { code: 'invalidOption' }, text);

@@ -331,7 +331,8 @@ test('without a sweep, the headline counts the false elections or qualifies thei
   for (const [cells, expected] of [
     [[caseOf('none', broke), caseOf('disk:5', twice)], /^3 false elections, 2 of them under disk:5\./u],
     [[caseOf('none', broke), caseOf('disk:5')], /^1 false election, without contention\./u],
-    [[caseOf(pause, { runs: [] })], /^Nothing was measured/u],
+    [[caseOf(pause, { missing: { type: 'skipped', reason: 'Windows' } })], /^Nothing was measured/u],
+    [[caseOf('disk:5', twice), caseOf(pause, broke)], /^3 false elections, 2 of them under disk:5\./u],
     [[failed], /^Inconclusive/u],
     [[caseOf('disk:5'), caseOf('stop:1/2')], /^No false elections under disk:5 and stop:1\/2\./u],
     [

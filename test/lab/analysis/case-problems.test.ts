@@ -8,6 +8,10 @@ import { cellOf, electionOf, resultOf, runOf, throughputOf } from '../../report/
 const stressed = (...runs: Partial<Run>[]): CellResult =>
   cellOf({ contention: 'disk:5' }, [], runs.map(runOf));
 const skipped: Partial<Run> = { missing: { type: 'skipped', reason: 'no cgroup' } };
+const untold: Partial<Run> = {
+  exerted: false,
+  evidence: 'this operating system does not report run-queue delays',
+};
 const elected = cellOf({}, [electionOf(100)]);
 const written = cellOf({ writes: true }, [], [], [throughputOf(100)]);
 
@@ -37,6 +41,14 @@ test('cases are comparable only if both sides measured the same kind of figure',
       [stressed({}), stressed({ exerted: false })],
       [stressed({}), stressed({})],
       [],
+    ],
+    ['an effect that a release could not tell', [stressed(untold)], [stressed({})], []],
+    ['no effect in one such run', [stressed(untold, { exerted: false })], [stressed({})], ['weak']],
+    [
+      'no effect in one such turn',
+      [stressed(untold), stressed({ exerted: false })],
+      [stressed({})],
+      ['weak'],
     ],
     ['no baseline', [], [elected], ['unmeasured']],
     ['throughput and stability', [written], [stressed({})], ['unmeasured']],

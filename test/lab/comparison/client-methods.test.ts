@@ -102,3 +102,12 @@ test('the CSV of a stress result has its write latency, or empty fields for 0.5.
   t.regex([...csvOf(withClients({ ...scheduled, ...counts }))].join(''), /,2,5,9,200,199\b/u);
   t.regex([...csvOf(withClients(counts))].join(''), /,,,,200,199\b/u);
 });
+
+test('one round with another client method widens the interval of all rounds', (t) => {
+  const [before, after] = [400, 425].map((ms) => withClients({ ...scheduled, ...twoWaitsOf(ms) })) as [
+    Result,
+    Result,
+  ];
+  const { cells } = compareCases([withClients(twoWaitsOf(400)), before], [after, after], 0);
+  t.false(cells.some(({ figures }) => figures.some(({ regressed }) => regressed)));
+});
