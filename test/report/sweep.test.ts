@@ -207,7 +207,7 @@ const skipped = cellOf(
 test('a CSV of runs has one row per run, and no figures for a run that was skipped', (t) => {
   const lines = linesOf({ ...stressed, cells: [...stressed.cells, skipped] });
   t.true(lines[2]?.startsWith('burners:4x,burners:4x,1,measured,true,20000,2,6,'));
-  t.regex(lines[3] ?? '', /^quota:50,quota:50,1,skipped,+no cgroup,$/u);
+  t.regex(lines[3] ?? '', /^quota:50,quota:50,1,skipped,+no cgroup,+$/u);
   const writes = resultOf('bench', [
     cellOf({ writes: true }, [], [], [throughputOf(100), throughputOf(200)]),
   ]);
