@@ -138,7 +138,7 @@ test('the same small difference in each round shows a slower election, but not a
     electionOf(0, { ...unwon, outcome: 'nobody' }),
   ])
     t.is(outcomeOf(roundsWith(), roundsWith(event)), 'passed');
-  const [before, after] = [elected(90, 100, 110), elected(91, 101, 111)];
+  const [before, after] = [elected(...rising(100)), elected(...rising(101))];
   t.is(outcomeOf([before, before, before], [after, after, after]), 'regressed');
 });
 
@@ -164,4 +164,11 @@ test('a figure that users do not feel neither fails a comparison nor raises its 
   ) as [Result, Result];
   t.is(outcomeOf([before], [after]), 'passed');
   t.is(compareCases([before], [after], 0).cells[0]?.level, 0.99);
+});
+
+test('a round that is too short to judge does not outweigh a long one', (t) => {
+  t.is(
+    outcomeOf([elected(...rising(100)), elected(100)], [elected(...rising(130)), elected(100)]),
+    'regressed',
+  );
 });

@@ -40,7 +40,8 @@ export function verdictDisagreements({ scenario, result, logs, report }: Observe
       between(`${cell.name}: the share in ${where}`, share, percent - 0.51, percent + 0.51);
     };
     const timeoutMs = cell.cluster.electionTimeoutMs;
-    const row = ` ${cell.contention} (?:${timeoutMs} |${cell.fault} )?(\\d+|–) [\\d.,]+ ([\\d.,]+) [\\d.,]+(?: ([\\d.]+) %)?`;
+    const swept = scenario.timeouts === undefined ? `(?:${cell.fault} )?` : `${timeoutMs} `;
+    const row = ` ${cell.contention} ${swept}(\\d+|–) [\\d.,]+ ([\\d.,]+) [\\d.,]+(?: ([\\d.]+) %)?`;
     checkText('the table', new RegExp(row, 'u').exec(table) ?? []);
     if (cell.contention === 'none') continue;
     const named = new RegExp(` ${timeoutMs} ms \\((\\d+)[^)]*? ([\\d.,]+) ms, ([\\d.]+) %`, 'u').exec(
