@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { PackedList } from '../../src/base/packed-list.js';
 import { measureWarmNodes } from '../../src/supervision/warm-up/measured.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { Cluster } from '../../src/cluster/cluster.js';
@@ -43,7 +44,7 @@ export async function electionsUnder(
   await setTimeout(forMs);
   const untilMs = sharedNowMs();
   await pressure.end();
-  const { samples } = await threads.end();
+  const samples = new PackedList((await threads.end()).samples);
   const run: WatchedRun = {
     cluster: cluster.options,
     measured: { fromMs, untilMs },

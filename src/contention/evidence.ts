@@ -45,15 +45,11 @@ export function waitEvidence({ threads, durationMs }: Pressure): Evidence {
   };
 }
 
-export function writeEvidence(writesMs: readonly number[], shortestMs: number): Evidence {
-  const sorted = writesMs.toSorted((a, b) => a - b);
-  const [median = 0, longest = 0] = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
+export function writeEvidence({ count, p50, max }: Pressure['writesMs'], shortestMs: number): Evidence {
   return {
-    exerted: longest >= shortestMs,
+    exerted: max >= shortestMs,
     evidence:
-      sorted.length === 0
-        ? 'nothing was written'
-        : `${sorted.length} disk writes: p50 ${inMs(median)}, max ${inMs(longest)}`,
+      count === 0 ? 'nothing was written' : `${count} disk writes: p50 ${inMs(p50)}, max ${inMs(max)}`,
   };
 }
 

@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../base/time/clock.js';
+import { PackedList, type Packed } from '../base/packed-list.js';
 import { osThreadId } from '../base/process/os-thread.js';
 import { ownCgroup, throttlingFiles } from './cgroup/cgroup.js';
 import { samplesPerSteal, type Pressure, type PressureSample, type ThreadPressure } from './pressure.js';
@@ -21,7 +22,7 @@ export type ToSampler =
  * started.
  */
 export interface SamplerReport extends Pick<Pressure, 'durationMs' | 'threads'> {
-  readonly samples: readonly PressureSample[];
+  readonly samples: Packed<PressureSample>;
 }
 
 /** Short enough to show a stall of one or two heartbeats, and long enough to cost almost nothing. */
@@ -90,7 +91,7 @@ export class PressureSampler {
   readonly #before: ReadonlyMap<number, ThreadTimes> | null;
   /** The run-queue wait of each unnamed thread that existed at the start, or when a thread was last named. */
   readonly #others = new Map<number, Counter>();
-  readonly #samples: PressureSample[] = [];
+  readonly #samples = new PackedList<PressureSample>();
   readonly #own: Counter;
   readonly #throttling: readonly Counter[];
   readonly #steal: Counter;
@@ -140,8 +141,8 @@ export class PressureSampler {
     for (const [thread, watched] of this.#watched) {
       const times = parseSchedstat(watched.reading.read() ?? '');
       if (times === null) continue;
-      const ranMs = times.ranMs - watched.last.ranMs;
-      const waitedMs = times.waitedMs - watched.last.waitedMs;
+      const ranMs = increaseMs(watched.last.ranMs, times.ranMs);
+      const waitedMs = increaseMs(watched.last.waitedMs, times.waitedMs);
       watched.last = times;
       watched.ranMs += ranMs;
       watched.waitedMs += waitedMs;
@@ -179,7 +180,7 @@ export class PressureSampler {
         this.#before === null
           ? null
           : [...this.#watched].map(([thread, { ranMs, waitedMs }]) => ({ thread, ranMs, waitedMs })),
-      samples: this.#samples,
+      samples: this.#samples.packed,
     };
   }
 
@@ -223,7 +224,7 @@ class Counter implements Disposable {
   step(): number | null {
     const before = this.#last;
     this.#last = this.#read();
-    return before === null || this.#last === null ? null : this.#last - before;
+    return before === null || this.#last === null ? null : increaseMs(before, this.#last);
   }
 
   [Symbol.dispose](): void {
@@ -234,6 +235,11 @@ class Counter implements Disposable {
     const text = this.#reading.read();
     return text === null ? null : this.#parse(text);
   }
+}
+
+/** The kernel counts whole nanoseconds. Further digits are rounding errors, which would not compress. */
+function increaseMs(beforeMs: number, afterMs: number): number {
+  return Math.round(1e6 * (afterMs - beforeMs)) / 1e6;
 }
 
 function parseWaitedMs(schedstat: string): number | null {

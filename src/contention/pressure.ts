@@ -67,8 +67,8 @@ export interface Pressure {
   }[];
   /** The peak fill of any mailbox queue as a fraction of its capacity, and the number of dropped messages. */
   readonly mailbox: { readonly fullest: number; readonly dropped: number };
-  /** The duration of each flushed disk write. */
-  readonly writesMs: readonly number[];
+  /** The number of flushed disk writes, and their durations. */
+  readonly writesMs: { readonly count: number; readonly p50: number; readonly max: number };
 }
 
 /** Whether a requested load took effect. A run in which it did not does not count as passed. */

@@ -112,7 +112,7 @@ const quiet: Pressure = {
     { node: 'n2', blockedMs: 0, allocatedMb: 0 },
   ],
   mailbox: { fullest: 0.01, dropped: 0 },
-  writesMs: [0.1, 0.1, 2.34],
+  writesMs: { count: 3, p50: 0.1, max: 2.34 },
 };
 
 function show(text: string, seen: Partial<Pressure> = {}): Evidence {
@@ -155,8 +155,8 @@ const traces: readonly (readonly [text: string, enough: Partial<Pressure>, tooLi
     ['flood:1x', { mailbox: { fullest: 0.8, dropped: 0 } }, { mailbox: { fullest: 0.79, dropped: 0 } }],
     ['flood:0.5x', { mailbox: { fullest: 0.4, dropped: 0 } }, { mailbox: { fullest: 0.39, dropped: 0 } }],
     ['flood:1x', { mailbox: { fullest: 0.1, dropped: 1 } }, {}],
-    ['disk:2.3', {}, { writesMs: [2.2] }],
-    ['disk:4/1000', { writesMs: [2] }, { writesMs: [] }],
+    ['disk:2.3', {}, { writesMs: { count: 1, p50: 2.2, max: 2.2 } }],
+    ['disk:4/1000', { writesMs: { count: 1, p50: 2, max: 2 } }, { writesMs: { count: 0, p50: 0, max: 0 } }],
   ];
 
 test('a contention counts as effective only if its figures reach the threshold of evidence', (t) => {

@@ -6,6 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import test from 'ava';
+import { PackedList } from '../../src/base/packed-list.js';
 import { endAll, passed, repeat, type RunningLoad } from '../../src/contention/running-load.js';
 import { stallDisks } from '../../src/contention/on-nodes.js';
 import { ElectorateError } from '../../src/base/errors.js';
@@ -230,8 +231,8 @@ withSchedstat.serial(
       seen.threads?.find(({ thread }) => thread === name)?.ranMs;
     // The thread ran for 50 ms by its own clock, whatever else the machine was doing.
     t.true((of('n1') ?? 0) > 10, JSON.stringify(seen.threads));
-    t.true(seen.samples.length > 1);
-    for (const { threads } of seen.samples)
+    t.true(new PackedList(seen.samples).length > 1);
+    for (const { threads } of new PackedList(seen.samples))
       for (const { ranMs, waitedMs } of threads) t.true(ranMs >= 0 && waitedMs >= 0);
   },
 );

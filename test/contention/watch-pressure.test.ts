@@ -77,7 +77,7 @@ test('each sample covers the time since the previous one, and the final result c
   system.machine({ throttledMs: 9.5, stealMs: 50 });
   const seen = sampler.end();
   t.deepEqual(
-    seen.samples.map(({ threads, throttledMs }) => ({ threads, throttledMs })),
+    seen.samples.rest.map(({ threads, throttledMs }) => ({ threads, throttledMs })),
     [
       { threads: [times('main', 3, 2)], throttledMs: 2 },
       { threads: [times('main', 1, 50)], throttledMs: 0.5 },
@@ -85,7 +85,7 @@ test('each sample covers the time since the previous one, and the final result c
   );
   t.deepEqual(seen.threads, [times('main', 4, 52)]);
   t.deepEqual(
-    seen.samples.map(({ othersWaitedMs }) => othersWaitedMs),
+    seen.samples.rest.map(({ othersWaitedMs }) => othersWaitedMs),
     [0, 40],
     'the other thread has no name',
   );
@@ -108,7 +108,7 @@ withEndedThread(
     sampler.name('n1', 2);
     sampler.name('n1', 2);
     const { samples, threads } = sampler.end();
-    t.deepEqual(samples.at(-1)?.threads, [times('n1', 5, 1)]);
+    t.deepEqual(samples.rest.at(-1)?.threads, [times('n1', 5, 1)]);
     t.deepEqual(threads, [times('n1', 15, 5)]);
   },
 );
@@ -124,7 +124,7 @@ withEndedThread('the wait of a writer thread that starts with a restarted node i
   sampler.name('n1', 2);
   system.thread(2, 5, 90);
   system.thread(3, 5, 31);
-  t.like(sampler.end().samples, [{ othersWaitedMs: 30 }]);
+  t.like(sampler.end().samples.rest, [{ othersWaitedMs: 30 }]);
 });
 
 test('steal time is read in one sample of five, and none of it is lost', (t) => {
@@ -138,7 +138,7 @@ test('steal time is read in one sample of five, and none of it is lost', (t) => 
   }
   const { samples } = sampler.end();
   t.deepEqual(
-    samples.map((sample) => sample.stealMs),
+    samples.rest.map((sample) => sample.stealMs),
     [0, 0, 0, 0, 50, 0, 0, 0],
   );
 });
@@ -150,7 +150,7 @@ test('the quota of an ancestor cgroup counts too, and throttling reported in sev
   const sampler = new PressureSampler(system.files);
   system.machine({ throttledMs: 6, stealMs: 0 });
   system.throttledAbove(140);
-  t.is(sampler.end().samples[0]?.throttledMs, 40);
+  t.is(sampler.end().samples.rest[0]?.throttledMs, 40);
 });
 
 test('a process stall is detected when the sampler was late and no thread ran or waited for a CPU', (t) => {
@@ -166,7 +166,7 @@ test('a process stall is detected when the sampler was late and no thread ran or
   sampler.sample();
   spin(30);
   system.thread(1, 1e6, 0);
-  const [stood, waited, ran] = sampler.end().samples;
+  const [stood, waited, ran] = sampler.end().samples.rest;
   t.true((stood?.stillMs ?? 0) >= 30);
   t.deepEqual([waited?.stillMs, ran?.stillMs], [0, 0]);
 });
@@ -178,7 +178,7 @@ test('if the OS provides no statistics, none are reported', (t) => {
   const { samples, threads } = sampler.end();
   t.is(threads, null);
   t.deepEqual(
-    samples.map((sample) => [sample.threads.length, sample.throttledMs, sample.stealMs]),
+    samples.rest.map((sample) => [sample.threads.length, sample.throttledMs, sample.stealMs]),
     [[0, null, null]],
   );
 });

@@ -66,13 +66,20 @@ export function slices(fromMs: number, untilMs: number, figures: Partial<Slice>)
 /** Builds a run in which n1 has led term 1 since 500, followed by the given events in time order. */
 export function runOf(
   events: readonly KeptEvent[],
-  { options, ...changes }: Partial<WatchedRun> & { readonly options?: ClusterOptions } = {},
+  {
+    options,
+    slices: all = [],
+    ...changes
+  }: Partial<Omit<WatchedRun, 'slices'>> & {
+    readonly options?: ClusterOptions;
+    readonly slices?: readonly Slice[];
+  } = {},
 ): WatchedRun {
   return {
     cluster: resolveClusterOptions({ nodes: 3, seed: 1, ...options }),
     measured: { fromMs: 1000, untilMs: 3000 },
     events: [...election(500, n1, 1), ...events].toSorted((a, b) => a.atMs - b.atMs),
-    slices: [],
+    slices: (span) => all.filter(({ fromMs, untilMs }) => untilMs > span.fromMs && fromMs < span.untilMs),
     suspensions: [],
     cores: 2,
     taken: new Set(),

@@ -1,9 +1,10 @@
 /** Condenses the recording of a run into a few short time series, whatever its length. No side effects. */
+import type { NodeId } from '../../raft/brands.js';
 import type { RunSeries } from '../result/run.js';
 import type { LongGap } from '../blame/heartbeat-gaps.js';
 import { leadershipsOf } from './leaderless.js';
 import type { Span } from './spans.js';
-import type { Slice, WatchedRun } from './watched-run.js';
+import type { WatchedRun } from './watched-run.js';
 
 /** A period in which one node was stalled or writing. */
 export interface NodeSpan extends Span {
@@ -13,9 +14,9 @@ export interface NodeSpan extends Span {
 }
 
 interface Observed {
-  readonly stalls: readonly NodeSpan[];
+  readonly stalls: Iterable<NodeSpan>;
   readonly writes: readonly NodeSpan[];
-  readonly gaps: readonly LongGap[];
+  readonly gaps: Iterable<LongGap>;
   /** Client writes, from when they were due until they were acknowledged. */
   readonly acknowledged: readonly Span[];
   /** The periods in which writes were due and none was acknowledged. */
@@ -30,48 +31,40 @@ export function seriesOf(
   run: WatchedRun,
   { stalls, writes, gaps, acknowledged, waits }: Observed,
 ): RunSeries {
-  const { measured, slices, cluster } = run;
+  const { measured, cluster } = run;
   const steps = new Steps(measured);
-  const leader = steps.longest(leadershipsOf(run).map((span) => ({ ...span, key: span.leader })));
-  const busiest = (spans: readonly NodeSpan[]): number[] =>
-    steps.percent(spans.map((span) => ({ ...span, key: span.node })));
-  const sampled = (
-    threads: readonly string[],
-    ms: (slice: Slice, thread: string) => number | undefined,
-  ): number[] =>
-    steps.percent(
-      slices.flatMap((slice) => {
-        const { fromMs, untilMs } = slice;
-        return threads.map((key) => ({
-          fromMs,
-          untilMs,
-          key,
-          share: (ms(slice, key) ?? 0) / (untilMs - fromMs),
-        }));
-      }),
-    );
+  const leading = new Totals<NodeId | null>(steps);
+  for (const span of leadershipsOf(run)) leading.add(span, span.leader);
+  const leader = leading.longest();
+  const busiest = (spans: Iterable<NodeSpan>): number[] => {
+    const busy = new Totals(steps);
+    for (const span of spans) busy.add(span, span.node, span.share);
+    return busy.percent();
+  };
+  const [cpuWait, throttled, mainBusy] = [new Totals(steps), new Totals(steps), new Totals(steps)];
+  const nodes = [...cluster.voters, ...cluster.learners];
+  for (const slice of run.slices(measured)) {
+    const lengthMs = slice.untilMs - slice.fromMs;
+    for (const node of nodes) cpuWait.add(slice, node, (slice.waitedMs[node] ?? 0) / lengthMs);
+    throttled.add(slice, 'process', slice.throttledMs / lengthMs);
+    mainBusy.add(slice, 'main', (slice.ranMs['main'] ?? 0) / lengthMs);
+  }
   const gapsBy = (length: 'gapMs' | 'sharedGapMs'): (number | null)[] =>
     steps
-      .max(gaps.map((gap) => [gap.atMs, Math.max(gap[length], gap.gapMs)]))
-      .map(
-        (ms, at) =>
-          ms ??
-          (leader[at] === null || cluster.voters.length + cluster.learners.length < 2
-            ? null
-            : cluster.heartbeatMs),
-      );
+      .max(pointsOf(gaps, (gap) => Math.max(gap[length], gap.gapMs)))
+      .map((ms, at) => ms ?? (leader[at] === null || nodes.length < 2 ? null : cluster.heartbeatMs));
   return {
     stepMs: steps.stepMs,
     load: {
       stalled: busiest(stalls),
-      cpuWait: sampled([...cluster.voters, ...cluster.learners], ({ waitedMs }, node) => waitedMs[node]),
-      throttled: sampled(['process'], ({ throttledMs }) => throttledMs),
+      cpuWait: cpuWait.percent(),
+      throttled: throttled.percent(),
       writing: busiest(writes),
-      mainBusy: sampled(['main'], ({ ranMs }, thread) => ranMs[thread]),
+      mainBusy: mainBusy.percent(),
     },
     gapMs: gapsBy('gapMs'),
     sharedGapMs: gapsBy('sharedGapMs'),
-    timedOutMs: steps.max(gaps.filter(({ timedOut }) => timedOut).map(({ atMs, gapMs }) => [atMs, gapMs])),
+    timedOutMs: steps.max(pointsOf(gaps, ({ timedOut, gapMs }) => (timedOut ? gapMs : null))),
     clientMs: steps.max([
       ...acknowledged.map(({ fromMs, untilMs }) => [untilMs, untilMs - fromMs] as const),
       ...waits.flatMap((wait) =>
@@ -84,46 +77,37 @@ export function seriesOf(
   };
 }
 
-/** A span that belongs to `key`, such as a node, and of which `share` counts. The default share is 1. */
-interface Keyed<K> extends Span {
-  readonly key: K;
-  readonly share?: number;
+type Point = readonly [atMs: number, value: number];
+
+function* pointsOf(gaps: Iterable<LongGap>, valueOf: (gap: LongGap) => number | null): Iterable<Point> {
+  for (const gap of gaps) {
+    const value = valueOf(gap);
+    if (value !== null) yield [gap.atMs, value];
+  }
 }
 
 /** Divides a period into steps of equal length, and aggregates values by step. */
 class Steps {
   readonly stepMs: number;
   readonly #whole: Span;
-  readonly #count: number;
+  readonly count: number;
 
   constructor(whole: Span) {
     const durationMs = whole.untilMs - whole.fromMs;
     this.#whole = whole;
-    this.#count = Math.max(1, Math.min(maxSteps, Math.floor(durationMs / minStepMs)));
-    this.stepMs = durationMs / this.#count;
+    this.count = Math.max(1, Math.min(maxSteps, Math.floor(durationMs / minStepMs)));
+    this.stepMs = durationMs / this.count;
   }
 
   /** Returns the largest value in each step, rounded to a tenth. */
-  max(values: readonly (readonly [atMs: number, value: number])[]): (number | null)[] {
-    const largest = Array.from<unknown, number | null>({ length: this.#count }, () => null);
+  max(values: Iterable<Point>): (number | null)[] {
+    const largest = Array.from<unknown, number | null>({ length: this.count }, () => null);
     for (const [atMs, value] of values) {
       if (atMs < this.#whole.fromMs || atMs > this.#whole.untilMs) continue;
       const at = this.#stepOf(atMs);
       largest[at] = Math.max(largest[at] ?? 0, Math.round(10 * value) / 10);
     }
     return largest;
-  }
-
-  /** Returns how much of each step the key with the most time covers, in per cent. */
-  percent<K>(spans: readonly Keyed<K>[]): number[] {
-    return this.#totals(spans).map((totals) =>
-      Math.min(100, Math.round((100 * Math.max(0, ...totals.values())) / this.stepMs)),
-    );
-  }
-
-  /** Returns the key with the most time in each step. */
-  longest<K>(spans: readonly Keyed<K>[]): (K | null)[] {
-    return this.#totals(spans).map((totals) => [...totals].toSorted((a, b) => b[1] - a[1])[0]?.[0] ?? null);
   }
 
   /** Cuts a span at the borders of the steps, and drops what lies outside the period. */
@@ -141,17 +125,38 @@ class Steps {
     return parts;
   }
 
-  #totals<K>(spans: readonly Keyed<K>[]): Map<K, number>[] {
-    const all = Array.from({ length: this.#count }, () => new Map<K, number>());
-    for (const span of spans) {
-      const { key, share = 1 } = span;
-      for (const { at, fromMs, untilMs } of this.split(span))
-        all[at]?.set(key, (all[at].get(key) ?? 0) + Math.min(1, share) * (untilMs - fromMs));
-    }
-    return all;
+  #stepOf(atMs: number): number {
+    return Math.max(0, Math.min(this.count - 1, Math.floor((atMs - this.#whole.fromMs) / this.stepMs)));
+  }
+}
+
+/** Sums up the time of each key, such as a node, in each step. */
+class Totals<K = string> {
+  readonly #steps: Steps;
+  readonly #byStep: readonly Map<K, number>[];
+
+  constructor(steps: Steps) {
+    this.#steps = steps;
+    this.#byStep = Array.from({ length: steps.count }, () => new Map<K, number>());
   }
 
-  #stepOf(atMs: number): number {
-    return Math.max(0, Math.min(this.#count - 1, Math.floor((atMs - this.#whole.fromMs) / this.stepMs)));
+  /** Counts `share` of the span for the key. */
+  add(span: Span, key: K, share: number = 1): void {
+    for (const { at, fromMs, untilMs } of this.#steps.split(span)) {
+      const totals = this.#byStep[at];
+      totals?.set(key, (totals.get(key) ?? 0) + Math.min(1, share) * (untilMs - fromMs));
+    }
+  }
+
+  /** Returns how much of each step the key with the most time covers, in per cent. */
+  percent(): number[] {
+    return this.#byStep.map((totals) =>
+      Math.min(100, Math.round((100 * Math.max(0, ...totals.values())) / this.#steps.stepMs)),
+    );
+  }
+
+  /** Returns the key with the most time in each step. */
+  longest(): (K | null)[] {
+    return this.#byStep.map((totals) => [...totals].toSorted((a, b) => b[1] - a[1])[0]?.[0] ?? null);
   }
 }

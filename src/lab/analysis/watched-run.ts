@@ -15,8 +15,8 @@ export interface WatchedRun {
   readonly measured: Span;
   /** The events in time order. The array must not change, because it is used as a cache key. */
   readonly events: readonly KeptEvent[];
-  /** Contiguous slices in time order. Empty if the operating system provides no thread statistics. */
-  readonly slices: readonly Slice[];
+  /** There are none if the operating system provides no thread statistics. */
+  readonly slices: Slices;
   /**
    * The spans in which the whole process was suspended. A thread counts as suspended only where its own stall
    * overlaps them.
@@ -31,6 +31,9 @@ export interface WatchedRun {
    */
   readonly taken: ReadonlySet<Resource>;
 }
+
+/** Returns the slices that overlap a span, contiguous and in time order. A long run has too many to hold at once. */
+export type Slices = (span: Span) => Iterable<Slice>;
 
 /** The operating system's statistics for the cluster's threads over one sampling interval. */
 export interface Slice extends Span {
@@ -82,18 +85,14 @@ export function lastUntil(
   return undefined;
 }
 
-/** Returns the run with only the events and slices that fall within the span. */
+/** Returns the run with only the events that fall within the span. */
 export function during(run: WatchedRun, { fromMs, untilMs }: Span): WatchedRun {
-  const { events, slices } = run;
+  const { events } = run;
   return {
     ...run,
     events: events.slice(
       partitionPoint(events, ({ atMs }) => atMs >= fromMs),
       partitionPoint(events, ({ atMs }) => atMs > untilMs),
-    ),
-    slices: slices.slice(
-      partitionPoint(slices, (slice) => slice.untilMs > fromMs),
-      partitionPoint(slices, (slice) => slice.fromMs >= untilMs),
     ),
   };
 }

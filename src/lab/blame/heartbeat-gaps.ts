@@ -10,11 +10,19 @@ import { eventsOf, timeoutAt, type WatchedRun } from '../analysis/watched-run.js
 
 /** What the followers reported about their leader's messages. */
 export interface Heartbeats {
-  /** The time without a late message that each status covered, and when the status was read. */
-  readonly onTime: readonly { readonly atMs: number; readonly forMs: number }[];
-  readonly late: readonly LateHeartbeat[];
-  readonly nearMisses: readonly Pick<LateHeartbeat, 'atMs' | 'term'>[];
+  readonly onTime: Iterable<OnTime>;
+  readonly late: Iterable<LateHeartbeat>;
+  readonly nearMisses: Iterable<NearMiss>;
 }
+
+/** The time without a late message that a status covered, and when the status was read. */
+export interface OnTime {
+  readonly atMs: number;
+  readonly forMs: number;
+}
+
+/** The end of a gap that nearly reached the timeout. */
+export type NearMiss = Pick<LateHeartbeat, 'atMs' | 'term'>;
 
 /** A gap that was longer than the heartbeat interval. */
 export interface LongGap extends LateHeartbeat {
@@ -26,16 +34,20 @@ export function heartbeatGapsOf(
   run: WatchedRun,
   { onTime, late, nearMisses }: Heartbeats,
   injected: readonly InjectedLeaderFault[],
-): Pick<Run, 'heartbeatGaps' | 'timedOutGaps' | 'nearMisses'> & { readonly long: readonly LongGap[] } {
+): Pick<Run, 'heartbeatGaps' | 'timedOutGaps' | 'nearMisses'> & { readonly long: Iterable<LongGap> } {
   const { measured, cluster } = run;
   const faultsMs = faultsByTerm(run, injected);
   const counts = ({ atMs, term }: Pick<LateHeartbeat, 'atMs' | 'term'>): boolean =>
     atMs >= measured.fromMs && atMs <= Math.min(measured.untilMs, faultsMs.get(term) ?? Infinity);
-  const long = [
-    ...late.map((gap) => ({ ...gap, gapMs: Math.max(gap.gapMs, cluster.heartbeatMs), timedOut: false })),
-    ...timedOutGaps(run),
-  ].filter(counts);
-  const shares = long.map(({ gapMs, timeoutMs }) => gapMs / timeoutMs);
+  const timedOut = timedOutGaps(run).filter(counts);
+  const long = {
+    *[Symbol.iterator](): Iterator<LongGap> {
+      for (const gap of late)
+        if (counts(gap)) yield { ...gap, gapMs: Math.max(gap.gapMs, cluster.heartbeatMs), timedOut: false };
+      yield* timedOut;
+    },
+  };
+  const shares = Array.from(long, ({ gapMs, timeoutMs }) => gapMs / timeoutMs);
   let uncountedMs = 0;
   for (const { atMs, forMs } of onTime) {
     const share = cluster.heartbeatMs / timeoutAt(run, atMs);
@@ -45,8 +57,8 @@ export function heartbeatGapsOf(
   return {
     long,
     heartbeatGaps: shares.length === 0 ? null : summarize(shares),
-    timedOutGaps: long.filter(({ timedOut }) => timedOut).length,
-    nearMisses: nearMisses.filter(counts).length,
+    timedOutGaps: timedOut.length,
+    nearMisses: [...nearMisses].filter(counts).length,
   };
 }
 

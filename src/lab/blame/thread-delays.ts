@@ -51,13 +51,15 @@ export function threadDelaysOf(run: WatchedRun, thread: string, during: readonly
   const suspended = commonOf([...commonOf(run.suspensions, allStalls), ...pausedBy('suspended')], during);
   const throttled = without(commonOf(pausedBy('throttled'), during), suspended);
   const running = without(during, [...suspended, ...throttled]);
-  const slices = run.slices.filter((slice) => touch(slice, running));
+  const whole = { fromMs: running[0]?.fromMs ?? Infinity, untilMs: running.at(-1)?.untilMs ?? Infinity };
+  const slices = [...run.slices(whole)].filter((slice) => touch(slice, running));
   const stalls = allStalls.filter((stall) => touch(stall, [...slices, ...running]));
   const stalled = commonOf(stalls, running);
 
   const ms = { runQueue: 0, throttled: lengthOf(throttled), steal: 0, suspended: lengthOf(suspended) };
   // Before the first slice there is no sample that says whether the thread ran or waited.
-  const watched = { fromMs: run.slices[0]?.fromMs ?? -Infinity, untilMs: Infinity };
+  const [firstSlice] = run.slices({ ...whole, untilMs: Infinity });
+  const watched = { fromMs: firstSlice?.fromMs ?? -Infinity, untilMs: Infinity };
   let [unexplainedMs, behindMs] = [lengthOf(commonOf(stalled, [watched])), 0];
   let sinceMs = Math.min(...[suspended, throttled, stalled].map(([first]) => first?.fromMs ?? Infinity));
   for (const slice of slices) {

@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { cpus } from 'node:os';
+import { PackedList } from '../../base/packed-list.js';
 import { nodeEventLoop, sharedNowMs } from '../../base/time/clock.js';
 import { realSleep } from '../../base/time/real-timers.js';
 import { Cluster } from '../../cluster/cluster.js';
@@ -117,11 +118,10 @@ export async function runUnderContention(
   if (fault === null) await pauseUnless(interrupted, schedule.forMs, signal);
 
   const untilMs = sharedNowMs();
-  // The open writes finish under the load, or they would look too fast. They also finish before the samples arrive,
-  // which blocks this thread after a long run.
+  // The open writes finish under the load, or they would look too fast.
   const draining = client?.end();
   await Promise.race([draining, graceAfter(interrupted)]);
-  const { samples, ...system } = await threads.end();
+  const { samples: packed, ...system } = await threads.end();
   watch.stop();
   await exerted.end();
   await followed?.end();
@@ -135,6 +135,7 @@ export async function runUnderContention(
     : [];
 
   const shown = [...exerted.evaluate({ ...system, ...counted }), ...outside.evidence];
+  const samples = new PackedList(packed);
   const seen: WatchedRun = {
     cluster: cluster.options,
     measured: { fromMs, untilMs: recovers ? sharedNowMs() : untilMs },
@@ -152,7 +153,9 @@ export async function runUnderContention(
     .filter(({ analysis: { loss } }) => loss.atMs <= untilMs || loss.atMs >= relievedMs);
   const during = { ...seen, measured: { fromMs, untilMs } };
   const { long: gaps, ...gapFigures } = heartbeatGapsOf(during, counted.heartbeats, injected);
-  const stalls = counted.stalls.filter((stall) => stall.fromMs < untilMs && !isInjected(stall, injected));
+  const stalls = new PackedList<NodeSpan>();
+  for (const stall of counted.stalls)
+    if (stall.fromMs < untilMs && !isInjected(stall, injected)) stalls.push(stall);
   const periods = leadershipsOf(during).map((span) => ({
     leader: span.leader,
     ms: span.untilMs - span.fromMs,
@@ -209,11 +212,15 @@ function isInjected({ node, fromMs, untilMs }: NodeSpan, injected: readonly Inje
   );
 }
 
-function stallFigures(stalls: readonly NodeSpan[]): Pick<Run, 'stallsMs' | 'longestStall'> {
-  const longest = stalls
-    .map(({ node, fromMs, untilMs }) => ({ thread: node, ms: toMicrosecond(untilMs - fromMs) }))
-    .toSorted((a, b) => b.ms - a.ms);
-  return { stallsMs: longest.slice(0, maxStalls).map(({ ms }) => ms), longestStall: longest[0] ?? null };
+function stallFigures(stalls: PackedList<NodeSpan>): Pick<Run, 'stallsMs' | 'longestStall'> {
+  let longest: NonNullable<Run['longestStall']>[] = [];
+  for (let at = 0; at < stalls.length; at += maxStalls) {
+    const next = stalls
+      .slice(at, at + maxStalls)
+      .map(({ node, fromMs, untilMs }) => ({ thread: node, ms: toMicrosecond(untilMs - fromMs) }));
+    longest = [...longest, ...next].toSorted((a, b) => b.ms - a.ms).slice(0, maxStalls);
+  }
+  return { stallsMs: longest.map(({ ms }) => ms), longestStall: longest[0] ?? null };
 }
 
 /** Starts sampling the CPU statistics of each node's thread under the node's id, and follows restarts. */

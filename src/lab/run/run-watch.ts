@@ -1,11 +1,13 @@
 /** Counts a cluster's events during a contention run, and polls the status of its nodes twice a second. */
+import { createHistogram } from 'node:perf_hooks';
+import { PackedList } from '../../base/packed-list.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { LateHeartbeat, NodeStatus } from '../../actor/node-ports.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { ClusterEvent } from '../../supervision/events.js';
 import type { Pressure } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
-import type { Heartbeats } from '../blame/heartbeat-gaps.js';
+import type { Heartbeats, NearMiss, OnTime } from '../blame/heartbeat-gaps.js';
 import { BusyTime } from '../analysis/busy-time.js';
 import type { NodeSpan } from '../analysis/run-series.js';
 import type { Run } from '../result/run.js';
@@ -26,7 +28,7 @@ interface NodeCounts {
 type Counted = Pick<Run, 'violations'> &
   Pick<Pressure, 'burdened' | 'mailbox' | 'writesMs'> & {
     readonly heartbeats: Heartbeats;
-    readonly stalls: readonly NodeSpan[];
+    readonly stalls: Iterable<NodeSpan>;
     readonly writes: readonly NodeSpan[];
   };
 
@@ -41,11 +43,13 @@ export class RunWatch {
   readonly #timer: NodeJS.Timeout;
   readonly #pendingPolls = new Map<NodeId, Promise<void>>();
   readonly #ended = new AbortController();
-  readonly #onTime: Heartbeats['onTime'][number][] = [];
-  readonly #late: LateHeartbeat[] = [];
-  readonly #nearMisses: Heartbeats['nearMisses'][number][] = [];
-  readonly #writesMs: number[] = [];
-  readonly #stalls: NodeSpan[] = [];
+  readonly #onTime = new PackedList<OnTime>();
+  readonly #late = new PackedList<LateHeartbeat>();
+  readonly #nearMisses = new PackedList<NearMiss>();
+  readonly #stalls = new PackedList<NodeSpan>();
+  /** The durations of disk writes in whole microseconds, to as many digits as a report shows. */
+  readonly #writes = createHistogram({ figures: 4 });
+  #longestWriteMs = 0;
   #fullest = 0;
   #violations = 0;
 
@@ -97,7 +101,12 @@ export class RunWatch {
         allocatedMb,
       })),
       mailbox: { fullest: this.#fullest, dropped: dropped.reduce((sum, messages) => sum + messages, 0) },
-      writesMs: this.#writesMs,
+      writesMs: {
+        count: this.#writes.count,
+        // The histogram returns the upper end of a bucket, which can exceed every sample.
+        p50: Math.min(this.#longestWriteMs, this.#writes.percentile(50) / 1000),
+        max: this.#longestWriteMs,
+      },
       heartbeats: { onTime: this.#onTime, late: this.#late, nearMisses: this.#nearMisses },
     };
   }
@@ -109,7 +118,8 @@ export class RunWatch {
         return;
       case 'written':
         this.#tallies.get(event.node)?.writing.add(spanOf(event));
-        this.#writesMs.push(event.durationMs);
+        this.#writes.record(Math.max(1, Math.round(1000 * event.durationMs)));
+        this.#longestWriteMs = Math.max(this.#longestWriteMs, event.durationMs);
         return;
       case 'heartbeatNearMiss':
         this.#nearMisses.push({ atMs: event.atMs, term: event.term });
@@ -153,7 +163,7 @@ export class RunWatch {
     tally.allocatedMb += strain.allocatedMb;
     tally.dropped.set(incarnation, mailbox.droppedControl + mailbox.droppedData);
     this.#onTime.push({ atMs: sharedNowMs(), forMs: strain.heartbeats?.onTimeMs ?? 0 });
-    this.#late.push(...(strain.heartbeats?.late ?? []));
+    for (const gap of strain.heartbeats?.late ?? []) this.#late.push(gap);
   }
 }
 

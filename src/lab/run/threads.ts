@@ -112,7 +112,7 @@ function reportFalseElections(
     cluster: cluster.options,
     measured: { fromMs: beganMs, untilMs: Infinity },
     events: recorder.events,
-    slices: [],
+    slices: () => [],
     suspensions: [],
     cores: cpus().length || 1,
     taken: new Set(),

@@ -94,16 +94,20 @@ function sample(atMs: number, waitedMs = 0, changes: Partial<PressureSample> = {
   };
 }
 
+function allSlices(samples: readonly PressureSample[]) {
+  return [...slicesOf(samples)({ fromMs: 0, untilMs: Infinity })];
+}
+
 test('a slice spans two samples, and a wait reported at its end is spread over earlier slices too', (t) => {
-  t.deepEqual(slicesOf([sample(0), sample(20, 5, { throttledMs: 3 }), sample(50)]), [
+  t.deepEqual(allSlices([sample(0), sample(20, 5, { throttledMs: 3 }), sample(50)]), [
     { fromMs: 0, untilMs: 20, ranMs: { n1: 1 }, waitedMs: { n1: 5, others: 0 }, throttledMs: 3, stealMs: 0 },
     { fromMs: 20, untilMs: 50, ranMs: { n1: 1 }, waitedMs: { n1: 0, others: 0 }, throttledMs: 0, stealMs: 0 },
   ]);
-  const waited = slicesOf([sample(0), sample(20, 4), sample(40), sample(60, 50)]).map(
+  const waited = allSlices([sample(0), sample(20, 4), sample(40), sample(60, 50)]).map(
     (each) => each.waitedMs['n1'],
   );
   t.deepEqual(waited, [14, 20, 20]);
-  const silent = slicesOf([sample(0), sample(20, 0, { threads: [], throttledMs: null, stealMs: null })]);
+  const silent = allSlices([sample(0), sample(20, 0, { threads: [], throttledMs: null, stealMs: null })]);
   t.deepEqual(silent, [
     { fromMs: 0, untilMs: 20, ranMs: {}, waitedMs: { others: 0 }, throttledMs: 0, stealMs: 0 },
   ]);
@@ -111,7 +115,7 @@ test('a slice spans two samples, and a wait reported at its end is spread over e
 
 function stolen(moments: readonly number[], lastMs: number): number[] {
   const samples = moments.map((atMs) => sample(atMs, 0, { stealMs: atMs === moments.at(-1) ? lastMs : 0 }));
-  return slicesOf(samples).map(({ stealMs }) => Math.round(stealMs));
+  return allSlices(samples).map(({ stealMs }) => Math.round(stealMs));
 }
 
 test('a process stall begins at the last sample before it', (t) => {
@@ -123,4 +127,24 @@ test('a process stall begins at the last sample before it', (t) => {
 test('steal time is spread over the time since it was last sampled, whatever the slice length', (t) => {
   t.deepEqual(stolen([0, 20, 40, 60, 80, 100, 120], 50), [0, 10, 10, 10, 10, 10]);
   t.deepEqual(stolen([0, 20, 40, 340, 360], 300), [17, 17, 250, 17]);
+});
+
+test('waits and steal time are spread alike wherever in a long run they are reported', (t) => {
+  for (let last = 250; last < 265; last += 1) {
+    const samples = Array.from({ length: 400 }, (_, at) =>
+      at === last ? sample(20 * at, 4000, { stealMs: 50 }) : sample(20 * at),
+    );
+    const all = allSlices(samples);
+    const spread = (count: number, ms: number): number[] =>
+      samples.slice(1).map((_, at) => (at >= last - count && at < last ? ms : 0));
+    t.deepEqual(
+      all.map(({ waitedMs }) => waitedMs['n1']),
+      spread(200, 20),
+    );
+    t.deepEqual(
+      all.map(({ stealMs }) => stealMs),
+      spread(5, 10),
+    );
+    t.deepEqual([...slicesOf(samples)({ fromMs: 2550, untilMs: 2600 })], all.slice(127, 130));
+  }
 });

@@ -16,7 +16,7 @@ const suspicion = suspects(1500, n3) as Suspicion;
 
 interface Case {
   readonly events?: readonly KeptEvent[];
-  readonly more?: Partial<WatchedRun>;
+  readonly more?: Parameters<typeof runOf>[1];
   /** The cause, the thread, the duration, and the start time within the run. */
   readonly blame: readonly [Blame['cause'], string | null, number, number];
 }

@@ -14,7 +14,7 @@ function late(atMs: number, gapMs: number, changes: Partial<LateHeartbeat> = {})
 test('the gap that ended in a timeout is the longest heartbeat gap, and is marked', (t) => {
   const gaps = heartbeatGapsOf(runOf([suspects(1500, n2, 165)]), { ...punctual, late: [late(1200, 90)] }, []);
   t.like(gaps, { timedOutGaps: 1, heartbeatGaps: { count: 32, p50: 0.2, max: 1.1 } });
-  t.deepEqual(gaps.long.map(({ timedOut }) => timedOut), [false, true]); // prettier-ignore
+  t.deepEqual([...gaps.long].map(({ timedOut }) => timedOut), [false, true]); // prettier-ignore
 });
 
 test('a gap reaches the timeout even if the follower timed out because it stalled itself', (t) => {
@@ -29,7 +29,7 @@ test('gaps, timeouts and near misses that an injected fault caused do not count 
   const gaps = heartbeatGapsOf(run, { ...punctual, late: all, nearMisses: all }, [
     { fault: 'isolate', leader: n1, atMs: 1500 },
   ]);
-  t.deepEqual(gaps.long.map(({ atMs }) => atMs), [1400, 2500]); // prettier-ignore
+  t.deepEqual([...gaps.long].map(({ atMs }) => atMs), [1400, 2500]); // prettier-ignore
   t.like(gaps, { nearMisses: 1, timedOutGaps: 1 });
 });
 

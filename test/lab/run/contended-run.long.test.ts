@@ -1,5 +1,7 @@
 /** Tests contention runs in this process, with a stub that applies no external contention. */
+import { EventEmitter, once } from 'node:events';
 import test from 'ava';
+import { Cluster } from '../../../src/cluster/cluster.js';
 import { resolveCell } from '../../../src/lab/run/cell.js';
 import { runUnderContention, type ContendedReport } from '../../../src/lab/run/contended-run.js';
 import { stress } from '../../../src/lab/experiments/stress.js';
@@ -118,5 +120,44 @@ testRequiring('posix').serial(
     const { cells } = await stress({ contentions: ['stop:2500/2600@leader'], durationMs: 3000, cluster });
     t.true(cells[1]?.runs[0]?.exerted);
     t.regex(cells[1]?.elections[0]?.blame?.evidence ?? '', /n\d was suspended for/u);
+  },
+);
+
+test.serial(
+  'Ctrl-C with open writes ends the load before their deadline, and counts each of them',
+  async (t) => {
+    const cell = resolveCell({
+      contention: 'none',
+      durationMs: 600_000,
+      clients: 1,
+      cluster: { ...quick, store: 'memory' },
+    });
+    // The writes stay open until the load ends. Had the run waited for them first, they would have failed.
+    const [ctrlC, load] = [new AbortController(), new EventEmitter()];
+    const relieved = once(load, 'relieved');
+    let [calls, hasBegun] = [0, false];
+    const propose = Reflect.get(Cluster.prototype, 'propose');
+    t.teardown(() => void (Cluster.prototype.propose = propose));
+    Cluster.prototype.propose = async function (...args) {
+      calls += 1;
+      if (hasBegun) {
+        if (calls > 20) ctrlC.abort();
+        await relieved;
+      }
+      return await propose.apply(this, args);
+    };
+    const parent = {
+      ...idleParent,
+      began: () => void (hasBegun = true),
+      relieve: () => {
+        load.emit('relieved');
+        return idleParent.relieve();
+      },
+    };
+    const { clients } = (await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, parent, ctrlC.signal))
+      .run;
+    t.true((clients?.sent ?? 0) >= 20);
+    t.is(clients?.acknowledged, clients?.sent);
+    t.true((clients?.latency?.maxMs ?? 0) >= 490, 'the wait after Ctrl-C counts as latency');
   },
 );
