@@ -23,7 +23,10 @@ export function clientShiftOf(
   // An outage counts whole or not at all, so one just above the limit may be none to the other client.
   const areMarginal = outageMs <= outages * (minOutageMs + perWaitMs);
   // The released client omitted writes while a CPU limit throttled it, which left more of that limit for the others.
-  const isLimited = declaredLoads(cell.contention ?? 'none').some(({ isLimit }) => isLimit);
+  // A limit on single nodes does not reach the client.
+  const isLimited = declaredLoads(cell.contention ?? 'none').some(
+    ({ isLimit, pauses }) => isLimit && pauses === 'together',
+  );
   const sentShare = isLimited && sent > 0 ? Math.min(1, sent / ((count * durationMs) / intervalMs)) : 1;
   return {
     waitMs: perWaitMs + longestWaitMs * (1 / sentShare - 1),

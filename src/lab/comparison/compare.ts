@@ -192,6 +192,7 @@ export function compareCases(a: readonly Result[], b: readonly Result[], maxRegr
   const doubts = cells.flatMap((each, at) => [
     ...suspicionOf(tables[at] as Table, each, maxRegression),
     ...hiddenByDrift(tables[at] as Table, each, maxRegression),
+    ...hiddenByMethod(tables[at] as Table, each, maxRegression),
   ]);
   const isSecondUnstable = b
     .flatMap((result) => result.cells)
@@ -264,6 +265,26 @@ function hiddenByDrift(
   const what =
     'is worse in every round, but the rounds differ too much to rule out drift: measure more rounds';
   return [problemOf(side.cell, isFarWorse ? 'weak' : 'note', what)];
+}
+
+/** Names a case that passes only because of the allowance for different clients, which can also hide a regression. */
+function hiddenByMethod(
+  { rows }: Table,
+  { b: side, figures }: ComparedCells,
+  maxRegression: number,
+): CaseProblem[] {
+  if (figures.some(({ regressed }) => regressed)) return [];
+  const isHidden = ({ a, b, interval }: ComparedFigure, at: number): boolean => {
+    const shift = shiftByMethod(rows[at]?.turns ?? []);
+    const excess =
+      interval === null
+        ? b - a * Math.max(suspiciousRatio, 1 + maxRegression)
+        : interval[0] + shift - a * maxRegression;
+    return excess > 0 && excess <= shift;
+  };
+  const what =
+    'has longer client waits, which may be a regression or come from the different clients: measure the older result again';
+  return figures.some(isHidden) ? [problemOf(side.cell, 'note', what)] : [];
 }
 
 function oneSidedFigures({ a, b }: Table): CaseProblem[] {

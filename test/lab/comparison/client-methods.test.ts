@@ -52,7 +52,7 @@ test('against a stress result of 0.5.0, compare names the client method and leav
 test('client waits decide across client methods, beyond what the method alone explains', (t) => {
   const now = (ms: number): Result => withClients({ ...scheduled, ...twoWaitsOf(ms) });
   const before = withClients(twoWaitsOf(400));
-  t.deepEqual(findings(before, now(425)), []);
+  t.deepEqual(findings(before, now(425)), ['note']);
   t.deepEqual(findings(before, now(435)), ['unserved', 'longestWait']);
   t.deepEqual(findings(now(400), now(425)), ['unserved', 'longestWait']);
   t.deepEqual(findings(before, withClients(twoWaitsOf(425))), ['unserved', 'longestWait']);
@@ -60,27 +60,41 @@ test('client waits decide across client methods, beyond what the method alone ex
 
 test('waits that only just became outages are no regression across client methods', (t) => {
   const before = withClients({ outages: 0, outageMs: 0, longestWaitMs: 145 });
-  t.deepEqual(findings(before, withClients({ ...scheduled, ...twoWaitsOf(160) })), []);
+  t.deepEqual(findings(before, withClients({ ...scheduled, ...twoWaitsOf(160) })), ['note']);
   t.deepEqual(findings(before, withClients({ ...scheduled, ...twoWaitsOf(200) })), [
     'unserved',
     'longestWait',
   ]);
 });
 
-function underQuota(result: Result): Result {
-  const cells = result.cells
-    .slice(-1)
-    .map((each) => ({ ...each, cell: { ...each.cell, contention: 'quota:20' } }));
+function underQuota(result: Result, contention = 'quota:20'): Result {
+  const cells = result.cells.slice(-1).map((each) => ({ ...each, cell: { ...each.cell, contention } }));
   return { ...result, cells };
 }
 
 test('regression: under a quota, the writes that the released client omitted explain longer waits', (t) => {
   const before = withClients({ sent: 100, outages: 0, outageMs: 0, longestWaitMs: 130 });
   const now = (ms: number): Result => withClients({ ...scheduled, sent: 200, ...twoWaitsOf(ms) });
-  t.deepEqual(findings(underQuota(before), underQuota(now(250))), []);
+  t.deepEqual(findings(underQuota(before), underQuota(now(250))), ['note']);
   t.deepEqual(findings(underQuota(before), underQuota(now(600))), ['unserved', 'longestWait']);
   t.deepEqual(findings(before, now(250)), ['unserved', 'longestWait']);
 });
+
+test('regression: a quota on single nodes does not throttle the client, and so excuses no longer wait', (t) => {
+  const before = withClients({ sent: 100, outages: 0, outageMs: 0, longestWaitMs: 130 });
+  const now = withClients({ ...scheduled, sent: 200, ...twoWaitsOf(250) });
+  for (const load of ['quota:20@all', 'quota:20@leader+main:100/200'])
+    t.deepEqual(findings(underQuota(before, load), underQuota(now, load)), ['unserved', 'longestWait']);
+});
+
+for (const runs of [1, 3])
+  test(`regression: compare names a case that passes only because the clients differ, with ${runs} per side`, (t) => {
+    const before = withClients({ sent: 50, outages: 0, outageMs: 0, longestWaitMs: 130 }, runs);
+    const now = withClients({ ...scheduled, sent: 200, ...twoWaitsOf(500) }, runs);
+    const { problems } = compareCases([underQuota(before)], [underQuota(now)], 0);
+    t.like(problems, [{ type: 'note' }]);
+    t.regex(problems[0]?.text ?? '', /longer client waits.*measure the older result again/u);
+  });
 
 for (const [field, figure] of Object.entries({ p50Ms: 'writeP50', p99Ms: 'writeP99', maxMs: 'writeMax' }))
   test(`${figure} decides between stress results that both have it, and with one run only if far worse`, (t) => {
