@@ -9,19 +9,23 @@ import { faultNames } from '../lab/faults/names.js';
 import { figure16OptionTable, measureFigure16 } from '../lab/experiments/figure-16.js';
 import { longLinksOptionTable, measureDynatune, measureWideArea } from '../lab/experiments/long-links.js';
 import type { Result } from '../lab/result/result.js';
-import { stress, stressCells, stressOptionTable } from '../lab/experiments/stress.js';
+import { stressCells, stressOptionTable } from '../lab/experiments/stress.js';
 import type { OptionSpec, OptionTable } from '../options/option-table.js';
 import { clusterOptionTable } from '../options/cluster-options.js';
 import { measureSystems } from '../systems/measure.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
-import { csvOption, outputTable } from './output/output.js';
+import { csvOption, outputTable, type OutputFlags } from './output/output.js';
 import { ruleOption } from './rule-flag.js';
 import { runAndReport } from './run-experiment.js';
 import { announceSkippedLoads } from './skipped-loads.js';
 
 interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {
-  readonly measure: (options: readonly Options[], run: ExperimentRun) => Promise<Result>;
+  readonly measure: (
+    options: readonly Options[],
+    run: ExperimentRun,
+    outputs: OutputFlags,
+  ) => Promise<Result>;
 }
 
 const faultGlossary = faultNames.map((name) => [name, faults[name].about] as const);
@@ -141,10 +145,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       '--contention --duration --runs --fault --nodes --election-timeout --fail-above --json --csv --report'.split(
         ' ',
       ),
-    measure: async (cases, run) => {
-      await announceSkippedLoads(resolveCells(stressCells(cases)), run.signal);
-      return await stress(cases, run);
-    },
+    measure: measureStress,
   },
   advise: {
     description:
@@ -213,11 +214,30 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
       },
       run: (combinations) =>
         runAndReport(name as Result['experiment'], combinations, (run) =>
-          measure(combinations.map(withoutOutputs), run),
+          measure(combinations.map(withoutOutputs), run, combinations[0]),
         ),
     };
   },
 );
+
+/** Says first which loads will be skipped. If that is all of them, nobody has to wait for their controls. */
+async function measureStress(
+  cases: readonly Options[],
+  run: ExperimentRun,
+  { json, csv }: OutputFlags,
+): Promise<Result> {
+  const cells = stressCells(cases);
+  const skipped = await announceSkippedLoads(resolveCells(cells), run.signal);
+  const loaded = cells.filter(({ contention }) => contention !== 'none');
+  const isAllSkipped =
+    skipped.length > 0 && loaded.every(({ contention }) => skipped.includes(contention ?? 'none'));
+  // Programs that read the result, such as `compare`, rely on the controls.
+  const wantsControls =
+    json !== undefined ||
+    csv !== undefined ||
+    cases.some((each) => [each['contentions']].flat().includes('none'));
+  return await runExperiment('stress', isAllSkipped && !wantsControls ? loaded : cells, run);
+}
 
 function without(table: OptionTable, ...names: readonly string[]): OptionTable {
   return Object.fromEntries(Object.entries(table).filter(([option]) => !names.includes(option)));

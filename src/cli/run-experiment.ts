@@ -121,7 +121,7 @@ export async function runAndReport(
   let report: Report;
   try {
     report = reportOf(result);
-    print(report, screen);
+    print(withReminders(report), screen);
     const judged = { ...report, blocks: [...verdict.blocks, ...report.blocks] };
     await keep('SVG charts', pathOf(svg), async (path) =>
       isPictureFile(path)
@@ -139,6 +139,13 @@ export async function runAndReport(
   if (lost.length > 0) throw new ElectorateError('resultUnwritable', lost.join('. '));
   if (!result.complete) signal.throwIfAborted();
   if (hasFailed(result) || !verdict.passed) process.exitCode = 1;
+}
+
+function withReminders(report: Report): Report {
+  const blocks = report.blocks.map((block) =>
+    block.type === 'sentence' ? { ...block, text: block.reminder ?? block.text } : block,
+  );
+  return { ...report, blocks };
 }
 
 function listOf(combinations: readonly Options[]): string {

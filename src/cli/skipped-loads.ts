@@ -6,30 +6,34 @@ import type { Cell } from '../lab/result/cell.js';
 import { listed } from '../text/format.js';
 import { stderrLine } from './exit.js';
 
-/** Prints each reason once, however many cases it concerns. It prints nothing if every contention works. */
+/**
+ * Prints each reason once, however many cases it concerns. It prints nothing if every contention works.
+ * @returns The contentions that will be skipped.
+ */
 export async function announceSkippedLoads(
   cells: readonly Cell[],
   signal: AbortSignal | undefined,
-): Promise<void> {
+): Promise<string[]> {
   const skippedByReason = new Map<string, string[]>();
   const working = new Map<string, string>();
   for (const text of new Set(cells.map(({ contention }) => contention))) {
     if (text === null || text === 'none') continue;
     const unavailable = await whyUnavailable(text);
     // Ctrl-C may have killed a process of the trial.
-    if (signal?.aborted) return;
+    if (signal?.aborted) return [];
     const nearest = unavailable?.nearest ?? onEveryLeader(text);
     working.set(canonicalText(nearest), nearest);
     if (unavailable !== null)
       skippedByReason.set(unavailable.reason, [...(skippedByReason.get(unavailable.reason) ?? []), text]);
   }
-  if (skippedByReason.size === 0) return;
+  if (skippedByReason.size === 0) return [];
   for (const [reason, texts] of skippedByReason)
     process.stderr.write(stderrLine(`warning: ${listed(texts)} will be skipped: ${reason}.`));
   // The command is not wrapped, so that it can be pasted.
   process.stderr.write(
     `The nearest command that works here:\n  ${commandWith([...working.values()].join(','))}\n`,
   );
+  return [...skippedByReason.values()].flat();
 }
 
 /** Returns the running command with another value of `--contention`. */

@@ -169,10 +169,10 @@ export const contentions: Readonly<Record<string, Kind>> = {
     },
   },
   quota: {
-    forms: ['quota:50', 'quota:50/100', 'quota:50@pod'],
+    forms: ['quota:50', 'quota:100m', 'quota:50/100', 'quota:50@pod'],
     modifier: /^pod$/u,
     about:
-      'a cgroup CPU quota of 50 % of one CPU per period (100 ms), as in a container; @pod sets it on the parent cgroup',
+      'a cgroup CPU quota of 50 % of one CPU per period (100 ms), as in a container; 100m is 10 %, as in Kubernetes; @pod sets it on the parent cgroup',
     pauses: true,
     isLimit: true,
     perNode: { kind: 'quota', target: 'all', isDefault: false },

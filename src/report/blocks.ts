@@ -26,6 +26,8 @@ export type Block = { readonly pageOnly?: boolean } & (
       readonly type: 'sentence';
       readonly text: string;
       readonly tone: 'answer' | 'plain' | 'quiet' | 'warning' | 'good' | 'bad';
+      /** Replaces `text` at the end of the command that measured, which has said the rest before it began. */
+      readonly reminder?: string;
     }
   | {
       readonly type: 'table';

@@ -151,6 +151,7 @@ function untestedWarnings(cells: readonly Contended[]): Block[] {
             ),
           ];
     const missing = runs.flatMap((run) => run.missing?.reason ?? []);
+    const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
     const idle = runs
       .filter((run) => contention !== 'none' && run.missing === null && !run.exerted)
       .map(({ evidence }) => evidence);
@@ -159,7 +160,7 @@ function untestedWarnings(cells: readonly Contended[]): Block[] {
         warn(
           'nothing was measured',
           missing.filter((each) => each === reason),
-        ),
+        ).map((block) => (isSkipped ? { ...block, reminder: `${name} was skipped.` } : block)),
       ),
       ...warn(
         own.some(({ loads }) => loads.some(({ length }) => length > 1))

@@ -290,3 +290,35 @@ test.serial(
     t.deepEqual(machine.folders.describe(), before);
   },
 );
+
+for (const order of ['012', '210', '102'])
+  test.serial(
+    `cgroup v2: per-node quotas in the command's own scope end in the order ${order}`,
+    async (t) => {
+      const machine = new Machine();
+      const { folders } = machine;
+      const scope = join(slice, 'run.scope');
+      folders.write(control(slice), '+cpu');
+      folders.make(scope);
+      folders.write(join(scope, 'cgroup.procs'), String(process.pid));
+      // The fake nodes are not in this process's job, so they wait outside the scope.
+      const nodes = [machine.spawn(), machine.spawn(), machine.spawn()];
+      const before = folders.describe();
+      const loads: ExternalLoad[] = [];
+      for (const node of nodes) {
+        // The first quota moves the command.
+        machine.own = { version: 2, folder: folders.folderOf(process.pid), mount: root };
+        loads.push(await machine.limit(node));
+      }
+      t.is(new Set(nodes.map(({ pid }) => folders.folderOf(pid))).size, 3);
+      for (const at of [...order].map(Number)) {
+        const node = nodes[at] as HeldProcess;
+        t.is(dirname(dirname(folders.folderOf(node.pid))), scope);
+        t.is(machine.fileOf(node, 'cpu.max'), '50000 100000');
+        await loads[at]?.[Symbol.asyncDispose]();
+      }
+      for (const { pid } of nodes) folders.write(join(session, 'cgroup.procs'), String(pid));
+      t.deepEqual(folders.describe(), before);
+      t.is(machine.watched.size, 0);
+    },
+  );
