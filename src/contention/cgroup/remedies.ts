@@ -16,6 +16,8 @@ export function remedyFor(
   const code = codeOf(error);
   if (code === 'EROFS')
     return 'The cgroup file system is read-only, as in most containers: run outside the container';
+  if (code === 'EINVAL' && controller === 'cpu' && own.version === 1)
+    return 'In cgroup v1, a quota cannot exceed the one around this command: use a smaller quota';
   if (code !== 'EACCES' && code !== 'EPERM') return null;
   if (own.version === 1) return 'Run as root';
   const delegated = delegatedControllers(own, folders);
