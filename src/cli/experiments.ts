@@ -120,8 +120,8 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'With a selector such as @all, @current-leader or @n1, the loads quota, burners and stop hit each node separately.',
     examples: [
       'stress',
-      'stress --contention quota:10@all',
-      'stress --contention stop:90/100@current-leader --election-timeout 50,300',
+      'stress --contention quota:10@all --election-timeout 50,300',
+      'stress --contention stop:90/100@current-leader',
       'stress --contention disk:50@leader --rule slowLeaderHandover=off,on',
       'stress --contention burners:4x --fail-above false-elections=0',
       'stress --contention burners:4x,stop:400/2000 --runs 5 --recovery',
