@@ -8,9 +8,15 @@ import type { MessagePort } from 'node:worker_threads';
 import { sharedNowMs } from '../base/time/clock.js';
 import { PackedList, type Packed } from '../base/packed-list.js';
 import { osThreadId } from '../base/process/os-thread.js';
-import { ownCgroup, throttlingFiles } from './cgroup/cgroup.js';
+import { ownCgroup, throttlingFiles } from '../base/cpu/cgroup.js';
 import { samplesPerSteal, type Pressure, type PressureSample, type ThreadPressure } from './pressure.js';
-import { parseSchedstat, parseStealMs, parseThrottledMs, Reading, type ThreadTimes } from './readings.js';
+import {
+  parseSchedstat,
+  parseStealMs,
+  parseThrottledMs,
+  Reading,
+  type ThreadTimes,
+} from '../base/cpu/readings.js';
 
 /** Messages to the sampler thread. */
 export type ToSampler =

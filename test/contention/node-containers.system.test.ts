@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { ExecutionContext } from 'ava';
 import { treeOf } from '../../src/base/process/process-tree.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
-import { findCgroup } from '../../src/contention/cgroup/cgroup.js';
+import { findCgroup } from '../../src/base/cpu/cgroup.js';
 import { membersOf } from '../../src/contention/cgroup/cgroup-folders.js';
 import { NodeContainer } from '../../src/contention/containers/node-container.js';
 import { NodeContainers } from '../../src/contention/containers/node-containers.js';

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { readContention } from '../../src/contention/contentions.js';
-import { ownCgroup, type Controller } from '../../src/contention/cgroup/cgroup.js';
+import { ownCgroup, type Controller } from '../../src/base/cpu/cgroup.js';
 import type { ExternalLoad } from '../../src/contention/load-generator.js';
 import { membersOf, systemFolders } from '../../src/contention/cgroup/cgroup-folders.js';
 import { parentFor } from '../../src/contention/cgroup/cgroup-v2.js';

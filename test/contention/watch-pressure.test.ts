@@ -5,7 +5,7 @@ import test, { type ExecutionContext } from 'ava';
 import { spin } from '../../src/contention/burn.js';
 import { PressureSampler } from '../../src/contention/pressure-sampler.js';
 import type { ThreadPressure } from '../../src/contention/pressure.js';
-import { parseStealMs } from '../../src/contention/readings.js';
+import { parseStealMs } from '../../src/base/cpu/readings.js';
 import { testRequiring } from '../support/requirements.js';
 
 /** A directory that mimics the kernel's statistics files. */

@@ -3,7 +3,7 @@
  * as any run needs it. The rules are those of "Control Group v2" in the kernel's documentation.
  */
 import { dirname, join } from 'node:path';
-import type { Cgroup, Controller } from './cgroup.js';
+import type { Cgroup, Controller } from '../../base/cpu/cgroup.js';
 import { codeOf, type CgroupFolders } from './cgroup-folders.js';
 
 /**

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ElectorateError, messageOf } from '../../base/errors.js';
-import { ownCgroup, type Cgroup, type Controller } from './cgroup.js';
+import { ownCgroup, type Cgroup, type Controller } from '../../base/cpu/cgroup.js';
 import { systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { enableCpu, parentFor } from './cgroup-v2.js';
 import { leafOfOwnScope, vacateScope } from './own-scope.js';

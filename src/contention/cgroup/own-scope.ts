@@ -4,7 +4,7 @@
  */
 import { basename, dirname, join } from 'node:path';
 import { isInOwnJob } from '../../base/process/process-tree.js';
-import type { Cgroup } from './cgroup.js';
+import type { Cgroup } from '../../base/cpu/cgroup.js';
 import { membersOf, moveMembers, type CgroupFolders } from './cgroup-folders.js';
 import { listsCpu, typeOf } from './cgroup-v2.js';
 

@@ -5,7 +5,7 @@ import { failure, holdInCgroup, refusalOf, type HeldProcess, type Place } from '
 import { quotaOn } from '../containers/container-loads.js';
 import { nodesOf, numberOf, refuse, targetText, type Level } from '../level.js';
 import type { TemporaryCgroup } from './temporary-cgroup.js';
-import type { Throttling } from '../readings.js';
+import type { Throttling } from '../../base/cpu/readings.js';
 
 interface Limit {
   /** The quota in percent of one CPU. */

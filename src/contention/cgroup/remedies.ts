@@ -1,6 +1,6 @@
 /** Says what a user can do where cgroups cannot be changed. Each remedy must be possible where it is printed. */
 import { join } from 'node:path';
-import type { Cgroup, Controller } from './cgroup.js';
+import type { Cgroup, Controller } from '../../base/cpu/cgroup.js';
 import { codeOf, type CgroupFolders } from './cgroup-folders.js';
 import { readIfPresent, typeOf } from './cgroup-v2.js';
 

@@ -4,11 +4,11 @@
  */
 import { dirname, join } from 'node:path';
 import { heldSleep } from '../../base/time/held-timers.js';
-import type { Cgroup } from './cgroup.js';
+import type { Cgroup } from '../../base/cpu/cgroup.js';
 import { codeOf, moveMembers, systemFolders, type CgroupFolders } from './cgroup-folders.js';
 import { restoreCpu } from './cgroup-v2.js';
 import { restoreScope } from './own-scope.js';
-import { parseCpuStat, type Throttling } from '../readings.js';
+import { parseCpuStat, type Throttling } from '../../base/cpu/readings.js';
 
 /** How long to retry removing an emptied cgroup. A process that has just exited may remain in it briefly. */
 const removalMs = 2_000;

@@ -9,9 +9,9 @@ import { invariant } from '../../raft/invariant.js';
 import type { IdleNeighbours } from '../burners.js';
 import { codeOf } from '../cgroup/cgroup-folders.js';
 import { failure, holdInCgroup, type HeldGroup } from '../cgroup/hold-in-cgroup.js';
-import { ownQuota } from '../cgroup/own-quota.js';
+import { ownQuota } from '../../base/cpu/own-quota.js';
 import type { NodePause } from '../pressure.js';
-import { parseSchedstat, Reading, type Throttling } from '../readings.js';
+import { parseSchedstat, Reading, type Throttling } from '../../base/cpu/readings.js';
 import { passed, type RunningLoad } from '../running-load.js';
 
 /** How often the counters of a limited cgroup are read. A throttled span is recorded up to this much too late. */

@@ -4,7 +4,7 @@ import { availableParallelism, cpus, getPriority, loadavg, tmpdir, totalmem } fr
 import { heldEventLoop, heldSleep } from '../../base/time/held-timers.js';
 import { learnTimerResolution } from '../../base/time/timer-resolution.js';
 import { priorityRefusal } from '../../supervision/priority.js';
-import { ownQuota } from '../../contention/cgroup/own-quota.js';
+import { ownQuota } from '../../base/cpu/own-quota.js';
 import { fileSystemOf, type FileSystem } from './file-system.js';
 import type { Cell } from './cell.js';
 

@@ -1,7 +1,7 @@
 /** Tests `quota` and `freeze` outside the root of a cgroup v2 hierarchy, with a fake kernel. */
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import type { Cgroup } from '../../../src/contention/cgroup/cgroup.js';
+import type { Cgroup } from '../../../src/base/cpu/cgroup.js';
 import { enableCpu, parentFor } from '../../../src/contention/cgroup/cgroup-v2.js';
 import { holdInCgroup, refusalOf } from '../../../src/contention/cgroup/hold-in-cgroup.js';
 import type { HeldProcess } from '../../../src/contention/cgroup/hold-in-cgroup.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { findCgroup, throttlingFiles } from '../../../src/contention/cgroup/cgroup.js';
+import { findCgroup, throttlingFiles } from '../../../src/base/cpu/cgroup.js';
 
 const lines = (...all: string[]): string => `${all.join('\n')}\n`;
 

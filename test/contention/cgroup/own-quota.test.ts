@@ -1,5 +1,5 @@
 import test from 'ava';
-import { ownQuota } from '../../../src/contention/cgroup/own-quota.js';
+import { ownQuota } from '../../../src/base/cpu/own-quota.js';
 import type { Result } from '../../../src/lab/result/result.js';
 import { reportOf } from '../../../src/report/report.js';
 import { setupDifferences } from '../../../src/report/setup/setup-differences.js';

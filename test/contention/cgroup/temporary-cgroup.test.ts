@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import test from 'ava';
-import type { Cgroup } from '../../../src/contention/cgroup/cgroup.js';
+import type { Cgroup } from '../../../src/base/cpu/cgroup.js';
 import { TemporaryCgroup, removeGroup } from '../../../src/contention/cgroup/temporary-cgroup.js';
 import { skipSleeps } from '../../support/replace.js';
 import { FakeKernel, root } from '../fake-kernel.js';

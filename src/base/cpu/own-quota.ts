@@ -1,8 +1,8 @@
 /** Reads the CPU quota that this process runs under, such as that of `docker run --cpus`. */
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
 import { ownCgroup, type Cgroup } from './cgroup.js';
-import { systemFolders, type CgroupFolders } from './cgroup-folders.js';
-import { parseCpuStat, type Throttling } from '../readings.js';
+import { parseCpuStat, type Throttling } from './readings.js';
 
 interface OwnQuota {
   /** The quota as a number of CPUs. */
@@ -14,7 +14,7 @@ interface OwnQuota {
 /** Returns the tightest quota of a cgroup and its visible ancestors, or null if there is none. */
 export function ownQuota(
   cgroup: Cgroup | null = ownCgroup('cpu'),
-  folders: Pick<CgroupFolders, 'read'> = systemFolders,
+  folders: { read(path: string): string } = { read: (path) => readFileSync(path, 'latin1') },
 ): OwnQuota | null {
   if (cgroup === null) return null;
   const read = (folder: string, file: string): string => {
