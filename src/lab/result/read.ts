@@ -12,7 +12,7 @@ import { blameCauses, phaseNames, toMicrosecond, type Election, type Timeline } 
 import { faultNames } from '../faults/names.js';
 import { readLines } from './long-result.js';
 import type { Cell } from './cell.js';
-import type { Run, RunLoad } from './run.js';
+import type { Run, RunLoad, SystemRun } from './run.js';
 import type { Calls, CellResult, Costs, Result } from './result.js';
 import {
   boolean,
@@ -299,6 +299,13 @@ const load: Shape<RunLoad> = object<RunLoad>({
   othersLedMs: numberOrNull,
 });
 
+const systemRun: Shape<SystemRun> = object<SystemRun>({
+  startMs: numberOrNull,
+  stoppedServing: orNull(string),
+  interruptions: orNull(object({ count: number, exact: boolean })),
+  members: listOf(object({ id: string, cpuMs: numberOrNull, throttledMs: numberOrNull })),
+});
+
 const run: Shape<Run> = partly<Run>({
   run: number,
   missing: orNull(
@@ -307,9 +314,11 @@ const run: Shape<Run> = partly<Run>({
   durationMs: number,
   loads: maybe(listOf(load)),
   commandQuota: cpuQuota,
-  withoutLeaderMs: number,
+  withoutLeaderMs: count,
   handovers: maybe(number),
-  nearMisses: number,
+  nearMisses: count,
+  violations: maybe(count) as Shape<number>,
+  system: maybe(systemRun),
   clients: orNull(
     partly<NonNullable<Run['clients']>>({
       outageMs: number,

@@ -104,6 +104,40 @@ export interface Run {
   readonly stallsMs: readonly number[];
   /** The longest stall and the thread that had it, or null if there was none. */
   readonly longestStall: { readonly thread: string; readonly ms: number } | null;
+  /**
+   * What was seen of a system from outside, in a measured run of a case with `cell.system`. What cannot be seen is then
+   * unknown: `withoutLeaderMs`, `nearMisses` and `violations` are NaN (null in JSON), `heartbeatGaps`, `longestStall` and
+   * the gaps in `series` are null, and `stallsMs` and the lists of `series.load` are empty, except `throttled` under a
+   * quota on members. The case's elections are only those after injected faults.
+   */
+  readonly system?: SystemRun | undefined;
+}
+
+/** The figures of one run of `stress --system`. */
+export interface SystemRun {
+  /** The time from starting the first process until the group had a leader and took writes, in ms. Null if it never did. */
+  readonly startMs: number | null;
+  /**
+   * Why the system was not serving when the load ended, as a clause such as `no write was acknowledged in 10 s`. Null if
+   * it was. If it never started under the load, `startMs` and the run's `clients` are null too.
+   */
+  readonly stoppedServing: string | null;
+  /** How often leadership was interrupted, apart from injected faults. Null if unknown. */
+  readonly interruptions: {
+    /** The number of interruptions. */
+    readonly count: number;
+    /** Whether the system counted them itself. Otherwise they were polled, and `count` is a lower bound. */
+    readonly exact: boolean;
+  } | null;
+  /** What each member used during `durationMs`, together with its child processes. */
+  readonly members: readonly {
+    /** The id of the member. */
+    readonly id: string;
+    /** Its CPU time, in ms. Null if the operating system does not report it. */
+    readonly cpuMs: number | null;
+    /** How long its own CPU quota was exhausted, in ms of real time. Null if it had no quota of its own. */
+    readonly throttledMs: number | null;
+  }[];
 }
 
 /** A run in at most 200 steps of equal length. Each list has one value per step. */
