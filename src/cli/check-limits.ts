@@ -7,7 +7,7 @@ import { inMs, listed } from '../text/format.js';
 import { say, type Block } from '../report/blocks.js';
 import { formatDuration, formatRate, judge } from '../report/stress-cases.js';
 import { writeLatencyMs, type WriteStatistic } from '../report/stress-clients.js';
-import { leftLeaderNote, sharedPauseNotes } from '../report/stress-loads.js';
+import { limitationCaveats } from '../report/stress-loads.js';
 import { counted, latencyInMs } from '../report/words.js';
 
 /** The highest value of a figure that each case may have. */
@@ -34,7 +34,9 @@ export function checkLimits(
 ): { passed: boolean; blocks: Block[] } {
   if (limits.length === 0) return { passed: true, blocks: [] };
   const flawed = cells.flatMap((measured) => {
-    const flaw = flawOf(measured) ?? (hadNoEffect(measured) ? { what: 'had no effective contention' } : null);
+    const flaw =
+      flawOf(measured) ??
+      (complete && hadNoEffect(measured) ? { what: 'had no effective contention' } : null);
     const subject = measured.cell.name === '' ? 'the benchmark' : `the case "${measured.cell.name}"`;
     return flaw === null
       ? []
@@ -81,8 +83,7 @@ export function checkLimits(
     blocks: [
       ...met,
       ...(idle.length === 0 ? [] : [say(doubt, 'warning')]),
-      ...leftLeaderNote(cases),
-      ...(limitsElections ? sharedPauseNotes(cases) : []),
+      ...limitationCaveats(cases, limitsElections),
     ],
   };
 }

@@ -43,8 +43,7 @@ export async function burnInThreads(count: number, nice: number): Promise<BusyLo
   try {
     const replies = await Promise.all(threads.map((thread) => thread.receive<string | null>()));
     const refusal = replies.find((reply) => reply !== null);
-    if (refusal !== undefined)
-      throw notStarted(`Cannot run CPU burner threads at priority ${nice}: ${refusal}`);
+    if (refusal !== undefined) throw priorityRefused('threads', nice, refusal);
     for (const { port, worker } of threads) {
       port.postMessage('burn');
       // Load must not keep a script running that has failed before it could end the load.
@@ -210,13 +209,7 @@ async function isReady(child: ChildProcess, priority: Priority): Promise<void> {
     if (priority === 'realtime') await run('chrt', ['--fifo', '--pid', '1', String(child.pid)]);
     else if (priority !== 0) setPriority(child.pid, priority);
   } catch (error) {
-    const remedy =
-      priority === 'realtime'
-        ? '. Real-time priority needs `chrt` from util-linux, and root with CAP_SYS_NICE, which most containers lack'
-        : '';
-    throw notStarted(
-      `Cannot run CPU burner processes at priority ${priority}: ${messageOf(error).trim()}${remedy}`,
-    );
+    throw priorityRefused('processes', priority, messageOf(error));
   }
   // If the process exits early, its stdout closes without data.
   const [word] = await Promise.race([once(child.stdout, 'data'), once(child.stdout, 'close')]);
@@ -229,6 +222,17 @@ function hasEnded(child: ChildProcess): Promise<void> {
     child.once('close', () => resolve());
     child.once('error', () => resolve());
   });
+}
+
+/** Says what a priority needs, followed by the last line of the system's message. */
+function priorityRefused(burners: string, priority: Priority, message: string): ElectorateError {
+  const cause = message.trim().split('\n').at(-1);
+  const what = `Cannot run CPU burner ${burners} at priority ${priority}`;
+  if (priority !== 'realtime' && !/EACCES|EPERM/u.test(message)) return notStarted(`${what}: ${cause}`);
+  const tool = priority === 'realtime' ? ', and `chrt` from util-linux' : '';
+  return notStarted(
+    `${what}: that needs root with CAP_SYS_NICE, which most containers lack${tool} (${cause})`,
+  );
 }
 
 function notStarted(message: string): ElectorateError {

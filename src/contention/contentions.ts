@@ -101,7 +101,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
           process.platform === 'linux'
             ? await failureOf(() => others(1))
             : 'real-time priority is only available on Linux',
-        substitute: `stop:${dutyCycleText(cycle)}`,
+        substitute: `stop:${dutyCycleText(cycle)}@current-leader`,
       });
     },
   },
@@ -148,6 +148,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     about:
       'the event loop of a node is blocked for 100 ms of every 500 ms; @leader stays on the first leader, @current-leader moves to each new one',
     pauses: false,
+    halts: true,
     isLimit: false,
     perNode: { kind: 'hog', target: 'current-leader', isDefault: false },
     read: (level) => {
@@ -182,6 +183,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     forms: ['stop:400/2000'],
     about: 'the process is suspended, as when a host pauses a virtual machine',
     pauses: true,
+    halts: true,
     isLimit: false,
     perNode: { kind: 'stop', target: 'current-leader', isDefault: false },
     read: (level) => suspend('stop', level),
@@ -396,12 +398,14 @@ export function readContention(text: string, cores: number = availableParallelis
 /**
  * Returns what each load of a contention declares, in the order of its generators. It validates nothing, because the
  * text may come from a result of another machine or release.
+ *
+ * @param ids The cluster's nodes. Without them, pauses of single nodes are taken not to overlap.
  */
-export function declaredLoads(text: string): DeclaredLoad[] {
+export function declaredLoads(text: string, ids: readonly string[] = []): DeclaredLoad[] {
   if (text.trim() === 'none') return [];
   const unknown: Traits = { pauses: false, isLimit: false, perNode: null };
   return partsOf(text).map(({ kind, entry, target, ...level }) =>
-    declareLoad(kind, entry ?? unknown, level, entry?.modifier?.test(target ?? '') ? null : target),
+    declareLoad(kind, entry ?? unknown, level, entry?.modifier?.test(target ?? '') ? null : target, ids),
   );
 }
 
@@ -435,7 +439,7 @@ export function checkNodes({ text, generators }: Contention, ids: readonly NodeI
       refuseOption(
         'contention',
         text,
-        `to name only nodes of the cluster (${ids.join(', ')}), not \`${unknown}\``,
+        `to name only nodes of the cluster (${ids.join(', ')}) or one of @current-leader, @all, @leader and @follower, not \`${unknown}\``,
       );
     }
   }

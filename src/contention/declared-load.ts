@@ -1,13 +1,15 @@
 /**
- * What a verdict must know about a load. It follows from the kind and the target alone, so it can also be derived for
- * a result from another machine, whose amounts may be invalid here.
+ * What a verdict must know about a load. It follows from the load's text and the cluster's nodes, so it can also be
+ * derived for a result from another machine, whose amounts may be invalid here.
  */
-import type { Level } from './level.js';
+import { parseDutyCycle, type Level } from './level.js';
 
 /** What each kind of load declares. */
 export interface Traits {
   /** Whether the load keeps whole processes from running. Without a target, it then pauses all nodes together. */
   readonly pauses: boolean;
+  /** Set if a duty cycle halts each targeted node, whether its process or its thread. */
+  readonly halts?: true;
   /** Whether the load only limits a resource. A cluster that stays below the limit has still run under it. */
   readonly isLimit: boolean;
   /** The form that acts on single nodes and reaches every leader, or null if there is none. */
@@ -25,10 +27,12 @@ export interface DeclaredLoad {
   readonly text: string;
   /** The name before the colon, such as `hog`. */
   readonly kind: string;
-  /** Whether the load pauses the processes of all nodes at the same moments, or of single nodes. Null for neither. */
+  /** Whether the load pauses all nodes at overlapping times, or the processes of single nodes. Null for neither. */
   readonly pauses: 'together' | 'singly' | null;
   /** Whether the load only limits a resource. A cluster that stays below the limit has still run under it. */
   readonly isLimit: boolean;
+  /** The period of the load's duty cycle, in ms. Absent if it has none. */
+  readonly periodMs?: number | undefined;
   /** The node selector without its `@`, such as `leader`, `all` or `n1:n2`. Null if the load has none. */
   readonly selector: string | null;
   /** Whether the load moves to each new leader. */
@@ -43,18 +47,25 @@ export interface DeclaredLoad {
 /** Combines the traits of a kind with the target of one load. */
 export function declareLoad(
   kind: string,
-  { pauses, isLimit, perNode }: Traits,
+  { pauses, halts, isLimit, perNode }: Traits,
   { word, amount }: Pick<Level, 'word' | 'amount'>,
   selector: string | null,
+  ids: readonly string[],
 ): DeclaredLoad {
   const followsLeader = selector === 'current-leader';
-  const isPerNode = followsLeader || selector === 'all' || (selector === null && perNode?.isDefault === true);
-  const scope = selector === null ? 'together' : 'singly';
+  const cycle = isLimit ? null : parseDutyCycle(amount);
+  const hitsAll = selector === 'all' || ids.every((id) => selector?.split(':').includes(id));
+  // A pause that is longer than a node's turn overlaps another node's, so a follower misses part of the leader's.
+  const isShared = halts === true && hitsAll && cycle !== null && cycle.forMs * ids.length > cycle.everyMs;
+  const isPerNode =
+    followsLeader || (selector === 'all' && !isShared) || (selector === null && perNode?.isDefault === true);
+  const scope = selector === null || isShared ? 'together' : 'singly';
   return {
     text: word,
     kind,
-    pauses: pauses ? scope : null,
+    pauses: pauses || isShared ? scope : null,
     isLimit,
+    ...(cycle !== null && { periodMs: cycle.everyMs }),
     selector,
     followsLeader,
     perNodeForm: perNode === null || isPerNode ? word : `${perNode.kind}:${amount}@${perNode.target}`,

@@ -62,16 +62,23 @@ export function niceOf(level: Level): number {
 
 /** Parses a duty cycle: `100/500`, or `100/~500` for random intervals. */
 export function dutyCycleOf(level: Level): DutyCycle {
-  const [first = '', second = '', ...rest] = level.amount.split('/');
+  return (
+    parseDutyCycle(level.amount) ??
+    refuse(
+      level,
+      `to give a duration and a longer period in ms (up to ${maxBurdenMs}), like 100/500, or 100/~500 for random intervals`,
+    )
+  );
+}
+
+/** Returns null if the amount is not a valid duty cycle. */
+export function parseDutyCycle(amount: string): DutyCycle | null {
+  const [first = '', second = '', ...rest] = amount.split('/');
   const random = second.startsWith('~');
   const forMs = numberOf(first);
   const everyMs = numberOf(random ? second.slice(1) : second);
-  if (rest.length === 0 && forMs > 0 && everyMs > forMs && everyMs <= maxBurdenMs)
-    return { forMs, everyMs, random };
-  return refuse(
-    level,
-    `to give a duration and a longer period in ms (up to ${maxBurdenMs}), like 100/500, or 100/~500 for random intervals`,
-  );
+  const isValid = rest.length === 0 && forMs > 0 && everyMs > forMs && everyMs <= maxBurdenMs;
+  return isValid ? { forMs, everyMs, random } : null;
 }
 
 export function dutyCycleText({ forMs, everyMs, random }: DutyCycle): string {
@@ -106,6 +113,11 @@ export function nodesText(nodes: NodeChoice): string {
 /** Like {@link nodesText}, for a load whose default is not `@all`. */
 export function targetText(nodes: NodeChoice): string {
   return nodes === 'all' ? '@all' : nodesText(nodes);
+}
+
+/** Returns the target of a pause that replaces a load on `nodes`. A pause of all nodes would confirm no timeout. */
+export function pauseTargetText(nodes: NodeChoice | null): string {
+  return targetText(nodes === null || nodes === 'all' ? 'current-leader' : nodes);
 }
 
 /** Resolves a target to node ids. `follower` is the first node that is not the leader. */

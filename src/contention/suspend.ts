@@ -9,7 +9,15 @@ import { minShare, minBusyMs } from './evidence.js';
 import type { LoadGenerator } from './load-generator.js';
 import { holdInCgroup, refusalOf, type HeldProcess } from './cgroup/hold-in-cgroup.js';
 import { stopOn } from './containers/container-loads.js';
-import { dutyCycleOf, dutyCycleText, nodesOf, refuse, targetText, type Level } from './level.js';
+import {
+  dutyCycleOf,
+  dutyCycleText,
+  nodesOf,
+  pauseTargetText,
+  refuse,
+  targetText,
+  type Level,
+} from './level.js';
 import { passed, repeat, type RunningLoad } from './running-load.js';
 
 interface Suspender {
@@ -51,17 +59,12 @@ const suspenders: Readonly<Record<'stop' | 'freeze', Suspender>> = {
 export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenerator {
   const cycle = dutyCycleOf(level);
   const text = `${kind}:${dutyCycleText(cycle)}`;
-  const substitute =
-    kind === 'freeze'
-      ? `stop:${dutyCycleText(cycle)}`
-      : `hog:${dutyCycleText(cycle)}@${level.target ?? 'all'}`;
+  if (kind === 'freeze' && level.target !== null)
+    refuse(level, 'to have no @target, because it applies to the whole process (stop takes a target)');
+  const nodes = level.target === null ? null : nodesOf(level, null);
+  const substitute = `${kind === 'freeze' ? 'stop' : 'hog'}:${dutyCycleText(cycle)}${pauseTargetText(nodes)}`;
   const common = { kind, takes: 'all', substitute, refusal: suspenders[kind].refusal } as const;
-  if (level.target !== null) {
-    if (kind === 'freeze')
-      refuse(level, 'to have no @target, because it applies to the whole process (stop takes a target)');
-    const nodes = nodesOf(level, null);
-    return { ...common, text: text + targetText(nodes), ...stopOn(nodes, cycle) };
-  }
+  if (nodes !== null) return { ...common, text: text + targetText(nodes), ...stopOn(nodes, cycle) };
   return {
     ...common,
     text,

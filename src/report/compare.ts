@@ -5,6 +5,7 @@ import {
   type ComparedFigure,
   type Comparison,
 } from '../lab/comparison/compare.js';
+import { figureLabels, listFigures } from '../lab/comparison/figure-labels.js';
 import { listed } from '../text/format.js';
 import { say, type Block, type Report } from './blocks.js';
 import { clientMethodLabel, type SetupDifference } from './setup/setup-differences.js';
@@ -138,7 +139,7 @@ function describeReach(cells: readonly ComparedCells[], maxRegression: number): 
 function undecided(cells: readonly ComparedCells[]): Block[] {
   const open = cells.filter(({ figures }) => figures.some(isUndecided));
   const figures = open.flatMap((each) => each.figures.filter(isUndecided));
-  const names = listed([...new Set(figures.map(({ figure }) => figureWords[figure].replace(/,.*/u, '')))]);
+  const names = listFigures(figures);
   const text = `Not judged${namesOf(open)}: ${names}. Each side needs at least three elections or runs, or three rounds if the machine drifts between them.`;
   return open.length === 0 ? [] : [say(text, 'warning')];
 }
@@ -224,36 +225,7 @@ function describeStallEffect(
     : `${touched}. Excluding those, the mean differs by ${formatDifference(undisturbed)} ms.`;
 }
 
-const figureWords: Readonly<Record<ComparedFigure['figure'], string>> = {
-  ...phaseWords,
-  elected: 'election latency',
-  campaign: 'after failure detection',
-  committed: 'until first commit',
-  recovered: 'election latency after the contention',
-  falseElections: 'false elections per fault',
-  refused: 'refused requests, %',
-  newTerms: 'new terms',
-  longestWait: 'longest client wait, ms',
-  known: 'until known to all nodes',
-  outage: 'client write outage',
-  rounds: 'rounds',
-  splitVotes: 'split votes',
-  termSteps: 'new terms',
-  unelected: 'no leader elected',
-  unanswered: 'no write acknowledged',
-  writesPerSecond: 'throughput, writes/s',
-  writeP50: 'write latency p50, ms',
-  writeP99: 'write latency p99, ms',
-  writeMax: 'write latency max, ms',
-  longestGap: 'longest write outage, ms',
-  readsPerSecond: 'throughput, reads/s',
-  readP50: 'read latency p50, ms',
-  readP99: 'read latency p99, ms',
-  needless: 'false elections per minute',
-  nearMisses: 'near misses per minute',
-  leaderless: 'leaderless time, ms per minute',
-  unserved: 'client outage, ms per minute',
-};
+const figureWords: Readonly<Record<ComparedFigure['figure'], string>> = { ...phaseWords, ...figureLabels };
 
 /**
  * Builds the table row for one metric.

@@ -70,8 +70,12 @@ export function perNodeForms(cases: readonly Contended[]): string {
 export function sharedPauseNotes(cases: readonly Contended[]): Block[] {
   const paused = cases.filter(pausedAll);
   const reason = 'does not test the election timeout, because a paused follower does not count that time';
+  const hasSelector = paused.some(({ loads }) =>
+    loads.flat().some(({ pauses, selector }) => pauses === 'together' && selector !== null),
+  );
   const byLoad =
     `Pausing all nodes together (${listed(contentionsOf(paused))}) ${reason}. ` +
+    (hasSelector ? 'The pauses of the selected nodes overlap. ' : '') +
     `To pause single nodes, use \`--contention ${perNodeForms(paused)}\`. \`advise\` assumes that case, and recommends a timeout longer than the pause.`;
   const byQuota =
     `The CPU quota around this command paused all nodes together. That ${reason}. ` +
@@ -99,6 +103,23 @@ export function leftLeaderNote(cases: readonly Contended[]): Block[] {
     `The load left the leader (${listed(contentionsOf(left))})${led}. ` +
     `The figures therefore do not show what happens if every leader has that load. To test that, use \`--contention ${perNodeForms(left)}\`.`;
   return [say(text, 'warning')];
+}
+
+/** Qualifies limits that were met. The report has the reasons and the remedies, so these sentences are short. */
+export function limitationCaveats(cases: readonly Contended[], withPauses: boolean): Block[] {
+  const affected: readonly (readonly [Limitation, readonly Contended[]])[] = [
+    ['leftLeader', cases.filter((each) => loadsThatLeft(each).length > 0)],
+    ['sharedPause', cases.filter(pausedAll)],
+    ['commandQuota', withoutControls(cases).filter(({ isThrottled }) => isThrottled)],
+  ];
+  return affected
+    .filter(([limitation, own]) => own.length > 0 && (withPauses || limitation === 'leftLeader'))
+    .map(([limitation, own]) =>
+      say(
+        `The limits prove less, because ${describeLimitation(limitation, listed(contentionsOf(own)))}.`,
+        'warning',
+      ),
+    );
 }
 
 /** Says why a sweep of timeouts does not judge by a load on followers. */

@@ -71,11 +71,17 @@ export function failureOf({ cases, others, isComplete }: Setting): string | null
 /** Says why a longer run would have false elections that the count under the loads does not show, or returns null. */
 export function missingMarginOf({ cases, others }: Setting): string | null {
   const broken = others.find((each) => falseElectionsOf([each]) > 0);
-  if (broken !== undefined)
-    return `had false elections ${broken.contention === 'none' ? 'without contention' : 'under another load'}`;
+  if (broken !== undefined) return `had false elections ${placeOf(broken)}`;
+  const where = (each: Contended): string => (cases.includes(each) ? '' : ` ${placeOf(each)}`);
   const quiet = [...cases, ...others].filter(({ verdict }) => verdict !== 'broke');
   const call = closestCall(quiet);
-  if (call !== null) return `had no margin, as ${call.text}`;
+  if (call !== null) return `had no margin${where(call.of)}, as ${call.text}`;
   // Earlier releases left out the gaps that ended in a timeout.
-  return quiet.some(({ of }) => of.summary.saved > 0) ? 'had no margin, as a follower timed out' : null;
+  const averted = quiet.find(({ of }) => of.summary.saved > 0);
+  return averted === undefined ? null : `had no margin${where(averted)}, as a follower timed out`;
+}
+
+/** Names a case that is not under the loads of the verdict. */
+function placeOf({ contention }: Contended): string {
+  return contention === 'none' ? 'without contention' : 'under another load';
 }

@@ -55,7 +55,7 @@ export function stressReport(result: Result): Report {
         : [say(`SAFETY VIOLATION: two leaders in one term under ${listed(broken)}.`, 'bad')]),
       ...warnings(result),
       ...verdictBlocks(cells, grid, result.complete),
-      ...untestedWarnings(cells),
+      ...untestedWarnings(cells, result.complete),
       ...controlWarning(cells),
       ...main,
       ...sharedPauseNotes(measured),
@@ -132,11 +132,23 @@ function unusedQuotaRemedy(cases: readonly Contended[]): string {
   return ` The cluster alone needs less CPU than the quota allows. If your service uses the quota up, test that with \`--contention ${contention}\`.`;
 }
 
+/** A periodic load begins with its rest, and random rests vary, so a run should hold several periods. */
+const minPeriods = 3;
+
+/** Names a longer `--duration` if a periodic load had too little time to take effect. */
+function shortRunRemedy(cases: readonly Contended[]): string {
+  const idle = cases.flatMap(({ loads }) => loads.flat()).filter(({ exerted }) => !exerted);
+  const neededMs = minPeriods * Math.max(0, ...idle.map(({ periodMs = 0 }) => periodMs));
+  return cases.some(({ runs }) => runs.some(({ durationMs }) => durationMs < neededMs))
+    ? ` The run is too short for the load's period: use \`--duration ${Math.ceil(neededMs / 1000)}s\` or more.`
+    : '';
+}
+
 /**
  * Warns about runs that failed or whose contention did not take effect, so that they do not look like runs
  * that the cluster withstood. The cases of one contention share their warnings.
  */
-function untestedWarnings(cells: readonly Contended[]): Block[] {
+function untestedWarnings(cells: readonly Contended[], isComplete: boolean): Block[] {
   return contentionsOf(cells).flatMap((contention) => {
     const own = cells.filter((each) => each.contention === contention);
     const runs = own.flatMap(({ of }) => of.runs);
@@ -152,9 +164,12 @@ function untestedWarnings(cells: readonly Contended[]): Block[] {
           ];
     const missing = runs.flatMap((run) => run.missing?.reason ?? []);
     const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
-    const idle = runs
-      .filter((run) => contention !== 'none' && run.missing === null && !run.exerted)
-      .map(({ evidence }) => evidence);
+    const idle = runs.filter((run) => contention !== 'none' && run.missing === null && !run.exerted);
+    const cutShort = own.flatMap(({ of }) =>
+      of.runs.filter(
+        (run) => !isComplete && idle.includes(run) && run.durationMs < (of.cell.durationMs ?? 0),
+      ),
+    );
     return [
       ...[...new Set(missing)].slice(0, maxExplained).flatMap((reason) =>
         warn(
@@ -166,9 +181,12 @@ function untestedWarnings(cells: readonly Contended[]): Block[] {
         own.some(({ loads }) => loads.some(({ length }) => length > 1))
           ? 'at least one part of the contention did not take effect'
           : 'the contention stayed below its target level',
-        idle,
-        unusedQuotaRemedy(own),
+        idle.filter((run) => !cutShort.includes(run)).map(({ evidence }) => evidence),
+        unusedQuotaRemedy(own) + shortRunRemedy(own),
       ),
+      ...(cutShort.length === 0
+        ? []
+        : [say(`${name}: a run was interrupted before the contention showed its effect.`, 'warning')]),
     ];
   });
 }

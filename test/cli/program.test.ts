@@ -153,7 +153,7 @@ for (const [line, message] of [
   ['stress --contention burners:4x,hurry:3', 'Expected `--contention <list>` to be `none` or like burners:4'],
   [
     'stress --contention hog:100/500@n9',
-    'Expected `--contention <list>` to name only nodes of the cluster (n1, n2, n3, n4, n5)',
+    'Expected `--contention <list>` to name only nodes of the cluster (n1, n2, n3, n4, n5) or one of @current-leader, @all',
   ],
   ['stress --duration 100', 'Expected `--duration <ms>` to be from 500 to 3600000, got 100'],
   ['ablate --exit-notice on', 'Expected `--exit-notice <on|off>` to be off in an ablation'],

@@ -40,11 +40,13 @@ test.serial(
 
 for (const [platform, text, nearest] of [
   ['darwin', 'quota:10@leader+burners:1@leader', 'stop:90/100@current-leader'],
-  ['darwin', 'quota:50+burners:2', 'stop:50/100+burners:2'],
-  ['darwin', 'quota:50+freeze:1/2', 'stop:1/2'],
-  ['darwin', 'realtime:1/2+disk:5@leader', 'stop:1/2+disk:5@current-leader'],
+  ['darwin', 'quota:50+burners:2', 'stop:50/100@current-leader+burners:2'],
+  ['darwin', 'quota:100m@all', 'stop:90/100@current-leader'],
+  ['darwin', 'quota:667m@follower', 'stop:33/100@follower'],
+  ['darwin', 'quota:50+freeze:1/2', 'stop:1/2@current-leader'],
+  ['darwin', 'realtime:1/2+disk:5@leader', 'stop:1/2@current-leader+disk:5@current-leader'],
   ['darwin', 'starve:2x@leader', 'processes:2x'],
-  ['win32', 'quota:50', 'hog:50/100@all'],
+  ['win32', 'quota:50', 'hog:50/100@current-leader'],
   ['win32', 'stop:1/2@leader', 'hog:1/2@current-leader'],
   ['win32', 'spawns:3', 'processes:3'],
 ] as const) {

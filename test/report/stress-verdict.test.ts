@@ -117,10 +117,12 @@ test('regression: a load that left the leader confirms no timeout, and a met lim
     t.regex(textOf(cells), /^No timeout is confirmed, because .* left the leader/u);
     const met = gate('false-elections=20/min', ...cells);
     t.true(met.passed);
-    for (const text of [textOf(cells), met.text]) {
-      t.regex(text, /left the leader .* led for 10 % of the time/u);
-      t.true(text.includes(`\`--contention ${remedy}\``), text);
-    }
+    t.true(met.text.endsWith(`The limits prove less, because ${load} left the leader.`));
+    t.regex(textOf(cells), /left the leader .* led for 10 % of the time/u);
+    for (const columns of [50, 60, 70, 80])
+      t.true(
+        renderText(reportOf(resultOf('stress', cells)), { columns }).includes(`\`--contention ${remedy}\``),
+      );
     t.regex(textOf(sweep({ [load]: [stayed, stayed] })), stable(100));
     t.notRegex(gate('false-elections=0', caseOf(load, stayed)).text, /left the/u);
   }
@@ -361,4 +363,45 @@ test('a limit fails if its figure is missing, and passes with a caveat if one ru
     gate('false-elections=0', caseOf('none', { exerted: false }), caseOf(pause)).text,
     /take effect/u,
   );
+});
+
+test('regression: pauses of all five nodes that overlap confirm no timeout', (t) => {
+  for (const load of [
+    'stop:90/100@all',
+    'stop:21/100@all',
+    'stop:90/~100@all',
+    'stop:90/100@n1:n2:n3:n4:n5',
+    'hog:90/100@all',
+  ])
+    t.regex(
+      textOf(sweep({ [load]: [{}, {}] })),
+      /^No timeout .* paused all.* overlap.*100@current-leader`/su,
+      load,
+    );
+  for (const load of [
+    'stop:20/100@all',
+    'stop:90/100@n1:n2',
+    'hog:10/~100@all',
+    'quota:50/100@all',
+    'disk:90/100@all',
+  ])
+    t.regex(textOf(sweep({ [load]: [{}, {}] })), stable(100), load);
+});
+
+test('regression: a missing margin says that it comes from the control', (t) => {
+  for (const control of [gap(1.59), averted])
+    t.regex(
+      textOf(sweep({ none: [control, {}], [pause]: [{}, {}] })),
+      /100 ms had no margin without contention/u,
+    );
+});
+
+test('regression: a load is not blamed for a run that was interrupted or too short', (t) => {
+  const idle = { exerted: false, durationMs: 1000 };
+  const interrupted = textOf([caseOf('disk:3000', idle)], { complete: false });
+  t.regex(interrupted, /interrupted before/u);
+  t.notRegex(interrupted, /below its target/u);
+  for (const load of ['stop:400/2000', 'stop:400/2000@follower', 'main:400/2000'])
+    t.regex(textOf([caseOf(load, idle)]), /`--duration 6s`/u);
+  t.notRegex(textOf([caseOf('stop:1/2', idle)]), /too short/u);
 });

@@ -3,7 +3,7 @@ import { counted, inMs } from '../../text/format.js';
 import type { LoadGenerator, ExternalLoad } from '../load-generator.js';
 import { failure, holdInCgroup, refusalOf, type HeldProcess, type Place } from './hold-in-cgroup.js';
 import { quotaOn } from '../containers/container-loads.js';
-import { nodesOf, numberOf, refuse, targetText, type Level } from '../level.js';
+import { nodesOf, numberOf, pauseTargetText, refuse, targetText, type Level } from '../level.js';
 import type { TemporaryCgroup } from './temporary-cgroup.js';
 import type { Throttling } from '../../base/cpu/readings.js';
 
@@ -36,7 +36,7 @@ export function quota(level: Level): LoadGenerator {
     text: `quota:${percent}${periodMs === 100 ? '' : `/${periodMs}`}${limit.isAbove ? '@pod' : onNodes}`,
     takes: 'processor',
     refusal: () => refusalOf('cpu', (group) => group.limit(percent, periodMs)),
-    substitute: nearestLoad(limit, onNodes),
+    substitute: nearestLoad(limit, pauseTargetText(nodes)),
     ...(nodes === null
       ? { nodes, hold: (held: HeldProcess) => holdInQuota(limit, held) }
       : quotaOn(nodes, percent, periodMs)),
@@ -52,7 +52,8 @@ function percentOf(text: string): number {
 function nearestLoad({ percent, periodMs }: Limit, target: string): string {
   const threads = Math.floor(percent / 100) + 1;
   const pausedMs = Math.max(0.001, Number((periodMs * (1 - percent / 100 / threads)).toFixed(3)));
-  return `stop:${pausedMs}/${periodMs}${target}`;
+  // Timers have a resolution of 1 ms.
+  return `stop:${pausedMs < 1 ? pausedMs : Math.floor(pausedMs)}/${periodMs}${target}`;
 }
 
 /**

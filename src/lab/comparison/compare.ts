@@ -13,6 +13,7 @@ import type { CellResult, Result } from '../result/result.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovP, minSamplesForP99 } from '../result/statistics.js';
 import { effectiveOptions } from '../run/varied.js';
 import { caseProblems, problemOf, type CaseProblem } from '../analysis/case-problems.js';
+import { listFigures } from './figure-labels.js';
 import { electionSamples, runSamples, type Figure, type Samples } from './figure-samples.js';
 import { isIncidental, pairCases, type CasePair } from './pair-cases.js';
 import { isUnstable } from '../result/stability.js';
@@ -239,9 +240,10 @@ function suspicionOf(
       : b - noise > a * Math.max(suspiciousRatio, 1 + maxRegression);
     return decides && statistic === 'mean' && interval === null && isFarWorse;
   };
-  const what =
-    'looks more than twice as bad in a figure that has too few samples to tell: measure it again with more';
-  return figures.some(isSuspicious) ? [problemOf(side.cell, 'weak', what)] : [];
+  const suspicious = figures.filter(isSuspicious);
+  const flag = side.cell.runs === null ? '--elections' : '--runs';
+  const what = `looks more than twice as bad in ${listFigures(suspicious)}, but has too few samples to tell: measure both sides again with more \`${flag}\`, at least 3`;
+  return suspicious.length > 0 ? [problemOf(side.cell, 'weak', what)] : [];
 }
 
 /** Drift can hide what every turn shows, but a figure that is this many times worse must not pass because of it. */

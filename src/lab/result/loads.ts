@@ -26,7 +26,7 @@ export function loadsOf(
   const ids = [...cluster.voters, ...cluster.learners];
   const periods = series?.leader.map((leader) => ({ leader, ms: series.stepMs })) ?? [];
   const first = ids.find((id) => id === periods.find(({ leader }) => leader !== null)?.leader);
-  return declaredLoads(contention ?? 'none').map((load) => ({
+  return declaredLoads(contention ?? 'none', ids).map((load) => ({
     ...load,
     exerted: run.exerted || showsEffect(load, run, cluster.electionTimeoutMs),
     ...(first === undefined

@@ -290,6 +290,7 @@ const load: Shape<RunLoad> = object<RunLoad>({
   kind: string,
   pauses: orNull(oneOf({ together: 0, singly: 0 })),
   isLimit: boolean,
+  periodMs: maybe(number),
   selector: orNull(string),
   followsLeader: boolean,
   perNodeForm: string,

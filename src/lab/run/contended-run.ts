@@ -174,7 +174,7 @@ export async function runUnderContention(
           : shown
               .map((part) => `${part.text}${part.exerted ? '' : ' had no effect'}: ${part.evidence}`)
               .join('; '),
-      loads: declaredLoads(contention.text).map((load, at) => ({
+      loads: declaredLoads(contention.text, cluster.nodeIds).map((load, at) => ({
         ...load,
         exerted: shown.some((each) => each.exerted && each.text === contention.generators[at]?.text),
         ...reachOf(load, { ids: cluster.nodeIds, first: leader, periods }),

@@ -4,15 +4,19 @@
 const joint = String.raw`(?=[+@])|(?<=\w[:/=-])|(?<=[a-z][.,])(?=\w)`;
 
 /**
- * Wraps text at spaces, keeping each number with its unit. A name that is longer than a line breaks at its
- * punctuation, preferably before a `+`. Only a single word that is longer than a line is split.
+ * Wraps text at spaces, keeping each number with its unit, and quoted flags with their values if they fit a line.
+ * A name that is longer than a line breaks at its punctuation, preferably before a `+`.
+ * Only a single word that is longer than a line is split.
  */
 export function wrap(text: string, width: number): string[] {
   const line = new RegExp(
     [' |$', String.raw`(?=\+)`, joint, ''].map((end) => `.{1,${width}}(?:${end})`).join('|'),
     'gu',
   );
-  return (withUnits(text).match(line) ?? ['']).map((part) => part.trimEnd().replaceAll('\u00A0', ' '));
+  const joined = withUnits(text).replaceAll(/\S*`--[^`]+`\S*/gu, (flags) =>
+    flags.length <= width ? flags.replaceAll(' ', '\u00A0') : flags,
+  );
+  return (joined.match(line) ?? ['']).map((part) => part.trimEnd().replaceAll('\u00A0', ' '));
 }
 
 /** Returns the parts that {@link wrap} keeps whole if each fits in a line. */

@@ -183,6 +183,15 @@ test('too few samples do not hide a figure that looks more than twice as bad', (
   t.deepEqual(typesOf([stressWith([{}])], [stressWith([{ withoutLeaderMs: 750 }])]), ['weak']);
 });
 
+test('regression: a suspicious figure is named, with the flag that gives more samples', (t) => {
+  const { problems } = compareCases([stressWith([{}])], [stressWith([{ withoutLeaderMs: 750 }])], 0);
+  t.regex(problems[0]?.text ?? '', /as bad in leaderless time, .*`--runs`/u);
+  t.regex(
+    compareCases(twice(150), twice(1500), 0).problems[0]?.text ?? '',
+    /election latency.*`--elections`/u,
+  );
+});
+
 test('clients on one side only are named', (t) => {
   t.deepEqual(typesOf([sweepOf({ clients: 2 })], [sweepOf({})]), ['note']);
 });
