@@ -1,11 +1,12 @@
 /** Checks a result against the limits of `--fail-above`, and words the verdict. */
 import { flawOf, hadNoEffect } from '../lab/analysis/case-problems.js';
+import { interruptionsOf } from '../lab/analysis/system-figures.js';
 import { latenciesOf } from '../lab/result/latency.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { countBound, inOrder, nearestRank, rankOf, shareBound, summarize } from '../lab/result/statistics.js';
 import { inMs, listed } from '../text/format.js';
 import { say, type Block } from '../report/blocks.js';
-import { formatDuration, formatRate, judge } from '../report/stress-cases.js';
+import { eventOf, formatDuration, formatRate, judge } from '../report/stress-cases.js';
 import { writeLatencyMs, type WriteStatistic } from '../report/stress-clients.js';
 import { limitationCaveats } from '../report/stress-loads.js';
 import { counted, latencyInMs } from '../report/words.js';
@@ -33,10 +34,14 @@ export function checkLimits(
   limits: readonly Limit[],
 ): { passed: boolean; blocks: Block[] } {
   if (limits.length === 0) return { passed: true, blocks: [] };
+  const limitsElections = limits.some(({ figure }) => figure === 'falseElections');
+  const cases = cells.map((each) => judge(each, machine));
+  const event = eventOf(cases);
   const flawed = cells.flatMap((measured) => {
     const flaw =
       flawOf(measured) ??
-      (complete && hadNoEffect(measured) ? { what: 'had no effective contention' } : null);
+      (complete && hadNoEffect(measured) ? { what: 'had no effective contention' } : null) ??
+      (limitsElections && Number.isNaN(countOf(measured)) ? { what: `has no count of ${event}s` } : null);
     const subject = measured.cell.name === '' ? 'the benchmark' : `the case "${measured.cell.name}"`;
     return flaw === null
       ? []
@@ -52,7 +57,7 @@ export function checkLimits(
       .filter(({ value }) => value > limit.max)
       .map(({ name, value }) => {
         const [shown, max] = formatApart(limit, value);
-        return `${nameOf(limit)} of ${shown} exceeds the limit of ${max}${name === '' ? '' : ` (${name})`}.`;
+        return `${nameOf(limit, event)} of ${shown} exceeds the limit of ${max}${name === '' ? '' : ` (${name})`}.`;
       }),
   );
   const failures = [...flawed.map(({ text }) => text), ...exceeded];
@@ -62,7 +67,7 @@ export function checkLimits(
   const met = checks.map(({ limit, values }) => {
     const [shown, max] = formatApart(limit, Math.max(...values.map(({ value }) => value)));
     const where = cells.length > 1 ? ', in the worst case,' : '';
-    const text = `${nameOf(limit)} of ${shown}${where} is within the limit of ${max}`;
+    const text = `${nameOf(limit, event)} of ${shown}${where} is within the limit of ${max}`;
     const reservations = sound.map((measured) => reservationOf(measured, limit));
     const [weakest] = reservations.filter((each) => each !== null).toSorted((a, b) => b.doubt - a.doubt);
     if (weakest === undefined) return say(`${text}.`, 'good');
@@ -75,21 +80,19 @@ export function checkLimits(
     ({ cell, runs }) => cell.contention !== 'none' && runs.some(({ exerted }) => !exerted),
   );
   const doubt = `The contention did not take effect in every run of ${listed(idle.map(({ cell }) => cell.name))}, so the limits prove less there.`;
-  const cases = cells.map((each) => judge(each, machine));
-  // A shared pause hides false elections, but clients feel it in full.
-  const limitsElections = limits.some(({ figure }) => figure === 'falseElections');
   return {
     passed: true,
     blocks: [
       ...met,
       ...(idle.length === 0 ? [] : [say(doubt, 'warning')]),
+      // A shared pause hides false elections, but clients feel it in full.
       ...limitationCaveats(cases, limitsElections),
     ],
   };
 }
 
 function valueOf(measured: CellResult, limit: Limit): number {
-  const { runs, summary } = measured;
+  const { runs } = measured;
   switch (limit.figure) {
     case 'latency': {
       const latencies = latenciesOf(measured);
@@ -115,19 +118,24 @@ function valueOf(measured: CellResult, limit: Limit): number {
       return waits.reduce((longest, ms) => Math.max(longest, ms), 0);
     }
     case 'falseElections':
-      return summary.falseElections / (limit.per === null ? 1 : minutesOf(measured));
+      return countOf(measured) / (limit.per === null ? 1 : minutesOf(measured));
   }
+}
+
+/** Returns the false elections or, for an external system, the interruptions. NaN means that they are unknown. */
+function countOf({ summary, runs }: CellResult): number {
+  return interruptionsOf(runs)?.count ?? summary.falseElections;
 }
 
 function minutesOf({ runs }: CellResult): number {
   return runs.reduce((sum, run) => sum + run.durationMs, 0) / 60_000;
 }
 
-function nameOf(limit: Limit): string {
+function nameOf(limit: Limit, event: string): string {
   if (limit.figure === 'latency') return `Election latency ${limit.name}`;
   if (limit.figure === 'writeLatency') return `Write latency ${limit.statistic}`;
   if (limit.figure === 'clientWait') return 'The longest client wait';
-  return limit.per !== null ? 'The false election rate' : 'The false election count';
+  return `The ${event} ${limit.per !== null ? 'rate' : 'count'}`;
 }
 
 /** Formats a value and its limit, with more digits if a value above the limit would look equal to it. */
@@ -168,6 +176,11 @@ function reservationOf(measured: CellResult, limit: Limit): Reservation | null {
         ? waitReservation(measured)
         : maximumReservation(latenciesOf(measured, 'outageMs').length);
     case 'falseElections': {
+      if (interruptionsOf(measured.runs)?.exact === false)
+        return {
+          doubt: Number.MAX_VALUE,
+          text: 'it is only a lower bound, because polling can miss an interruption',
+        };
       if (isOverTime) return rateReservation(measured, limit);
       const faults = latenciesOf(measured).length;
       const bound = countBound(measured.summary.falseElections) / faults;
@@ -236,7 +249,7 @@ function rateReservation(
   { per, max }: Extract<Limit, { figure: 'falseElections' }>,
 ): Reservation | null {
   const minutes = minutesOf(measured);
-  const count = countBound(measured.summary.falseElections);
+  const count = countBound(countOf(measured));
   const bound = count / minutes;
   if (per !== null && bound <= max) return null;
   const shown = `that the rate is below ${formatRate(per === 'minute' ? bound : 60 * bound)} per ${per ?? 'hour'}, with 95 % confidence`;
@@ -244,6 +257,6 @@ function rateReservation(
   const text =
     per === null || max === 0
       ? `${length} shows only ${shown}`
-      : `${length} is too short to confirm that. It shows only ${shown}. To confirm the limit, a case must run for ${formatDuration(count / max)} without a further false election`;
+      : `${length} is too short to confirm that. It shows only ${shown}. To confirm the limit, a case must run for ${formatDuration(count / max)} without a further ${measured.cell.system === undefined ? 'false election' : 'interruption'}`;
   return { doubt: bound, text };
 }

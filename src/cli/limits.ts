@@ -64,7 +64,7 @@ function kindOf(limit: Limit): string {
 function parseLimit(word: string): Limit {
   const [, given = 'p50', value = ''] = /^(?:([^=]*?)\s*=\s*)?(.*)$/su.exec(word.toLowerCase()) ?? [];
   const name = given === 'median' ? 'p50' : given.replaceAll(/[-_ ]/gu, '');
-  if (name === 'falseelections') {
+  if (name === 'falseelections' || name === 'interruptions') {
     const [, count, per] = /^(\d+(?:\.\d+)?)(?:\s*\/\s*(m|min|minute|h|hour))?$/u.exec(value) ?? [];
     if (count === undefined) refuseOption('failAbove', word, `to be a limit such as ${forms}`);
     const unit = per === undefined ? null : per.startsWith('h') ? 'hour' : 'minute';
@@ -98,11 +98,11 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
         return 'to be a limit such as client-wait=500ms (only `electorate stress` has a write latency)';
       return clients === 0 ? 'to limit the write latency only with `clients` of 1 or more' : null;
     case 'clientWait':
-      return system === undefined && (clients ?? (isStress ? 1 : 0)) === 0
+      return (isStress || system === undefined) && (clients ?? (isStress ? 1 : 0)) === 0
         ? 'to limit the client wait only with `clients` of 1 or more'
         : null;
     case 'falseElections':
-      if (engine === 'simulation' || system !== undefined)
+      if (engine === 'simulation' || (system !== undefined && !isStress))
         return 'to limit false elections only on threads and without `system`';
       return limit.per !== null && !isStress
         ? 'to be a count such as false-elections=0 (only `electorate stress` has a rate)'

@@ -59,6 +59,7 @@ const verdictWords: Partial<Record<ComparedFigure['figure'], readonly [worse: st
   recovered: ['slower to recover', 'faster to recover'],
   unelected: ['more likely to elect no leader', 'less likely to elect no leader'],
   unanswered: ['more likely to serve no client', 'less likely to serve no client'],
+  failedWrites: ['more likely to fail a write', 'less likely to fail a write'],
   refused: ['more likely to refuse a request', 'less likely to refuse a request'],
   ...sameWords(['writesPerSecond', 'readsPerSecond'], 'lower in throughput', 'higher in throughput'),
   ...sameWords(['writeP50', 'writeP99', 'writeMax'], 'slower to write', 'faster to write'),
@@ -68,7 +69,11 @@ const verdictWords: Partial<Record<ComparedFigure['figure'], readonly [worse: st
     'unavailable for longer',
     'available again sooner',
   ),
-  ...sameWords(['needless', 'leaderless', 'falseElections', 'newTerms'], 'less stable', 'more stable'),
+  ...sameWords(
+    ['needless', 'leaderless', 'falseElections', 'newTerms', 'interruptions', 'polledInterruptions'],
+    'less stable',
+    'more stable',
+  ),
 };
 
 function sameWords(

@@ -1,15 +1,24 @@
 /** Judges the cases of a stress test: whether the cluster held, broke, or was not put to the test. */
+import { interruptionsOf, whyStoppedServing } from '../lab/analysis/system-figures.js';
 import type { Election } from '../lab/result/election.js';
 import type { Machine } from '../lab/result/machine.js';
 import type { CellResult } from '../lab/result/result.js';
 import { loadsOf, testsContention, throttlingQuotaOf } from '../lab/result/loads.js';
 import type { Run, RunLoad } from '../lab/result/run.js';
-import { outcomeWords } from './words.js';
+import { counted, outcomeWords } from './words.js';
 
 /** One benchmark case with its completed runs. */
 export interface Contended {
   readonly name: string;
   readonly contention: string;
+  /** The external system, or null for the instrumented cluster. */
+  readonly system: string | null;
+  /** The false elections that were seen. Of an external system, these are the interruptions of its leadership. */
+  readonly falseElections: number;
+  /** Whether that count is complete, may lack what happened between two polls, or lacks whole runs. */
+  readonly counting: 'exact' | 'polled' | 'unknown';
+  /** Why an external system stopped serving, or null. */
+  readonly stoppedServing: string | null;
   readonly of: CellResult;
   readonly runs: readonly Run[];
   /** Each load of each completed run. */
@@ -24,7 +33,7 @@ export interface Contended {
   readonly suspicions: readonly Election[];
   /**
    * `held` needs every planned run, each with its load in effect and without a false election. Without a
-   * false election, a case is otherwise `unmeasured` (a run is missing) or `ineffective`.
+   * false election, a case is otherwise `unmeasured` (a run or its count is missing) or `ineffective`.
    */
   readonly verdict: 'held' | 'broke' | 'ineffective' | 'unmeasured';
 }
@@ -32,7 +41,12 @@ export interface Contended {
 export function judge(of: CellResult, machine: Machine): Contended {
   const runs = of.runs.filter(({ missing }) => missing === null);
   const gaps = runs.flatMap(({ heartbeatGaps }) => heartbeatGaps?.max ?? []);
-  return {
+  const { system, varied } = of.cell;
+  const figures = {
+    ...countOf(of, runs),
+    // Two modules may give their systems the same name.
+    system: system === undefined ? null : String(varied?.['system'] ?? system.name),
+    stoppedServing: whyStoppedServing(runs),
     name: of.cell.name,
     contention: of.cell.contention ?? 'none',
     of,
@@ -42,17 +56,33 @@ export function judge(of: CellResult, machine: Machine): Contended {
     gapShare: gaps.length === 0 ? null : Math.max(...gaps),
     minutes: runs.reduce((sum, { durationMs }) => sum + durationMs, 0) / 60_000,
     suspicions: of.elections.filter(({ fault }) => fault === null),
-    verdict: verdictOf(of, runs),
   };
+  return { ...figures, verdict: verdictOf(figures) };
 }
 
-function verdictOf(
-  { cell, summary, failure, runs: all }: CellResult,
+function countOf(
+  { cell, summary }: CellResult,
   runs: readonly Run[],
-): Contended['verdict'] {
-  if (summary.falseElections + summary.unelected > 0 || runs.some(({ violations }) => violations > 0))
-    return 'broke';
+): Pick<Contended, 'falseElections' | 'counting'> {
+  if (cell.system === undefined) return { falseElections: summary.falseElections, counting: 'exact' };
+  const falseElections = runs.reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0);
+  const all = interruptionsOf(runs);
+  if (all === null) return { falseElections, counting: 'unknown' };
+  return { falseElections, counting: all.exact ? 'exact' : 'polled' };
+}
+
+function verdictOf({
+  of,
+  runs,
+  falseElections,
+  counting,
+  stoppedServing,
+}: Omit<Contended, 'verdict'>): Contended['verdict'] {
+  const { cell, summary, failure, runs: all } = of;
+  if (stoppedServing !== null) return 'broke';
+  if (falseElections + summary.unelected > 0 || runs.some(({ violations }) => violations > 0)) return 'broke';
   if (failure !== undefined || runs.length < Math.max(all.length, cell.runs ?? 1)) return 'unmeasured';
+  if (counting === 'unknown') return 'unmeasured';
   return runs.every((run) => testsContention(cell.contention, run)) ? 'held' : 'ineffective';
 }
 
@@ -74,7 +104,40 @@ export function contentionsOf(cases: readonly Contended[]): string[] {
 
 /** Adds up the false elections of these cases. */
 export function falseElectionsOf(cases: readonly Contended[]): number {
-  return cases.reduce((sum, { of }) => sum + of.summary.falseElections, 0);
+  return cases.reduce((sum, { falseElections }) => sum + falseElections, 0);
+}
+
+/** Whether these cases are of external systems. An experiment never mixes them with the instrumented cluster. */
+export function areSystems(cases: readonly Contended[]): boolean {
+  return cases.some(({ system }) => system !== null);
+}
+
+/** Names what these cases count. From outside, a false election looks like any other loss of leadership. */
+export function eventOf(cases: readonly Contended[]): string {
+  return areSystems(cases) ? 'interruption' : 'false election';
+}
+
+/** Whether the count of these cases can have missed nothing. A case without a run adds nothing to it. */
+export function isExact(cases: readonly Contended[]): boolean {
+  return cases.every(({ counting, runs }) => counting === 'exact' || runs.length === 0);
+}
+
+/** Words the count of these cases, such as `2 false elections` or `at least 1 interruption`. */
+export function describeCount(cases: readonly Contended[]): string {
+  const count = falseElectionsOf(cases);
+  const text = counted(count, eventOf(cases));
+  if (isExact(cases)) return text;
+  if (count > 0) return `at least ${text}`;
+  return cases.some(({ counting }) => counting === 'polled')
+    ? 'no interruption seen'
+    : 'interruptions unknown';
+}
+
+/** Formats the count of these cases for a table: `2`, `≥2` for a lower bound, or a dash if nothing is known. */
+export function formatCount(cases: readonly Contended[]): string {
+  const count = falseElectionsOf(cases);
+  if (isExact(cases)) return String(count);
+  return count === 0 && cases.every(({ counting }) => counting === 'unknown') ? '–' : `≥${count}`;
 }
 
 /** Returns the longest gap that exceeded the timeout without counting, because the follower was stalled, or 0. */
@@ -130,10 +193,10 @@ export function closestCall(cases: readonly Contended[]): { of: Contended; text:
  * Says what runs without a false election prove. By the rule of three, an event that did not occur in a time T
  * has a rate below 3/T, with 95 % confidence.
  */
-export function describeProof(minutes: number): string {
+export function describeProof(minutes: number, event = 'false election'): string {
   const isLong = minutes >= 180;
   const bound =
     minutes > 3 ? `${formatRate(180 / minutes)} per hour` : `${formatRate(3 / minutes)} per minute`;
   const longer = '; `--duration 1h --runs 3` can show 1 per hour';
-  return `Where a case had no false election in ${formatDuration(minutes)}, its rate is below ${bound} with 95 % confidence${isLong ? '' : longer}.`;
+  return `Where a case had no ${event} in ${formatDuration(minutes)}, its rate is below ${bound} with 95 % confidence${isLong ? '' : longer}.`;
 }

@@ -1,7 +1,7 @@
 /** Arranges the cases of a `stress` sweep by load and option value, and charts their false elections. */
 import type { Block } from './blocks.js';
-import { formatRate, worstFirst, type Contended } from './stress-cases.js';
-import { counted, optionWords } from './words.js';
+import { areSystems, describeCount, formatRate, worstFirst, type Contended } from './stress-cases.js';
+import { optionWords } from './words.js';
 
 type Value = string | number | boolean | null;
 
@@ -33,7 +33,9 @@ export const timeoutOption = 'electionTimeoutMs';
  */
 export function gridOf(cases: readonly Contended[]): Grid | null {
   const options = Object.keys(cases[0]?.of.cell.varied ?? {}).filter((name) => name !== 'contention');
-  const option = options.includes(timeoutOption) ? timeoutOption : options[0];
+  const option = options.includes(timeoutOption)
+    ? timeoutOption
+    : (options.find((name) => name !== 'system') ?? options[0]);
   if (option === undefined) return null;
   const values = [...new Set(cases.map((each) => valueOf(each, option)))].toSorted(numbersFirst);
   // An option that follows from the column, such as a heartbeat for each timeout, needs no rows of its own.
@@ -80,13 +82,14 @@ export function textOf(value: Value): string {
   return typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value ?? 'none');
 }
 
-/** Names an option with its value, such as `nodes 3`. */
+/** Names an option with its value, such as `nodes 3`. The name of a system stands alone. */
 export function describeValue(option: string, value: Value): string {
-  return `${optionWords(option).words} ${textOf(value)}`;
+  return option === 'system' ? textOf(value) : `${optionWords(option).words} ${textOf(value)}`;
 }
 
 export function gridChart({ option, values, rows }: Grid): Block {
   const verdicts = new Set(rows.flatMap(({ cases }) => cases.map((each) => each?.verdict ?? 'unmeasured')));
+  const isOutside = areSystems(rows.flatMap(({ cases }) => cases.filter((each) => each !== undefined)));
   const notes = [
     'A rate of 0 does not show that clients were served; the table does.',
     ...(verdicts.has('ineffective') ? ['0*: none, but the load did not take effect.'] : []),
@@ -94,7 +97,7 @@ export function gridChart({ option, values, rows }: Grid): Block {
   ];
   return {
     type: 'grid',
-    title: 'False elections per minute',
+    title: `${isOutside ? 'Interruptions' : 'False elections'} per minute`,
     note: notes.join(' '),
     x: `${optionWords(option).words}${option.endsWith('Ms') ? ' in ms' : ''}`,
     y: 'Contention',
@@ -107,9 +110,14 @@ function tileOf(
   each: Contended | undefined,
 ): Extract<Block, { type: 'grid' }>['rows'][number]['tiles'][number] {
   if (each === undefined) return { value: null, text: '–', about: 'not measured' };
-  const { name, verdict, minutes, suspicions, of } = each;
-  const { falseElections } = of.summary;
-  if (verdict === 'unmeasured') return { value: null, text: '–', about: `${name}: a run is missing` };
+  const { name, verdict, minutes, suspicions, of, falseElections, counting, stoppedServing } = each;
+  if (stoppedServing !== null) return { value: null, text: 'stopped', about: `${name}: ${stoppedServing}` };
+  if (verdict === 'unmeasured')
+    return {
+      value: null,
+      text: '–',
+      about: `${name}: a run${counting === 'unknown' ? ' or its count' : ''} is missing`,
+    };
   if (verdict === 'ineffective')
     return { value: null, text: '0*', about: `${name}: the load did not take effect` };
   if (verdict === 'broke' && falseElections === 0)
@@ -117,6 +125,11 @@ function tileOf(
       ? { value: null, text: 'no leader', about: `${name}: no leader was elected after a fault` }
       : { value: null, text: 'unsafe', about: `${name}: two leaders in one term` };
   const value = falseElections === 0 ? 0 : falseElections / minutes;
-  const about = `${name}: ${counted(falseElections, 'false election')} in ${formatRate(60 * minutes)} s`;
-  return { value, text: formatRate(value), about, election: suspicions.toSorted(worstFirst)[0] };
+  const about = `${name}: ${describeCount([each])} in ${formatRate(60 * minutes)} s`;
+  return {
+    value,
+    text: `${counting === 'exact' ? '' : '≥'}${formatRate(value)}`,
+    about,
+    election: suspicions.toSorted(worstFirst)[0],
+  };
 }

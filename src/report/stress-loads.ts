@@ -7,7 +7,7 @@ import { loadsOf } from '../lab/result/loads.js';
 import type { Run, RunLoad } from '../lab/result/run.js';
 import { listed } from '../text/format.js';
 import { say, type Block } from './blocks.js';
-import { contentionsOf, withoutControls, type Contended } from './stress-cases.js';
+import { areSystems, contentionsOf, withoutControls, type Contended } from './stress-cases.js';
 import { percent } from './words.js';
 
 /** Why a case cannot confirm an election timeout, however quiet it was. */
@@ -69,14 +69,15 @@ export function perNodeForms(cases: readonly Contended[]): string {
 /** Says that a shared pause proves nothing about the timeout, and names the load that does. */
 export function sharedPauseNotes(cases: readonly Contended[]): Block[] {
   const paused = cases.filter(pausedAll);
-  const reason = 'does not test the election timeout, because a paused follower does not count that time';
+  const reason = `does not test the election timeout, because a paused follower ${areSystems(cases) ? 'may' : 'does'} not count that time`;
   const hasSelector = paused.some(({ loads }) =>
     loads.flat().some(({ pauses, selector }) => pauses === 'together' && selector !== null),
   );
   const byLoad =
     `Pausing all nodes together (${listed(contentionsOf(paused))}) ${reason}. ` +
     (hasSelector ? 'The pauses of the selected nodes overlap. ' : '') +
-    `To pause single nodes, use \`--contention ${perNodeForms(paused)}\`. \`advise\` assumes that case, and recommends a timeout longer than the pause.`;
+    `To pause single nodes, use \`--contention ${perNodeForms(paused)}\`.` +
+    (areSystems(cases) ? '' : ' `advise` assumes that case, and recommends a timeout longer than the pause.');
   const byQuota =
     `The CPU quota around this command paused all nodes together. That ${reason}. ` +
     'Raise the quota until it no longer throttles the run, and pause single nodes instead, as with `--contention stop:90/100@current-leader`.';
@@ -131,6 +132,7 @@ export function followersOnlyNote(cases: readonly Contended[]): Block[] {
 
 /** Suggests `slowLeaderHandover` if a loaded leader kept its role while writes were slow, and no case has the rule. */
 export function slowLeaderNote(cases: readonly Contended[]): Block[] {
+  if (areSystems(cases)) return [];
   if (cases.some(({ of }) => of.cell.cluster.rules.slowLeaderHandover === true)) return [];
   const controls = cases.filter(({ contention }) => contention === 'none').flatMap(({ runs }) => runs);
   // The fastest control is the one that the machine disturbed least.

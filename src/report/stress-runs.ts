@@ -2,8 +2,8 @@
 import type { Run } from '../lab/result/run.js';
 import { inMs } from '../text/format.js';
 import { say, type Block } from './blocks.js';
-import { isTested, type Contended } from './stress-cases.js';
-import { counted } from './words.js';
+import { describeCount, isTested, type Contended } from './stress-cases.js';
+import { formatPercent } from './stress-table.js';
 
 /** A chart adds about 50 kB to the page. Beyond this number, only the worst cases get one. */
 const maxCharts = 50;
@@ -31,12 +31,12 @@ export function runBlocks(cells: readonly Contended[]): {
     worst: worstChart,
     others: cells.map((each) => ({
       type: 'fold',
-      label: `${each.name}: ${counted(each.of.summary.falseElections, 'false election')}${isTested(each) ? '' : ', not fully tested'}`,
+      label: `${each.name}: ${describeCount([each])}${each.stoppedServing === null ? '' : ', stopped serving'}${isTested(each) ? '' : ', not fully tested'}`,
       blocks: [
         ...(each === worst && worstChart.length > 0
           ? [say('The chart of this case is shown above.', 'quiet')]
           : (charts.get(each) ?? [])),
-        effectsTable(each),
+        ...(each.system === null ? [effectsTable(each)] : systemTables(each)),
       ],
     })),
   };
@@ -44,13 +44,20 @@ export function runBlocks(cells: readonly Contended[]): {
 
 type RunOfCase = readonly [Contended, Run];
 
-/** Orders runs from the worst: by false elections, then those with a load, then by the longest heartbeat gap. */
+/**
+ * Orders runs from the worst: those that stopped serving, then by false elections, then those with a load, then by the
+ * longest heartbeat gap or, for an external system, the write p99.
+ */
 function compare(a: RunOfCase, b: RunOfCase): number {
-  const [first, second] = [a, b].map(([{ suspicions, contention }, { run, heartbeatGaps }]) => [
-    suspicions.filter((election) => election.run === run && election.outcome !== 'saved').length,
-    Number(contention !== 'none'),
-    heartbeatGaps?.max ?? 0,
-  ]);
+  const [first, second] = [a, b].map(
+    ([{ suspicions, contention }, { run, heartbeatGaps, system, clients }]) => [
+      Number(typeof system?.stoppedServing === 'string'),
+      system?.interruptions?.count ??
+        suspicions.filter((election) => election.run === run && election.outcome !== 'saved').length,
+      Number(contention !== 'none'),
+      (system === undefined ? heartbeatGaps?.max : clients?.latency?.p99Ms) ?? 0,
+    ],
+  );
   return second?.map((value, at) => value - (first?.[at] ?? 0)).find((difference) => difference !== 0) ?? 0;
 }
 
@@ -65,7 +72,8 @@ function chartOf({ name, of, runs }: Contended, { run, series, timeouts, duratio
       note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The table also counts writes that failed or ended after the run.${elections.length === 0 ? '' : ' Select a triangle for the details of its election.'}`,
       x: 's into the run',
       series,
-      timeouts,
+      // The timers of an external system cannot be seen.
+      timeouts: of.cell.system === undefined ? timeouts : [],
       elections,
     },
   ];
@@ -82,4 +90,32 @@ function effectsTable({ runs }: Contended): Block {
       evidence,
     ]),
   };
+}
+
+/** Tabulates the start and the load of each run of an external system, and what each member used. */
+function systemTables({ runs }: Contended): Block[] {
+  return [
+    {
+      type: 'table',
+      head: ['Run', 'time to start', 'measured effect'],
+      rows: runs.map(({ run, system, evidence }) => [
+        String(run),
+        typeof system?.startMs === 'number' ? inMs(system.startMs) : '–',
+        evidence,
+      ]),
+    },
+    {
+      type: 'table',
+      head: ['Run', 'member', 'CPU, %', 'throttled time, %'],
+      rows: runs.flatMap(({ run, system, durationMs }) =>
+        (system?.members ?? []).map(({ id, cpuMs, throttledMs }) => [
+          String(run),
+          id,
+          ...[cpuMs, throttledMs].map((ms) =>
+            ms === null || durationMs === 0 ? '–' : formatPercent((100 * ms) / durationMs),
+          ),
+        ]),
+      ),
+    },
+  ];
 }

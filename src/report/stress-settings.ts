@@ -1,8 +1,14 @@
 /** Groups the cases of a `stress` sweep by the setting of the nodes, and finds what speaks against each setting. */
-import { closestCall, falseElectionsOf, isTested, type Contended } from './stress-cases.js';
+import {
+  closestCall,
+  describeCount,
+  eventOf,
+  falseElectionsOf,
+  isTested,
+  type Contended,
+} from './stress-cases.js';
 import { serviceOf, type Service } from './stress-clients.js';
 import { describeValue, timeoutOption, type Grid } from './stress-grid.js';
-import { counted } from './words.js';
 
 /** One combination of the swept cluster options. */
 export interface Setting {
@@ -50,12 +56,17 @@ export function settingsOf(
   );
 }
 
+/** Treats the cases of one external system as a setting, so that it can be ranked against other systems. */
+export function systemSetting(name: string, cases: readonly Contended[]): Setting {
+  const isComplete = cases.length > 0 && cases.every(isTested);
+  return { name, variant: '', timeoutMs: null, cases, others: [], isComplete, service: serviceOf(cases) };
+}
+
 /** Says why a setting is not stable, as a predicate, or returns null. */
 export function instabilityOf(setting: Setting): string | null {
   const count = falseElectionsOf(setting.cases);
   return (
-    failureOf(setting) ??
-    (count > 0 ? `still had ${counted(count, 'false election')}` : missingMarginOf(setting))
+    failureOf(setting) ?? (count > 0 ? `still had ${describeCount(setting.cases)}` : missingMarginOf(setting))
   );
 }
 
@@ -64,6 +75,7 @@ export function failureOf({ cases, others, isComplete }: Setting): string | null
   const all = [...cases, ...others];
   if (all.some(({ runs }) => runs.some(({ violations }) => violations > 0)))
     return 'had two leaders in one term';
+  if (all.some(({ stoppedServing }) => stoppedServing !== null)) return 'stopped serving';
   if (all.some(({ of }) => of.summary.unelected > 0)) return 'elected no leader after a fault';
   return isComplete ? null : 'was not fully tested';
 }
@@ -71,7 +83,7 @@ export function failureOf({ cases, others, isComplete }: Setting): string | null
 /** Says why a longer run would have false elections that the count under the loads does not show, or returns null. */
 export function missingMarginOf({ cases, others }: Setting): string | null {
   const broken = others.find((each) => falseElectionsOf([each]) > 0);
-  if (broken !== undefined) return `had false elections ${placeOf(broken)}`;
+  if (broken !== undefined) return `had ${eventOf(others)}s ${placeOf(broken)}`;
   const where = (each: Contended): string => (cases.includes(each) ? '' : ` ${placeOf(each)}`);
   const quiet = [...cases, ...others].filter(({ verdict }) => verdict !== 'broke');
   const call = closestCall(quiet);

@@ -1,7 +1,15 @@
 /** The table of the `stress` report, with one row for each case. */
+import { cpuPercentOf, failedWritesOf, throttledPercentOf } from '../lab/analysis/system-figures.js';
 import type { Run } from '../lab/result/run.js';
 import type { Block } from './blocks.js';
-import { hiddenGapMs, isTested, type Contended } from './stress-cases.js';
+import {
+  areSystems,
+  formatCount,
+  formatRate,
+  hiddenGapMs,
+  isTested,
+  type Contended,
+} from './stress-cases.js';
 import {
   formatShare,
   longestWait,
@@ -35,30 +43,31 @@ function sumOf({ runs }: Contended, part: (run: Run) => number): string {
   return digits(runs.reduce((all, run) => all + part(run), 0));
 }
 
-const columns: readonly Column[] = [
+const writeP50: Column = { head: 'write p50, ms', note: '', of: (each) => writeLatency(each, 'p50') };
+const writeP99: Column = {
+  head: 'write p99, ms',
+  note: 'Write: the latency from when a write was due, in the worst run; a failed write counts as its deadline or more.',
+  of: (each) => writeLatency(each, 'p99'),
+};
+const writeMax: Column = { head: 'write max, ms', note: '', of: (each) => writeLatency(each, 'max') };
+const clientWait: Column = {
+  head: 'max client wait, ms',
+  note: 'Wait: writes were due and none was acknowledged.',
+  of: formatWait,
+  isDetail: ({ hasLatency }) => hasLatency,
+};
+
+const clusterColumns: readonly Column[] = [
   {
     head: 'false elections',
     note: 'False election: an election with no fault injected.',
     of: (each) => (isTested(each) ? digits(each.of.summary.falseElections) : '–'),
     isKept: true,
   },
-  {
-    head: 'write p50, ms',
-    note: '',
-    of: (each) => writeLatency(each, 'p50'),
-  },
-  {
-    head: 'write p99, ms',
-    note: 'Write: the latency from when a write was due, in the worst run; a failed write counts as its deadline or more.',
-    of: (each) => writeLatency(each, 'p99'),
-  },
-  { head: 'write max, ms', note: '', of: (each) => writeLatency(each, 'max') },
-  {
-    head: 'max client wait, ms',
-    note: 'Wait: writes were due and none was acknowledged.',
-    of: formatWait,
-    isDetail: ({ hasLatency }) => hasLatency,
-  },
+  writeP50,
+  writeP99,
+  writeMax,
+  clientWait,
   {
     head: 'acked',
     note: 'Acked: the writes that were acknowledged.',
@@ -95,6 +104,37 @@ const columns: readonly Column[] = [
   },
 ];
 
+const systemColumns: readonly Column[] = [
+  {
+    head: 'interruptions',
+    note: 'Interruption: leadership was lost with no fault injected.',
+    of: (each) => (isTested(each) ? formatCount([each]) : '–'),
+    isKept: true,
+  },
+  writeP50,
+  writeP99,
+  { ...writeMax, isDetail: () => true },
+  clientWait,
+  { head: 'failed writes', note: '', of: ({ runs }) => digits(failedWritesOf(runs)), isKept: true },
+  {
+    head: 'CPU, %',
+    note: 'CPU: all members together, in % of one CPU.',
+    of: ({ runs }) => formatPercent(cpuPercentOf(runs)),
+    isKept: true,
+  },
+  {
+    head: 'throttled time, %',
+    note: 'Throttled: the worst member had used up its own quota.',
+    of: ({ runs }) => formatPercent(throttledPercentOf(runs)),
+  },
+];
+
+/** Formats a percentage without its unit. An unknown one gives an empty string. */
+export function formatPercent(value: number | null): string {
+  if (value === null) return '';
+  return value > 0 && value < 0.1 ? '<0.1' : formatRate(value);
+}
+
 /** Tabulates the figures of each case: the main ones, and the others in a fold of the page. */
 export function figureTables(
   cells: readonly Contended[],
@@ -102,7 +142,7 @@ export function figureTables(
 ): { readonly main: Block[]; readonly details: Block[] } {
   if (cells.length === 0) return { main: [], details: [] };
   const hasFaults = cells.some(({ of }) => of.cell.fault !== null);
-  const shown = columns.filter(
+  const shown = (areSystems(cells) ? systemColumns : clusterColumns).filter(
     ({ of, isKept }) => isKept ?? cells.some((each) => !['', '0'].includes(of(each))),
   );
   const contents: Contents = {
@@ -113,15 +153,17 @@ export function figureTables(
   };
   const further = shown.filter(({ isDetail }) => isDetail?.(contents));
   const main = shown.filter((column) => !further.includes(column));
-  const notes = [
-    ...(cells.every(isTested) ? [] : ['–: none, but the case was not fully tested.']),
-    ...hiddenGapNote(cells),
-    ...(hasFaults
-      ? [
-          'The injected faults count in the client figures and the time without a leader, but not in the gaps.',
-        ]
-      : []),
-  ];
+  const notes = areSystems(cells)
+    ? systemNotes(cells, main, hasFaults)
+    : [
+        ...(cells.every(isTested) ? [] : ['–: none, but the case was not fully tested.']),
+        ...hiddenGapNote(cells),
+        ...(hasFaults
+          ? [
+              'The injected faults count in the client figures and the time without a leader, but not in the gaps.',
+            ]
+          : []),
+      ];
   return {
     main: [tableOf(cells, grid, main, notes)],
     details:
@@ -131,13 +173,25 @@ export function figureTables(
   };
 }
 
+function systemNotes(cells: readonly Contended[], shown: readonly Column[], hasFaults: boolean): string[] {
+  const texts = cells.flatMap((each) => shown.map(({ of }) => of(each)));
+  return [
+    ...(texts.some((text) => text.startsWith('≥'))
+      ? ['≥: a lower bound, because polling can miss an interruption.']
+      : []),
+    ...(texts.some((text) => ['', '–'].includes(text)) ? ['–: not measured, or not fully tested.'] : []),
+    ...(hasFaults ? ['The injected faults count in the figures of the writes.'] : []),
+  ];
+}
+
 function tableOf(
   cells: readonly Contended[],
   grid: Grid | null,
   shown: readonly Column[],
   notes: readonly string[],
 ): Block {
-  const figuresOf = (each: Contended): string[] => shown.map(({ of }) => of(each));
+  const unknown = areSystems(cells) ? '–' : '';
+  const figuresOf = (each: Contended): string[] => shown.map(({ of }) => of(each) || unknown);
   const swept = grid === null ? [] : [headOf(grid.option)];
   return {
     type: 'table',

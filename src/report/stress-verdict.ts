@@ -6,15 +6,26 @@ import { say, type Block } from './blocks.js';
 import {
   closestCall,
   contentionsOf,
+  describeCount,
+  eventOf,
   falseElectionsOf,
+  formatCount,
+  isExact,
   isTested,
   withoutControls,
   type Contended,
 } from './stress-cases.js';
 import { describeService, formatShare, formatDelay, servesBetter, serviceOf } from './stress-clients.js';
-import { timeoutOption, type Grid } from './stress-grid.js';
+import { gridOf, timeoutOption, type Grid } from './stress-grid.js';
 import { describeLimitation, hadSharedPause, limitationOf } from './stress-loads.js';
-import { failureOf, instabilityOf, missingMarginOf, settingsOf, type Setting } from './stress-settings.js';
+import {
+  failureOf,
+  instabilityOf,
+  missingMarginOf,
+  settingsOf,
+  systemSetting,
+  type Setting,
+} from './stress-settings.js';
 import { counted } from './words.js';
 
 interface Verdict {
@@ -24,6 +35,8 @@ interface Verdict {
   readonly held?: readonly Contended[];
   /** Sentences that explain the choice. */
   readonly notes?: readonly string[];
+  /** The shortest stable timeout of a sweep, if there is one. */
+  readonly stableMs?: number | null | undefined;
 }
 
 /** A smaller share of acknowledged writes is an outage, however short each wait was. */
@@ -34,11 +47,10 @@ const minShare = 0.9;
  * @param isComplete Whether a case that is absent was never planned. Otherwise it counts as not measured.
  */
 export function verdictBlocks(cases: readonly Contended[], grid: Grid | null, isComplete: boolean): Block[] {
-  const {
-    wordings,
-    held = [],
-    notes = [],
-  } = (grid && sweepVerdict(cases, grid, isComplete)) ?? countVerdict(cases);
+  const systems = [...new Set(cases.flatMap(({ system }) => system ?? []))];
+  if (systems.length > 1 && cases.some(({ runs }) => runs.length > 0))
+    return systemBlocks(systems, cases, grid?.option === timeoutOption, isComplete);
+  const { wordings, held = [], notes = [] } = verdictOf(cases, grid, isComplete);
   const call = closestCall(held);
   const sentences = [
     ...notes,
@@ -48,6 +60,75 @@ export function verdictBlocks(cases: readonly Contended[], grid: Grid | null, is
     say(inTwoLines(...wordings), 'answer'),
     ...(sentences.length === 0 ? [] : [say(sentences.join(' '))]),
   ];
+}
+
+function verdictOf(cases: readonly Contended[], grid: Grid | null, isComplete: boolean): Verdict {
+  return (grid && sweepVerdict(cases, grid, isComplete)) ?? countVerdict(cases);
+}
+
+/** Returns a headline that compares several systems, and then the verdict of each. */
+function systemBlocks(
+  systems: readonly string[],
+  all: readonly Contended[],
+  sweepsTimeout: boolean,
+  isComplete: boolean,
+): Block[] {
+  const verdicts = systems.map((name) => {
+    const own = all.filter(({ system }) => system === name);
+    return { name, ...verdictOf(own, gridOf(own), isComplete) };
+  });
+  const timeouts = verdicts.map(
+    ({ name, stableMs }) => `${stableMs ? `${stableMs} ms` : 'none confirmed'} for ${name}`,
+  );
+  const wordings = sweepsTimeout
+    ? [
+        `Shortest stable timeout: ${timeouts.join(', ')}.`,
+        `A timeout is confirmed for ${verdicts.filter(({ stableMs }) => stableMs).length} of ${systems.length} systems.`,
+      ]
+    : (stoppedVerdict(all) ?? rankSystems(systems, all)).wordings;
+  return [
+    say(inTwoLines(...wordings), 'answer'),
+    ...verdicts.map((each) => say([`${each.name}:`, each.wordings[0], ...(each.notes ?? [])].join(' '))),
+  ];
+}
+
+/** Ranks the systems by what their clients got under the loads that all of them completed. */
+function rankSystems(systems: readonly string[], all: readonly Contended[]): Verdict {
+  const under = (name: string, loads: readonly string[]): Setting =>
+    systemSetting(
+      name,
+      all.filter(({ system, contention }) => system === name && loads.includes(contention)),
+    );
+  const loads = contentionsOf(withoutControls(all)).filter((load) =>
+    systems.every((name) => under(name, [load]).isComplete),
+  );
+  if (loads.length === 0) return { wordings: ['Inconclusive: no load was fully tested on every system.'] };
+  const settings = systems.map((name) => under(name, loads));
+  const places =
+    loads[0] === 'none'
+      ? [' without contention']
+      : [` under ${listed(loads)}`, ` under ${counted(loads.length, 'load')}`];
+  return (
+    clientVerdict(settings, settings, places) ?? {
+      wordings: places.map((place) => `These runs show no clear winner for clients${place}.`),
+    }
+  );
+}
+
+/** Returns null if every system kept serving. */
+function stoppedVerdict(cases: readonly Contended[]): Verdict | null {
+  const stopped = cases.filter(({ stoppedServing }) => stoppedServing !== null);
+  if (stopped.length === 0) return null;
+  const names = listed([...new Set(stopped.flatMap(({ system }) => system ?? []))]);
+  const [load, ...others] = contentionsOf(stopped);
+  const number = `in ${stopped.length} of ${counted(cases.length, 'case')}`;
+  const place = load === 'none' ? 'without contention' : `under ${load}`;
+  return {
+    wordings: [
+      `${names} stopped serving ${others.length === 0 ? place : number}.`,
+      `A system stopped serving ${number}.`,
+    ],
+  };
 }
 
 /** Returns null if the sweep varies no setting of the nodes, or tested no load. */
@@ -76,18 +157,17 @@ function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: boolean
   const choice = stable[0] ?? fixed.at(-1);
   if (choice === undefined)
     return clientVerdict(settings, settings, places) ?? { ...countVerdict(all), notes: tieNote(settings) };
-  return (
-    clientVerdict(settings, [choice], places) ?? {
-      wordings: timeoutWordings(choice, places),
-      notes:
-        stable.length === 0
-          ? []
-          : [
-              ...marginNotes(choice, fixed.slice(0, fixed.indexOf(choice))),
-              ...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)),
-            ],
-    }
-  );
+  const verdict = clientVerdict(settings, [choice], places) ?? {
+    wordings: timeoutWordings(choice, places),
+    notes:
+      stable.length === 0
+        ? []
+        : [
+            ...marginNotes(choice, fixed.slice(0, fixed.indexOf(choice))),
+            ...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)),
+          ],
+  };
+  return { ...verdict, stableMs: stable[0]?.timeoutMs };
 }
 
 /** Says why no load could confirm a timeout. Returns null if no case was limited. */
@@ -172,7 +252,7 @@ function clientVerdict(
   const rival = best && beatenBy(best);
   if (best === undefined || rival === undefined || rival.service === null) return null;
   const figures = figuresOf(best.cases);
-  const others = `${falseElectionsOf(rival.cases)}, ${formatDelay(rival.service)}, ${formatShare(rival.service)} %`;
+  const others = `${formatCount(rival.cases)}, ${formatDelay(rival.service)}, ${formatShare(rival.service)} %`;
   return {
     wordings: [
       ...places.map(
@@ -189,6 +269,8 @@ function clientVerdict(
 /** Sums up cases between which there is nothing to choose. */
 function countVerdict(cases: readonly Contended[]): Verdict {
   if (cases.every(({ runs }) => runs.length === 0)) return { wordings: ['Nothing was measured.'] };
+  const stopped = stoppedVerdict(cases);
+  if (stopped !== null) return stopped;
   const untested = cases.filter((each) => !isTested(each));
   const number = counted(untested.length, 'case');
   const caveats = [namesOf(untested, number), number].map((names) =>
@@ -204,7 +286,7 @@ function countVerdict(cases: readonly Contended[]): Verdict {
       worst.contention === 'none'
         ? `without contention${worst.name === 'none' ? '' : ` (${worst.name})`}`
         : `under ${worst.name}`;
-    const total = counted(all, 'false election');
+    const total = describeCount(cases).replace(/^at/u, 'At');
     const clients = clientsOf(cases, withoutControls(cases).length > 1 ? 'all cases: ' : '');
     return {
       wordings: word(
@@ -213,12 +295,13 @@ function countVerdict(cases: readonly Contended[]): Verdict {
       ),
     };
   }
+  const none = `No ${eventOf(cases)}s${isExact(cases) ? '' : ' seen'}`;
   const quiet = cases.filter((each) => each.contention !== 'none' && isTested(each));
   if (quiet.length === 0)
     return untested.length > 0
       ? { wordings: word('Inconclusive') }
       : {
-          wordings: word(`No false elections without contention${reservationOf(cases)}${clientsOf(cases)}`),
+          wordings: word(`${none} without contention${reservationOf(cases)}${clientsOf(cases)}`),
           held: cases,
         };
   const loads = contentionsOf(quiet);
@@ -229,7 +312,7 @@ function countVerdict(cases: readonly Contended[]): Verdict {
   const names = namesOf(quiet, '');
   const rest = `${reservationOf(quiet)}${clientsOf(quiet)}`;
   const places = [...(names === '' ? [] : [` under ${names}`]), ` ${summary}`, ''];
-  return { wordings: word(...places.map((place) => `No false elections${place}${rest}`)), held: quiet };
+  return { wordings: word(...places.map((place) => `${none}${place}${rest}`)), held: quiet };
 }
 
 /** Qualifies the claim that these cases had no false election. */
@@ -240,7 +323,7 @@ function reservationOf(quiet: readonly Contended[]): string {
 
 function figuresOf(cases: readonly Contended[]): string {
   const service = serviceOf(cases);
-  return `${counted(falseElectionsOf(cases), 'false election')}${service === null ? '' : `, ${describeService(service)}`}`;
+  return `${describeCount(cases)}${service === null ? '' : `, ${describeService(service)}`}`;
 }
 
 function clientsOf(cases: readonly Contended[], scope = ''): string {

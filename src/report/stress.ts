@@ -10,9 +10,12 @@ import { onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, warnings } from './setup/conditions.js';
 import { cellCurves, timesTable } from './shared.js';
 import {
-  contentionsOf,
+  areSystems,
+  describeCount,
   describeProof,
+  eventOf,
   falseElectionsOf,
+  isExact,
   judge,
   withoutControls,
   worstFirst,
@@ -55,6 +58,7 @@ export function stressReport(result: Result): Report {
         : [say(`SAFETY VIOLATION: two leaders in one term under ${listed(broken)}.`, 'bad')]),
       ...warnings(result),
       ...verdictBlocks(cells, grid, result.complete),
+      ...stoppedWarnings(measured),
       ...untestedWarnings(cells, result.complete),
       ...controlWarning(cells),
       ...main,
@@ -62,14 +66,15 @@ export function stressReport(result: Result): Report {
       ...leftLeaderNote(measured),
       ...(grid?.option === timeoutOption ? followersOnlyNote(measured) : []),
       ...slowLeaderNote(measured),
-      ...causeNote(measured, grid),
+      ...(areSystems(cells) ? [] : causeNote(measured, grid)),
       ...proofOf(cells, grid),
       ...(grid === null ? [...worst, ...causes] : onPage(gridChart(grid), ...worst, ...causes)),
       ...(faulted.length > 0 ? [say(describeFault(faulted))] : []),
       ...timesTable(
         'Election latency after a fault, ms',
-        measured.flatMap(({ name, of }) => [
+        measured.flatMap(({ name, of, system }) => [
           [name, of.summary.electedMs],
+          [`${name}, until a write`, system === null ? null : of.summary.outageMs],
           [`${name}, recovery period`, of.summary.recoveredMs],
         ]),
       ),
@@ -82,11 +87,19 @@ export function stressReport(result: Result): Report {
   };
 }
 
+/** Says why each system stopped serving. */
+function stoppedWarnings(cells: readonly Contended[]): Block[] {
+  return cells.flatMap(({ name, stoppedServing }) =>
+    stoppedServing === null ? [] : say(`Stopped serving (${name}): ${stoppedServing}.`, 'bad'),
+  );
+}
+
 /** The verdict of a sweep covers only the loads, so an unstable control must be named. */
 function controlWarning(cells: readonly Contended[]): Block[] {
   const judged = withoutControls(cells);
-  const count = falseElectionsOf(cells.filter((each) => !judged.includes(each)));
-  const text = `The control without contention had ${counted(count, 'false election')}, so the load alone does not explain these figures.`;
+  const controls = cells.filter((each) => !judged.includes(each));
+  const count = falseElectionsOf(controls);
+  const text = `The control without contention had ${describeCount(controls)}, so the load alone does not explain these figures.`;
   return count === 0 ? [] : [say(text, 'warning')];
 }
 
@@ -116,12 +129,13 @@ function proofOf(cells: readonly Contended[], grid: Grid | null): Block[] {
   const quiet = withoutControls(cells).filter(
     (each) => each.verdict === 'held' && !hadSharedPause(each) && limitationOf(each) !== 'leftLeader',
   );
-  if (quiet.length === 0) return [];
+  // Polling bounds no rate from above.
+  if (quiet.length === 0 || !isExact(quiet)) return [];
   const advise =
-    grid?.option === timeoutOption
+    grid?.option === timeoutOption && !areSystems(cells)
       ? ' `advise` allows for rarer stalls, so it may recommend a longer timeout.'
       : '';
-  return [say(`${describeProof(Math.min(...quiet.map(({ minutes }) => minutes)))}${advise}`)];
+  return [say(`${describeProof(Math.min(...quiet.map(({ minutes }) => minutes)), eventOf(cells))}${advise}`)];
 }
 
 /** If the only load of these cases is a quota, names the CPU load that uses it up. */
@@ -149,46 +163,52 @@ function shortRunRemedy(cases: readonly Contended[]): string {
  * that the cluster withstood. The cases of one contention share their warnings.
  */
 function untestedWarnings(cells: readonly Contended[], isComplete: boolean): Block[] {
-  return contentionsOf(cells).flatMap((contention) => {
-    const own = cells.filter((each) => each.contention === contention);
-    const runs = own.flatMap(({ of }) => of.runs);
-    const name = own.length === 1 ? own[0]?.name : contention;
-    const warn = (what: string, reasons: readonly string[], remedy = ''): Block[] =>
-      reasons.length === 0
-        ? []
-        : [
-            say(
-              `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.${remedy}`,
-              'warning',
-            ),
-          ];
-    const missing = runs.flatMap((run) => run.missing?.reason ?? []);
-    const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
-    const idle = runs.filter((run) => contention !== 'none' && run.missing === null && !run.exerted);
-    const cutShort = own.flatMap(({ of }) =>
-      of.runs.filter(
-        (run) => !isComplete && idle.includes(run) && run.durationMs < (of.cell.durationMs ?? 0),
-      ),
-    );
-    return [
-      ...[...new Set(missing)].slice(0, maxExplained).flatMap((reason) =>
-        warn(
-          'nothing was measured',
-          missing.filter((each) => each === reason),
-        ).map((block) => (isSkipped ? { ...block, reminder: `${name} was skipped.` } : block)),
-      ),
-      ...warn(
-        own.some(({ loads }) => loads.some(({ length }) => length > 1))
-          ? 'at least one part of the contention did not take effect'
-          : 'the contention stayed below its target level',
-        idle.filter((run) => !cutShort.includes(run)).map(({ evidence }) => evidence),
-        unusedQuotaRemedy(own) + shortRunRemedy(own),
-      ),
-      ...(cutShort.length === 0
-        ? []
-        : [say(`${name}: a run was interrupted before the contention showed its effect.`, 'warning')]),
-    ];
-  });
+  const hasSystems = new Set(cells.map(({ system }) => system)).size > 1;
+  // A load can take effect on one system and not on another, but it is skipped for all.
+  const groupOf = ({ contention, system, runs }: Contended): string =>
+    hasSystems && runs.length > 0 ? `${contention}, ${system}` : contention;
+  return [...new Map(cells.map((each) => [groupOf(each), each.contention]))].flatMap(
+    ([group, contention]) => {
+      const own = cells.filter((each) => groupOf(each) === group);
+      const runs = own.flatMap(({ of }) => of.runs);
+      const name = own.length === 1 ? own[0]?.name : group;
+      const warn = (what: string, reasons: readonly string[], remedy = ''): Block[] =>
+        reasons.length === 0
+          ? []
+          : [
+              say(
+                `${name}: ${what} in ${reasons.length} of ${counted(runs.length, 'run')}: ${reasons[0]}.${remedy}`,
+                'warning',
+              ),
+            ];
+      const missing = runs.flatMap((run) => run.missing?.reason ?? []);
+      const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
+      const idle = runs.filter((run) => contention !== 'none' && run.missing === null && !run.exerted);
+      const cutShort = own.flatMap(({ of }) =>
+        of.runs.filter(
+          (run) => !isComplete && idle.includes(run) && run.durationMs < (of.cell.durationMs ?? 0),
+        ),
+      );
+      return [
+        ...[...new Set(missing)].slice(0, maxExplained).flatMap((reason) =>
+          warn(
+            'nothing was measured',
+            missing.filter((each) => each === reason),
+          ).map((block) => (isSkipped ? { ...block, reminder: `${name} was skipped.` } : block)),
+        ),
+        ...warn(
+          own.some(({ loads }) => loads.some(({ length }) => length > 1))
+            ? 'at least one part of the contention did not take effect'
+            : 'the contention stayed below its target level',
+          idle.filter((run) => !cutShort.includes(run)).map(({ evidence }) => evidence),
+          unusedQuotaRemedy(own) + shortRunRemedy(own),
+        ),
+        ...(cutShort.length === 0
+          ? []
+          : [say(`${name}: a run was interrupted before the contention showed its effect.`, 'warning')]),
+      ];
+    },
+  );
 }
 
 /** Counts the causes of the false elections, unless they are so few that `worstTable` explains them all. */

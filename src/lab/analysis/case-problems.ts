@@ -3,6 +3,7 @@ import type { Cell } from '../result/cell.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
 import { couldNotTell, testsContention } from '../result/loads.js';
+import { interruptionsOf, whyStoppedServing } from './system-figures.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -59,7 +60,22 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
   const idle = sides.filter(([, turns]) => turns.every(hadNoEffect));
   return idle.length === 1 && !idle[0]?.[1].every(({ runs }) => runs.every(couldNotTell))
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
-    : [];
+    : countingProblems(first, second);
+}
+
+/** Names interruptions that cannot be compared. A less complete count in the second result could hide a regression. */
+function countingProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
+  if (![...first, ...second].some(({ runs }) => runs.some(({ system }) => system !== undefined))) return [];
+  const [a, b] = [countingOf(first), countingOf(second)];
+  if (a === b && a !== 'no') return [];
+  const what = `has ${a} count of interruptions in the first result and ${b} count in the second, so they are not compared`;
+  return [problemOf((first[0] as CellResult).cell, a !== 'no' && b !== 'an exact' ? 'weak' : 'note', what)];
+}
+
+function countingOf(turns: readonly CellResult[]): 'no' | 'a polled' | 'an exact' {
+  const all = interruptionsOf(turns.flatMap(({ runs }) => runs));
+  if (all === null) return 'no';
+  return all.exact ? 'an exact' : 'a polled';
 }
 
 /** Whether a case has a contention that took effect in none of its runs. */
@@ -80,6 +96,8 @@ export function flawOf(measured: CellResult): { readonly what: string; readonly 
     const what = missing.type === 'skipped' ? 'was skipped' : 'had a run that failed';
     return { what, why: because(missing.reason) };
   }
+  const stopped = whyStoppedServing(runs);
+  if (stopped !== null) return { what: 'stopped serving', why: because(stopped) };
   const hasData = runs.length + throughput.length > 0 || elections.some(isFaultInduced);
   return hasData ? null : { what: 'was not measured', why: '' };
 }

@@ -38,6 +38,8 @@ export interface ComparedFigure extends Difference {
    * - Contention runs: `needless` (false elections), `nearMisses`, `leaderless` (ms) and `unserved` (client outage, ms)
    * are per minute. `longestWait` is the longest client wait of a run. `writeP50`, `writeP99` and `writeMax` are the
    * write latency of a run, and are compared only if both results have it.
+   * - Contention runs of an external system: `interruptions`, or `polledInterruptions` if the system does not count them,
+   * are per minute. `failedWrites`, `cpu` (all members, of one CPU) and `throttled` (the worst member) are percentages.
    */
   readonly figure: Figure;
   /** The statistic that is compared. `p99` needs 300 samples per side. */
@@ -462,6 +464,7 @@ const deciding: ReadonlySet<Figure> = new Set([
   ...writeLatencies,
   ...(['readP50', 'readP99', 'longestGap', 'refused', 'newTerms'] as const),
   ...(['needless', 'leaderless', 'unserved', 'longestWait'] as const),
+  ...(['interruptions', 'polledInterruptions', 'failedWrites'] as const),
 ]);
 
 function judge(

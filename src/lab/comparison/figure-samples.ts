@@ -1,4 +1,5 @@
 /** Defines the figures that `compare` looks at, and collects their samples from a benchmark case. No side effects. */
+import { cpuPercentOf, interruptionsOf, throttledPercentOf } from '../analysis/system-figures.js';
 import { losses } from '../faults/losses.js';
 import {
   countOrNull,
@@ -10,6 +11,7 @@ import {
   type Phases,
 } from '../result/election.js';
 import type { CellResult } from '../result/result.js';
+import type { Run } from '../result/run.js';
 import { clientShiftOf } from './client-shift.js';
 
 /** The figures of elections after a fault. */
@@ -45,7 +47,12 @@ export type Figure =
   | 'nearMisses'
   | 'leaderless'
   | 'unserved'
-  | 'longestWait';
+  | 'longestWait'
+  | 'interruptions'
+  | 'polledInterruptions'
+  | 'failedWrites'
+  | 'cpu'
+  | 'throttled';
 
 /** The samples of one figure, in the order in which they were measured. */
 export interface Samples {
@@ -203,10 +210,13 @@ function contentionSamples({ cell, runs, elections }: CellResult): Map<Figure, S
     shift: measured.reduce((sum, run) => sum + shiftOf(run) / measured.length, 0),
   });
   const unserved = of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes));
-  return new Map<Figure, Samples>([
+  const seenInside: [Figure, Samples][] = [
     ['needless', { ...needless, exposure }],
     ['nearMisses', { ...of(({ nearMisses, minutes }) => nearMisses / minutes), exposure }],
     ['leaderless', leaderless],
+  ];
+  return new Map<Figure, Samples>([
+    ...(cell.system === undefined ? seenInside : systemSamples(measured, exposure)),
     ['unserved', { ...unserved, client: client((run) => clientShiftOf(cell, run).outageMs / run.minutes) }],
     [
       'longestWait',
@@ -219,6 +229,27 @@ function contentionSamples({ cell, runs, elections }: CellResult): Map<Figure, S
     ['writeP99', of(({ clients }) => clients?.latency?.p99Ms)],
     ['writeMax', of(({ clients }) => clients?.latency?.maxMs)],
   ]);
+}
+
+/** An exact count and a polled one are different figures, so that they are never compared with each other. */
+function systemSamples(
+  runs: readonly (Run & { readonly minutes: number })[],
+  exposure: number,
+): [Figure, Samples][] {
+  const of = samplerOf(runs);
+  const all = interruptionsOf(runs);
+  const rates = of(({ system, minutes }) =>
+    all && system?.interruptions ? system.interruptions.count / minutes : undefined,
+  );
+  return [
+    [all?.exact === true ? 'interruptions' : 'polledInterruptions', { ...rates, exposure }],
+    [
+      'failedWrites',
+      of(({ clients }) => (clients?.sent ? 100 * (1 - clients.acknowledged / clients.sent) : undefined)),
+    ],
+    ['cpu', of((run) => cpuPercentOf([run]) ?? undefined)],
+    ['throttled', of((run) => throttledPercentOf([run]) ?? undefined)],
+  ];
 }
 
 function samplerOf<R>(runs: readonly R[]): (pick: (run: R) => number | undefined) => Samples {

@@ -69,6 +69,8 @@ export function drawRun(chart: RunChart, width: number): Plan {
     bottom = top + height;
     return { top, bottom };
   };
+  // An external system shows neither its heartbeats nor its timers.
+  const hasGaps = chart.timeouts.length > 0 || series.gapMs.some((ms) => ms !== null);
   const panels = [
     ...notableLoads(series).map((kind) =>
       areaPanel(
@@ -79,17 +81,9 @@ export function drawRun(chart: RunChart, width: number): Plan {
         'var(--s1)',
       ),
     ),
-    gapsPanel(chart, addBand('Longest heartbeat gap, ms', heights.gaps)),
+    ...(hasGaps ? [gapsPanel(chart, addBand('Longest heartbeat gap, ms', heights.gaps))] : []),
     ...(series.clientMs.some((ms) => ms !== null)
-      ? [
-          areaPanel(
-            series.clientMs,
-            series,
-            addBand('Client latency, ms', heights.clients),
-            roundUp(largest(series.clientMs)),
-            'var(--s4)',
-          ),
-        ]
+      ? [clientPanel(series, addBand('Client latency, ms', heights.clients), !hasGaps)]
       : []),
     leaderPanel(chart, addBand('Leader', heights.marks + heights.leader), width),
   ];
@@ -128,7 +122,9 @@ function notableLoads({ load }: RunSeries): (keyof RunSeries['load'])[] {
   // One busy step, such as the start of the load, is not worth a panel.
   const peakOf = (kind: (typeof kinds)[number]): number => load[kind].toSorted((a, b) => b - a)[2] ?? 0;
   const min = Math.min(notablePercent, Math.max(...kinds.map(peakOf)));
-  return min === 0 ? ['stalled'] : kinds.filter((kind) => peakOf(kind) >= min);
+  if (min > 0) return kinds.filter((kind) => peakOf(kind) >= min);
+  // An empty list means that the load was not observed, which a flat line would deny.
+  return kinds.filter((kind) => load[kind].length > 0).slice(0, 1);
 }
 
 function areaPanel(values: Values, series: RunSeries, band: Band, max: number, colour: string): Panel {
@@ -137,6 +133,28 @@ function areaPanel(values: Values, series: RunSeries, band: Band, max: number, c
   return {
     marks: [...axisOf(band, max), Plot.areaY(steps, { ...stepped, y1: band.bottom, y2: '1', ...style })],
   };
+}
+
+/** @param describesSteps Whether this panel has the points that describe each step, in place of the gaps. */
+function clientPanel(series: RunSeries, band: Band, describesSteps: boolean): Panel {
+  const max = roundUp(largest(series.clientMs));
+  const yOf = scaleOf(band, max);
+  return {
+    ...areaPanel(series.clientMs, series, band, max, 'var(--s4)'),
+    points: describesSteps ? stepPoints(series.clientMs, series, yOf) : [],
+  };
+}
+
+function stepPoints(
+  values: Values,
+  series: RunSeries,
+  yOf: (value: number) => number,
+): NonNullable<Plan['points']> {
+  return values.map((ms, at) => ({
+    x: secondsAt(series, at + 0.5),
+    y: yOf(ms ?? 0),
+    text: describeStep(series, at),
+  }));
 }
 
 function gapsPanel({ series, timeouts }: RunChart, band: Band): Panel {
@@ -159,11 +177,7 @@ function gapsPanel({ series, timeouts }: RunChart, band: Band): Panel {
       'limit',
       ...(timedOut.length > 0 ? (['timedOut'] as const) : []),
     ],
-    points: gapMs.map((ms, at) => ({
-      x: secondsAt(series, at + 0.5),
-      y: yOf(ms ?? 0),
-      text: describeStep(series, at),
-    })),
+    points: stepPoints(gapMs, series, yOf),
     marks: [
       ...axisOf(band, max),
       // Label the timeout on the axis, unless that would cover the label of the maximum.

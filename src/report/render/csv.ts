@@ -3,6 +3,7 @@
  * because scripts also read columns by position.
  */
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
+import { cpuPercentOf, failedWritesOf, throttledPercentOf } from '../../lab/analysis/system-figures.js';
 import { isFalseElection, isStalled, type Election } from '../../lab/result/election.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
 import type { Run } from '../../lab/result/run.js';
@@ -123,8 +124,27 @@ function contentionRows({ cell, runs, elections }: CellResult, from: number): Ro
       writeMaxMs: run.clients?.latency?.maxMs,
       writesSent: run.clients?.sent,
       writesAcknowledged: run.clients?.acknowledged,
+      ...(cell.system !== undefined && systemColumns(run)),
     };
   });
+}
+
+/** Empties the columns that cannot be seen from outside, and adds those of an external system. */
+function systemColumns(run: Run): Row {
+  const { system } = run;
+  return {
+    falseElections: null,
+    falseElectionsPerMinute: null,
+    saved: null,
+    longestStallMs: null,
+    writesFailed: failedWritesOf([run]),
+    interruptions: system?.interruptions?.count,
+    interruptionsExact: system?.interruptions?.exact,
+    cpuPercent: cpuPercentOf([run]),
+    throttledPercent: throttledPercentOf([run]),
+    startMs: system?.startMs,
+    stoppedServing: system?.stoppedServing,
+  };
 }
 
 function figuresOf(run: Run, elections: readonly Election[]): Row {

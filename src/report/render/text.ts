@@ -112,7 +112,7 @@ function fittingColumns(rows: readonly (readonly string[])[], columns: number): 
 
 /** Whether a column is numeric and should be right-aligned. */
 export function holdsFigures(rows: readonly (readonly string[])[], column: number): boolean {
-  return rows.every((row) => /^(?:–|∞|[-+−<]?\d[\d.,]*(?: %| \(.*\)|\*)?)?$/u.test(row[column] ?? ''));
+  return rows.every((row) => /^(?:–|∞|[-+−<≥]?\d[\d.,]*(?: %| \(.*\)|\*)?)?$/u.test(row[column] ?? ''));
 }
 
 /** Lays out a table and returns the lines of each row. If the table is too wide, the widest columns wrap. */

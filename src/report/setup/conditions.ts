@@ -256,8 +256,16 @@ function settingOf(cells: readonly CellResult[], machine: Machine): string {
 function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
   const { cluster, engine, writes, clients, linkDelay, storeDelay, system } = cell;
   const logs = describeLogs(cell, fileSystem);
+  const writers =
+    clients === null ? [] : [`${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`];
   if (system !== undefined)
-    return [counted(cluster.voters.length, 'member'), 'one process each', logs, `seed ${cluster.seed}`];
+    return [
+      counted(cluster.voters.length, 'member'),
+      'one process each',
+      ...(cell.contention === null ? [] : writers),
+      logs,
+      `seed ${cluster.seed}`,
+    ];
   const { voters, learners, rules, adaptiveTimeout } = cluster;
   return [
     counted(voters.length, 'node'),
@@ -278,9 +286,7 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
           ...(writes.perSecond === undefined ? [] : [`${counted(writes.perSecond, 'request')} per second`]),
           `values of ${counted(writes.valueBytes, 'byte')}`,
         ]),
-    ...(clients === null
-      ? []
-      : [`${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`]),
+    ...writers,
     ...(linkDelay === null
       ? []
       : [`messages ${cell.regions === undefined ? '' : 'within a region '}${delayOf(linkDelay, engine)}`]),

@@ -1,5 +1,5 @@
 /**
- * Describes how `bench --system` measured external systems: the method, its precision and each system's
+ * Describes how `--system` measured external systems: the method, its precision and each system's
  * configuration.
  */
 import type { CellResult } from '../../lab/result/result.js';
@@ -7,7 +7,7 @@ import { summarize } from '../../lab/result/statistics.js';
 import { inMs, listed } from '../../text/format.js';
 import { say, type Block } from '../blocks.js';
 
-/** Whether these cases come from `bench --system`. An experiment never mixes external and internal cases. */
+/** Whether these cases come from `--system`. An experiment never mixes external and internal cases. */
 export function areExternal(cells: readonly CellResult[]): boolean {
   return cells.some(({ cell }) => cell.system !== undefined);
 }
@@ -16,10 +16,13 @@ export function areExternal(cells: readonly CellResult[]): boolean {
 export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
   const systems = cells.flatMap(({ cell }) => cell.system ?? []);
   if (systems[0] === undefined) return [];
+  const isStress = cells.some(({ cell }) => cell.contention !== null);
   const method = [
-    `Measured externally: every ${systems[0].askEveryMs} ms, a surviving member is polled for leadership and a new write is sent.`,
+    isStress
+      ? `Measured externally: the members are polled for leadership every ${systems[0].askEveryMs} ms, which counts in their CPU use.`
+      : `Measured externally: every ${systems[0].askEveryMs} ms, a surviving member is polled for leadership and a new write is sent.`,
   ];
-  if (cells.some(({ cell }) => cell.fault === 'transfer'))
+  if (!isStress && cells.some(({ cell }) => cell.fault === 'transfer'))
     method.push('After a transfer, writes start once the new leader is observed.');
   const descriptions = new Set(systems.map(({ name, about }) => `${name}: ${about}.`));
   const resolutions = mediansOf(cells, 'resolutionMs');

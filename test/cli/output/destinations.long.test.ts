@@ -197,3 +197,9 @@ test('a recording on stdout is one page, which `replay` reads', async (t) => {
 test('`up` ends when the reader of its recording closes', async (t) => {
   t.is((await run(t, 'electorate up --engine simulation --record - | head -c 2')).stdout, '<!');
 });
+
+test('the reason why a limit failed goes to stderr while the CSV goes to stdout', async (t) => {
+  const { stdout, stderr } = await run(t, `${bench} --json out --csv - --fail-above 0.001ms`, 1);
+  t.regex(stderr, /exceeds the limit/u);
+  t.notRegex(stdout, /limit/u);
+});

@@ -1,0 +1,188 @@
+/** Tests the report, the limits, the comparison and the CSV of `stress --system`, on synthetic results. */
+import test from 'ava';
+import { checkLimits } from '../../src/cli/check-limits.js';
+import { parseLimits } from '../../src/cli/limits.js';
+import { compareCases } from '../../src/lab/comparison/compare.js';
+import type { CellResult } from '../../src/lab/result/result.js';
+import type { SystemRun } from '../../src/lab/result/run.js';
+import { summarizeCell } from '../../src/lab/result/summary.js';
+import { csvOf } from '../../src/report/render/csv.js';
+import { renderText } from '../../src/report/render/text.js';
+import { reportOf } from '../../src/report/report.js';
+import { cellOf, resultOf, runOf } from './fixture.js';
+
+/** How a case differs from three quiet runs of 20 s. */
+interface Sketch extends Partial<SystemRun> {
+  readonly p99Ms?: number;
+  readonly failed?: number;
+}
+
+const contention = 'quota:100m@all';
+const base = cellOf({ contention }, []);
+const exact = (count: number): Sketch => ({ interruptions: { count, exact: true } });
+const polled = (count: number): Sketch => ({ interruptions: { count, exact: false } });
+const unknown: Sketch = {
+  interruptions: null,
+  members: [
+    { id: 'n1', cpuMs: null, throttledMs: null },
+    { id: 'n2', cpuMs: 5, throttledMs: null },
+  ],
+};
+const stopped: Sketch = { stoppedServing: 'no write was acknowledged in 10 s' };
+
+function caseOf(
+  { p99Ms = 20, failed = 0, ...seen }: Sketch,
+  varied: { system?: string; electionTimeoutMs?: number } = {},
+): CellResult {
+  const members = [1, 2, 3].map((n) => ({ id: `n${n}`, cpuMs: 400 * n, throttledMs: 2000 * n }));
+  const latency = { p50Ms: p99Ms / 2, p99Ms, maxMs: p99Ms };
+  const runs = [1, 2, 3].map((run) =>
+    runOf({
+      run,
+      withoutLeaderMs: Number.NaN,
+      nearMisses: Number.NaN,
+      violations: Number.NaN,
+      heartbeatGaps: null,
+      clients: {
+        sent: 1000,
+        acknowledged: 1000 - failed,
+        outages: 0,
+        outageMs: 0,
+        longestOutageMs: 0,
+        longestWaitMs: 30,
+        latency,
+      },
+      system: {
+        startMs: 900,
+        stoppedServing: null,
+        interruptions: { count: 0, exact: true },
+        members,
+        ...seen,
+      },
+    }),
+  );
+  const system = { name: varied.system ?? 'etcd', about: 'version 3', askEveryMs: 250 };
+  const found = { ...base, runs, cell: { ...base.cell, name: contention, varied, system } };
+  return { ...found, summary: summarizeCell(found) };
+}
+
+function textOf(...cells: CellResult[]): string {
+  return renderText(reportOf(resultOf('stress', cells)), { columns: 1000 });
+}
+
+function pair(first: Sketch, second: Sketch): CellResult[] {
+  return [caseOf(first, { system: 'electorate' }), caseOf(second, { system: 'etcd' })];
+}
+
+function sweep(system: string, ...sketches: Sketch[]): CellResult[] {
+  return sketches.map((sketch, at) => caseOf(sketch, { system, electionTimeoutMs: 100 * (at + 1) }));
+}
+
+test('the headline and the table tell an exact count from a lower bound and from none', (t) => {
+  for (const [sketch, headline, row] of [
+    [exact(0), /^No interruptions under/u, '0 10 20 0 12 30'],
+    [{ ...exact(2), failed: 4 }, /^6 interruptions, under/u, '6 10 20 12 12 30'],
+    [polled(0), /^No interruptions seen under/u, '≥0 10 20 0 12 30'],
+    [polled(1), /^At least 3 interruptions/u, '≥3 10 20 0 12 30'],
+    [unknown, /^Inconclusive/u, '– 10 20 0 –'],
+    [stopped, /^etcd stopped serving under.*no write was acknowledged/su, '0 10 20 0 12 30'],
+  ] as const) {
+    const text = textOf(caseOf(sketch));
+    t.regex(text, headline);
+    t.true(text.replaceAll(/ +/gu, ' ').includes(`${contention} ${row}\n`), text);
+    t.notRegex(text, /NaN|undefined|false election/iu);
+    t.is(text.includes('confidence'), text.startsWith('No interruptions under'));
+  }
+});
+
+test('a timeout is confirmed only if its system kept serving, and was seen to keep its leader', (t) => {
+  for (const bad of [exact(1), polled(1), unknown, stopped]) {
+    t.regex(textOf(...sweep('etcd', bad, {})), /^The shortest stable timeout .* is 200 ms/u);
+    t.regex(textOf(...sweep('etcd', {}, bad)), /^No timeout is confirmed/u);
+    t.regex(
+      textOf(...sweep('a', {}, {}), ...sweep('b', bad, {}), ...sweep('c', bad, bad)),
+      /^Shortest stable timeout: 100 ms for a, 200 ms for b, none confirmed for c\./u,
+    );
+  }
+});
+
+test('several systems are ranked by their clients, and each gets its own verdict', (t) => {
+  t.regex(
+    textOf(...pair({ ...exact(1), p99Ms: 900 }, {})),
+    /^Clients did be.* with etcd .*\n\nelectorate: 3 interruptions.*\n\netcd: No interruptions/u,
+  );
+  t.regex(textOf(...pair({ p99Ms: 30 }, {})), /^These runs show no clear winner/u);
+  t.regex(textOf(...pair({ p99Ms: 900 }, stopped)), /^etcd stopped serving/u);
+  t.regex(textOf(...pair({ p99Ms: 900 }, unknown)), /^Inconclusive/u);
+});
+
+test('each of two systems under a quota has one row of 80 columns', (t) => {
+  const text = renderText(reportOf(resultOf('stress', pair({ p99Ms: 10_000, failed: 900 }, {}))));
+  t.regex(text, /^quota:100m@all +electorate +0 +5000 +10000 +2700 +12 +30\nquota:100m@all +etcd /mu);
+});
+
+test('a limit fails on an unknown count and on a system that stopped serving, and names a lower bound', (t) => {
+  for (const [limit, sketch, expected, reason] of [
+    ['false-elections=0', exact(0), true, /interruption count of 0 is within/u],
+    ['interruptions=2', exact(1), false, /count of 3 exceeds/u],
+    ['interruptions=2/min', polled(1), false, /rate of 3 per minute exceeds/u],
+    ['interruptions=99/min', polled(0), true, /only a lower bound/u],
+    ['interruptions=99', unknown, false, /has no count of interruptions/u],
+    ['write-p99=1s', unknown, true, /within/u],
+    ['write-max=1s', { failed: 1 }, false, /∞/u],
+    ['write-p50=1s', stopped, false, /stopped serving/u],
+  ] as const) {
+    const { limits } = parseLimits([limit], 'stress', [{ system: 'etcd' }]);
+    const verdict = checkLimits(resultOf('stress', [caseOf(sketch)]), limits);
+    t.is(verdict.passed, expected, limit);
+    t.regex(renderText(verdict, { columns: 1000 }), reason);
+  }
+});
+
+test('a comparison judges only what both results saw in the same way, and names the rest', (t) => {
+  for (const [first, second, expected] of [
+    [{}, {}, []],
+    [{}, exact(20), ['interruptions']],
+    [polled(0), polled(20), ['polledInterruptions']],
+    [{}, { failed: 100 }, ['failedWrites']],
+    [{}, stopped, ['unmeasured']],
+    [{}, unknown, ['weak']],
+    [{}, polled(0), ['weak']],
+    [polled(0), exact(20), ['note']],
+    [unknown, unknown, ['note']],
+  ] as const) {
+    const { cells, problems } = compareCases(
+      [resultOf('stress', [caseOf(first)])],
+      [resultOf('stress', [caseOf(second)])],
+      0,
+    );
+    const figures = cells.flatMap((each) => each.figures);
+    const regressed = figures.filter((each) => each.regressed).map(({ figure }) => figure);
+    t.deepEqual([...regressed, ...problems.map(({ type }) => type)], [...expected]);
+    t.false(figures.some(({ figure, a, b }) => figure === 'needless' || Number.isNaN(a + b)));
+  }
+});
+
+test('the CSV leaves empty what was not seen', (t) => {
+  const [head = [], ...lines] = [...csvOf(resultOf('stress', pair(polled(2), unknown)))]
+    .join('')
+    .split('\n')
+    .map((line) => line.split(','));
+  const rows = lines.map((line) => Object.fromEntries(head.map((name, at) => [name, line[at]])));
+  t.like(rows[0], {
+    interruptions: '2',
+    interruptionsExact: 'false',
+    cpuPercent: '12',
+    throttledPercent: '30',
+  });
+  for (const name of [
+    'falseElections',
+    'saved',
+    'nearMisses',
+    'longestStallMs',
+    'violations',
+    'interruptions',
+    'cpuPercent',
+  ])
+    t.is(rows[3]?.[name], '', name);
+});
