@@ -158,9 +158,16 @@ export const tickMs = 125;
 export interface PingTimes {
   readonly everyMs: number;
   readonly timeoutMs: number;
+  /** The interval while the connection carries nothing else. It defaults to `everyMs`. */
+  readonly idleEveryMs?: number;
 }
 /** Pings between peers. At every tick, they would cost a follower more CPU time than its heartbeats do. */
 export const peerPings: PingTimes = { everyMs: 500, timeoutMs: 1_000 };
+/**
+ * Pings on a peer's bulk connection. The control connection shows whether the peer is reachable, so an unused bulk
+ * connection only needs to stay open.
+ */
+export const bulkPings: PingTimes = { ...peerPings, idleEveryMs: 4_000 };
 /** Pings to and from an older peer, which closes a connection after half a second without data. */
 export const olderPeerPings: PingTimes = { everyMs: tickMs, timeoutMs: 500 };
 /**

@@ -2,7 +2,7 @@
  * The hello that two processes exchange in the WebSocket handshake: their identity, and what they know about
  * the group.
  */
-import { olderPeerPings, peerPings, type PingTimes } from '../base/limits.js';
+import { bulkPings, olderPeerPings, peerPings, type PingTimes } from '../base/limits.js';
 import { isAddress } from '../options/address.js';
 import { isNodeId } from '../options/members.js';
 import type { NodeId, Term } from '../raft/brands.js';
@@ -47,13 +47,17 @@ export interface Hello {
   readonly countsBytes?: true;
   /** The sender uses `peerPings` with a peer that also sets this. If absent, it uses `olderPeerPings`. */
   readonly pingsRarely?: true;
+  /** The sender uses `bulkPings` on the bulk connections of a peer that also sets this. */
+  readonly idlesBulk?: true;
 }
 
 /** The HTTP header that carries the hello, in both the upgrade request and its response. */
 export const helloHeader = 'electorate-hello';
 
 export function writeHello(hello: Hello): string {
-  return encodeURIComponent(JSON.stringify({ ...hello, countsBytes: true, pingsRarely: true }));
+  return encodeURIComponent(
+    JSON.stringify({ ...hello, countsBytes: true, pingsRarely: true, idlesBulk: true }),
+  );
 }
 
 /** Parses the hello header. Returns null if it is missing or malformed. */
@@ -68,7 +72,8 @@ export function readHello(header: unknown): Hello | null {
 }
 
 /** Returns the ping times of a connection to or from the sender of this hello. */
-export function pingsWith({ pingsRarely }: Hello): PingTimes {
+export function pingsWith({ idlesBulk, pingsRarely }: Hello, isBulk = false): PingTimes {
+  if (isBulk && idlesBulk === true) return bulkPings;
   return pingsRarely === true ? peerPings : olderPeerPings;
 }
 

@@ -30,27 +30,36 @@ export function watchLiveness(
   socket: { terminate(): void; once(event: 'close', listener: () => void): unknown },
   wire: Pick<Socket, 'bytesRead' | 'bytesWritten'>,
   keepalive: Keepalive,
-  { everyMs, timeoutMs }: PingTimes,
+  { everyMs, timeoutMs, idleEveryMs = everyMs }: PingTimes,
   ticker: Ticker = threadTicker,
 ): void {
   let { bytesRead, bytesWritten } = wire;
   let silentMs = 0;
   /** When the client last sent a ping, or the server last sent anything other than a keepalive. */
   let sentMs = Number.NEGATIVE_INFINITY;
+  /** Whether the client has sent anything since its last ping, and whether it has received anything since then. */
+  let [isUsed, hasReply] = [false, false];
+  // The server cannot tell whether its client has anything to send.
+  const limitMs = 'ping' in keepalive ? timeoutMs : timeoutMs + idleEveryMs - everyMs;
   const cancel = ticker.onTick((countedMs, nowMs) => {
-    const receivedBytes = wire.bytesRead - bytesRead;
+    const [receivedBytes, writtenBytes] = [wire.bytesRead - bytesRead, wire.bytesWritten - bytesWritten];
     if (receivedBytes > 0) silentMs = 0;
-    if (silentMs >= timeoutMs) return socket.terminate();
+    if (silentMs >= limitMs) return socket.terminate();
     silentMs += countedMs;
     // Round to whole ticks, because a timer may fire slightly early.
-    const isDue = nowMs - sentMs > everyMs - tickMs / 2;
+    const sinceSentMs = nowMs - sentMs + tickMs / 2;
     if ('ping' in keepalive) {
-      if (isDue) {
-        sentMs = nowMs;
+      isUsed ||= writtenBytes > 0;
+      hasReply ||= receivedBytes > 0;
+      const isIdle = hasReply && !isUsed;
+      // An idle client expects nothing, so its next ping gets as much time as any other.
+      if (isIdle) silentMs = Math.min(silentMs, everyMs);
+      if (sinceSentMs > (isIdle ? idleEveryMs : everyMs)) {
+        [sentMs, isUsed, hasReply] = [nowMs, false, false];
         keepalive.ping();
       }
-    } else if (wire.bytesWritten > bytesWritten) sentMs = nowMs;
-    else if (receivedBytes > (isDue ? 0 : busyBytes)) keepalive.sendKeepalive();
+    } else if (writtenBytes > 0) sentMs = nowMs;
+    else if (receivedBytes > (sinceSentMs > everyMs ? 0 : busyBytes)) keepalive.sendKeepalive();
     ({ bytesRead, bytesWritten } = wire);
   });
   socket.once('close', cancel);

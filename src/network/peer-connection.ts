@@ -240,7 +240,7 @@ export class PeerConnection {
         return socket.terminate();
       }
       receiveFrames(socket, wire, readFrame, {
-        pings: pingsWith(hello),
+        pings: pingsWith(hello, socket.url.endsWith('/bulk')),
         ping: () => {
           // Skip the ping while the pacer is busy. Its fragments get their own pongs, and pings would only
           // pile up behind them.

@@ -133,7 +133,7 @@ export class PeerServer {
     if (refusal !== null) return this.#reject(socket, refusal);
     if (hello === null || endpoint === undefined) return this.#reject(socket, invalidHandshake);
     endpoint.handleUpgrade(request, socket, head, (accepted) =>
-      this.#accept(accepted, request.socket, hello),
+      this.#accept(accepted, request.socket, hello, request.url === '/bulk'),
     );
   }
 
@@ -163,7 +163,7 @@ export class PeerServer {
     );
   }
 
-  #accept(socket: WebSocket, wire: Socket, hello: Hello): void {
+  #accept(socket: WebSocket, wire: Socket, hello: Hello, isBulk: boolean): void {
     const refuse = (detail: string): void => this.#hooks.onRefused({ reason: 'malformed', detail });
     const inbound: InboundConnection = {
       hello,
@@ -178,7 +178,7 @@ export class PeerServer {
       end: () => socket.terminate(),
     };
     receiveFrames(socket, wire, readFrame, {
-      pings: pingsWith(hello),
+      pings: pingsWith(hello, isBulk),
       // Clients of every version treat a ping from the server as a keepalive, and do not reply.
       sendKeepalive: () => inbound.send({ type: 'ping', atMs: sharedNowMs() }),
       onFrame: (frame) => {

@@ -1,6 +1,6 @@
 /** The pings and timeouts of a connection, in virtual time. */
 import test from 'ava';
-import { handshakeMs, olderPeerPings, peerPings, tickMs } from '../../src/base/limits.js';
+import { bulkPings, handshakeMs, olderPeerPings, peerPings, tickMs } from '../../src/base/limits.js';
 import { pingsWith, readHello, writeHello, type Hello } from '../../src/network/hello.js';
 import { watchLiveness } from '../../src/network/liveness.js';
 import { Ticker } from '../../src/base/time/ticker.js';
@@ -52,6 +52,8 @@ test('rare pings are used only with a peer whose hello announces them', (t) => {
   const older = { group: 'g', id: 'b', address: 'b:1', store: 's', incarnation: 1, configured } as Hello;
   t.is(pingsWith(older), olderPeerPings);
   t.is(pingsWith(readHello(writeHello(older)) as Hello), peerPings);
+  t.is(pingsWith({ ...older, pingsRarely: true }, true), peerPings);
+  t.is(pingsWith(readHello(writeHello(older)) as Hello, true), bulkPings);
 });
 
 test('a silent connection is closed after its timeout, and leaves no timer', (t) => {
@@ -108,4 +110,28 @@ test('all connections of a thread share one timer', (t) => {
   const { loop, ticker } = new Connection('client');
   for (let more = 0; more < 15; more += 1) ticker.onTick(() => {});
   t.is(loop.waiting, 1);
+});
+
+test('an unused bulk connection gets a ping every four seconds, and both ends keep it open', (t) => {
+  const [client, server] = [new Connection('client', bulkPings), new Connection('server', bulkPings)];
+  client.receive(0, 1);
+  for (const end of [client, server, client, server]) {
+    end.receive(40, 1);
+    end.receive(0, 31);
+  }
+  t.deepEqual(client.sentMs, [125, 4125, 8125]);
+  t.deepEqual([client.closedMs, server.closedMs], [null, null]);
+  for (const end of [client, server]) end.receive(0, 6);
+  t.true(client.closedMs !== null && server.closedMs !== null);
+});
+
+test('a bulk connection that broke while unused is closed within a second of its next use', (t) => {
+  const client = new Connection('client', bulkPings);
+  client.receive(40, 2);
+  client.receive(0, 14);
+  client.wire.bytesWritten += 100;
+  client.receive(0, 4);
+  t.is(client.closedMs, null);
+  client.receive(0, 4);
+  t.not(client.closedMs, null);
 });
