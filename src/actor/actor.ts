@@ -135,9 +135,14 @@ class Actor {
       tickMsFor(heartbeatMs),
       rules.runningClock,
       (fromMs, untilMs) => this.#stallReporter.record(fromMs, untilMs),
-      // Keep ticking at the full rate while there are listeners, so that short stalls are reported too.
-      // A virtual clock always does, because a listener must not change the run.
-      () => (loop.at !== undefined || resources.reporter.hasListeners ? 0 : idleTickMsFor(init.options)),
+      (hasStalled) => {
+        // Under a scarce quota, more ticks would cause the very stalls that they measure.
+        if (init.isCpuScarce === true) return idleTickMsFor(init.options);
+        // Keep ticking at the full rate while there are listeners, so that short stalls are reported too.
+        // A virtual clock always does, because a listener must not change the run.
+        if (hasStalled || loop.at !== undefined || resources.reporter.hasListeners) return 0;
+        return idleTickMsFor(init.options);
+      },
     );
     this.#timers = new Timers(loop, this.#clock, rules.fineTimers, (expiry) => {
       // Queue the expiry behind all messages that have arrived, including those still in the ports. After a

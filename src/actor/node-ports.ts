@@ -48,6 +48,8 @@ export interface NodeInit {
   readonly isReplica?: boolean;
   /** Whether a benchmark measures the node, so that its thread must have warmed up before the node starts. */
   readonly isMeasured?: boolean;
+  /** Whether the node belongs to a replica with a small CPU quota, and so leaves out optional work. */
+  readonly isCpuScarce?: boolean;
   /** Whether the threads of the node and its store outlive this incarnation, so that the next one has warm code. */
   readonly reusesThreads?: boolean;
   /** The random name that identifies a replica's store. */

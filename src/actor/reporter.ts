@@ -32,8 +32,12 @@ const deferrable: ReadonlySet<string> = new Set<NodeEvent['type']>([
   'written',
 ]);
 
-/** Events that a listener gets without delay, but that would otherwise wake two threads during a failover. */
-const onlyForListeners: ReadonlySet<string> = new Set<NodeEvent['type']>(['leaderKnown', 'established']);
+/** Events that a listener gets without delay, but that would otherwise wake two threads during a failover or a stall. */
+const onlyForListeners: ReadonlySet<string> = new Set<NodeEvent['type']>([
+  'leaderKnown',
+  'established',
+  'stalled',
+]);
 
 export class Reporter {
   readonly #port: MessagePort;

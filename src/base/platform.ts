@@ -39,6 +39,8 @@ export interface Platform extends EventLoop {
   /** Returns the operating system's id of this thread, or null if it has none. */
   osThreadId(): number | null;
   cpus(): number;
+  /** Only in a replica's service: returns the least time between two batches of requests (`cpu/scarce-cpu.ts`). */
+  readonly batchIntervalMs?: () => number;
   /** A `'script'` channel carries events or control calls. In virtual time it has no delay. */
   createChannel(purpose?: 'script'): MessageChannel;
   /** Takes the next message of a port without waiting for the event loop, like `receiveMessageOnPort`. */

@@ -20,6 +20,7 @@ import type { MachineResult } from '../machine/state-machine.js';
 import type { LogIndex, Term } from '../raft/brands.js';
 import type { ProposalOutcome, ReadOutcome } from '../raft/effects.js';
 import { bytesOf, type Proposal } from '../raft/log.js';
+import { BatchPace } from './batch-pace.js';
 import { drain } from '../supervision/drain.js';
 import type { KeepAlive } from './keep-alive.js';
 import { onAbort } from '../base/pending-calls.js';
@@ -70,7 +71,9 @@ export class Requests {
     this.#port = port;
     this.#keepAlive = keepAlive;
     const outbox = (type: Batch['type']): Outbox =>
-      new Outbox(platform, (rows) => port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch));
+      new Outbox(type === 'slice' ? platform : this.#pacedLoop(), (rows) =>
+        port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch),
+      );
     this.#outboxes = {
       propose: outbox('propose'),
       readIndex: outbox('readIndex'),
@@ -89,8 +92,8 @@ export class Requests {
     // Refuse in the next event loop iteration, or a caller that retries at once would keep the replies out.
     if (this.#bytes + bytes > maxLaneBytes)
       return new Promise((resolve) => this.#platform.soon(() => resolve({ type: 'mailboxFull' })));
-    const { rows } = this.#outboxes.propose;
     const reply = this.#wait(bytes, 'proposal', signal);
+    const { rows } = this.#outboxes.propose;
     rows.push(this.#lastId);
     pushPayload(rows, proposal);
     return reply;
@@ -135,6 +138,23 @@ export class Requests {
     for (const [id, { kind }] of this.#waiting)
       if (which === 'all' || kind === 'proposal' || (which === 'forLeader' && kind === 'read'))
         this.#take(id)?.({ type: 'outcomeUnknown' });
+  }
+
+  /** Returns the schedule of one kind of requests, which a throttled replica sends in fewer, larger batches. */
+  #pacedLoop(): Pick<Platform, 'soon'> {
+    const platform = this.#platform;
+    if (platform.batchIntervalMs === undefined) return platform;
+    const pace = new BatchPace(platform.batchIntervalMs, platform.nowMs);
+    return {
+      soon: (flush) => {
+        const send = (): void => {
+          pace.recordBatch(this.#waiting.size);
+          flush();
+        };
+        const waitMs = pace.waitMs(this.#waiting.size - 1);
+        return waitMs > 0 ? platform.after(waitMs, send) : platform.soon(send);
+      },
+    };
   }
 
   #wait(bytes: number, kind: Kind, signal: AbortSignal | undefined): Promise<NodeReply> {

@@ -21,6 +21,8 @@ interface PortsDeps {
   readonly isMonitored: boolean;
   /** The capacity of the data lane in the node's mailbox. */
   readonly laneSize: number;
+  /** Returns the least time between two batches of requests to the node. */
+  readonly batchIntervalMs: () => number;
   /** Sends a frame to a peer. Returns false if the peer is not connected. */
   ask(id: NodeId, frame: PortFrame): boolean;
   /** Posts to the service's thread. */
@@ -58,7 +60,11 @@ export class Ports {
     // Deliver pending events before replies. A client may send its next request at once, and must know the
     // current leader by then.
     requestPort.on('message', () => drain(eventPort, publish));
-    const multiplexer = new RequestMultiplexer({ controlPort, requestPort }, this.#deps.laneSize);
+    const multiplexer = new RequestMultiplexer(
+      { controlPort, requestPort },
+      this.#deps.laneSize,
+      this.#deps.batchIntervalMs,
+    );
     this.#multiplexer = multiplexer;
     this.#leading = [];
     const ports = { control: control.port2, requests: requests.port2 };

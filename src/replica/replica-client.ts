@@ -1,6 +1,8 @@
 /** The part of a replica on the service's thread: it starts the supervisor thread, serves its messages and stops it. */
 import { callerEventLoop } from '../base/time/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
+import { watchBatchInterval } from '../base/cpu/scarce-cpu.js';
+import { callerPlatform } from '../base/platform.js';
 import { warn } from '../base/warn.js';
 import type { CallOptions } from '../client/call-options.js';
 import { openDataDir } from '../data-dir/data-dir.js';
@@ -16,6 +18,7 @@ import type { NodeId, Term } from '../raft/brands.js';
 import { unreachable } from '../raft/invariant.js';
 import { longestTimeout } from '../raft/options.js';
 import { ServiceLease } from '../lease/service-lease.js';
+import { yieldingToRenewals } from './renewals-first.js';
 import { atExit } from './exit.js';
 import { machineClocks } from '../lease/suspension.js';
 import { LeaderWork } from './leader-work.js';
@@ -78,7 +81,11 @@ export class ReplicaClient {
         },
       },
     );
-    this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id);
+    const platform = {
+      ...callerPlatform,
+      batchIntervalMs: yieldingToRenewals(watchBatchInterval(), new SharedLease(lease)),
+    };
+    this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id, platform);
     this.#forgetExit = atExit((isLast) => this.#endByExit(isLast));
   }
 

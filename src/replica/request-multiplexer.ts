@@ -6,11 +6,17 @@
 import type { MessagePort } from 'node:worker_threads';
 import { replyWidth, type Replies, type NodeStatus, type Reply, type Requests } from '../actor/node-ports.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
+import { nodeEventLoop } from '../base/time/clock.js';
+import type { EventLoop } from '../base/time/event-loop.js';
+import { BatchPace } from '../client/batch-pace.js';
 import type { PortName } from '../network/frames.js';
 import { bytesAt, FairQueue } from './fair-queue.js';
 import { requestWidths } from './foreign-data.js';
 
 type Port = Exclude<PortName, 'events'>;
+
+/** Held requests are reconsidered at least once in the usual period of a CPU quota. */
+const recheckMs = 100;
 
 /** A sender of requests. `reply` receives its replies. */
 export interface Client {
@@ -34,15 +40,24 @@ export class RequestMultiplexer {
   /** Callbacks that resolve pending `status` calls when the node exits. */
   readonly #onClose = new Set<() => void>();
   #lastNumber = 0;
+  readonly #loop: EventLoop;
+  readonly #pace: BatchPace;
+  /** The requests that wait for the next batch of a throttled replica. */
+  readonly #held: (Requests & { readonly rows: unknown[] })[] = [];
 
   /**
    * @param node The ports of one incarnation, which close when it exits.
    * @param laneSize The capacity of the data lane in the node's mailbox.
+   * @param batchIntervalMs Returns the least time between two batches of concurrent requests.
    */
   constructor(
     node: { readonly controlPort: MessagePort; readonly requestPort: MessagePort },
     laneSize: number,
+    batchIntervalMs: () => number,
+    loop: EventLoop = nodeEventLoop,
   ) {
+    this.#loop = loop;
+    this.#pace = new BatchPace(batchIntervalMs, () => loop.nowMs());
     // Even a smaller lane takes one whole batch, which is the share of a single client.
     const capacity = Math.max(2 * maxProposalsAtOnce, laneSize);
     this.#queue = new FairQueue(capacity, (client, requests) => this.#send(client, requests));
@@ -96,10 +111,27 @@ export class RequestMultiplexer {
 
   #send(client: Client, requests: Requests): void {
     const { type, rows } = requests;
+    const pending = this.#pending.size;
     const renumbered = [...rows];
     for (let at = 0; at < rows.length; at += requestWidths[type])
       renumbered[at] = this.#number(client, rows[at], bytesAt(requests, at));
-    this.#requests.postMessage({ ...requests, rows: renumbered } satisfies Requests);
+    const batch = { ...requests, rows: renumbered };
+    // A slice only fetches a result that the node already has.
+    if (type === 'slice') return this.#requests.postMessage(batch);
+    const last = this.#held.at(-1);
+    if (last?.type === type && last.fetchesSlices === batch.fetchesSlices)
+      for (const value of renumbered) last.rows.push(value);
+    else this.#held.push(batch);
+    if (last === undefined) this.#flushWhenDue(pending);
+  }
+
+  #flushWhenDue(pending: number): void {
+    const waitMs = this.#pace.waitMs(pending);
+    // The interval may grow or shrink during the wait.
+    if (waitMs >= 1)
+      return void this.#loop.after(Math.min(waitMs, recheckMs), () => this.#flushWhenDue(pending));
+    this.#pace.recordBatch(this.#pending.size);
+    for (const batch of this.#held.splice(0)) this.#requests.postMessage(batch);
   }
 
   #reply(replies: Replies): void {

@@ -3,6 +3,7 @@
  * leader lease. It has its own thread, so that a busy service cannot delay heartbeats.
  */
 import { setImmediate } from 'node:timers/promises';
+import { isCpuScarce, watchBatchInterval } from '../base/cpu/scarce-cpu.js';
 import { nodeEventLoop, sharedNowMs } from '../base/time/clock.js';
 import type { Delivery, NodeEvents } from '../actor/node-ports.js';
 import { serveCalls } from '../actor/remote-calls.js';
@@ -40,6 +41,7 @@ import type { Monitor } from './health/monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
 import { OldCopyGuard } from './joining/old-copy.js';
 import { PeerFailures } from './health/peer-failures.js';
+import { yieldingToRenewals } from './renewals-first.js';
 import { Ports } from './ports.js';
 import { awaitPredecessor, type WaitOutcome } from './joining/predecessor.js';
 import type { ProcessStatus, ReplicaInit } from './supervisor-messages.js';
@@ -118,6 +120,7 @@ export class ReplicaSupervisor {
     this.#ports = new Ports({
       isMonitored: options.monitorAt !== null,
       laneSize: options.node.mailbox.data,
+      batchIntervalMs: yieldingToRenewals(watchBatchInterval(), new SharedLease(init.lease)),
       ask: (other, frame) => this.#network.sendRequest(other, frame),
       post: (message, ports) => this.#events.post(message, ports),
       observe: (batch) => this.#observe(batch),
@@ -479,6 +482,7 @@ export class ReplicaSupervisor {
       ...this.#bootstrap.nodeSettings,
       ...nodeOptions(node),
       isReplica: true,
+      isCpuScarce: isCpuScarce(),
       isMeasured: measuresWarmNodes(),
       storeName: this.#init.store,
       seed: deriveSeed(node.seed, 0, incarnation),

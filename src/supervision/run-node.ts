@@ -42,6 +42,8 @@ export async function runNode(
   };
   if (init.isMeasured === true || init.options.electionTimeoutMs < shortTimeoutMs)
     await warmUpFirst(init, warm);
+  // The warm-up saves a few ms of a failover, and would use up a scarce quota for seconds.
+  else if (init.isCpuScarce === true) await runActor(init);
   else {
     await warmUpWhenIdle(init, warm);
     code?.save('stopped');

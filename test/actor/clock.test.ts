@@ -142,7 +142,7 @@ function ranMs(options: ReturnType<typeof coreOptions>, silence: (loop: FakeLoop
       tickMsFor(options.heartbeatMs),
       true,
       () => {},
-      () => idleTickMsFor(options),
+      (hasStalled) => (hasStalled ? 0 : idleTickMsFor(options)),
     );
     loop.advance(phaseMs);
     const contact = clock.read();
@@ -200,7 +200,7 @@ test('a sleep of 100 ms that ends 4 ms late is no stall, and one that ends 6 ms 
     25,
     true,
     () => {},
-    () => 125,
+    (hasStalled) => (hasStalled ? 0 : 125),
   );
   const lostAfter = (gapMs: number): number => {
     clock.allowSleep(100);

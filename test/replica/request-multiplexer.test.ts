@@ -8,6 +8,7 @@ import { drain } from '../../src/supervision/drain.js';
 import { checkReply, requestWidths } from '../../src/replica/foreign-data.js';
 import { RequestMultiplexer, type Client } from '../../src/replica/request-multiplexer.js';
 import { asNodeId } from '../../src/raft/brands.js';
+import { FakeLoop } from '../actor/fake-loop.js';
 
 const laneSize = 1200;
 const large = 'x'.repeat(maxLaneBytes / 8);
@@ -19,14 +20,18 @@ const proposals = (count: number, json: string): Requests => ({
   rows: ids(count).flatMap((id) => [id, json, 0, 0, 0]),
 });
 
-function starvedNode(t: ExecutionContext) {
+function starvedNode(t: ExecutionContext, batchIntervalMs = () => 0) {
+  const loop = new FakeLoop();
   const [control, requests] = [new MessageChannel(), new MessageChannel()];
   t.teardown(() => [control, requests].forEach(({ port1 }) => port1.close()));
   const multiplexer = new RequestMultiplexer(
     { controlPort: control.port1, requestPort: requests.port1 },
     laneSize,
+    batchIntervalMs,
+    loop,
   );
   return {
+    loop,
     connect() {
       const replies: unknown[][] = [];
       const client: Client = { reply: (_, data) => replies.push(data as unknown[]) };
@@ -127,4 +132,31 @@ test('a peer cannot lengthen the queue of a starved node by reconnecting', async
   );
   node.connect().send(proposals(1000, '0'));
   t.is(await node.run(), 600, 'closed connections keep no share and no waiting request');
+});
+
+test('a throttled replica delays no request of a caller that awaits each reply', async (t) => {
+  const node = starvedNode(t, () => 140);
+  const client = node.connect();
+  for (let count = 0; count < 20; count += 1) {
+    client.send(proposals(1, '0'));
+    t.is(await node.run(), 1);
+  }
+});
+
+test('regression: a throttled replica passes on concurrent requests once per interval, which may grow meanwhile', async (t) => {
+  let intervalMs = 140;
+  const node = starvedNode(t, () => intervalMs);
+  const clients = [node.connect(), node.connect(), node.connect()];
+  for (const client of clients) client.send(proposals(1, '0'));
+  clients[0]?.send({ type: 'readIndex', rows: [2] });
+  t.is(await node.run(), 1);
+  intervalMs = 700;
+  node.loop.advance(690);
+  t.is(await node.run(), 0);
+  node.loop.advance(20);
+  t.is(await node.run(), 3);
+  t.deepEqual(
+    clients.map((client) => client.repliedIds()),
+    [[1, 2], [1], [1]],
+  );
 });

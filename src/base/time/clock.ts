@@ -78,7 +78,7 @@ export class NodeClock {
   readonly #tickMs: number;
   readonly #excludesStalls: boolean;
   readonly #onStall: (fromMs: number, untilMs: number) => void;
-  readonly #idleTickMs: () => number;
+  readonly #idleTickMs: (hasStalled: boolean) => number;
   /** How long the thread last intended to sleep. */
   #delayMs = 0;
   #alertUntilMs = 0;
@@ -89,14 +89,14 @@ export class NodeClock {
    * @param excludesStalls False if the `runningClock` rule is off. Both clocks then show the same time.
    * @param onStall Called synchronously by the reading that detects a stall, with its start and end on the
    * shared clock.
-   * @param idleTickMs Returns the tick interval that is allowed while there has been no recent stall.
+   * @param idleTickMs Returns the tick interval that is allowed now, given whether there was a recent stall.
    */
   constructor(
     loop: EventLoop,
     tickMs: number,
     excludesStalls: boolean,
     onStall: (fromMs: number, untilMs: number) => void,
-    idleTickMs: () => number = () => 0,
+    idleTickMs: (hasStalled: boolean) => number = () => 0,
   ) {
     this.#loop = loop;
     this.#tickMs = tickMs;
@@ -142,7 +142,7 @@ export class NodeClock {
    * a stall.
    */
   allowSleep(wantedMs: number): number {
-    const idleTickMs = this.#lastMs < this.#alertUntilMs ? 0 : this.#idleTickMs();
+    const idleTickMs = this.#idleTickMs(this.#lastMs < this.#alertUntilMs);
     this.#delayMs = Math.min(wantedMs, Math.max(this.#tickMs, idleTickMs));
     return this.#delayMs;
   }

@@ -1,0 +1,47 @@
+/**
+ * How a process saves CPU time under a small quota. Once the quota of a period is used up, the kernel stops all threads,
+ * so any work can delay a heartbeat. Only Linux has such quotas, and a replica reads its own at the start.
+ */
+import { sharedNowMs } from '../time/clock.js';
+import { ownQuota } from './own-quota.js';
+
+/** A quota of less than this many CPUs is scarce. With more, no burst of a node's own work outlasts one period. */
+const scarceCpus = 0.5;
+
+/** The quota that each batch of requests gets, in ms. A leader spends a quarter of it on the batch while its code is cold. */
+const batchCpuMs = 14;
+
+/** A process is short of CPU time if this share of its periods is throttled. A rare burst is not worth slower writes. */
+const throttledShare = 0.3;
+
+/** Requests are batched for this long after such a shortage, because the batching itself ends the throttling. */
+const holdMs = 10_000;
+
+/** The counters of the quota are read at most this often, because that costs CPU time too. */
+const readEveryMs = 1_000;
+
+/** Whether this process has too small a CPU quota for optional work. */
+export function isCpuScarce(): boolean {
+  return (ownQuota()?.cpus ?? Infinity) < scarceCpus;
+}
+
+/** Returns a function that gives the least time between two batches of requests: 0 unless a scarce quota throttles. */
+export function watchBatchInterval(
+  quota: ReturnType<typeof ownQuota> = ownQuota(),
+  nowMs: () => number = sharedNowMs,
+): () => number {
+  if (quota === null || quota.cpus >= scarceCpus) return () => 0;
+  let [readMs, throttledMs] = [-Infinity, -Infinity];
+  let counters = { periods: 0, throttledPeriods: 0 };
+  return () => {
+    const atMs = nowMs();
+    if (atMs - readMs >= readEveryMs) {
+      const before = counters;
+      counters = quota.throttling() ?? before;
+      readMs = atMs;
+      const throttled = counters.throttledPeriods - before.throttledPeriods;
+      if (throttled > throttledShare * (counters.periods - before.periods)) throttledMs = atMs;
+    }
+    return atMs - throttledMs < holdMs ? batchCpuMs / quota.cpus : 0;
+  };
+}

@@ -1,0 +1,23 @@
+/** Lets the renewal of the leader lease go before the clients' requests while a CPU quota throttles the replica. */
+import { sharedNowMs } from '../base/time/clock.js';
+import type { SharedLease } from '../lease/shared-lease.js';
+
+/** A renewal is late once only this share of a lease's length is left. With the defaults, a heartbeat is then overdue. */
+const lateShare = 0.5;
+
+/** The batches are this many times as far apart while a renewal is late. They never stop, because a long link is late too. */
+const lateFactor = 5;
+
+/** Returns an interval between batches that is longer than `intervalMs` while the leader lease is running out. */
+export function yieldingToRenewals(
+  intervalMs: () => number,
+  lease: SharedLease,
+  nowMs: () => number = sharedNowMs,
+): () => number {
+  return () => {
+    const usualMs = intervalMs();
+    if (usualMs === 0) return 0;
+    const leftMs = lease.untilMs - nowMs();
+    return leftMs > 0 && leftMs < lateShare * lease.lengthMs ? lateFactor * usualMs : usualMs;
+  };
+}
