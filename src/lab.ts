@@ -27,6 +27,7 @@ import * as stressTest from './lab/experiments/stress.js';
 import * as results from './lab/result/read.js';
 import * as experiment from './lab/run/experiment.js';
 import { warningOfFailures } from './lab/run/failure-warnings.js';
+import { namesSystem, stressSystems } from './systems/stress/stress.js';
 
 export type { Recording } from './live/record.js';
 export type { RecordedElection } from './lab/analysis/election-history.js';
@@ -84,7 +85,9 @@ export const measureWideArea: typeof longLinks.measureWideArea = checked(
 export const stress: typeof stressTest.stress = checked(
   'stress',
   preset,
-  warningOfFailures(stressTest.stress),
+  warningOfFailures((options = {}, callbacks = {}) =>
+    namesSystem(options) ? stressSystems(options, callbacks) : stressTest.stress(options, callbacks),
+  ),
 );
 export const readResult: typeof results.readResult = checked(
   'readResult',

@@ -10,7 +10,7 @@ interface Layer {
 /** The layers by folder, from the top down. */
 export const layers: Readonly<Record<string, Layer>> = {
   cli: { job: 'provides the command line', imports: ['live', 'systems'] },
-  'lab.ts': { job: 'exports `electorate/lab`', imports: ['live'] },
+  'lab.ts': { job: 'exports `electorate/lab`', imports: ['live', 'systems'] },
   live: { job: 'shows a cluster on the live page', imports: ['report'] },
   systems: { job: 'benchmarks other systems as black boxes', imports: ['lab', 'replica'] },
   report: { job: 'presents results', imports: ['lab'] },

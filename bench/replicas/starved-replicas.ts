@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/base/errors.js';
 import { maxBurners } from '../../src/base/limits.js';
 import { checkValue, refuseOption } from '../../src/options/option-table.js';
-import { electorate } from '../../src/systems/electorate.js';
+import { electorateFor } from '../../src/systems/electorate.js';
 import { etcd } from '../../src/systems/etcd.js';
 import { GroupObserver, scoped } from '../../src/systems/group-observer.js';
 import { Loopback } from '../../src/systems/loopback.js';
@@ -133,7 +133,7 @@ for (const loops of loads) checkValue('loops', { type: 'count', min: 0, max: max
 printHeader(
   `Progress beside busy loops: ${ids.length} members, T = ${settings.electionTimeoutMs}, h = ${settings.heartbeatMs}`,
 );
-const systems = [electorate];
+const systems = [electorateFor('bench')];
 try {
   await etcd.describe(settings);
   systems.push(etcd);

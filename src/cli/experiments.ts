@@ -13,6 +13,7 @@ import { stressCells, stressOptionTable } from '../lab/experiments/stress.js';
 import type { OptionSpec, OptionTable } from '../options/option-table.js';
 import { clusterOptionTable } from '../options/cluster-options.js';
 import { measureSystems } from '../systems/measure.js';
+import { namesSystem, stressSystems } from '../systems/stress/stress.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
 import { csvOption, outputTable, type OutputFlags } from './output/output.js';
@@ -122,6 +123,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'stress',
       'stress --contention quota:10@all --election-timeout 50,300',
       'stress --contention stop:90/100@current-leader',
+      'stress --system electorate,etcd --contention quota:100m@all',
       'stress --contention disk:50@leader --rule slowLeaderHandover=off,on',
       'stress --contention burners:4x --fail-above false-elections=0',
       'stress --contention burners:4x,stop:400/2000 --runs 5 --recovery',
@@ -142,7 +144,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     },
     takesLists: true,
     first:
-      '--contention --duration --runs --fault --nodes --election-timeout --fail-above --json --csv --report'.split(
+      '--contention --duration --runs --fault --nodes --election-timeout --system --fail-above --json --csv --report'.split(
         ' ',
       ),
     measure: measureStress,
@@ -220,23 +222,35 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
   },
 );
 
-/** Says first which loads will be skipped. If that is all of them, nobody has to wait for their controls. */
 async function measureStress(
   cases: readonly Options[],
   run: ExperimentRun,
   { json, csv }: OutputFlags,
 ): Promise<Result> {
-  const cells = stressCells(cases);
-  const skipped = await announceSkippedLoads(resolveCells(cells), run.signal);
-  const loaded = cells.filter(({ contention }) => contention !== 'none');
-  const isAllSkipped =
-    skipped.length > 0 && loaded.every(({ contention }) => skipped.includes(contention ?? 'none'));
   // Programs that read the result, such as `compare`, rely on the controls.
   const wantsControls =
     json !== undefined ||
     csv !== undefined ||
     cases.some((each) => [each['contentions']].flat().includes('none'));
-  return await runExperiment('stress', isAllSkipped && !wantsControls ? loaded : cells, run);
+  if (namesSystem(cases))
+    return await stressSystems(cases, run, async (cells) =>
+      worthRunning(cells, await announceSkippedLoads(cells, run.signal), wantsControls),
+    );
+  const cells = stressCells(cases);
+  const skipped = await announceSkippedLoads(resolveCells(cells), run.signal);
+  return await runExperiment('stress', worthRunning(cells, skipped, wantsControls), run);
+}
+
+/** If all loads will be skipped, nobody has to wait for their controls. */
+function worthRunning<C extends { readonly contention?: string | null | undefined }>(
+  cells: C[],
+  skipped: readonly string[],
+  wantsControls: boolean,
+): C[] {
+  const loaded = cells.filter(({ contention }) => contention !== 'none');
+  const isAllSkipped =
+    skipped.length > 0 && loaded.every(({ contention }) => skipped.includes(contention ?? 'none'));
+  return isAllSkipped && !wantsControls ? loaded : cells;
 }
 
 function without(table: OptionTable, ...names: readonly string[]): OptionTable {

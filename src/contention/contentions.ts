@@ -68,7 +68,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     perNode: { kind: 'burners', target: 'all', isDefault: false },
     read: (level) => {
       if (level.target === null || niceness.test(level.target))
-        return burners('burners', burnInThreads, level);
+        return burners('burners', burnInThreads, level, cpuLoad);
       const [count, nodes] = [countOf(level), nodesOf(level, null)];
       const text = `burners:${count}${targetText(nodes)}`;
       return { kind: 'burners', text, takes: 'processor', ...burnersOn(nodes, count) };
@@ -81,7 +81,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     pauses: false,
     isLimit: false,
     perNode: null,
-    read: (level) => burners('processes', burnInProcesses, level),
+    read: (level) => burners('processes', burnInProcesses, level, neighbourLoad),
   },
   realtime: {
     forms: ['realtime:400/1000'],
@@ -96,7 +96,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
       const others = (count: number): Promise<BusyLoad> =>
         startNeighbours(count, { type: 'burn', forMs, restMs: everyMs - forMs }, 'realtime');
       const text = `realtime:${dutyCycleText(cycle)}`;
-      return cpuLoad({ kind: 'realtime', text }, level, () => others(level.cores), {
+      return neighbourLoad({ kind: 'realtime', text }, level, () => others(level.cores), {
         refusal: async () =>
           process.platform === 'linux'
             ? await failureOf(() => others(1))
@@ -114,7 +114,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
     read: (level) => {
       const count = countOf(untargeted(level));
       const begin = (): Promise<BusyLoad> => startNeighbours(count, { type: 'spawn' });
-      return cpuLoad({ kind: 'spawns', text: `spawns:${count}` }, level, begin, {
+      return neighbourLoad({ kind: 'spawns', text: `spawns:${count}` }, level, begin, {
         refusal: async () =>
           process.platform === 'win32' ? 'the load spawns `true`, which Windows does not have' : null,
         substitute: `processes:${level.amount}`,
@@ -338,19 +338,19 @@ export const contentions: Readonly<Record<string, Kind>> = {
     read: (level) => {
       const count = countOf(untargeted(level));
       let others: Neighbours | null = null;
+      const beginOutside = async (folder: string): Promise<RunningLoad> =>
+        (others = await startNeighbours(count, { type: 'flush', folder }));
       return {
         kind: 'flushes',
         text: `flushes:${count}`,
         nodes: null,
         takes: 'disk',
-        begin: async ({ cluster }) =>
-          (others = await startNeighbours(count, {
-            type: 'flush',
-            folder: cluster.options.dataDir ?? tmpdir(),
-          })),
+        begin: ({ cluster }) => beginOutside(cluster.options.dataDir ?? tmpdir()),
+        beginOutside,
         evaluate: ({ writesMs }) => {
           const flushes = others?.flushes() ?? 0;
-          const evidence = `other processes flushed ${flushes} MB; ${writeEvidence(writesMs, 0).evidence}`;
+          const writes = writesMs.count === 0 ? '' : `; ${writeEvidence(writesMs, 0).evidence}`;
+          const evidence = `other processes flushed ${flushes} MB${writes}`;
           return { exerted: flushes > 0, evidence };
         },
       };
@@ -461,14 +461,25 @@ function burners(
   kind: string,
   burn: (count: number, nice: number) => Promise<BusyLoad>,
   level: Level,
+  loadOf: typeof neighbourLoad,
 ): LoadGenerator {
   const [count, nice] = [countOf(level), niceOf(level)];
   const priority = nice === 0 ? '' : `@nice${nice}`;
   const generator = { kind: kind + priority, text: `${kind}:${count}${priority}` };
-  return cpuLoad(generator, level, () => burn(count, nice), {
+  return loadOf(generator, level, () => burn(count, nice), {
     refusal: async () => (nice === 0 ? null : await failureOf(() => burn(1, nice))),
     substitute: `${kind}:${level.amount}`,
   });
+}
+
+/** A {@link cpuLoad} that runs in processes of its own, and so needs no cluster. */
+function neighbourLoad(
+  generator: Pick<LoadGenerator, 'kind' | 'text'>,
+  level: Level,
+  begin: () => Promise<BusyLoad>,
+  restricted: Restricted,
+): LoadGenerator {
+  return cpuLoad(generator, level, begin, restricted, begin);
 }
 
 /** A load that competes for the CPUs. Its evidence is the cluster's run-queue delay or, without that, its CPU time. */
@@ -477,23 +488,25 @@ function cpuLoad(
   { cores }: Level,
   begin: (context: LoadContext) => Promise<BusyLoad>,
   restricted: Restricted,
+  beginOutside?: () => Promise<BusyLoad>,
 ): LoadGenerator {
   let cpuUse: Evidence | null = null;
+  const watched = (load: BusyLoad): RunningLoad => {
+    const judge = watchCpuUse(load, cores);
+    return {
+      end: () => {
+        cpuUse = judge();
+        return load.end();
+      },
+    };
+  };
   return {
     ...generator,
     ...restricted,
     nodes: null,
     takes: 'processor',
-    begin: async (context) => {
-      const load = await begin(context);
-      const judge = watchCpuUse(load, cores);
-      return {
-        end: () => {
-          cpuUse = judge();
-          return load.end();
-        },
-      };
-    },
+    begin: async (context) => watched(await begin(context)),
+    ...(beginOutside && { beginOutside: async () => watched(await beginOutside()) }),
     evaluate: (pressure) => (pressure.threads === null && cpuUse !== null ? cpuUse : waitEvidence(pressure)),
   };
 }

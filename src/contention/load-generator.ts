@@ -25,6 +25,8 @@ export type LoadGenerator = {
     | {
         /** Starts the load from the thread that owns the cluster. Resolves when it is running. */
         readonly begin: (context: LoadContext) => Promise<RunningLoad>;
+        /** Starts the load without a cluster, if it runs in processes of its own. They may write to `folder`. */
+        readonly beginOutside?: (folder: string) => Promise<RunningLoad>;
         /** Decides from the measurements whether the load took effect. */
         readonly evaluate: (pressure: Pressure) => Evidence;
       }

@@ -11,16 +11,20 @@ import { loadLevel } from '../storage/load-level.js';
 import { portsFor } from './loopback.js';
 import type { System } from './system.js';
 
+/** The commands that take `--system`. */
+export type SystemCommand = 'bench' | 'stress';
+
 const member = fileURLToPath(new URL('../../workers/system-member.js', import.meta.url));
 
-export const electorate: System = {
+export const electorateFor = (command: SystemCommand): System => ({
   name: 'electorate',
   canTransfer: true,
   waitsForTimeout: true,
 
   describe: ({ electionTimeoutMs, heartbeatMs }) =>
     `version ${manifest.version}, \`electionTimeoutMs: ${electionTimeoutMs}\`, \`heartbeatMs: ${heartbeatMs}\`, no exit notice or exit socket, so even a killed leader is detected only by the timeout. ` +
-    `After the timeout, followers campaign in a fixed order, ${coreOptions().successorSlotMs} ms apart`,
+    `After the timeout, followers campaign in a fixed order, ${coreOptions().successorSlotMs} ms apart` +
+    (command === 'stress' ? '. A member counts as the leader while its `lead` job runs' : ''),
 
   async start({ ids, electionTimeoutMs, heartbeatMs }, { folder, freePort, run, post }) {
     // The members would fail in the same way, but the benchmark would wait for a leader first.
@@ -43,12 +47,17 @@ export const electorate: System = {
         member,
         String(client(id)),
         JSON.stringify(options),
+        command,
       ]);
     }
     return {
       leads: async (id, signal) => (await post(client(id), '/leads', {}, signal)) === true,
+      async leaderships(signal) {
+        const jobs = await Promise.all(ids.map((id) => post(client(id), '/jobs', {}, signal)));
+        return jobs.map(Number).reduce((sum, started) => sum + started, 0);
+      },
       write: (id, signal) => post(client(id), '/write', {}, signal),
       transfer: (leader, to, signal) => post(client(leader), `/transfer/${to}`, {}, signal),
     };
   },
-};
+});

@@ -9,6 +9,7 @@ import type { System, SystemSettings } from './system.js';
 interface Status {
   readonly header: { readonly member_id: string };
   readonly leader?: string;
+  readonly raftTerm: string;
 }
 
 /** etcd 3.4 refuses to run on ARM without this variable. */
@@ -46,9 +47,15 @@ export const etcd: System = {
       await run(id, 'etcd', [...args, ...flagsOf(settings)], env);
     }
     const memberIds = new Map<string, string>();
+    const statusOf = async (id: string, signal: AbortSignal): Promise<Status> =>
+      (await post(client(id), '/v3/maintenance/status', {}, signal)) as Status;
     return {
+      async leaderships(signal) {
+        const statuses = await Promise.all(ids.map((id) => statusOf(id, signal)));
+        return Math.max(...statuses.map(({ raftTerm }) => Number(raftTerm)));
+      },
       async leads(id, signal) {
-        const { header, leader } = (await post(client(id), '/v3/maintenance/status', {}, signal)) as Status;
+        const { header, leader } = await statusOf(id, signal);
         memberIds.set(id, header.member_id);
         return leader === header.member_id;
       },

@@ -42,8 +42,11 @@ export class GroupObserver {
   /** The most recent error, for the message when a group times out. */
   lastProblem = 'none';
   readonly #group: SystemGroup;
+  readonly #everyMs: number;
 
-  constructor(group: SystemGroup) {
+  /** @param everyMs The interval between two polls, and between two writes. */
+  constructor(group: SystemGroup, everyMs: number = askEveryMs) {
+    this.#everyMs = everyMs;
     this.#group = group;
   }
 
@@ -54,11 +57,21 @@ export class GroupObserver {
    */
   async settle(ids: readonly string[], restMs: number, signal: AbortSignal): Promise<string> {
     for (;;) {
-      for (const id of ids) while ((await this.#write(id, signal)) === null) await pause(retryMs, signal);
+      const leader = await this.serving(ids, signal);
+      await this.#openConnections(ids, signal);
+      await pause(restMs, signal);
+      if (leader === (await this.#onlyLeader(ids, signal))) return leader;
+    }
+  }
+
+  /** Resolves with the only leader once a write has succeeded through every member. */
+  async serving(ids: readonly string[], signal: AbortSignal): Promise<string> {
+    const pauseMs = Math.max(retryMs, this.#everyMs);
+    for (;;) {
+      for (const id of ids) while ((await this.#write(id, signal)) === null) await pause(pauseMs, signal);
       const leader = await this.#onlyLeader(ids, signal);
-      if (leader !== null) await this.#openConnections(ids, signal);
-      await pause(leader === null ? retryMs : restMs, signal);
-      if (leader !== null && leader === (await this.#onlyLeader(ids, signal))) return leader;
+      if (leader !== null) return leader;
+      await pause(pauseMs, signal);
     }
   }
 
@@ -84,7 +97,7 @@ export class GroupObserver {
       }
       if (outstanding.get(id) === signal) outstanding.delete(id);
     };
-    return everyTick(outer, (tick) => {
+    return everyTick(this.#everyMs, outer, (tick) => {
       for (let count = 0; count < perTick; count += 1) {
         const id = ids[turn++ % ids.length] as string;
         if (outstanding.get(id)?.aborted !== false) void poll(id, tick);
@@ -107,7 +120,7 @@ export class GroupObserver {
         this.#note(`the write through ${id}`, error);
       }
     };
-    return everyTick(outer, (tick) => void write(ids[turn++ % ids.length] as string, tick));
+    return everyTick(this.#everyMs, outer, (tick) => void write(ids[turn++ % ids.length] as string, tick));
   }
 
   /** Requests a leadership transfer, and retries until the call succeeds. */
@@ -173,10 +186,10 @@ interface Tick<T> {
 }
 
 /**
- * Calls `step` now and then every `askEveryMs`, until one of its calls finishes. Many calls share one timer and
+ * Calls `step` now and then every `everyMs`, until one of its calls finishes. Many calls share one timer and
  * one signal, because one of each per call would cost more CPU time than the request.
  */
-function everyTick<T>(outer: AbortSignal, step: (tick: Tick<T>) => void): Promise<T> {
+function everyTick<T>(everyMs: number, outer: AbortSignal, step: (tick: Tick<T>) => void): Promise<T> {
   return scoped(outer, (running) => {
     return new Promise<T>((finish) => {
       let [signal, signalMs, dueMs] = [running, -Infinity, Infinity];
@@ -188,9 +201,9 @@ function everyTick<T>(outer: AbortSignal, step: (tick: Tick<T>) => void): Promis
           scoped(running, hold, callLimitMs + shareSignalMs).catch(() => {});
         }
         step({ signal, lateMs: Math.max(0, nowMs - dueMs - timerSlackMs()), finish });
-        dueMs = nowMs + askEveryMs;
+        dueMs = nowMs + everyMs;
       };
-      const timer = setInterval(tick, askEveryMs);
+      const timer = setInterval(tick, everyMs);
       onAbort(running, () => clearInterval(timer));
       tick();
     });
@@ -219,6 +232,18 @@ export async function scoped<T>(
     forget();
     scope.abort(over);
   }
+}
+
+/** Like {@link scoped}, but returns null if the work fails or times out. It rejects only if `outer` aborts. */
+export function inTime<T>(
+  outer: AbortSignal,
+  work: (signal: AbortSignal) => Promise<T>,
+  limitMs: number,
+): Promise<T | null> {
+  return scoped(outer, work, limitMs).catch(() => {
+    outer.throwIfAborted();
+    return null;
+  });
 }
 
 /** One shared abort reason, because a new error would cost a stack trace per poll. */

@@ -16,9 +16,15 @@ export interface Program {
   readonly program: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Whether the process waits for `release` before it executes the program. */
+  readonly isHeld?: boolean;
 }
 
-export type ParentCommand = { readonly name: string } & (Program | { readonly signal: Signal });
+export type ParentCommand = { readonly name: string } & (
+  | Program
+  | { readonly signal: Signal }
+  | { readonly release: true }
+);
 
 /**
  * `done` acknowledges a command. `ended` has a `reason` only if the process exited without being killed on
@@ -32,6 +38,7 @@ export type ParentEvent =
 interface Child {
   readonly pid: number;
   readonly exited: Promise<unknown>;
+  readonly release: () => void;
   /** The last signal that was sent on command. */
   signal: Signal | null;
 }
@@ -50,6 +57,7 @@ export async function serveAsParent(folder: string): Promise<void> {
     if ('program' in command) start(command, folder, children);
     const child = children.get(name);
     if (child === undefined) return;
+    if ('release' in command) child.release();
     // A fault hits a wrapper script together with its children. Finding them is not part of the measured time.
     const tree = treeOf(child.pid);
     const atMs = sharedNowMs();
@@ -67,15 +75,13 @@ export async function serveAsParent(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
-function start(
-  { name, program, args, env }: ParentCommand & Program,
-  folder: string,
-  children: Map<string, Child>,
-): void {
+function start(command: ParentCommand & Program, folder: string, children: Map<string, Child>): void {
+  const { name, isHeld = false } = command;
+  const { program, args, env } = isHeld ? heldByShell(command) : command;
   const child = spawn(program, args, {
     cwd: folder,
     env: { PATH: process.env['PATH'], TMPDIR: folder, ...env },
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: [isHeld ? 'pipe' : 'ignore', 'pipe', 'pipe'],
   });
   child.on('error', (error) =>
     report({ type: 'ended', name, reason: `can't be started: ${messageOf(error)}` }),
@@ -84,8 +90,9 @@ function start(
   if (pid === undefined) return;
   let output = '';
   for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-600)));
-  const kept: Child = { pid, exited: once(child, 'exit'), signal: null };
+    stream?.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-600)));
+  const release = (): void => void child.stdin?.on('error', () => {}).end('\n');
+  const kept: Child = { pid, release, exited: once(child, 'exit'), signal: null };
   children.set(name, kept);
   child.once('exit', (code, signal) => {
     children.delete(name);
@@ -93,6 +100,19 @@ function start(
     const reason = `exited unexpectedly with ${signal ?? code}. Its last output: ${last}`;
     report({ type: 'ended', name, reason: kept.signal === 'SIGKILL' ? null : reason });
   });
+}
+
+/** Wraps a program in a shell that waits for a line of input, and then becomes the program. */
+function heldByShell({ program, args, env }: Program): Program {
+  // A shell may drop the variables whose names it cannot use, such as `node.name`.
+  const dropped = Object.entries(env).filter(([name]) => !/^[a-z_]\w*$/iu.test(name));
+  const restore =
+    dropped.length === 0 ? [] : ['/usr/bin/env', ...dropped.map((variable) => variable.join('='))];
+  return {
+    program: '/bin/sh',
+    args: ['-c', 'read -r _ && exec "$@" </dev/null', 'sh', ...restore, program, ...args],
+    env,
+  };
 }
 
 function report(event: ParentEvent): void {

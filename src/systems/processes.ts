@@ -15,6 +15,9 @@ import { firstFound } from '../lab/faults/waiting.js';
 import { plainText } from '../text/plain-text.js';
 import { type ParentEvent, type ParentCommand, type Program } from './parent.js';
 
+/** Called with each new process. The process executes its program only when the promise has resolved. */
+type Admit = (name: string, pid: number) => Promise<void>;
+
 export class Processes implements AsyncDisposable {
   readonly folder: string = resolve(tmpdir(), `electorate-system-${randomUUID().slice(0, 13)}`);
   /**
@@ -33,9 +36,11 @@ export class Processes implements AsyncDisposable {
   readonly #pids = new Map<string, number>();
   /** When the last command for each process was executed. */
   readonly #doneMs = new Map<string, number>();
+  readonly #admit: Admit | undefined;
   #isReady = false;
 
-  constructor(system: string, signal: AbortSignal) {
+  constructor(system: string, signal: AbortSignal, admit?: Admit) {
+    this.#admit = admit;
     const broken = new AbortController();
     const fail = (why: string): void =>
       broken.abort(new ElectorateError('systemFailed', plainText(`${system}: ${why}`)));
@@ -80,6 +85,16 @@ export class Processes implements AsyncDisposable {
     await this.#until(() => this.#isReady || null);
   }
 
+  /** Resolves with the PID of the helper, from which all processes descend, once it has started. */
+  parentPid(): Promise<number> {
+    return this.#until(() => (this.#isReady ? (this.#parent.pid ?? null) : null));
+  }
+
+  /** Returns null while the process is down. */
+  pidOf(name: string): number | null {
+    return this.#pids.get(name) ?? null;
+  }
+
   has(name: string): boolean {
     return this.#programs.has(name);
   }
@@ -87,13 +102,13 @@ export class Processes implements AsyncDisposable {
   async run(name: string, program: Program): Promise<void> {
     if (this.has(name)) throw new Error(`start() ran two processes named ${name}`);
     this.#programs.set(name, program);
-    await this.#sendCommand({ name, ...program });
+    await this.#start(name);
   }
 
   /** Restarts a killed process as soon as it has exited. */
   async restart(name: string): Promise<void> {
     await this.#until(() => !this.#pids.has(name) || null);
-    await this.#sendCommand({ name, ...(this.#programs.get(name) as Program) });
+    await this.#start(name);
   }
 
   /** Sends a signal, and resolves with the time at which it was sent, on the shared clock. */
@@ -107,6 +122,17 @@ export class Processes implements AsyncDisposable {
     // The watchdog removes what the helper left, in case that was killed.
     const watchdog = await this.#watchdog.catch(() => null);
     await watchdog?.[Symbol.asyncDispose]();
+  }
+
+  async #start(name: string): Promise<void> {
+    await this.#sendCommand({
+      name,
+      ...(this.#programs.get(name) as Program),
+      isHeld: this.#admit !== undefined,
+    });
+    if (this.#admit === undefined) return;
+    await this.#admit(name, await this.#until(() => this.pidOf(name)));
+    await this.#sendCommand({ name, release: true });
   }
 
   #sendCommand(command: ParentCommand): Promise<number> {

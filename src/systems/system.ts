@@ -1,6 +1,6 @@
 /**
- * `electorate/system`: the types for an adapter module that lets `electorate bench --system` measure another
- * system.
+ * `electorate/system`: the types for an adapter module that lets `bench --system` and `stress --system` measure
+ * another system.
  */
 
 /** The benchmark settings that the system must be started with. */
@@ -84,6 +84,11 @@ export interface SystemGroup {
   write(id: string, signal: AbortSignal): Promise<unknown>;
   /** Asks `leader` to transfer leadership to the member `to`. Required if the system sets `canTransfer`. */
   transfer?(leader: string, to: string, signal: AbortSignal): Promise<unknown>;
+  /**
+   * Resolves with a number that grows by one with each new leadership in the group, such as Raft's term. `stress` calls
+   * it before and after a run, to count interruptions exactly. Without it, they are polled with `leads`.
+   */
+  leaderships?(signal: AbortSignal): Promise<number>;
   /** Closes the adapter's own client connections. It is called before the processes are killed. */
   stop?(): unknown;
 }

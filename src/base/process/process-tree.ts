@@ -6,6 +6,7 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { parseSchedstat, type ThreadTimes } from '../cpu/readings.js';
 
 export interface ProcessEntry {
   readonly pid: number;
@@ -96,6 +97,22 @@ export function isInOwnJob(pid: number): boolean {
   if (pid === process.pid) return true;
   const entry = entryOf(pid);
   return entry !== null && (entry.group === entryOf(process.pid)?.group || isInOwnJob(entry.parent));
+}
+
+/**
+ * Returns the CPU time of a process and its descendants, including those that have exited, and how long their
+ * current threads have waited for a CPU. Null if the process is gone, and outside Linux.
+ */
+export function timesOfTree(root: number): ThreadTimes | null {
+  if (listOrEmpty(`/proc/${root}/task`).length === 0) return null;
+  let [ranMs, waitedMs] = [0, 0];
+  for (const pid of treeOf(root)) {
+    // These fields are utime, stime, cutime and cstime, in hundredths of a second.
+    for (const ticks of statOf(pid).slice(11, 15)) ranMs += 10 * Number(ticks);
+    for (const thread of listOrEmpty(`/proc/${pid}/task`))
+      waitedMs += parseSchedstat(readOrEmpty(`/proc/${pid}/task/${thread}/schedstat`))?.waitedMs ?? 0;
+  }
+  return { ranMs, waitedMs };
 }
 
 /** Whether the kernel lists each thread's children, which is much faster than reading all processes. */

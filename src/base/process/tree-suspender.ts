@@ -6,6 +6,15 @@ const renewAfterMs = 250;
 /** An older list is not used, because the system may have given its ids to other processes. */
 const maxAgeMs = 5_000;
 
+const hangs = new Set<readonly number[]>();
+
+/** Keeps the end of a suspension from resuming a process and its descendants, while they are meant to hang. */
+export function keepStopped(root: number): Disposable {
+  const tree = treeOf(root);
+  hangs.add(tree);
+  return { [Symbol.dispose]: () => void hangs.delete(tree) };
+}
+
 /**
  * Outside Linux, only `ps` finds descendants, and it takes tens of ms. A suspension there begins with the processes
  * that are known, and adds new ones when `ps` has answered, so that it never waits for `ps` while a process is stopped.
@@ -44,8 +53,9 @@ export class TreeSuspender {
   }
 
   resume(): void {
+    const hung = new Set([...hangs].flat());
     // A root resumes last. Should this process die meanwhile, its watchdog finds the others through the root.
-    for (const pid of [...(this.#stopped ?? [])].toReversed()) sendSignal(pid, 'SIGCONT');
+    for (const pid of [...(this.#stopped ?? [])].toReversed()) if (!hung.has(pid)) sendSignal(pid, 'SIGCONT');
     this.#stopped = null;
   }
 

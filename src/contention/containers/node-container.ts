@@ -29,7 +29,8 @@ export class NodeContainer implements AsyncDisposable {
   wasLimited = false;
   /** The command's own quota, under which a node runs if it has no cgroup of its own. */
   readonly #inherited = ownQuota();
-  readonly #inheritedAtStart = this.#inherited?.throttling();
+  /** The counters from which `throttling` counts. */
+  #baseline: Throttling | null = null;
   readonly #watchdog: Watchdog;
   readonly #burners = new Set<number>();
   #pid: number | null = null;
@@ -56,8 +57,9 @@ export class NodeContainer implements AsyncDisposable {
     this.#admit(pid);
   }
 
-  /** Gives the node a cgroup of its own, without a quota. */
+  /** Gives the node a cgroup of its own, without a quota, unless it has one. */
   async makeCgroup(): Promise<void> {
+    if (this.#cgroup !== null) return;
     const pid = this.#pid;
     if (pid === null) throw failure('startFailed', `${this.id} can't be put into a cgroup`, 'it is down');
     const need = { controller: 'cpu', isAbove: false } as const;
@@ -65,15 +67,22 @@ export class NodeContainer implements AsyncDisposable {
     this.#admit(pid);
   }
 
+  /** Makes `throttling` count from now, so that it leaves out the node's start. */
+  beginRun(): void {
+    this.#baseline = this.#counters();
+    this.throttling = null;
+  }
+
   /** Updates `throttling`, and returns the throttled time since the previous call, summed over all CPUs. */
   readThrottling(): number {
     const beforeMs = this.throttling?.throttledMs ?? 0;
-    try {
-      this.throttling = this.#cgroup === null ? this.#inheritedThrottling() : this.#cgroup.group.read();
-    } catch {
-      // The evidence reports that the counters are missing.
-      this.throttling = null;
-    }
+    const now = this.#counters();
+    const since = (name: keyof Throttling): number => (now?.[name] ?? 0) - (this.#baseline?.[name] ?? 0);
+    this.throttling = now && {
+      periods: since('periods'),
+      throttledPeriods: since('throttledPeriods'),
+      throttledMs: since('throttledMs'),
+    };
     return (this.throttling?.throttledMs ?? beforeMs) - beforeMs;
   }
 
@@ -146,15 +155,14 @@ export class NodeContainer implements AsyncDisposable {
     await this.#cgroup?.[Symbol.asyncDispose]();
   }
 
-  #inheritedThrottling(): Throttling {
-    const now = this.#inherited?.throttling();
-    const since = (name: keyof Throttling): number =>
-      (now?.[name] ?? 0) - (this.#inheritedAtStart?.[name] ?? 0);
-    return {
-      periods: since('periods'),
-      throttledPeriods: since('throttledPeriods'),
-      throttledMs: since('throttledMs'),
-    };
+  #counters(): Throttling | null {
+    try {
+      if (this.#cgroup !== null) return this.#cgroup.group.read();
+      return this.#inherited?.throttling() ?? { periods: 0, throttledPeriods: 0, throttledMs: 0 };
+    } catch {
+      // The evidence reports that the counters are missing.
+      return null;
+    }
   }
 
   #admit(root: number): void {

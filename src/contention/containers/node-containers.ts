@@ -37,7 +37,7 @@ export class NodeContainers implements AsyncDisposable {
   /** The loads of former leaders, which may still be completing a pause. */
   readonly #ending: ReturnType<typeof endAll>[] = [];
   #updated: Promise<void> = Promise.resolve();
-  #beganMs = 0;
+  #beganMs: number | null = null;
   #starts = 0;
 
   constructor(generators: readonly LoadGenerator[], watchdog: Watchdog, seed: number) {
@@ -55,6 +55,11 @@ export class NodeContainers implements AsyncDisposable {
     return [...this.#containers.values()].flatMap(({ pauses }) => pauses);
   }
 
+  /** The nodes that have had a quota of their own. */
+  get limited(): NodeId[] {
+    return [...this.#containers.values()].filter(({ wasLimited }) => wasLimited).map(({ id }) => id);
+  }
+
   /**
    * Starts the loads' processes before the run, so that their startup is not measured as time under load.
    * @throws {ElectorateError} `startFailed`
@@ -69,16 +74,29 @@ export class NodeContainers implements AsyncDisposable {
   }
 
   /**
-   * The first call starts the loads. Later calls follow restarts and new leaders. Calls must not overlap.
+   * Takes in a node's process before it runs. A quota that does not depend on who leads holds from now on.
    * @throws {ElectorateError} `startFailed`
    */
-  async update(processes: NodeProcesses): Promise<void> {
-    if (this.#ended.signal.aborted) return;
-    try {
-      await (this.#updated = this.#update(processes));
-    } catch (error) {
-      throw failure('startFailed', "The load can't be applied to a node", error);
-    }
+  admit(id: NodeId, pid: number): Promise<void> {
+    return this.#inTurn(async () => {
+      const container = this.#containerOf(id);
+      container.setProcess(pid);
+      for (const part of this.#parts) {
+        const { kind, nodes } = part.generator;
+        const isTarget = typeof nodes === 'string' ? nodes === 'all' : nodes.includes(id);
+        if (kind !== 'quota' || !isTarget) continue;
+        await container.makeCgroup();
+        await this.#beginIn(container, part, 0);
+      }
+    });
+  }
+
+  /**
+   * The first call starts the loads. Later calls follow restarts and new leaders.
+   * @throws {ElectorateError} `startFailed`
+   */
+  update(processes: NodeProcesses): Promise<void> {
+    return this.#inTurn(() => this.#update(processes));
   }
 
   /**
@@ -86,7 +104,7 @@ export class NodeContainers implements AsyncDisposable {
    * @throws {ElectorateError} `leftBehind`
    */
   async end(): Promise<(Evidence & { readonly text: string })[]> {
-    const durationMs = performance.now() - this.#beganMs;
+    const durationMs = this.#beganMs === null ? 0 : performance.now() - this.#beganMs;
     this.#ended.abort();
     // `update` reports its own failure.
     await this.#updated.catch(() => {});
@@ -109,8 +127,24 @@ export class NodeContainers implements AsyncDisposable {
     for (const container of this.#containers.values()) await container[Symbol.asyncDispose]();
   }
 
+  /** Applies a change after the earlier ones, unless the loads have ended. */
+  async #inTurn(change: () => Promise<void>): Promise<void> {
+    if (this.#ended.signal.aborted) return;
+    try {
+      await (this.#updated = this.#updated.then(change));
+    } catch (error) {
+      throw failure('startFailed', "The load can't be applied to a node", error);
+    }
+  }
+
+  #containerOf(id: NodeId): NodeContainer {
+    const container = this.#containers.get(id) ?? new NodeContainer(id, this.#watchdog);
+    this.#containers.set(id, container);
+    return container;
+  }
+
   async #update({ leader, pids }: NodeProcesses): Promise<void> {
-    const isFirst = this.#containers.size === 0;
+    const isFirst = this.#beganMs === null;
     const ids = [...pids.keys()];
     // The other nodes stay where they are. On a busy machine, a cgroup would give them more CPU than in the baseline.
     const limited = new Set(
@@ -119,10 +153,10 @@ export class NodeContainers implements AsyncDisposable {
       ),
     );
     for (const [id, pid] of pids) {
-      const container = this.#containers.get(id) ?? new NodeContainer(id, this.#watchdog);
-      this.#containers.set(id, container);
+      const container = this.#containerOf(id);
       container.setProcess(pid);
       if (isFirst && limited.has(id)) await container.makeCgroup();
+      if (isFirst) container.beginRun();
     }
     for (const part of this.#parts) {
       const { nodes } = part.generator;
@@ -132,22 +166,28 @@ export class NodeContainers implements AsyncDisposable {
     if (isFirst) this.#beganMs = performance.now();
   }
 
-  async #moveTo({ generator, prepared, running, targets }: Part, ids: readonly NodeId[]): Promise<void> {
+  async #moveTo(part: Part, ids: readonly NodeId[]): Promise<void> {
+    const { running } = part;
     for (const [container, load] of running) {
       if (ids.includes(container.id)) continue;
       running.delete(container);
       this.#ending.push(endAll([load]));
     }
-    const starts = ids.map(async (id, at) => {
-      const container = this.#containers.get(id);
-      if (container === undefined || running.has(container)) return;
-      const seed = seedOf(this.#seed, `${generator.text} ${this.#starts++}`);
-      targets.add(container);
-      const context = { prepared: prepared.pop(), seed, phase: at / ids.length, ended: this.#ended.signal };
-      running.set(container, await generator.beginIn(container, context));
-    });
+    const starts = ids.map((id, at) => this.#beginIn(this.#containerOf(id), part, at / ids.length));
     // A failure is thrown only when `end` can find all the loads that did start.
     await Promise.allSettled(starts);
     await Promise.all(starts);
+  }
+
+  async #beginIn(
+    container: NodeContainer,
+    { generator, prepared, running, targets }: Part,
+    phase: number,
+  ): Promise<void> {
+    if (running.has(container)) return;
+    const seed = seedOf(this.#seed, `${generator.text} ${this.#starts++}`);
+    targets.add(container);
+    const context = { prepared: prepared.pop(), seed, phase, ended: this.#ended.signal };
+    running.set(container, await generator.beginIn(container, context));
   }
 }

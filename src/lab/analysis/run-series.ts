@@ -65,16 +65,55 @@ export function seriesOf(
     gapMs: gapsBy('gapMs'),
     sharedGapMs: gapsBy('sharedGapMs'),
     timedOutMs: steps.max(pointsOf(gaps, ({ timedOut, gapMs }) => (timedOut ? gapMs : null))),
-    clientMs: steps.max([
-      ...acknowledged.map(({ fromMs, untilMs }) => [untilMs, untilMs - fromMs] as const),
-      ...waits.flatMap((wait) =>
-        steps
-          .split(wait)
-          .map(({ fromMs, untilMs }) => [(fromMs + untilMs) / 2, untilMs - wait.fromMs] as const),
-      ),
-    ]),
+    clientMs: clientMsOf(steps, { acknowledged, waits }),
     leader,
   };
+}
+
+/**
+ * Like {@link seriesOf}, for a system that is seen only from outside.
+ * @param throttled Null if no member had a quota of its own.
+ */
+export function outsideSeriesOf(
+  measured: Span,
+  leaderships: readonly (Span & { readonly leader: string | null })[],
+  throttled: readonly NodeSpan[] | null,
+  client: Pick<Observed, 'acknowledged' | 'waits'>,
+): RunSeries {
+  const steps = new Steps(measured);
+  const [leading, throttling] = [new Totals<string | null>(steps), new Totals(steps)];
+  for (const span of leaderships) leading.add(span, span.leader);
+  for (const span of throttled ?? []) throttling.add(span, span.node);
+  const unknown = steps.max([]);
+  return {
+    stepMs: steps.stepMs,
+    load: {
+      stalled: [],
+      cpuWait: [],
+      throttled: throttled === null ? [] : throttling.percent(),
+      writing: [],
+      mainBusy: [],
+    },
+    gapMs: unknown,
+    sharedGapMs: unknown,
+    timedOutMs: unknown,
+    clientMs: clientMsOf(steps, client),
+    leader: leading.longest(),
+  };
+}
+
+function clientMsOf(
+  steps: Steps,
+  { acknowledged, waits }: Pick<Observed, 'acknowledged' | 'waits'>,
+): (number | null)[] {
+  return steps.max([
+    ...acknowledged.map(({ fromMs, untilMs }) => [untilMs, untilMs - fromMs] as const),
+    ...waits.flatMap((wait) =>
+      steps
+        .split(wait)
+        .map(({ fromMs, untilMs }) => [(fromMs + untilMs) / 2, untilMs - wait.fromMs] as const),
+    ),
+  ]);
 }
 
 type Point = readonly [atMs: number, value: number];

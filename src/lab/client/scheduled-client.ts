@@ -46,6 +46,7 @@ export class ScheduledClient implements Disposable {
   /** The number of the next write in the schedule, from 0. */
   #next = 0;
   #untilMs = Infinity;
+  #isCutShort = false;
   #cancelTick: Cancel;
   #onDrained: (() => void) | null = null;
 
@@ -73,6 +74,12 @@ export class ScheduledClient implements Disposable {
       acknowledged: this.#slowest.spans,
       waits,
     };
+  }
+
+  /** Makes a pending `end` report at once. It leaves out the open writes, which the system had no chance to finish. */
+  cutShort(): void {
+    this.#isCutShort = true;
+    this[Symbol.dispose]();
   }
 
   /** Stops at once, and gives up the open writes. */
@@ -113,7 +120,7 @@ export class ScheduledClient implements Disposable {
       this.#reportIfDrained();
     };
     const giveUp = (): void => {
-      this.#fail(dueMs, 1);
+      if (!this.#isCutShort) this.#fail(dueMs, 1);
       close();
       abandoned.abort(new Error('The client gave up the write'));
     };

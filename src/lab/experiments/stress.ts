@@ -41,7 +41,17 @@ interface StressOptions extends Pick<CellOptions, CellOption> {
    * @default ten common scenarios
    */
   readonly contentions?: readonly string[] | undefined;
+  /**
+   * Stresses separate processes as a black box: `electorate` (replicas), `etcd`, or the path of an adapter module. It
+   * takes only loads that act from outside, three by default. Each run has its figures in `system`.
+   *
+   * @default a cluster with internal instrumentation
+   */
+  readonly system?: string | undefined;
 }
+
+/** The options of one case of a stress test. */
+type StressCell = CellOptions & Pick<StressOptions, 'system'>;
 
 /** One entry of a list that is passed to {@link stress}, such as one of several election timeouts. */
 interface StressVariant extends StressOptions {
@@ -64,6 +74,13 @@ export const stressOptionTable: OptionTable = {
     defaultText: 'ten common scenarios',
     flag: '--contention <list>',
     about: 'contention scenarios to run one after another, e.g. burners:4x,stop:400/2000',
+  },
+  system: {
+    type: 'custom',
+    default: null,
+    defaultText: 'electorate, with internal instrumentation',
+    flag: '--system <name>',
+    about: 'stress separate processes as a black box: electorate, etcd, or the path of an adapter module',
   },
   ...ofCells({
     runs: {
@@ -105,14 +122,18 @@ export async function stress(
 }
 
 /** Returns the cells that {@link stress} measures. */
-export function stressCells(options: StressOptions | StressVariants): CellOptions[] {
+export function stressCells(options: StressOptions | StressVariants): StressCell[] {
   return placedAlike(isList(options) ? cellsOfVariants(options) : cellsOf(options));
 }
 
 /** Gives all cells the placement that any of them needs, so that they stay comparable with the baseline. */
-function placedAlike(cells: readonly CellOptions[]): CellOptions[] {
+function placedAlike(cells: readonly StressCell[]): StressCell[] {
   const contentions = cells.map(({ contention }) => readContention(contention ?? 'none'));
-  return cells.map((cell) => ({ ...cell, cluster: placedFor(contentions, readCellOptions(cell).cluster) }));
+  return cells.map(({ system, ...cell }) =>
+    system === undefined
+      ? { ...cell, cluster: placedFor(contentions, readCellOptions(cell).cluster) }
+      : { ...cell, system },
+  );
 }
 
 function isList(options: StressOptions | StressVariants): options is StressVariants {
@@ -120,7 +141,7 @@ function isList(options: StressOptions | StressVariants): options is StressVaria
 }
 
 /** Returns one cell per scenario, named after it. */
-function cellsOf(options: StressOptions): CellOptions[] {
+function cellsOf(options: StressOptions): StressCell[] {
   checkNames('', options, Object.keys(stressOptionTable));
   const { contentions = defaultContentions, ...common } = options;
   checkValue('contentions', { type: 'list' }, contentions);
@@ -135,7 +156,7 @@ function cellsOf(options: StressOptions): CellOptions[] {
 }
 
 /** Returns the cells of all variants, grouped by scenario and named like `quota:50, election timeout 50`. */
-function cellsOfVariants(variants: readonly StressVariant[]): CellOptions[] {
+function cellsOfVariants(variants: readonly StressVariant[]): StressCell[] {
   if (variants.length === 0) refuseOption('options', variants, 'to have at least one entry');
   const groups = variants.map((variant) => {
     checkNames('', variant, ['name', ...Object.keys(stressOptionTable)]);
@@ -144,9 +165,15 @@ function cellsOfVariants(variants: readonly StressVariant[]): CellOptions[] {
   });
   // The baselines differ in exactly the options in which the variants do.
   const placed = placedAlike(groups.flatMap(({ cells }) => cells));
-  const baselines = resolveCells(placed.filter(({ contention }) => contention === 'none'));
+  const baselines = resolveCells(
+    placed.filter(({ contention }) => contention === 'none').map(({ system: _system, ...cell }) => cell),
+  );
+  const variesSystem = new Set(variants.map(({ system }) => system)).size > 1;
   const named = groups.flatMap(({ name, cells }, at) => {
-    const varied = Object.entries(baselines[at]?.varied ?? {});
+    const varied = Object.entries({
+      ...(variesSystem && { system: variants[at]?.system }),
+      ...baselines[at]?.varied,
+    });
     const label = name || varied.map(([option, value]) => `${option} ${value}`).join(', ');
     return cells.map((cell) => (label === '' ? cell : { ...cell, name: `${cell.name}, ${label}` }));
   });

@@ -1,7 +1,8 @@
 /** Says what the loads of a run did. For results of earlier releases, it derives what they did not store. */
-import { declaredLoads } from '../../contention/contentions.js';
+import { declaredLoads, type Contention } from '../../contention/contentions.js';
 import type { DeclaredLoad } from '../../contention/declared-load.js';
 import { chosenNodes, isNamedChoice } from '../../contention/level.js';
+import type { Evidence } from '../../contention/pressure.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Cell } from './cell.js';
 import { toMicrosecond } from './election.js';
@@ -35,11 +36,30 @@ export function loadsOf(
   }));
 }
 
-/** Returns the nodes that a load hit, and how long they and the others led. */
-export function reachOf(
-  load: DeclaredLoad,
+/** Returns what a run records about its contention, from the evidence of each load. */
+export function loadFigures(
+  contention: Contention,
+  shown: readonly (Evidence & { readonly text: string })[],
   leaders: Leaders,
-): Pick<RunLoad, 'nodes' | 'ledMs' | 'othersLedMs'> {
+): Pick<Run, 'exerted' | 'evidence' | 'loads'> {
+  return {
+    exerted: shown.every((each) => each.exerted),
+    evidence:
+      shown.length === 1
+        ? (shown[0]?.evidence ?? '')
+        : shown
+            .map((part) => `${part.text}${part.exerted ? '' : ' had no effect'}: ${part.evidence}`)
+            .join('; '),
+    loads: declaredLoads(contention.text, leaders.ids).map((load, at) => ({
+      ...load,
+      exerted: shown.some((each) => each.exerted && each.text === contention.generators[at]?.text),
+      ...reachOf(load, leaders),
+    })),
+  };
+}
+
+/** Returns the nodes that a load hit, and how long they and the others led. */
+function reachOf(load: DeclaredLoad, leaders: Leaders): Pick<RunLoad, 'nodes' | 'ledMs' | 'othersLedMs'> {
   const nodes = nodesHit(load, leaders);
   const totalMs = (isLoaded: boolean): number =>
     toMicrosecond(

@@ -135,7 +135,10 @@ export interface SystemRun {
     readonly id: string;
     /** Its CPU time, in ms. Null if the operating system does not report it. */
     readonly cpuMs: number | null;
-    /** How long its own CPU quota was exhausted, in ms of real time. Null if it had no quota of its own. */
+    /**
+     * How long its own CPU quota was exhausted, in ms. The kernel sums this over CPUs, and at most the real time counts.
+     * Null if it had no quota of its own.
+     */
     readonly throttledMs: number | null;
   }[];
 }

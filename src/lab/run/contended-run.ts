@@ -10,7 +10,7 @@ import { realSleep } from '../../base/time/real-timers.js';
 import { Cluster } from '../../cluster/cluster.js';
 import type { NodeProcesses } from '../../contention/containers/node-containers.js';
 import { followProcesses } from '../../contention/containers/follow-processes.js';
-import { declaredLoads, needsProcesses, readContention } from '../../contention/contentions.js';
+import { needsProcesses, readContention } from '../../contention/contentions.js';
 import { startContention } from '../../contention/start-contention.js';
 import type { Evidence, NodePause } from '../../contention/pressure.js';
 import { PressureWatch } from '../../contention/watch-pressure.js';
@@ -24,7 +24,7 @@ import { leadershipsOf, withoutLeaderMs } from '../analysis/leaderless.js';
 import { abortOnStoreFailure, pauseUnless } from '../faults/waiting.js';
 import { Recorder } from '../analysis/recorder.js';
 import type { Cell } from '../result/cell.js';
-import { reachOf } from '../result/loads.js';
+import { loadFigures } from '../result/loads.js';
 import type { Run } from '../result/run.js';
 import type { Costs } from '../result/result.js';
 import { RunWatch } from './run-watch.js';
@@ -167,18 +167,7 @@ export async function runUnderContention(
       run: number,
       missing: null,
       durationMs: toMicrosecond(untilMs - fromMs),
-      exerted: shown.every((each) => each.exerted),
-      evidence:
-        shown.length === 1
-          ? (shown[0]?.evidence ?? '')
-          : shown
-              .map((part) => `${part.text}${part.exerted ? '' : ' had no effect'}: ${part.evidence}`)
-              .join('; '),
-      loads: declaredLoads(contention.text, cluster.nodeIds).map((load, at) => ({
-        ...load,
-        exerted: shown.some((each) => each.exerted && each.text === contention.generators[at]?.text),
-        ...reachOf(load, { ids: cluster.nodeIds, first: leader, periods }),
-      })),
+      ...loadFigures(contention, shown, { ids: cluster.nodeIds, first: leader, periods }),
       relievedMs: toMicrosecond(relievedMs - fromMs),
       withoutLeaderMs: toMicrosecond(withoutLeaderMs(during)),
       handovers: found.filter(({ isHandover, analysis }) => isHandover && analysis.loss.atMs <= untilMs)

@@ -10,12 +10,10 @@ import { fileURLToPath } from 'node:url';
 import { heldInterval } from '../../base/time/held-timers.js';
 import { ownProcessEnvironment } from '../../base/process/launch.js';
 import { killTree } from '../../base/process/process-tree.js';
-import { seedOf } from '../../base/random-streams.js';
 import { makeProcessFolder } from '../../data-dir/process-folder.js';
 import { whyUnavailable } from '../../contention/availability.js';
 import { readContention, type Contention } from '../../contention/contentions.js';
-import { NodeContainers } from '../../contention/containers/node-containers.js';
-import type { ExternalLoad } from '../../contention/load-generator.js';
+import { ExternalLoads, leftoversOf } from '../../contention/containers/external-loads.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { invariant } from '../../raft/invariant.js';
@@ -28,13 +26,18 @@ import type { FromRun, ToRun } from './run-process.js';
 import { electionLimitMs } from '../faults/waiting.js';
 
 /**
- * The time that a run may take in addition to its duration, for starting the cluster, stopping the burners,
- * recovery and analysis.
+ * The time that a run may take in addition to its duration, for starting the cluster, stopping the burners
+ * and recovery.
  */
 const overheadMs = 300_000;
 /** How long an interrupted run may take to report, and when its external contention ends at the latest. */
 const reportMs = 60_000;
 const relieveMs = 2_000;
+/**
+ * Both limits grow by this share of the run's duration. The analysis takes about 7 s per hour on an idle machine, and
+ * this allows ten times as much.
+ */
+const analysisShare = 0.02;
 /** The time limit of a run is counted down in steps of this length. */
 const tickMs = 250;
 /** The number of trailing characters of the child's stderr that are included in an error. */
@@ -51,13 +54,7 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   const { run, signal } = task;
   const cores = availableParallelism();
   const contention = readContention(cell.contention ?? 'none', cores);
-  const unavailable = await whyUnavailable(contention.text);
-  // Ctrl-C may have killed a process of the trial.
-  signal.throwIfAborted();
-  if (unavailable !== null) {
-    const reason = `${unavailable.reason}. The nearest load that works here is \`${unavailable.nearest}\``;
-    return task.ran(missingRun(run, { type: 'skipped', reason }));
-  }
+  if (await skipsRun(contention, task)) return;
   // Each run gets its own watchdog, so that the next run still has one if this one is killed.
   await using watchdog = await Watchdog.start();
   const held = await RunProcess.start(watchdog);
@@ -81,6 +78,17 @@ export async function contend(cell: Cell, task: Task): Promise<void> {
   signal.throwIfAborted();
 }
 
+/** Records the run as skipped if this machine cannot apply the contention, and returns whether it did. */
+export async function skipsRun({ text }: Contention, task: Task): Promise<boolean> {
+  const unavailable = await whyUnavailable(text);
+  // Ctrl-C may have killed a process of the trial.
+  task.signal.throwIfAborted();
+  if (unavailable === null) return false;
+  const reason = `${unavailable.reason}. The nearest load that works here is \`${unavailable.nearest}\``;
+  task.ran(missingRun(task.run, { type: 'skipped', reason }));
+  return true;
+}
+
 /**
  * The child process of a run. It stays in the command's session and process group, so that both share their CPU time
  * and their job control. It has its own temporary folder, so that the parent can clean up if the child is killed.
@@ -91,10 +99,8 @@ class RunProcess {
   readonly #folder: string;
   readonly #watchdog: Watchdog;
   readonly #exited: Promise<void>;
-  readonly #outside: { readonly text: string; readonly held: ExternalLoad }[] = [];
-  #containers: NodeContainers | null = null;
+  #loads: ExternalLoads | null = null;
   #stderrTail = '';
-  #relieved: Promise<Extract<ToRun, { type: 'relieved' }>> | null = null;
   /** Whether all contention has started, so that the run has something to report. */
   hasBegun = false;
 
@@ -145,29 +151,26 @@ class RunProcess {
    */
   async measure(
     task: ContendedTask,
-    { generators: exertions }: Contention,
+    { generators }: Contention,
     signal: AbortSignal,
   ): Promise<ContendedReport> {
-    this.#containers = new NodeContainers(exertions, this.#watchdog, task.seed);
-    for (const exertion of exertions) {
-      if (!('hold' in exertion)) continue;
-      const held = await exertion.hold({ pid: this.#pid, watchdog: this.#watchdog });
-      this.#outside.push({ text: exertion.text, held });
-    }
+    const loads = (this.#loads = new ExternalLoads(generators, this.#watchdog, task.seed));
+    await loads.hold(this.#pid);
     const { durationMs, cluster } = task.cell;
     const ended = new AbortController();
-    let leftMs = (durationMs ?? 0) + electionLimitMs(cluster) + overheadMs;
+    const analysisMs = analysisShare * (durationMs ?? 0);
+    let leftMs = (durationMs ?? 0) + electionLimitMs(cluster) + overheadMs + analysisMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.
     const stopTicks = heldInterval(tickMs, () => {
       leftMs -= tickMs;
       if (leftMs <= 0) ended.abort(failed('the child process did not finish in time'));
       // A child that is suspended cannot report. The reply to `measured` throws any error.
-      else if (this.hasBegun && signal.aborted && leftMs <= reportMs - relieveMs)
-        this.#relieve().catch(() => {});
+      else if (this.hasBegun && signal.aborted && leftMs <= reportMs + analysisMs - relieveMs)
+        loads.end().catch(() => {});
     });
     const listener = addAbortListener(signal, () => {
       if (!this.hasBegun) return ended.abort(signal.reason);
-      leftMs = reportMs;
+      leftMs = reportMs + analysisMs;
       this.#send({ type: 'interrupt' });
     });
     const messages = on(this.#child, 'message', { signal: ended.signal, close: ['close'] });
@@ -175,22 +178,23 @@ class RunProcess {
     let withheld: ReturnType<typeof watchWithheldCpu> | undefined;
     let commandQuota: Run['commandQuota'];
     try {
-      await this.#containers.prepare(cluster.voters.length + cluster.learners.length);
+      await loads.containers.prepare(cluster.voters.length + cluster.learners.length);
       this.#send({ type: 'run', task });
       for await (const [message] of messages as AsyncIterable<[FromRun]>) {
         // Node.js may use the channel too, so a message of no known type is ignored.
         if (message.type === 'analysed')
           return { ...message.report, run: { ...message.report.run, commandQuota } };
         if (message.type === 'failed') throw failed(message.reason);
-        if (message.type === 'located') await this.#containers.update(message.processes);
+        if (message.type === 'located') await loads.containers.update(message.processes);
         else if (message.type === 'settled') {
           withheld = watchWithheldCpu();
-          for (const { text, held } of this.#outside) held.begin(seedOf(task.seed, text));
+          loads.begin();
           this.#send({ type: 'exerted' });
         } else if (message.type === 'began') this.hasBegun = !signal.aborted;
         else if (message.type === 'measured') {
           commandQuota = withheld?.().cpuQuota;
-          this.#send(await this.#relieve());
+          const evidence = await loads.end();
+          this.#send({ type: 'relieved', outside: { evidence, pauses: loads.containers.pauses } });
         }
       }
     } catch (error) {
@@ -215,38 +219,15 @@ class RunProcess {
     // If the child has exited, its descendants notice that, and the system may have reused its id.
     if (this.#child.exitCode === null && this.#child.signalCode === null) killTree(this.#pid);
     // A frozen process cannot exit, and a stopped descendant cannot notice anything.
-    await this.#relieve().catch(() => {});
+    await this.#loads?.end().catch(() => {});
     await this.#exited;
     // These steps follow the exit, because only an empty cgroup can be removed.
-    const steps = [
-      async () => {
-        await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
-        this.#watchdog.releaseFolder(this.#folder);
-      },
-      async () => await this.#containers?.[Symbol.asyncDispose](),
-      ...this.#outside.map(
-        ({ held }) =>
-          async () =>
-            await held[Symbol.asyncDispose](),
+    return await leftoversOf([
+      rm(this.#folder, { recursive: true, force: true, maxRetries: 5 }).then(() =>
+        this.#watchdog.releaseFolder(this.#folder),
       ),
-    ];
-    const failures = (await Promise.allSettled(steps.map((step) => step()))).flatMap((result) =>
-      result.status === 'rejected' ? [result.reason as unknown] : [],
-    );
-    if (failures.length === 0) return null;
-    return new ElectorateError('leftBehind', failures.map(messageOf).join('. '), { cause: failures[0] });
-  }
-
-  /** Ends the external contention once, and returns the message with its evidence. */
-  #relieve(): Promise<Extract<ToRun, { type: 'relieved' }>> {
-    this.#relieved ??= Promise.all([
-      this.#containers?.end() ?? [],
-      ...this.#outside.map(async ({ text, held }) => ({ text, ...(await held.end()) })),
-    ]).then((parts) => ({
-      type: 'relieved',
-      outside: { evidence: parts.flat(), pauses: this.#containers?.pauses ?? [] },
-    }));
-    return this.#relieved;
+      this.#loads?.[Symbol.asyncDispose](),
+    ]);
   }
 
   #send(message: ToRun): void {

@@ -126,3 +126,12 @@ test('writes beyond what the stress client can hold count as failed', async (t) 
     latency: { p50Ms: writeDeadlineMs },
   });
 });
+
+test('a client that is cut short reports at once, without its open writes', async (t) => {
+  const loop = new FakeLoop();
+  using client = new ScheduledClient(taking(loop, 55), load, loop);
+  await run(loop, 100);
+  const report = client.end();
+  client.cutShort();
+  t.like((await report).figures, { sent: 5, acknowledged: 5 });
+});

@@ -4,7 +4,7 @@ import { contentions, declaredLoads, readContention } from '../../../src/content
 import {
   couldNotTell,
   loadsOf,
-  reachOf,
+  loadFigures,
   testsContention,
   throttlingQuotaOf,
 } from '../../../src/lab/result/loads.js';
@@ -34,10 +34,12 @@ test('a load records the nodes that it hit, and how long they led', (t) => {
     ['@follower', [n1], 0],
     ['@n1:n3', [n1, n3], 850],
   ] as const) {
-    const reach = declaredLoads(`stop:1/2${target}`).map((load) =>
-      reachOf(load, { ids: [n1, n2, n3], first: n2, periods }),
-    );
-    t.deepEqual(reach, [{ nodes, ledMs, othersLedMs: 950 - ledMs }], target);
+    const { loads } = loadFigures(readContention(`stop:1/2${target}`), [], {
+      ids: [n1, n2, n3],
+      first: n2,
+      periods,
+    });
+    t.like(loads, [{ nodes, ledMs, othersLedMs: 950 - ledMs }], target);
   }
 });
 

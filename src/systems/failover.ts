@@ -1,0 +1,143 @@
+/** Injects one fault into the leader of a group, and measures the election that follows from outside. */
+import { sharedNowMs } from '../base/time/clock.js';
+import { noCosts } from '../lab/analysis/analyse.js';
+import { nextHeartbeatPhase } from '../lab/faults/heartbeat-phase.js';
+import { pause } from '../lab/faults/waiting.js';
+import type { Cell } from '../lab/result/cell.js';
+import { toMicrosecond, type Election } from '../lab/result/election.js';
+import type { Found } from '../lab/run/cell-log.js';
+import { asNodeId } from '../raft/brands.js';
+import { settingsOf } from './adapter.js';
+import { inTime, type GroupObserver, type Successor } from './group-observer.js';
+import type { Processes } from './processes.js';
+import type { System } from './system.js';
+
+/** The run in which the faults are injected. */
+interface FailoverContext {
+  readonly system: System;
+  readonly cell: Cell;
+  readonly processes: Processes;
+  readonly observer: GroupObserver;
+  readonly run: number;
+  readonly beganMs: number;
+  /** How long to wait for the next leader. */
+  readonly limitMs: number;
+}
+
+interface Failover {
+  readonly lostMs: number;
+  readonly next: Successor | null;
+  readonly ackedMs: number | null;
+}
+
+/**
+ * The pause between faults is one election timeout plus this time, so that a returning member can also
+ * reconnect to the other followers.
+ */
+const reconnectMs = 300;
+
+/** Placeholders for the details of an election that cannot be observed from outside. */
+const unobservable = {
+  phases: null,
+  readyMs: null,
+  knownMs: null,
+  firstElectedMs: null,
+  rounds: Number.NaN,
+  splitVotes: Number.NaN,
+  termSteps: Number.NaN,
+  refusals: {},
+  messages: null,
+  marks: [],
+  blame: null,
+  timeline: null,
+};
+
+/** Yields the pause before each fault, in ms. Each ends at another phase of the heartbeat interval. */
+export function* restsOf({ cluster }: Cell, seed: number): Iterable<number> {
+  for (let share = (seed % 1000) / 1000; ; share = nextHeartbeatPhase(share))
+    yield cluster.electionTimeoutMs + reconnectMs + share * cluster.heartbeatMs;
+}
+
+/** Leaves the fault in place. Rejects only with the abort reason of the processes' signal. */
+export async function measureFailover(context: FailoverContext, leader: string): Promise<Found> {
+  const { cell, run, beganMs } = context;
+  const { fault } = cell;
+  const others = cell.cluster.voters.filter((id) => id !== leader);
+  const cpuBefore = process.cpuUsage();
+  const failover = await (fault === 'transfer' ? transferLeadership : signalLeader)(context, leader, others);
+  const { user, system } = process.cpuUsage(cpuBefore);
+  const election: Election = {
+    run,
+    atMs: toMicrosecond(failover.lostMs - beganMs),
+    fault,
+    leader: asNodeId(leader),
+    ...figuresOf(failover),
+    ...unobservable,
+    observerCpuMs: (user + system) / 1000,
+  };
+  return { election, costs: () => noCosts, timeline: () => null };
+}
+
+/** Resumes or restarts the former leader. */
+export async function undoFault(
+  { cell: { fault }, processes }: FailoverContext,
+  leader: string,
+): Promise<void> {
+  if (fault === 'hang') await processes.send(leader, 'SIGCONT');
+  else if (fault !== 'transfer') await processes.restart(leader);
+}
+
+async function signalLeader(
+  { system, cell, processes, observer, limitMs }: FailoverContext,
+  leader: string,
+  others: readonly string[],
+): Promise<Failover> {
+  const { signal } = processes;
+  const { electionTimeoutMs, heartbeatMs } = cell.cluster;
+  // The last heartbeat precedes the fault by up to one interval, and a timeout that counts ticks, like etcd's,
+  // is rounded down to whole intervals and can be one more interval short.
+  const intervals = Math.floor(electionTimeoutMs / heartbeatMs) - 2;
+  const idleMs = system.waitsForTimeout === true ? intervals * heartbeatMs : 0;
+  const lostMs = await processes.send(leader, cell.fault === 'hang' ? 'SIGSTOP' : 'SIGKILL');
+  if (idleMs > 0) await pause(lostMs + idleMs - sharedNowMs(), signal);
+  const [next, ackedMs] = await Promise.all([
+    // One poll at a time is enough, because the first acknowledged write also bounds the election latency.
+    inTime(signal, (limit) => observer.successor(others, limit, 1), limitMs),
+    inTime(signal, (limit) => observer.firstWrite(others, limit), limitMs),
+  ]);
+  return { lostMs, next, ackedMs };
+}
+
+async function transferLeadership(
+  { cell, processes: { signal }, observer, limitMs }: FailoverContext,
+  leader: string,
+  others: readonly string[],
+): Promise<Failover> {
+  const lostMs = sharedNowMs();
+  const successor = others[settingsOf(cell).ids.indexOf(leader) % others.length] as string;
+  const transfer = (limit: AbortSignal): Promise<Successor> => {
+    observer.transfer(leader, successor, limit).catch(() => {});
+    return observer.successor(others, limit);
+  };
+  const next = await inTime(signal, transfer, limitMs);
+  // Start writing only now, because the old leader could still acknowledge an earlier write.
+  const ackedMs = next && (await inTime(signal, (limit) => observer.firstWrite([next.id], limit), limitMs));
+  return { lostMs, next, ackedMs };
+}
+
+function figuresOf({ lostMs, next, ackedMs }: Failover) {
+  const outageMs = ackedMs === null ? null : toMicrosecond(ackedMs - lostMs);
+  if (next === null)
+    return { outcome: 'nobody', winner: null, electedMs: null, outageMs, lateMs: {} } as const;
+  // An acknowledged write also proves that there is a leader, and it may arrive before the leadership poll
+  // returns.
+  const seenMs = Math.max(next.deniedMs ?? lostMs, Math.min(next.seenMs, ackedMs ?? Infinity));
+  return {
+    outcome: 'elected',
+    winner: asNodeId(next.id),
+    electedMs: toMicrosecond(seenMs - lostMs),
+    resolutionMs: toMicrosecond(seenMs - (next.deniedMs ?? lostMs)),
+    outageMs,
+    lateMs: { observer: toMicrosecond(next.lateMs) },
+  } as const;
+}

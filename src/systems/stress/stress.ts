@@ -1,0 +1,56 @@
+/** Implements `stress --system`, which runs the systems in turns under each contention. */
+import { stressCells } from '../../lab/experiments/stress.js';
+import type { Cell } from '../../lab/result/cell.js';
+import type { Result } from '../../lab/result/result.js';
+import { runCells, type ExperimentRun } from '../../lab/run/experiment.js';
+import { checkValue, refuseOption } from '../../options/option-table.js';
+import { resolveSystemCases } from '../cases.js';
+import type { System } from '../system.js';
+import { pollMs } from './leader-watch.js';
+import { checkOutside, defaultContentions } from './outside-loads.js';
+import { stressTurn } from './turn.js';
+
+type Options = Parameters<typeof stressCells>[0];
+
+/** Whether the options of `stress` ask for a system. They need not be valid. */
+export function namesSystem(options: Options): boolean {
+  return [options].flat().some((each) => each?.system !== undefined);
+}
+
+/**
+ * @param select Chooses the cases to run, after all have been validated.
+ * @throws {ElectorateError} `invalidOption` before anything is started; `systemFailed`; `trialTimedOut`; `leftBehind`
+ */
+export async function stressSystems(
+  options: Options,
+  run: ExperimentRun,
+  select: (cells: Cell[]) => Promise<Cell[]> = async (cells) => cells,
+): Promise<Result> {
+  const given = [options].flat();
+  if (given.some((each) => each?.system === undefined))
+    refuseOption('system', undefined, 'to be set in every entry or in none');
+  const defaults = given.some(({ contentions }) => contentions === undefined)
+    ? await defaultContentions()
+    : [];
+  const cases = stressCells(
+    given.map((each) => ({ ...each, contentions: each.contentions ?? defaults })),
+  ).map((each) => ({ ...each, system: checkValue('system', { type: 'text' }, each.system as string) }));
+  for (const { contention } of cases) await checkOutside(contention ?? 'none');
+  const resolved = await resolveSystemCases('stress', cases, pollMs, run.signal);
+  const words = new Set(cases.map(({ system }) => system));
+  if (new Set([...resolved.values()].map(({ name }) => name)).size < words.size)
+    refuseOption('system', [...words].join(','), 'to list systems that each have another `name`');
+  // The varied options pair each case with the control of its own system.
+  const systems = new Map(
+    [...resolved].map(([cell, system]): [Cell, System] => [
+      words.size === 1 ? cell : { ...cell, varied: { system: system.name, ...cell.varied } },
+      system,
+    ]),
+  );
+  return await runCells(
+    'stress',
+    await select([...systems.keys()]),
+    (cell, task) => stressTurn(systems.get(cell) as System, cell, task),
+    run,
+  );
+}
