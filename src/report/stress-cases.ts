@@ -41,11 +41,9 @@ export interface Contended {
 export function judge(of: CellResult, machine: Machine): Contended {
   const runs = of.runs.filter(({ missing }) => missing === null);
   const gaps = runs.flatMap(({ heartbeatGaps }) => heartbeatGaps?.max ?? []);
-  const { system, varied } = of.cell;
   const figures = {
     ...countOf(of, runs),
-    // Two modules may give their systems the same name.
-    system: system === undefined ? null : String(varied?.['system'] ?? system.name),
+    system: of.cell.system?.name ?? null,
     stoppedServing: whyStoppedServing(runs),
     name: of.cell.name,
     contention: of.cell.contention ?? 'none',

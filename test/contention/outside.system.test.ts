@@ -3,7 +3,7 @@ import { spawn, execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { getPriority, tmpdir } from 'node:os';
+import os, { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -22,6 +22,7 @@ import { starve } from '../../src/contention/on-nodes.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { sharedNowMs } from '../../src/base/time/clock.js';
 import { eventually, temporaryFolder } from '../cluster/support.js';
+import { replace } from '../support/replace.js';
 import { testRequiring, type Need } from '../support/requirements.js';
 import { isThere, processStates, stateOf } from './process-state.js';
 
@@ -269,6 +270,18 @@ onLinux.serial('burners run at the given priority, or fail to start with the rea
     });
   }
   t.deepEqual(childrenOf(process.pid), []);
+});
+
+test.serial('regression: a priority that is not permitted says that it needs root', async (t) => {
+  const denied = new Error('uv_os_setpriority returned EACCES');
+  t.teardown(
+    replace(os, {
+      setPriority: () => {
+        throw denied;
+      },
+    }),
+  );
+  await t.throwsAsync(burnInProcesses(1, -5), { message: /priority -5: that needs root.*EACCES/u });
 });
 
 test.serial('other programs write and fsync files', async (t) => {
