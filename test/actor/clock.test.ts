@@ -114,7 +114,7 @@ test('an idle clock ticks rarely; a stall counts as one short tick and ends idle
     7.5,
     true,
     () => {},
-    () => 30,
+    (hasStalled) => (hasStalled ? 0 : 30),
   );
   const lostBy = (stallMs: number): number => {
     const before = clock.read();
