@@ -74,7 +74,10 @@ function systemBlocks(
   isComplete: boolean,
 ): Block[] {
   const verdicts = systems.map((name) => {
-    const own = all.filter(({ system }) => system === name);
+    // The verdict begins with the system's name, so the names of its cases need not repeat it.
+    const own = all
+      .filter(({ system }) => system === name)
+      .map((each) => ({ ...each, name: each.name.replace(`, ${name}`, '') }));
     return { name, ...verdictOf(own, gridOf(own), isComplete) };
   });
   const timeouts = verdicts.map(
@@ -108,11 +111,17 @@ function rankSystems(systems: readonly string[], all: readonly Contended[]): Ver
     loads[0] === 'none'
       ? [' without contention']
       : [` under ${listed(loads)}`, ` under ${counted(loads.length, 'load')}`];
-  return (
-    clientVerdict(settings, settings, places) ?? {
-      wordings: places.map((place) => `These runs show no clear winner for clients${place}.`),
-    }
+  const delays = settings.flatMap(({ name, service }) =>
+    service === null ? [] : `${formatDelay(service)} for ${name}`,
   );
+  const figures = places.map(
+    (place) => `Write p99${place} was ${listed(delays)}, but these runs show no clear winner.`,
+  );
+  const wordings = [
+    ...(delays.length === 0 ? [] : figures),
+    'These runs show no clear winner among the systems.',
+  ];
+  return clientVerdict(settings, settings, places) ?? { wordings };
 }
 
 /** Returns null if every system kept serving. */

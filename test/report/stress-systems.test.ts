@@ -111,7 +111,10 @@ test('several systems are ranked by their clients, and each gets its own verdict
     textOf(...pair({ ...exact(1), p99Ms: 900 }, {})),
     /^Clients did be.* with etcd .*\n\nelectorate: 3 interruptions.*\n\netcd: No interruptions/u,
   );
-  t.regex(textOf(...pair({ p99Ms: 30 }, {})), /^These runs show no clear winner/u);
+  t.regex(
+    textOf(...pair({ p99Ms: 30 }, {})),
+    /^Write p99 .* 30.0 ms for electorate and 20.0 ms for etcd, .* no clear winner/u,
+  );
   t.regex(textOf(...pair({ p99Ms: 900 }, stopped)), /^etcd stopped serving/u);
   t.regex(textOf(...pair({ p99Ms: 900 }, unknown)), /^Inconclusive/u);
 });

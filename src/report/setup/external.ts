@@ -19,7 +19,7 @@ export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
   const isStress = cells.some(({ cell }) => cell.contention !== null);
   const method = [
     isStress
-      ? `Measured externally: the members are polled for leadership every ${systems[0].askEveryMs} ms, which counts in their CPU use.`
+      ? `Measured externally: the members are polled for leadership every ${systems[0].askEveryMs} ms${cells.some(({ cell }) => cell.fault !== null) ? ' and more often after a fault' : ''}, which counts in their CPU use.`
       : `Measured externally: every ${systems[0].askEveryMs} ms, a surviving member is polled for leadership and a new write is sent.`,
   ];
   if (!isStress && cells.some(({ cell }) => cell.fault === 'transfer'))
