@@ -53,3 +53,14 @@ test('an option that a system cannot honour is refused', async (t) => {
   await t.throwsAsync(stress({ ...base, fault: 'isolate' }), { message: /`fault` to be kill/u });
   await t.throwsAsync(stress([base, {}]), { message: /`system` to be set in every entry/u });
 });
+
+test('a system takes the fault kill without a placement', async (t) => {
+  for (const fault of ['kill', 'crash'] as const) {
+    const stopped = new AbortController();
+    const result = await stress(
+      { system, fault, contentions: ['none'] },
+      { signal: stopped.signal, onTurn: () => stopped.abort() },
+    );
+    t.is(result.cells[0]?.cell.fault, 'kill');
+  }
+});

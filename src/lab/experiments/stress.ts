@@ -165,9 +165,7 @@ function cellsOfVariants(variants: readonly StressVariant[]): StressCell[] {
   });
   // The baselines differ in exactly the options in which the variants do.
   const placed = placedAlike(groups.flatMap(({ cells }) => cells));
-  const baselines = resolveCells(
-    placed.filter(({ contention }) => contention === 'none').map(({ system: _system, ...cell }) => cell),
-  );
+  const baselines = resolveCells(placed.filter(({ contention }) => contention === 'none').map(withoutSystem));
   const variesSystem = new Set(variants.map(({ system }) => system)).size > 1;
   const named = groups.flatMap(({ name, cells }, at) => {
     const varied = Object.entries({
@@ -183,6 +181,11 @@ function cellsOfVariants(variants: readonly StressVariant[]): StressCell[] {
     refuseOption('name', twice, 'to occur once: give each entry other options or a name of its own');
   const scenarios = [...new Set(named.map(({ contention }) => contention))];
   return scenarios.flatMap((scenario) => named.filter(({ contention }) => contention === scenario));
+}
+
+/** Returns the options of a cluster that stands for the system, whose members are always processes. */
+function withoutSystem({ system, ...cell }: StressCell): CellOptions {
+  return system === undefined ? cell : { ...cell, cluster: { ...cell.cluster, placement: 'processes' } };
 }
 
 function ofCells(changes: Readonly<Record<CellOption, object>>): OptionTable {
