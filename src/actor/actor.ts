@@ -124,6 +124,7 @@ class Actor {
     this.#runtime = runtime;
     this.#resources = resources;
     this.#setRoster(init.roster);
+    this.#state = createState({ ...init, ...resources.store.initial });
     this.#stallReporter = new StallReporter(
       loop,
       runtime.monitorGc(),
@@ -136,8 +137,8 @@ class Actor {
       rules.runningClock,
       (fromMs, untilMs) => this.#stallReporter.record(fromMs, untilMs),
       (hasStalled) => {
-        // Under a scarce quota, more ticks would cause the very stalls that they measure.
-        if (init.isCpuScarce === true) return idleTickMsFor(init.options);
+        // Under a scarce quota, more ticks would cause the very stalls that they measure. An election needs them.
+        if (init.isCpuScarce === true && this.#state.leaderId !== null) return idleTickMsFor(init.options);
         // Keep ticking at the full rate while there are listeners, so that short stalls are reported too.
         // A virtual clock always does, because a listener must not change the run.
         if (hasStalled || loop.at !== undefined || resources.reporter.hasListeners) return 0;
@@ -152,7 +153,6 @@ class Actor {
       this.#mailboxLoop.run();
     });
     this.#mailbox = new Mailbox(init.mailbox, this.#peers, rules);
-    this.#state = createState({ ...init, ...resources.store.initial });
     this.#lastTurn = lastTurnOf(this.#state);
     this.#outcomes = init.stateMachine === null ? null : new Outcomes();
     this.#applier = this.#createApplier(init, runtime, resources);

@@ -559,3 +559,11 @@ export interface NodeControl {
   /** Clears the records of failed leaderships and transfers. Only benchmarks call it, between their trials. */
   forgetFailures(): void;
 }
+
+/** The number of array elements per row, for each type of request. */
+export const requestWidths: Readonly<Record<Requests['type'], number>> = {
+  propose: proposalWidth,
+  readIndex: 1,
+  query: queryWidth,
+  slice: sliceWidth,
+};

@@ -5,6 +5,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import {
   replyWidth,
+  requestWidths,
   sliceBytes,
   type Replies,
   type Deferred,
@@ -62,6 +63,9 @@ export class Requests {
   readonly #platform: Platform;
   #waiting = new Map<number, Waiting>();
   readonly #outboxes: Readonly<Record<Batch['type'], Outbox>>;
+  readonly #pace: BatchPace | undefined;
+  /** The number of pending requests that only a leader can serve. */
+  #forLeader = 0;
   #lastId = 0;
   #bytes = 0;
   #release: () => void = () => {};
@@ -70,10 +74,9 @@ export class Requests {
     this.#platform = platform;
     this.#port = port;
     this.#keepAlive = keepAlive;
-    const outbox = (type: Batch['type']): Outbox =>
-      new Outbox(type === 'slice' ? platform : this.#pacedLoop(), (rows) =>
-        port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch),
-      );
+    const { batchIntervalMs: intervalMs } = platform;
+    this.#pace = intervalMs && new BatchPace({ loop: platform, intervalMs, pending: () => this.#forLeader });
+    const outbox = (type: Batch['type']): Outbox => this.#createOutbox(type);
     this.#outboxes = {
       propose: outbox('propose'),
       readIndex: outbox('readIndex'),
@@ -140,21 +143,24 @@ export class Requests {
         this.#take(id)?.({ type: 'outcomeUnknown' });
   }
 
-  /** Returns the schedule of one kind of requests, which a throttled replica sends in fewer, larger batches. */
-  #pacedLoop(): Pick<Platform, 'soon'> {
-    const platform = this.#platform;
-    if (platform.batchIntervalMs === undefined) return platform;
-    const pace = new BatchPace(platform.batchIntervalMs, platform.nowMs);
-    return {
-      soon: (flush) => {
-        const send = (): void => {
-          pace.recordBatch(this.#waiting.size);
-          flush();
-        };
-        const waitMs = pace.waitMs(this.#waiting.size - 1);
-        return waitMs > 0 ? platform.after(waitMs, send) : platform.soon(send);
-      },
-    };
+  /** Sends the requests that a throttled replica holds for its next batch. */
+  flush(): void {
+    this.#pace?.flush();
+  }
+
+  #createOutbox(type: Batch['type']): Outbox {
+    const post = (rows: unknown[]): void =>
+      this.#port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch);
+    const pace = this.#pace;
+    // A slice only fetches a result that the node already has.
+    if (pace === undefined || type === 'slice') return new Outbox(this.#platform, post);
+    const width = requestWidths[type];
+    return new Outbox({ soon: (send) => this.#platform.soon(() => pace.whenDue(send)) }, (rows) => {
+      if (this.#platform.batchIntervalMs?.() === 0) return post(rows);
+      // A request that was cancelled or abandoned while it waited must not spend the quota.
+      const wanted = rows.filter((_, at) => this.#waiting.has(rows[at - (at % width)] as number));
+      if (wanted.length > 0) post(wanted);
+    });
   }
 
   #wait(bytes: number, kind: Kind, signal: AbortSignal | undefined): Promise<NodeReply> {
@@ -162,6 +168,7 @@ export class Requests {
     const id = this.#lastId;
     if (this.#waiting.size === 0) this.#release = this.#keepAlive.acquire();
     this.#bytes += bytes;
+    if (kind !== 'query') this.#forLeader += 1;
     return new Promise((resolve, reject) => {
       if (signal === undefined) {
         this.#waiting.set(id, { bytes, kind, settle: resolve });
@@ -189,6 +196,7 @@ export class Requests {
     waiting.settle = null;
     this.#waiting.delete(id);
     this.#bytes -= waiting.bytes;
+    if (waiting.kind !== 'query') this.#forLeader -= 1;
     if (this.#waiting.size > 0) return settle;
     this.#release();
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is

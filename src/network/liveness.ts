@@ -52,8 +52,8 @@ export function watchLiveness(
       isUsed ||= writtenBytes > 0;
       hasReply ||= receivedBytes > 0;
       const isIdle = hasReply && !isUsed;
-      // An idle client expects nothing, so its next ping gets as much time as any other.
-      if (isIdle) silentMs = Math.min(silentMs, everyMs);
+      // An idle client expects nothing, so its next ping gets the whole timeout.
+      if (isIdle) silentMs = 0;
       if (sinceSentMs > (isIdle ? idleEveryMs : everyMs)) {
         [sentMs, isUsed, hasReply] = [nowMs, false, false];
         keepalive.ping();

@@ -374,7 +374,8 @@ export class Network {
 
   /** The hello of the store that is connected under this id, in either direction. */
   #connectedAs(id: NodeId): Hello | undefined {
-    return this.isConnectedTo(id) || this.#inboundFrom(id).length > 0 ? this.#met.get(id) : undefined;
+    const isCalling = this.#inboundFrom(id).some(({ isBulk }) => isBulk !== true);
+    return this.isConnectedTo(id) || isCalling ? this.#met.get(id) : undefined;
   }
 
   #onInbound(inbound: InboundConnection): void {

@@ -21,6 +21,8 @@ import { certifiedName, comesFromHostOf } from './tls/tls.js';
 /** A connection opened by another process. */
 export interface InboundConnection {
   readonly hello: Hello;
+  /** Whether this is the connection for entries, whose loss can go unnoticed for seconds while it is unused. */
+  readonly isBulk?: boolean;
   /** The IP address that the connection comes from; undefined if the socket has already closed. */
   readonly remoteHost: string | undefined;
   /** Sends a frame to the peer. Closes the connection if the peer lets too much data go unread. */
@@ -167,6 +169,7 @@ export class PeerServer {
     const refuse = (detail: string): void => this.#hooks.onRefused({ reason: 'malformed', detail });
     const inbound: InboundConnection = {
       hello,
+      isBulk,
       remoteHost: wire.remoteAddress,
       send: (frame) => {
         socket.send(writeFrame(frame));

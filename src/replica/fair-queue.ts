@@ -2,9 +2,8 @@
  * Divides the room in a leader's mailbox among its clients: the local service and the service of each peer. A client
  * that sends more than its share waits behind its own requests, and delays no other client's.
  */
-import type { Requests } from '../actor/node-ports.js';
+import { requestWidths, type Requests } from '../actor/node-ports.js';
 import { maxLaneBytes, maxWaitingCalls } from '../base/limits.js';
-import { requestWidths } from './foreign-data.js';
 
 /** The requests of one client that have no reply yet. */
 interface Account {
@@ -37,6 +36,11 @@ export class FairQueue<Client> {
   constructor(capacity: number, send: (client: Client, requests: Requests) => void) {
     this.#capacity = capacity;
     this.#send = send;
+  }
+
+  /** The number of requests that were sent and have no reply yet. */
+  get sentCount(): number {
+    return this.#sent.count;
   }
 
   /** Sends or queues a batch. Returns false, and keeps none of it, if the client's queue is full. */

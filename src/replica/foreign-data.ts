@@ -2,14 +2,7 @@
  * Validates port messages from other processes: requests for the local node, and replies and events from
  * remote nodes. The threads behind the ports trust their input.
  */
-import {
-  replyWidth,
-  proposalWidth,
-  queryWidth,
-  sliceWidth,
-  type Reply,
-  type Requests,
-} from '../actor/node-ports.js';
+import { replyWidth, requestWidths, type Reply, type Requests } from '../actor/node-ports.js';
 import { isNodeEvent, leaderEvents } from '../supervision/leader-view.js';
 import { payloadAt } from '../base/flat-entries.js';
 import type { PortName } from '../network/frames.js';
@@ -20,14 +13,6 @@ import { isCount, isRecord } from '../base/guards.js';
 import { isConfiguration, isEntry } from '../storage/parse-stored.js';
 
 type Fields = Readonly<Record<string, unknown>>;
-
-/** The number of array elements per row, for each type of request. */
-export const requestWidths: Readonly<Record<Requests['type'], number>> = {
-  propose: proposalWidth,
-  readIndex: 1,
-  query: queryWidth,
-  slice: sliceWidth,
-};
 
 /** The reply types that report a failed request. */
 const refusals: ReadonlySet<unknown> = new Set<Reply['type']>([

@@ -4,19 +4,22 @@
  * node cannot refuse anything, so requests first pass through a bounded {@link FairQueue}.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { replyWidth, type Replies, type NodeStatus, type Reply, type Requests } from '../actor/node-ports.js';
+import {
+  replyWidth,
+  requestWidths,
+  type Replies,
+  type NodeStatus,
+  type Reply,
+  type Requests,
+} from '../actor/node-ports.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
 import { nodeEventLoop } from '../base/time/clock.js';
 import type { EventLoop } from '../base/time/event-loop.js';
 import { BatchPace } from '../client/batch-pace.js';
 import type { PortName } from '../network/frames.js';
 import { bytesAt, FairQueue } from './fair-queue.js';
-import { requestWidths } from './foreign-data.js';
 
 type Port = Exclude<PortName, 'events'>;
-
-/** Held requests are reconsidered at least once in the usual period of a CPU quota. */
-const recheckMs = 100;
 
 /** A sender of requests. `reply` receives its replies. */
 export interface Client {
@@ -40,7 +43,6 @@ export class RequestMultiplexer {
   /** Callbacks that resolve pending `status` calls when the node exits. */
   readonly #onClose = new Set<() => void>();
   #lastNumber = 0;
-  readonly #loop: EventLoop;
   readonly #pace: BatchPace;
   /** The requests that wait for the next batch of a throttled replica. */
   readonly #held: (Requests & { readonly rows: unknown[] })[] = [];
@@ -56,14 +58,14 @@ export class RequestMultiplexer {
     batchIntervalMs: () => number,
     loop: EventLoop = nodeEventLoop,
   ) {
-    this.#loop = loop;
-    this.#pace = new BatchPace(batchIntervalMs, () => loop.nowMs());
+    this.#pace = new BatchPace({ loop, intervalMs: batchIntervalMs, pending: () => this.#queue.sentCount });
     // Even a smaller lane takes one whole batch, which is the share of a single client.
     const capacity = Math.max(2 * maxProposalsAtOnce, laneSize);
     this.#queue = new FairQueue(capacity, (client, requests) => this.#send(client, requests));
     this.#control = node.controlPort;
     this.#requests = node.requestPort;
     this.#requests.on('message', (replies: Replies) => this.#reply(replies));
+    this.#requests.once('close', () => this.#pace.flush());
     this.#control.once('close', () => this.#onClose.forEach((giveUp) => giveUp()));
     this.#control.on('message', (reply: { readonly id: unknown }) => {
       const pending = this.#take(reply.id);
@@ -89,7 +91,9 @@ export class RequestMultiplexer {
   ask(client: Client, port: Port, data: unknown): void {
     if (port === 'requests') this.#request(client, data as Requests);
     else {
-      const call = data as { readonly id: unknown };
+      const call = data as { readonly id: unknown; readonly path?: readonly string[] };
+      // A leader that shuts down must first get the writes that were proposed before.
+      if (call.path?.[0] === 'transfer') this.#pace.flush();
       this.#control.postMessage({ ...call, id: this.#number(client, call.id, 0) });
     }
   }
@@ -111,7 +115,6 @@ export class RequestMultiplexer {
 
   #send(client: Client, requests: Requests): void {
     const { type, rows } = requests;
-    const pending = this.#pending.size;
     const renumbered = [...rows];
     for (let at = 0; at < rows.length; at += requestWidths[type])
       renumbered[at] = this.#number(client, rows[at], bytesAt(requests, at));
@@ -122,15 +125,10 @@ export class RequestMultiplexer {
     if (last?.type === type && last.fetchesSlices === batch.fetchesSlices)
       for (const value of renumbered) last.rows.push(value);
     else this.#held.push(batch);
-    if (last === undefined) this.#flushWhenDue(pending);
+    if (last === undefined) this.#pace.whenDue(() => this.#postHeld());
   }
 
-  #flushWhenDue(pending: number): void {
-    const waitMs = this.#pace.waitMs(pending);
-    // The interval may grow or shrink during the wait.
-    if (waitMs >= 1)
-      return void this.#loop.after(Math.min(waitMs, recheckMs), () => this.#flushWhenDue(pending));
-    this.#pace.recordBatch(this.#pending.size);
+  #postHeld(): void {
     for (const batch of this.#held.splice(0)) this.#requests.postMessage(batch);
   }
 

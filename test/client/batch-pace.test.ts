@@ -28,6 +28,10 @@ for (const [intervalMs, sizes] of [
       void requests.propose({ type: 'command', json: '0' }, undefined);
       loop.advance(30);
     }
+    // This one is cancelled while it waits for its batch.
+    const cancel = new AbortController();
+    if (intervalMs > 0) requests.propose({ type: 'command', json: '0' }, cancel.signal).catch(() => {});
+    cancel.abort();
     loop.advance(100);
     const sent: number[] = [];
     drain(port2, ({ rows }: Batch) => sent.push(rows.length / proposalWidth));

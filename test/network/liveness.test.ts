@@ -121,17 +121,17 @@ test('an unused bulk connection gets a ping every four seconds, and both ends ke
   }
   t.deepEqual(client.sentMs, [125, 4125, 8125]);
   t.deepEqual([client.closedMs, server.closedMs], [null, null]);
-  for (const end of [client, server]) end.receive(0, 6);
+  for (const end of [client, server]) end.receive(0, 9);
   t.true(client.closedMs !== null && server.closedMs !== null);
 });
 
-test('a bulk connection that broke while unused is closed within a second of its next use', (t) => {
+test('a bulk connection that broke while unused is closed a second after its next use', (t) => {
   const client = new Connection('client', bulkPings);
   client.receive(40, 2);
   client.receive(0, 14);
   client.wire.bytesWritten += 100;
-  client.receive(0, 4);
-  t.is(client.closedMs, null);
-  client.receive(0, 4);
+  client.receive(0, 8);
+  t.is(client.closedMs, null, 'a slow link may take that long');
+  client.receive(0, 1);
   t.not(client.closedMs, null);
 });

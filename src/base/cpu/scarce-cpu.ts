@@ -11,6 +11,9 @@ const scarceCpus = 0.5;
 /** The quota that each batch of requests gets, in ms. A leader spends a quarter of it on the batch while its code is cold. */
 const batchCpuMs = 14;
 
+/** A longer interval would save little, because the heartbeats then take most of the CPU time. */
+const maxIntervalMs = 300;
+
 /** A process is short of CPU time if this share of its periods is throttled. A rare burst is not worth slower writes. */
 const throttledShare = 0.3;
 
@@ -42,6 +45,6 @@ export function watchBatchInterval(
       const throttled = counters.throttledPeriods - before.throttledPeriods;
       if (throttled > throttledShare * (counters.periods - before.periods)) throttledMs = atMs;
     }
-    return atMs - throttledMs < holdMs ? batchCpuMs / quota.cpus : 0;
+    return atMs - throttledMs < holdMs ? Math.min(maxIntervalMs, batchCpuMs / quota.cpus) : 0;
   };
 }
