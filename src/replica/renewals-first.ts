@@ -5,9 +5,6 @@ import type { SharedLease } from '../lease/shared-lease.js';
 /** A renewal is late once only this share of a lease's length is left. With the defaults, a heartbeat is then overdue. */
 const lateShare = 0.5;
 
-/** The batches are this many times as far apart while a renewal is late. They never stop, because a long link is late too. */
-const lateFactor = 5;
-
 /** Returns an interval between batches that is longer than `intervalMs` while the leader lease is running out. */
 export function yieldingToRenewals(
   intervalMs: () => number,
@@ -18,6 +15,8 @@ export function yieldingToRenewals(
     const usualMs = intervalMs();
     if (usualMs === 0) return 0;
     const leftMs = lease.untilMs - nowMs();
-    return leftMs > 0 && leftMs < lateShare * lease.lengthMs ? lateFactor * usualMs : usualMs;
+    const isLate = leftMs > 0 && leftMs < lateShare * lease.lengthMs;
+    // One batch per lease still goes out, because over a long link every renewal is late.
+    return isLate ? Math.max(usualMs, lease.lengthMs) : usualMs;
   };
 }
