@@ -29,7 +29,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} replicas of {{ $labels.replica_group }} claim to be the leader'
-          description: 'Two separate groups are running under the same name. Compare their members with `electorate status`, and stop one group.'
+          description: 'Two separate groups are running under the same name. Find out with `electorate status` which one holds the data, and stop the other. Delete no folder.'
 
       # The replica reports a problem (such as no connection to a majority), or no other replica can reach it.
       - alert: ElectorateReplicaOut
@@ -92,6 +92,27 @@ groups:
         annotations:
           summary: 'The job of {{ $labels.replica_group }} keeps failing'
           description: '`electorate status` shows the latest error of each replica.'
+
+      # Keeps one series per replica, even if a restart changes its address.
+      - record: replica:electorate_start_time_seconds:max
+        expr: |
+          max by (job, namespace, replica_group, replica) (
+            electorate_start_time_seconds
+            * on (job, instance) group_left (replica_group, replica) instance:electorate_info:one
+          )
+
+      # A job that ends its process takes the count of failures with it. A rolling upgrade restarts each replica
+      # once, and its rollback once more. The second condition ends the alert soon after the restarts end.
+      - alert: ElectorateKeepsRestarting
+        expr: |
+          group by (job, namespace, replica_group) (changes(replica:electorate_start_time_seconds:max[1h]) > 2)
+          and
+          group by (job, namespace, replica_group) (changes(replica:electorate_start_time_seconds:max[10m]) > 0)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Replicas of {{ $labels.replica_group }} keep restarting'
+          description: 'The job may fail in every run and end its process. The log of the service has the error.'
 
       - alert: ElectorateCertificateEnds
         expr: |

@@ -12,7 +12,8 @@ type Row = readonly [meaning: string, remedy: string];
 
 const replaceDisk = '[replace the disk](members.md#replace-a-disk)';
 const newestFolder = `Bring back the newest folder, or ${replaceDisk}`;
-const moveAside = 'Move the folder aside, start the replica, and [add it](members.md#recovery-steps)';
+const moveAside =
+  'Check that the group holds the data. Then move the folder aside, start the replica, and [add it](members.md#recovery-steps)';
 const newerClass = 'Start the replica with the [newer class](upgrades.md)';
 const fixStuck =
   'Restart the process and [fix the method](state-machines.md#a-stuck-state-machine). If it is only slow, raise `stateMachineTimeoutMs`';
@@ -64,11 +65,11 @@ const refusals: Record<Refusal['reason'], Row> = {
   otherGroup: ['The address belongs to another group', 'Correct `group`, or the address'],
   notAMember: [
     'The replica was removed or never added, or two replicas share an `id`',
-    '[Add it](members.md#add-a-member), stop it, or give it a unique `id`',
+    '[Add it](members.md#add-a-member), stop it, or give it a unique `id`. First rule out [a second group](members.md#two-groups-have-one-name)',
   ],
   otherStore: [
     "The replica's data folder is not the one recorded in the membership",
-    `Mount the right volume, or ${replaceDisk}. Without a majority: [recover](members.md#recover-a-group)`,
+    `Rule out [a second group](members.md#two-groups-have-one-name). Then mount the right volume, or ${replaceDisk}. Without a majority: [recover](members.md#recover-a-group)`,
   ],
   oldCopy: ["The replica's data folder is an old copy, such as a restored backup", newestFolder],
   oldGeneration: ["A recovery excluded the replica's data folder", moveAside],
@@ -229,6 +230,10 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
     'The state of the job has changed',
     'If `work.state` stays `failed` or `overdue`, [fix the job](#the-job-does-not-run)',
   ],
+  workErrorIgnored: [
+    'The job threw after its signal aborted, and `lead` took that for a cancellation',
+    'None if `reason` is a canceled request. Otherwise check what the run left incomplete',
+  ],
 };
 
 /** The errors for which an operator of replicas needs more than the API reference says. */
@@ -246,7 +251,7 @@ const errors: Partial<Record<ErrorCode, Row>> = {
     'Fix the cause in the message',
   ],
   storeForeign: [
-    'The folder belongs to another replica or program',
+    'The folder belongs to another replica or program, or to [a second group](members.md#two-groups-have-one-name)',
     'Correct `dataDir`, `id` or `group`. If it names `wal`, **keep that folder** and [convert the store](upgrades.md#roll-back)',
   ],
   storeLocked: [

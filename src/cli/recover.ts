@@ -39,8 +39,8 @@ export const recover: CommandSpec = {
   description:
     'Stop all replicas, then pass every remaining data folder. The replica with the most up-to-date ' +
     'folder becomes the only member of the group, in a later term. Writes missing from its log are ' +
-    'lost. The other replicas must be restarted with empty folders and added again. Takes a few ' +
-    'seconds.',
+    'lost. Check its data, then move the folders of the other replicas aside and add them again. ' +
+    'Takes a few seconds.',
   examples: ['recover --dry-run ./copy-of-b ./data', 'recover ./data'],
   options: table,
   run: async ([given], named) => {
@@ -74,7 +74,8 @@ export const recover: CommandSpec = {
       printLines(
         `Recovered. Do not recover another folder of this group. Next:`,
         `1. Start ${id} with ${path} as its dataDir. It becomes leader as the only member.`,
-        '2. Move the folders of the other replicas aside, and start them with empty ones.',
+        `2. Check that ${id} holds the data. Then move the folders of the other replicas`,
+        '   aside, and start them with empty ones.',
         `3. Add them with changeMembers on ${id}.`,
       );
     } finally {

@@ -127,6 +127,9 @@ function notesOnWork({ work }: Member): readonly string[] {
   return [
     ...(work.unwilling === null ? [] : [`it is unwilling to lead, because ${work.unwilling}`]),
     ...(work.lastError === null ? [] : [`its job has failed ${times} with: ${work.lastError}`]),
+    ...(work.ignored === undefined
+      ? []
+      : [`\`lead\` has ignored ${work.ignored.count} of its job's errors, last: ${work.ignored.lastError}`]),
   ];
 }
 

@@ -71,10 +71,17 @@ export function belongsToGroup({ id, store, configuration }: Applicant, group: C
  */
 export function isOtherGroup(theirs: Configuration, own: Configuration): boolean {
   if (theirs.firstTerm === undefined || theirs.firstTerm === own.firstTerm) return false;
-  const isLeftOut = Object.values(own.places ?? {}).some(({ store }) =>
-    isStoreExcluded(theirs.generation, store),
-  );
-  return !isLeftOut && !sharesStore(theirs, own);
+  return !isLeftOutBy(theirs, own) && !sharesStore(theirs, own);
+}
+
+/** Whether two groups were formed independently. Unlike in {@link isOtherGroup}, either may be the later one. */
+export function areSeparateGroups(a: Configuration, b: Configuration): boolean {
+  if (a.voters.length === 0 || b.voters.length === 0) return false;
+  return a.firstTerm !== b.firstTerm && !sharesStore(a, b) && !isLeftOutBy(a, b) && !isLeftOutBy(b, a);
+}
+
+function isLeftOutBy({ generation }: Configuration, { places = {} }: Configuration): boolean {
+  return Object.values(places).some(({ store }) => isStoreExcluded(generation, store));
 }
 
 function isSameGeneration(a: Generation | undefined, b: Generation | undefined): boolean {

@@ -10,6 +10,7 @@ import { isNodeId } from '../options/members.js';
 import { asTerm, type NodeId, type Term } from '../raft/brands.js';
 import { isSameStore } from '../raft/configuration.js';
 import { isCount, isRecord } from '../base/guards.js';
+import { oldCopyRemedy } from '../text/folder-advice.js';
 import { isLife, type Hello } from './hello.js';
 import type { Refusal } from './refusal.js';
 
@@ -59,9 +60,7 @@ export class PeerHistory {
     const { id } = hello;
     return {
       reason: 'oldCopy',
-      detail:
-        `The \`dataDir\` of ${id} is an old copy (${proof}), and could undo committed entries. ` +
-        `Bring back the newest one; or empty it, remove ${id} with \`changeMembers\`, and add it again`,
+      detail: `The \`dataDir\` of ${id} is an old copy (${proof}), and could undo committed entries. ${oldCopyRemedy(id)}`,
     };
   }
 

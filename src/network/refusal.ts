@@ -1,6 +1,7 @@
 /** The reasons for refusing a peer's connection. Each message includes the remedy. */
 import type { Configuration } from '../raft/configuration.js';
 import { isOlder, type ConfigurationInForce } from '../raft/log.js';
+import { whichGroup } from '../text/folder-advice.js';
 import type { Hello } from './hello.js';
 
 export interface Refusal {
@@ -84,22 +85,24 @@ export function refuse(
   }
   // Accept the peer if this node does not know the membership yet, or if the peer knows a newer one.
   if (configuration.voters.length === 0 || isOlder(position, hello.configured)) return null;
+  // A peer with a log may hold the only data, and this node may be the one with the wrong folder.
+  const hasLog = hello.configured.index > 0;
   if (!isMember(configuration, id)) {
     return {
       reason: 'notAMember',
-      detail: `${id} is not a member of ${group}: add it with \`changeMembers\``,
+      detail: hasLog
+        ? `${id} is not a member of ${group} as ${self.id} knows it. If ${id} was removed, stop it or add it with \`changeMembers\`. Otherwise two groups have this name. ${whichGroup}`
+        : `${id} is not a member of ${group}: add it with \`changeMembers\``,
     };
   }
   const store = configuration.places?.[id]?.store;
   if (store === undefined || store === hello.store) return null;
-  // The peer has a log, so its disk was not emptied. This node may be the one with the wrong folder.
-  if (hello.configured.index > 0) {
+  if (hasLog) {
     return {
       reason: 'otherStore',
       detail:
-        `${self.id} expects ${id} to have another store (data folder). If ${id} was replaced, stop the old process. Otherwise, whichever of ` +
-        'the two the majority refuses has a folder from another group: bring back its `dataDir`, or empty the folder, ' +
-        'remove it with `changeMembers`, then add it again',
+        `${self.id} expects ${id} to have another store (data folder). If ${id} was replaced, stop the old process. ` +
+        `If one of them has the wrong volume, bring back its \`dataDir\`. Otherwise two groups have this name. ${whichGroup}`,
     };
   }
   return {

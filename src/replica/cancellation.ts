@@ -1,4 +1,5 @@
 /** Recognizes the errors with which client libraries reject a request whose signal has aborted. */
+import { inspect } from 'node:util';
 
 const cancelWords = /abort|cancel/iu;
 
@@ -30,6 +31,32 @@ export function isCancellation(thrown: unknown, reason: unknown, wrappers: reado
     isInner(cause) ||
     (Array.isArray(errors) && errors.length > 0 && errors.every(isInner))
   );
+}
+
+/**
+ * Whether `thrown` is the abort `reason`, has it among its causes, or aggregates only such errors. Any other
+ * cancellation may be a real failure, such as a timeout with the code `ECONNABORTED`.
+ */
+export function wrapsReason(thrown: unknown, reason: unknown, wrappers: readonly unknown[] = []): boolean {
+  if (thrown === reason) return true;
+  if (typeof thrown !== 'object' || thrown === null || wrappers.includes(thrown)) return false;
+  const { cause, errors } = thrown as Readonly<Record<string, unknown>>;
+  const isInner = (inner: unknown): boolean => wrapsReason(inner, reason, [...wrappers, thrown]);
+  return isInner(cause) || (Array.isArray(errors) && errors.length > 0 && errors.every(isInner));
+}
+
+/** Gives the name, code and message of an error and of its causes. Other fields may hold a request's credentials. */
+export function describeCancellation(thrown: unknown, wrappers: readonly unknown[] = []): string {
+  if (typeof thrown !== 'object' || thrown === null) return inspect(thrown);
+  const { name, code, message, cause, errors } = thrown as Readonly<Record<string, unknown>>;
+  const own = [name === 'Error' ? classNamesOf(thrown)[0] : name, code, message]
+    .filter((part) => typeof part === 'string' && part !== '')
+    .join(': ');
+  const path = [...wrappers, thrown];
+  const causes = [cause, ...(Array.isArray(errors) ? errors : [])]
+    .filter((inner) => inner !== undefined && !path.includes(inner))
+    .map((inner) => describeCancellation(inner, path));
+  return causes.length === 0 ? own : `${own} (caused by ${causes.join('; ')})`;
 }
 
 function classNamesOf(value: object): unknown[] {

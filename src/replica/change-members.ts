@@ -10,7 +10,7 @@ import type { Nodes } from '../client/nodes.js';
 import type { RemoteNode } from '../client/remote-node.js';
 import { ElectorateError } from '../base/errors.js';
 import { realSleep } from '../base/time/real-timers.js';
-import { belongsToGroup, type Applicant } from '../network/admission.js';
+import { areSeparateGroups, belongsToGroup, type Applicant } from '../network/admission.js';
 import { refuseOption } from '../options/option-table.js';
 import { asNodeId, type NodeId } from '../raft/brands.js';
 import {
@@ -22,6 +22,8 @@ import {
   type Configuration,
   type Members,
 } from '../raft/configuration.js';
+import { whichGroup } from '../text/folder-advice.js';
+import { describeTwoGroups } from './health/two-groups.js';
 
 /** How long to retry reaching a new replica if the call has no signal, and the retry interval, in ms. */
 const timeoutMs = 10_000;
@@ -140,10 +142,15 @@ async function findStore(id: NodeId, address: string, group: Configuration, call
   if (kept !== undefined) return kept;
   const applicant = await caller.identify(id, address);
   if (belongsToGroup(applicant, group)) return applicant.store;
+  const own = { id: caller.id, address: caller.members[caller.id] ?? '', configuration: group };
+  // The caller's group may be the one that formed by mistake, so the advice names no folder.
+  const why = areSeparateGroups(applicant.configuration, group)
+    ? describeTwoGroups(own, { ...applicant, address })
+    : `Either its \`dataDir\` is from before a recovery or a replacement of all members, or two groups have this name. ${whichGroup}`;
   throw new ElectorateError(
     'storeForeign',
-    `Replica ${id} at ${address} has a \`dataDir\` from another group of the same name, from before a recovery, or from a membership that has been replaced completely. ` +
-      `Stop ${id}, empty that folder, start ${id} with all members in \`members\`, and add it again`,
+    `Replica ${id} at ${address} cannot be added. ${why}. Keep the group that holds the data. Stop the other replicas, ` +
+      'move their folders aside, start them with empty ones and all members in `members`, and add them to that group',
     { details: { node: id } },
   );
 }

@@ -8,10 +8,11 @@ import { isError } from '../base/errors.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
 import { realImmediate } from '../base/time/real-timers.js';
 import type { Mandate, ServiceLease } from '../lease/service-lease.js';
+import type { Term } from '../raft/brands.js';
 import type { Service } from '../raft/inputs.js';
 import type { WorkStatus } from '../supervision/events.js';
 import { briefText } from '../text/plain-text.js';
-import { isCancellation } from './cancellation.js';
+import { describeCancellation, isCancellation, wrapsReason } from './cancellation.js';
 import { noWork, unwillingReasons } from './health/work-status.js';
 
 /**
@@ -57,6 +58,8 @@ export class LeaderWork {
   #wasCalled = false;
   #failures = 0;
   #lastError: string | null = null;
+  #ignored: WorkStatus['ignored'];
+  readonly #reportIgnored: (term: Term, reason: string) => void;
   readonly #reportStatus: (status: WorkStatus) => Promise<void>;
   #reported = noWork;
   #isReporting = false;
@@ -66,10 +69,12 @@ export class LeaderWork {
     lease: ServiceLease,
     reportWill: (will: Service['will']) => void,
     reportStatus: (status: WorkStatus) => Promise<void>,
+    reportIgnored: (term: Term, reason: string) => void,
   ) {
     this.#lease = lease;
     this.#reportWill = reportWill;
     this.#reportStatus = reportStatus;
+    this.#reportIgnored = reportIgnored;
   }
 
   get status(): WorkStatus {
@@ -80,6 +85,7 @@ export class LeaderWork {
       unwilling: this.#currentWill() === 'willing' ? null : unwillingReasons[state],
       failures: this.#failures,
       lastError: this.#lastError,
+      ...(this.#ignored === undefined ? {} : { ignored: { ...this.#ignored } }),
     };
   }
 
@@ -124,7 +130,8 @@ export class LeaderWork {
     try {
       await this.#within.run(running, async () => await work(mandate));
     } catch (error) {
-      if (mandate.signal.aborted && isCancellation(error, mandate.signal.reason)) return;
+      if (mandate.signal.aborted && isCancellation(error, mandate.signal.reason))
+        return this.#ignore(error, mandate);
       // Yield to the event loop. A service that calls `lead` again at once would otherwise starve timers, and
       // never learn that its term is over.
       await realImmediate();
@@ -190,6 +197,14 @@ export class LeaderWork {
     this.#closed = true;
     this.#lease.close();
     this.notify();
+  }
+
+  /** Reports an error that looks like a cancellation, unless the signal has provably caused it. */
+  #ignore(error: unknown, { term, signal }: Mandate): void {
+    if (wrapsReason(error, signal.reason)) return;
+    const lastError = briefText(describeCancellation(error));
+    this.#ignored = { count: (this.#ignored?.count ?? 0) + 1, lastError };
+    this.#reportIgnored(term, lastError);
   }
 
   #state(): WorkStatus['state'] {

@@ -67,6 +67,7 @@ export class ReplicaClient {
       this.lease,
       (will) => this.#notify((supervisor) => supervisor.setWill(will)),
       (status) => this.thread.call((supervisor) => supervisor.setWork(status)).catch(() => {}),
+      (term, reason) => this.#emitIgnored(term, reason),
     );
     this.thread = new SupervisorThread<ReplicaSupervisor, FromReplica, ReplicaInit>(
       { options, store, lease, cancelWait: this.#cancelWait },
@@ -217,6 +218,12 @@ export class ReplicaClient {
   /** Ends the supervisor's wait for a predecessor, if it is still waiting. */
   #endWait(): void {
     Atomics.store(this.#cancelWait, 0, 1);
+  }
+
+  /** Emits the event from this thread, because a callback can throw after the supervisor has stopped. */
+  #emitIgnored(term: Term, reason: string): void {
+    const stamp = { id: 0, cause: null, node: this.id, incarnation: 0, atMs: this.nodes.platform.nowMs() };
+    this.nodes.publish([{ type: 'workErrorIgnored', term, reason, ...stamp }]);
   }
 
   #notify(invoke: SupervisorCall<void, ReplicaSupervisor>): void {

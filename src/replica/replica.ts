@@ -108,7 +108,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
    * `transferLeadership()` wait up to `windUpMs` for `work` to end.
    *
    * Resolves when the replica is stopped. Rejects with the error that `work` throws, unless the signal has
-   * aborted and the error's name, class, code or cause says abort or cancel. After a rejection, the replica leaves
+   * aborted and the error's name, class, code or cause says abort or cancel. Such an error causes the event
+   * `workErrorIgnored`, unless it is or wraps the signal's reason. After a rejection, the replica leaves
    * leadership to its peers until `lead` is called again, even if another callback still runs.
    *
    * @throws {ElectorateError} `stateMachineFailed`, `nodeDown` or the code of another cause, if this replica's node
@@ -278,7 +279,7 @@ export class Replica<M = undefined> implements AsyncDisposable {
    *
    * @throws {ElectorateError} `nodeDown`, `changeInProgress`, `catchUpFailed`, `newQuorumMissing` or
    * `configurationChanged` if the change did not happen. `storeForeign` or `storeLost` if the data folder of
-   * a new replica must be emptied first. `invalidOption` if `members` is invalid, or would assign this
+   * a new replica has another history. `invalidOption` if `members` is invalid, or would assign this
    * replica's own id to another data folder.
    */
   async changeMembers(members: Readonly<Record<string, string>>, options: CallOptions = {}): Promise<void> {

@@ -27,6 +27,11 @@ export interface ReplicaStatus {
    * completes the sentence "It waits for …". Null if nothing is wrong.
    */
   readonly waitsFor: string | null;
+  /**
+   * Present while this replica is in contact with a second group of the same name. The text describes both groups,
+   * and how to tell which one holds the data. Both keep running until you stop one.
+   */
+  readonly otherGroup?: string;
   /** The status of the replica's Raft node, or null if the node is not running. */
   readonly node: NodeStatus | null;
   /** The supervisor's view of the node's thread, including its lifecycle state and any failure. */

@@ -44,6 +44,7 @@ export interface ProcessStatus {
   readonly node: SupervisedNode;
   /** Why the node is not participating in the group, or null if it is. */
   readonly waitsFor: string | null;
+  readonly otherGroup?: string;
   readonly links: readonly LinkStatus[];
   readonly exitSockets: Readonly<Record<string, ExitSocketKind>>;
   /** The number of connections and frames that this replica has refused. */

@@ -40,6 +40,7 @@ import { Generations } from './joining/generations.js';
 import type { Monitor } from './health/monitor.js';
 import { MetadataWriter } from './metadata-writer.js';
 import { OldCopyGuard } from './joining/old-copy.js';
+import { OtherGroupDetector } from './health/other-group.js';
 import { PeerFailures } from './health/peer-failures.js';
 import { yieldingToRenewals } from './renewals-first.js';
 import { Ports } from './ports.js';
@@ -82,6 +83,7 @@ export class ReplicaSupervisor {
   readonly #leaseManager: LeaseManager;
   readonly #ports: Ports;
   readonly #peerFailures: PeerFailures;
+  readonly #otherGroup: OtherGroupDetector;
   readonly #metadata: MetadataWriter;
   readonly #bootstrap: Bootstrap;
   readonly #oldCopy: OldCopyGuard;
@@ -126,6 +128,11 @@ export class ReplicaSupervisor {
       observe: (batch) => this.#observe(batch),
     });
     this.#generations = this.#createGenerations();
+    this.#otherGroup = new OtherGroupDetector(
+      options,
+      this.#stopping.signal,
+      () => this.#network.members.configuration,
+    );
     const exitSocket = exitSocketSupport(options);
     this.#network = this.#createNetwork(record.founding, history, exitSocket);
     this.#exits = new ExitNotices(exitSocket, {
@@ -182,7 +189,9 @@ export class ReplicaSupervisor {
 
   status(): ProcessStatus {
     const halted = this.#halted?.incarnation === this.#node.status.incarnation ? this.#halted.waitsFor : null;
-    const { links, refused, hello, members } = this.#network;
+    const { refused, hello, members } = this.#network;
+    const links = this.#network.links.map((link) => this.#otherGroup.explain(link));
+    const otherGroup = this.#otherGroup.problem;
     const configurationAgeMs = sharedNowMs() - this.#membersLearnedMs;
     // Skip the check before the node has joined, because it has no links and no membership yet.
     const cutOff =
@@ -197,6 +206,7 @@ export class ReplicaSupervisor {
         halted ??
         this.#stuckCall() ??
         cutOff,
+      ...(otherGroup === undefined ? {} : { otherGroup }),
       links,
       exitSockets: this.#exits.watcher?.sockets ?? {},
       refused,
@@ -403,13 +413,16 @@ export class ReplicaSupervisor {
           this.#ports.unbridge(from);
           this.#events.emit({ type: 'disconnected', reason }, { node: from });
         },
-        validateGeneration: (hello, refusal) => this.#generations.validate(hello, refusal),
+        validateGeneration: (hello, refusal) =>
+          this.#otherGroup.refusing(hello, this.#generations.validate(hello, refusal)),
         onOldCopy: (by, detail) =>
           this.#bootstrap.inBackground(this.#oldCopy.refuse(waits.newestFolder(by, detail))),
-        onRefused: ({ reason, detail }, by, times) => {
+        onRefused: (refusal, by, times) => {
+          const link = this.#network.links.find((each) => each.id === by);
+          const detail = link === undefined ? refusal.detail : this.#otherGroup.refusedBy(link, refusal);
           this.#events.emit({
             type: 'refused',
-            reason,
+            reason: refusal.reason,
             detail: times === 1 ? detail : `${detail} (${times} times)`,
             by,
           });

@@ -76,5 +76,6 @@ export const eventTypes: readonly string[] = Object.keys({
   voteGranted: true,
   voteRefused: true,
   workChanged: true,
+  workErrorIgnored: true,
   written: true,
 } satisfies Record<ClusterEvent['type'], true>);

@@ -75,6 +75,13 @@ export interface WorkStatus {
   readonly failures: number;
   /** The message of the latest failure, or null if there was none. */
   readonly lastError: string | null;
+  /** The errors that the event `workErrorIgnored` has reported. Absent until the first one. */
+  readonly ignored?: {
+    /** The number of such errors since the replica started. */
+    readonly count: number;
+    /** The name, code and message of the latest one. */
+    readonly lastError: string;
+  };
 }
 
 /** The payloads of the supervisor's events. {@link SupervisorEvent} adds the common fields. */
@@ -254,6 +261,17 @@ export type SupervisorObservation =
       /** The new status. */
       readonly work: WorkStatus;
     }
+  /**
+   * A `lead` callback has thrown after its signal aborted, and `lead` took the error for a cancellation. The error
+   * neither is nor wraps the signal's reason, so it may be a real failure. Emitted for each one, even after `stop()`.
+   */
+  | {
+      readonly type: 'workErrorIgnored';
+      /** The term in which the callback was called. */
+      readonly term: Term;
+      /** The name, code and message of the error and of its causes. */
+      readonly reason: string;
+    }
   /** This replica has connected to the replica that `node` names. */
   | { readonly type: 'connected' }
   /** This replica has lost its connection to the replica that `node` names. */
@@ -285,8 +303,8 @@ export type SupervisorObservation =
 /** The fields that every supervisor event has. */
 interface SupervisorStamp {
   /**
-   * The sequence number among the supervisor's events, starting at 1. It is 0 for `clusterFailed`, which the
-   * supervisor cannot emit itself.
+   * The sequence number among the supervisor's events, starting at 1. It is 0 for `clusterFailed` and
+   * `workErrorIgnored`, which the supervisor cannot emit itself.
    */
   readonly id: number;
   /** The `id` of the supervisor event that caused this one, or null if there is none. */

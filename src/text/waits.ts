@@ -1,3 +1,5 @@
+import { oldCopyRemedy } from './folder-advice.js';
+
 /**
  * The messages of `waitsFor`. Each completes the sentence "it waits for …". docs/troubleshooting.md lists
  * them.
@@ -13,8 +15,7 @@ export const waits = {
   others: (): string =>
     'the other `members`: this replica is the only voter in its own log, and asks whether the membership has changed',
   laterMembers: (other: string, id: string): string =>
-    `${other}: it has a newer membership than ${id}, whose \`dataDir\` is an old copy. Bring back the newest one; ` +
-    `or empty it, remove ${id} with \`changeMembers\`, and add it again`,
+    `${other}: it has a newer membership than ${id}, whose \`dataDir\` is an old copy. ${oldCopyRemedy(id)}`,
   newestFolder: (by: string, refusal: string): string => `${by}: ${refusal}`,
   emptyFolder: (why: string): string => `an empty folder: ${why}`,
   membership: (id: string, links: readonly string[]): string =>

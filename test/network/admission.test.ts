@@ -3,7 +3,7 @@
  * docs/replica-protocol.md, "Member identity".
  */
 import test from 'ava';
-import { belongsToGroup, isOtherGroup } from '../../src/network/admission.js';
+import { areSeparateGroups, belongsToGroup, isOtherGroup } from '../../src/network/admission.js';
 import { callbackAddress } from '../../src/network/addresses/callback.js';
 import type { Hello } from '../../src/network/hello.js';
 import { PeerHistory } from '../../src/network/peer-history.js';
@@ -85,4 +85,20 @@ test('the dial-back address has the announced port and is valid in a URL', (t) =
     ),
     ['10.0.0.7:7400', '10.0.0.7:7400', '[fd00::7]:7400', undefined, undefined],
   );
+});
+
+test('groups are separate only if neither descends from the other, whichever of them asks', (t) => {
+  const own = { ...configurationOf(['a1']), firstTerm: asTerm(5) };
+  const later = { ...configurationOf(['x1']), firstTerm: asTerm(9) };
+  const leftOut = [{ id: asNodeId('a'), address: '', store: own.places?.['a']?.store ?? '' }];
+  const generation = { number: 1, term: asTerm(9), survivor: asNodeId('x'), leftOut };
+  for (const [kind, other, expected] of [
+    ['formed later', later, true],
+    ['formed by the first release', configurationOf(['x1']), true],
+    ['all members replaced', { ...later, firstTerm: own.firstTerm }, false],
+    ['recovered from this store', { ...own, firstTerm: later.firstTerm }, false],
+    ['recovered without this store', { ...later, generation }, false],
+    ['empty', configurationOf([]), false],
+  ] as const)
+    t.deepEqual([areSeparateGroups(own, other), areSeparateGroups(other, own)], [expected, expected], kind);
 });

@@ -25,7 +25,7 @@ export async function restoreBackup(operator: Operator): Promise<void> {
     // A sole voter asks the others for one election timeout only. It leads if they are slower: a documented
     // limit.
     await group.start(copy, { electionTimeoutMs: 10_000 });
-    await operator.expectWaiting(copy, 'old copy', /old copy.*Bring back the newest one; or empty it/u);
+    await operator.expectWaiting(copy, 'old copy', /old copy.*Bring back the newest one; or check.*aside/u);
   }
   const remedy = group.members.length > 2 ? dice.pick(['newest', 'replace', 'addCopy']) : 'newest';
   if (remedy === 'addCopy') {

@@ -36,7 +36,7 @@ export async function addForeignFolder(operator: Operator): Promise<void> {
   if (operator.errs('starts a member with a folder of the earlier group', wrong ? 0.5 : 0) && wrong) {
     await operator.stop(member);
     await operator.start(wrong);
-    await operator.expectWaiting(wrong, 'folder of an earlier group', /bring back its `dataDir`/u);
+    await operator.expectWaiting(wrong, 'folder of an earlier group', /two groups have this name/iu);
     await operator.stop(wrong);
     await operator.start(member);
   }
@@ -110,7 +110,7 @@ async function recoverFrom(operator: Operator, left: readonly Host[]): Promise<v
   const generation = (await leadersConfiguration(group))?.generation;
   for (const host of returning) {
     if (generation?.leftOut.some(({ store, address }) => store === host.store && address === host.address))
-      await operator.expectWaiting(host, 'left out by a recovery', /left out.*has to be emptied/u);
+      await operator.expectWaiting(host, 'left out by a recovery', /left out.*folder aside/u);
     if (operator.errs('adds an old member with its folder', 0.5))
       await operator.expectRejection(addressesOf([survivor, host]), survivor, /empt/iu);
   }

@@ -7,10 +7,12 @@ import { LeaderWork } from '../../src/replica/leader-work.js';
 
 function start() {
   const wills: string[] = [];
+  const ignored: string[] = [];
   const work = new LeaderWork(
-    {} as ServiceLease,
+    { current: null } as ServiceLease,
     (will) => wills.push(will),
     async () => {},
+    (_, reason) => ignored.push(reason),
   );
   const end = new AbortController();
   const reported = async (): Promise<string[]> => {
@@ -18,7 +20,13 @@ function start() {
     await realImmediate();
     return wills;
   };
-  return { work, end, reported, mandate: { term: asTerm(1), signal: end.signal, isCurrent: () => true } };
+  return {
+    work,
+    end,
+    ignored,
+    reported,
+    mandate: { term: asTerm(1), signal: end.signal, isCurrent: () => true },
+  };
 }
 
 test('a replica stays willing if one of two loops ends, until the other holds only an ended mandate', async (t) => {
@@ -81,9 +89,43 @@ for (const [kind, error, isIgnored] of [
   ['null', null, false],
 ] as const)
   test(`regression: ${kind} fails a callback ${isIgnored ? 'only before' : 'even after'} its signal aborts`, async (t) => {
-    const { work, end, mandate } = start();
+    const { work, end, mandate, ignored } = start();
     const run = () => work.work(mandate, () => Promise.reject(error)).catch((thrown: unknown) => thrown);
     t.is(await run(), error);
     end.abort();
     t.is(await run(), isIgnored ? undefined : error);
+    t.is(ignored.length, Number(isIgnored));
+  });
+
+const reason = new Error('deposed');
+const timedOut = errorWith({ name: 'AxiosError', code: 'ECONNABORTED' });
+const timedOutText = 'AxiosError: ECONNABORTED: failed';
+
+for (const [kind, error, text] of [
+  ['the reason', reason, null],
+  ['a wrapped reason', errorWith({ cause: errorWith({ name: 'AbortError', cause: reason }) }), null],
+  ['an aggregate of the reason', new AggregateError([reason, errorWith({ cause: reason })]), null],
+  ['an axios timeout', timedOut, timedOutText],
+  [
+    'a failed condition',
+    errorWith({ name: 'TransactionCanceledException' }),
+    'TransactionCanceledException: failed',
+  ],
+  ['a plain object', { code: 'ECANCEL', password: 'secret' }, 'ECANCEL'],
+  ['a cycle of causes', new Derived('x', { cause: cyclic }), 'Derived: x (caused by Error: failed)'],
+  [
+    'a timeout beside the reason',
+    new AggregateError([reason, timedOut]),
+    `AggregateError (caused by Error: deposed; ${timedOutText})`,
+  ],
+] as const)
+  test(`regression: ignoring ${kind} is ${text === null ? 'silent' : 'reported each time'}, and no failure`, async (t) => {
+    const { work, end, mandate, ignored, reported } = start();
+    work.openLoop(true);
+    const before = work.status;
+    end.abort(reason);
+    for (let run = 0; run < 20; run++) await work.work(mandate, () => Promise.reject(error));
+    t.deepEqual(ignored, text === null ? [] : Array<string>(20).fill(text));
+    t.deepEqual(work.status, text === null ? before : { ...before, ignored: { count: 20, lastError: text } });
+    t.deepEqual(await reported(), ['willing']);
   });

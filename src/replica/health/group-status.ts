@@ -102,10 +102,13 @@ export async function fetchGroupStatus(
       ),
     );
   };
+  // A second group's leader and log say nothing about the group of the queried replica.
+  const ofThisGroup = (): Map<string, MemberResponse> =>
+    new Map([...responses].filter(([, response]) => !isOfOtherGroup(response, first)));
   await askAll(first.members);
   // Use the membership of the most up-to-date replica. The first one may be behind, or know only the initial
   // members.
-  const { members } = [...responses.values()].reduce((best, next) =>
+  const { members } = [...ofThisGroup().values()].reduce((best, next) =>
     progressOf(next) > progressOf(best) ? next : best,
   );
   const listed = members.find(({ id }) => id === first.id);
@@ -115,7 +118,7 @@ export async function fetchGroupStatus(
   await askAll(members);
   const isOutsider =
     listed === undefined || (isReplaced && responses.get(first.id)?.health?.store !== first.health?.store);
-  const leader = leaderIn(responses);
+  const leader = leaderIn(ofThisGroup());
   const atLeader = responses.get(leader?.id ?? '')?.health?.members;
   const unreachable = new Map(
     members.filter(({ id }) => !responses.has(id)).map((member) => [member.id, failures.get(keyOf(member))]),
@@ -130,6 +133,8 @@ export async function fetchGroupStatus(
         response === undefined
           ? [`no response: ${unreachable.get(member.id)}`]
           : problemsOf(response, unreachable);
+      if (response !== undefined && isOfOtherGroup(response, first))
+        problems.unshift(`it belongs to another group than ${first.id}, and its row describes that group`);
       const matchIndex = atLeader?.find(({ id }) => id === member.id)?.matchIndex;
       // A `matchIndex` of 0 means that the leader has not heard from the member yet.
       return { ...describe(member, response, matchIndex || null), problems };
@@ -180,6 +185,17 @@ function keyOf({ id, address }: Listed): string {
   return `${id} ${address}`;
 }
 
+/** Whether one of two replicas has found a second group, and their memberships have no store in common. */
+function isOfOtherGroup(one: MemberResponse, other: MemberResponse): boolean {
+  if ((one.health?.otherGroup ?? other.health?.otherGroup) === undefined) return false;
+  const [ours, theirs] = [storesOf(one), storesOf(other)];
+  return ours.length > 0 && theirs.length > 0 && !ours.some((store) => theirs.includes(store));
+}
+
+function storesOf({ members }: MemberResponse): string[] {
+  return members.flatMap(({ store }) => store ?? []);
+}
+
 function progressOf({ health }: MemberResponse): number {
   return health?.node?.commitIndex ?? -1;
 }
@@ -211,6 +227,8 @@ function problemsOf(
   const lacksRemedy = health.isFailing === true && !own.includes(' in docs/');
   const problems =
     problem === null ? [] : [lacksRemedy ? `${own}. See "A node fails" in docs/troubleshooting.md` : own];
+  const otherGroup = sanitize(health.otherGroup ?? '');
+  if (!own.includes(otherGroup)) problems.push(otherGroup);
   for (const link of members.filter(({ connected }) => !connected)) {
     if (link.problem === undefined) {
       // An older version gives no cause, and a replica that has not joined its group has no links.
@@ -221,7 +239,7 @@ function problemsOf(
     const why = sanitize(link.problem);
     // Report each cause once. A member that is down has its own line, and `waitsFor` may already list the
     // link.
-    if (why !== unreachable.get(link.id) && !own.includes(why))
+    if (why !== unreachable.get(link.id) && !own.includes(why) && !otherGroup.includes(why))
       problems.push(`it is not connected to ${link.id}: ${why}`);
   }
   if (certificate !== null && certificate.daysLeft < 0)
@@ -266,13 +284,14 @@ function readUnfit(unfit: unknown): Pick<Member, 'unfit'> {
 
 function describeWork(work: unknown): WorkStatus | null {
   if (!isWorkStatus(work)) return null;
-  const { state, isRunning, unwilling, failures, lastError } = work;
+  const { state, isRunning, unwilling, failures, lastError, ignored } = work;
   return {
     state,
     isRunning,
     unwilling: unwilling && sanitize(unwilling),
     failures,
     lastError: lastError && sanitize(lastError),
+    ...(ignored && { ignored: { count: ignored.count, lastError: sanitize(ignored.lastError) } }),
   };
 }
 

@@ -32,6 +32,8 @@ export interface ReplicaHealth {
   readonly work?: WorkStatus;
   /** Why the replica is not participating in the group, or null if it is. */
   readonly problem: string | null;
+  /** Present while the replica knows of a second group with its name. Older versions omit it. */
+  readonly otherGroup?: string | undefined;
   /** Whether `problem` is a failure of the node. Older versions omit it. */
   readonly isFailing?: boolean;
   /** Present if the peers should not wait for this replica's node. Older versions omit it. */
@@ -87,7 +89,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
     sources.nodeStatus().finally(cancelTimeout).then(resolve, reject);
   });
   const { options, configuration } = sources;
-  const { version, certificate, waitsFor, links, node: supervised } = sources.status();
+  const { version, certificate, waitsFor, otherGroup, links, node: supervised } = sources.status();
   const { oldVoters, learners, places } = configuration;
   const voters =
     configuration.voters.length === 0 ? options.node.voters : [...configuration.voters, ...(oldVoters ?? [])];
@@ -106,6 +108,7 @@ export async function gatherHealth(sources: Sources): Promise<ReplicaHealth> {
     isLeading: sources.isLeading(),
     work: sources.work(),
     problem: supervised.failure?.message ?? (waitsFor === null ? unresponsive : `it waits for ${waitsFor}`),
+    otherGroup,
     isFailing,
     certificate,
     node: node && {
@@ -145,6 +148,7 @@ export function isReplicaHealth(value: unknown): value is ReplicaHealth {
     isNodeId(id) &&
     typeof group === 'string' &&
     isOptionalString(value['store']) &&
+    isOptionalString(value['otherGroup']) &&
     isWord(version) &&
     typeof isLeading === 'boolean' &&
     (problem === null || typeof problem === 'string') &&

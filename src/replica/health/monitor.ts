@@ -49,6 +49,9 @@ export class Monitor {
     this.#monitored = monitored;
     const registers = [this.#registry];
     const common = (name: string, help: string) => ({ name: `electorate_${name}`, help, registers });
+    new Gauge(common('start_time_seconds', 'When this replica started, in seconds since 1970')).set(
+      Date.now() / 1_000,
+    );
     this.#won = new Counter({
       ...common(
         'elections_won_total',

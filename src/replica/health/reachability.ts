@@ -7,7 +7,7 @@ import { isVoter, matchesStore, otherMembers, type Configuration } from '../../r
 import { waits } from '../../text/waits.js';
 
 /** The maximum length of a link's problem text, in characters. A peer can send a refusal with any content. */
-const maxProblemLength = 400;
+const maxProblemLength = 700;
 
 /** How long a replica may take to connect to the members of a new configuration, in ms. */
 const connectingMs = 2_000;

@@ -33,12 +33,14 @@ export function whileBlocked(work: WorkStatus): WorkStatus {
 /** Validates the status from another process. Its texts still need sanitizing before display. */
 export function isWorkStatus(value: unknown): value is WorkStatus {
   if (!isRecord(value)) return false;
-  const { state, isRunning, unwilling, failures, lastError } = value;
+  const { state, isRunning, unwilling, failures, lastError, ignored } = value;
   return (
     typeof state === 'string' &&
     Object.hasOwn(unwillingReasons, state) &&
     typeof isRunning === 'boolean' &&
     isCount(failures) &&
+    (ignored === undefined ||
+      (isRecord(ignored) && isCount(ignored['count']) && typeof ignored['lastError'] === 'string')) &&
     [unwilling, lastError].every((text) => text === null || typeof text === 'string')
   );
 }

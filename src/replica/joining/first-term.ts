@@ -17,3 +17,8 @@ export function firstTermAt(wallClockMs: number): Term {
   const seconds = Math.floor((Math.max(wallClockMs, releaseMs) - epochMs) / 1000);
   return asTerm(Math.min(seconds, maxFirstTerm));
 }
+
+/** Returns the wall-clock time at which a group with this first term was formed, in ms. */
+export function wallClockAt(firstTerm: Term): number {
+  return epochMs + 1000 * Math.min(firstTerm, maxFirstTerm);
+}

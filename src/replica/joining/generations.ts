@@ -9,6 +9,7 @@ import { refusedRedialMs } from '../../base/limits.js';
 import type { Hello } from '../../network/hello.js';
 import { trustingHost } from '../../network/tls/keyring.js';
 import type { Refusal } from '../../network/refusal.js';
+import { moveAside } from '../../text/folder-advice.js';
 import { plainText } from '../../text/plain-text.js';
 import type { NodeId } from '../../raft/brands.js';
 import {
@@ -54,8 +55,8 @@ function isLater(a: Generation, b: Generation | undefined): boolean {
 /** Explains to a member that a recovery excluded it from the group, and how it can rejoin. */
 function leftOutText(id: NodeId, { number, survivor }: Generation): string {
   return plainText(
-    `${id} was left out when the group was recovered from the folder of ${survivor} (generation ${number}). Its \`dataDir\` has to be ` +
-      `emptied: stop ${id}, move the folder aside, start ${id} again, and add it with \`changeMembers\``,
+    `${id} was left out when the group was recovered from the folder of ${survivor} (generation ${number}). Its \`dataDir\` may hold ` +
+      `writes that the recovery lost: ${moveAside(id)}, and add it with \`changeMembers\``,
   );
 }
 

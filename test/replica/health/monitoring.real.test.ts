@@ -209,3 +209,56 @@ withPrometheus(
     await t.notThrowsAsync(promtool(['test', 'rules', file]));
   },
 );
+
+/** Two hours in which the replicas of `g` restart in turn at these minutes. Each misses a scrape and gets a new address. */
+function restartingAt(minutes: readonly number[]): Scrape[] {
+  return Array.from({ length: 120 }, (_, now) => {
+    const scrape = new Map<string, string>();
+    for (const [turn, id] of ['a', 'b', 'c'].entries()) {
+      const started = minutes.findLast((minute, at) => at % 3 === turn && minute <= now) ?? -1;
+      if (started === now) continue;
+      for (const [series, value] of story.well) {
+        if (!series.includes(`instance="${id}"`) || !/_info|_start_time/u.test(series)) continue;
+        const moved = series.replace(`instance="${id}"`, `instance="${id}${started}"`);
+        scrape.set(moved, series.includes('_info') ? value : String(Number(value) + 60 * started));
+      }
+    }
+    return scrape;
+  });
+}
+
+const every = (gap: number, count: number, first = 5): number[] =>
+  Array.from({ length: count }, (_, at) => first + gap * at);
+
+for (const [kind, minutes, fires] of [
+  ['a job that ends its process every minute', every(1, 30), true],
+  ['a job that ends its process every 5 min', every(5, 20), true],
+  ['a quick rolling upgrade', every(1, 3), false],
+  ['a slow rolling upgrade and its rollback', every(8, 6), false],
+  ['a rolling upgrade every 15 min', every(15, 6).flatMap((first) => every(1, 3, first)), false],
+] as const)
+  withPrometheus(
+    `regression: the restart alert ${fires ? 'fires, and later ends,' : 'never fires'} for ${kind}`,
+    async (t) => {
+      await using folder = await temporaryFolder();
+      const alert = 'ALERTS{alertname="ElectorateKeepsRestarting",alertstate="firing"}';
+      const fired = fires ? [{ labels: '{replica_group="g"}', value: 1 }] : [];
+      const checks = [
+        {
+          expr: `group by (replica_group) (count_over_time(${alert}[2h]))`,
+          eval_time: '119m',
+          exp_samples: fired,
+        },
+        { expr: alert, eval_time: '119m', exp_samples: [] },
+      ];
+      const tests = [
+        { interval: '1m', input_series: inputSeries(restartingAt(minutes)), promql_expr_test: checks },
+      ];
+      const file = join(folder.path, 'tests.json');
+      await writeFile(
+        file,
+        JSON.stringify({ rule_files: [inDocs('alerts.yml')], evaluation_interval: '1m', tests }),
+      );
+      await t.notThrowsAsync(promtool(['test', 'rules', file]));
+    },
+  );

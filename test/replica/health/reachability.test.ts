@@ -42,5 +42,5 @@ test('a replica that is not listed with its own store waits for membership, even
 });
 
 test('text from a peer is truncated to one line of plain text', (t) => {
-  t.regex(waitsOfA({ voters: idsOf('ae') }, ''), /^\P{Cc}{400,500}$/u);
+  t.regex(waitsOfA({ voters: idsOf('ae') }, ''), /^\P{Cc}{700,800}$/u);
 });

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import test from 'ava';
 import { eventually, Watch } from '../../cluster/support.js';
 import { freePorts } from '../../network/support.js';
-import { Group, steady } from '../group.js';
+import { Group, settledMandate, steady } from '../group.js';
 
 const cli = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
 
@@ -56,4 +56,30 @@ test.serial('a job whose event loop is blocked does not count as running', async
   await eventually(async () => watch.all('workChanged').some(({ work }) => work.isRunning));
   const poll = `while (!/work_running 0.*"blocked"} 1/s.test(await (await fetch('http://${monitorAt}/metrics')).text()));`;
   t.notThrows(() => execFileSync(process.execPath, ['--input-type=module', '-e', poll], { timeout: 60_000 }));
+});
+
+test.serial('regression: an ignored error shows after a transfer, and even after the stop', async (t) => {
+  await using group = await Group.create({ ...steady, windUpMs: 100 });
+  const { replica, mandate } = await settledMandate(await group.startAll());
+  const watch = new Watch(replica);
+  const job = new EventTarget();
+  const led = ['transferred', 'stopped'].map((moment) =>
+    replica.lead(async () => {
+      await once(job, moment);
+      throw Object.assign(new Error(moment), { code: 'ECONNABORTED' });
+    }),
+  );
+  await eventually(async () => (await replica.status()).work.isRunning);
+  await replica.transferLeadership();
+  job.dispatchEvent(new Event('transferred'));
+  await eventually(async () => watch.all('workChanged').some(({ work }) => work.ignored?.count === 1));
+  const { stdout } = await promisify(execFile)(process.execPath, [cli, 'status', group.members['a'] ?? '']);
+  t.regex(stdout, /has ignored 1 of.*ECONNABORTED:\s+transferred/su);
+  await replica.stop();
+  job.dispatchEvent(new Event('stopped'));
+  await Promise.all(led);
+  t.like(watch.all('workErrorIgnored'), [
+    { node: replica.id, term: mandate.term, reason: 'Error: ECONNABORTED: transferred' },
+    { reason: 'Error: ECONNABORTED: stopped' },
+  ]);
 });

@@ -54,7 +54,7 @@ test.serial('rule 7: the folder of an earlier group is refused, and added once i
   const members = { a: atA, c: atC };
   await t.throwsAsync(a.changeMembers(members, timeout()), {
     code: 'storeForeign',
-    message: /empty that folder/u,
+    message: /two groups have this name.*which holds the data.*folders aside/iu,
   });
   t.deepEqual((await a.status()).node?.configuration.learners, []);
   await foreign.stop();

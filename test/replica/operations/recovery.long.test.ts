@@ -13,7 +13,7 @@ import { Group, nextMandate, writeToAll } from '../group.js';
 
 async function isStopped(replica: Replica): Promise<boolean> {
   const { waitsFor, node } = await replica.status();
-  return node === null && /has to be emptied/u.test(waitsFor ?? '');
+  return node === null && /left out.*check.*folder aside/u.test(waitsFor ?? '');
 }
 
 test.serial(
@@ -45,7 +45,7 @@ test.serial(
     await eventually(async () => (await isStopped(a)) && (await isStopped(b)));
     t.true(mandate.signal.aborted);
     t.deepEqual<unknown, object>(await survivor.read({ get: 'x' } as never), { x: 1 });
-    await t.throwsAsync(survivor.changeMembers(members), { message: /has to be emptied/u });
+    await t.throwsAsync(survivor.changeMembers(members), { message: /left out.*check.*folder aside/u });
     await group.stopAll();
     const restarted = await start('a');
     await eventually(() => isStopped(restarted));
