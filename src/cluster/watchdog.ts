@@ -8,6 +8,7 @@ import { basename, isAbsolute } from 'node:path';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { ownProcessEnvironment } from '../base/process/launch.js';
+import { watchdogMark } from '../base/process/process-tree.js';
 import { ElectorateError } from '../base/errors.js';
 import { packageFiles } from '../base/package-files.js';
 import { invariant } from '../raft/invariant.js';
@@ -54,7 +55,7 @@ export class Watchdog implements AsyncDisposable {
   /** @throws {ElectorateError} `startFailed` */
   static async start(): Promise<Watchdog> {
     const entry = fileURLToPath(packageFiles.watchdog());
-    const child = spawn(process.execPath, [entry], {
+    const child = spawn(process.execPath, [entry, watchdogMark], {
       // A separate session keeps terminal signals away from the watchdog. With `/` as its working directory,
       // it does not block the removal of any folder.
       detached: true,

@@ -77,7 +77,9 @@ test.serial('on macOS, a pause never waits for `ps`, and includes the processes 
   nowMs = 1000;
   await tree.suspend();
   t.deepEqual(signals.splice(0), ['SIGSTOP 10', 'SIGSTOP 11']);
-  answers.pop()?.(null, { stdout: '10 1 10\n11 10 10\n12 10 10\n' });
+  answers.pop()?.(null, {
+    stdout: '10 1 10\n11 10 10\n12 10 12 sleep 1 10 10\n13 10 13 node w.js electorate-watchdog\n',
+  });
   await setImmediate();
   tree.resume();
   t.deepEqual(signals, ['SIGSTOP 12', 'SIGCONT 12', 'SIGCONT 11', 'SIGCONT 10']);

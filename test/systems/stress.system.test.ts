@@ -32,6 +32,20 @@ test("a pause covers a member's child process, and what cannot be seen is null",
   t.deepEqual(parseResult(json, 'the result').cells[1]?.runs, result.cells[1]?.runs);
 });
 
+testRequiring('/proc', { program: 'setsid' })(
+  'a child process in a session of its own is paused, and its CPU time counts',
+  async (t) => {
+    const { cells } = await stress({
+      system: fileURLToPath(new URL('detached-spinners.js', import.meta.url)),
+      contentions: ['stop:5000/5001@current-leader'],
+      durationMs: 600,
+      cluster: { nodes: 1 },
+    });
+    const [control, paused] = cells.map(({ runs }) => runs[0]?.system?.members[0]?.cpuMs ?? Number.NaN);
+    t.true(Number(paused) < Number(control) / 2, `${paused} ms and ${control} ms`);
+  },
+);
+
 test('a load that needs to run inside a node is refused with the nearest that does not', async (t) => {
   for (const [load, nearest] of Object.entries({
     'hog:100/500@leader': 'stop:100/500@current-leader',

@@ -12,13 +12,18 @@ export interface ProcessEntry {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
+  /** The command line, if the entry comes from `ps`. */
+  readonly command?: string | undefined;
 }
 
-const tableFlags = ['-o', 'pid=', '-o', 'ppid=', '-o', 'pgid='];
+/** The argument that marks a watchdog, which has to outlive the tree that started it. */
+export const watchdogMark = 'electorate-watchdog';
+
+const tableFlags = ['-ww', '-o', 'pid=', '-o', 'ppid=', '-o', 'pgid=', '-o', 'command='];
 const psOptions = { encoding: 'utf8', maxBuffer: 2 ** 26 } as const;
 
 /**
- * Lists a process and its descendants, parents first. A descendant in another process group, such as a watchdog, is
+ * Lists a process and its descendants, parents first, whatever their process group or session. Only a watchdog is
  * left out. On Windows, where children end with their parent, the list has only the process itself.
  *
  * @param visit Called with each process before its children are looked up.
@@ -31,11 +36,10 @@ export function treeOf(
 ): number[] {
   visit(root);
   const table = listed ?? (listsChildren() ? null : processTable());
-  const group = (table?.find(({ pid }) => pid === root) ?? entryOf(root))?.group;
   const tree = [root];
   for (const parent of tree) {
     for (const child of table?.filter((entry) => entry.parent === parent) ?? childrenOf(parent)) {
-      if (child.group !== group) continue;
+      if (isWatchdog(child)) continue;
       visit(child.pid);
       tree.push(child.pid);
     }
@@ -115,6 +119,10 @@ export function timesOfTree(root: number): ThreadTimes | null {
   return { ranMs, waitedMs };
 }
 
+function isWatchdog({ pid, group, command }: ProcessEntry): boolean {
+  return pid === group && (command ?? readOrEmpty(`/proc/${pid}/cmdline`)).includes(watchdogMark);
+}
+
 /** Whether the kernel lists each thread's children, which is much faster than reading all processes. */
 function listsChildren(): boolean {
   return existsSync(`/proc/self/task/${process.pid}/children`);
@@ -133,10 +141,11 @@ function processTable(): ProcessEntry[] {
 }
 
 function parseTable(table: string): ProcessEntry[] {
-  return [...table.matchAll(/(\d+) +(\d+) +(\d+)/gu)].map(([, pid, parent, group]) => ({
+  return [...table.matchAll(/^ *(\d+) +(\d+) +(\d+)(.*)/gmu)].map(([, pid, parent, group, command]) => ({
     pid: Number(pid),
     parent: Number(parent),
     group: Number(group),
+    command,
   }));
 }
 
