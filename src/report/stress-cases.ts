@@ -1,4 +1,5 @@
 /** Judges the cases of a stress test: whether the cluster held, broke, or was not put to the test. */
+import { missedItsFault } from '../lab/analysis/case-problems.js';
 import { interruptionsOf, whyStoppedServing } from '../lab/analysis/system-figures.js';
 import type { Election } from '../lab/result/election.js';
 import type { Machine } from '../lab/result/machine.js';
@@ -33,7 +34,7 @@ export interface Contended {
   readonly suspicions: readonly Election[];
   /**
    * `held` needs every planned run, each with its load in effect and without a false election. Without a
-   * false election, a case is otherwise `unmeasured` (a run or its count is missing) or `ineffective`.
+   * false election, a case is otherwise `unmeasured` (a run, its count or its fault is missing) or `ineffective`.
    */
   readonly verdict: 'held' | 'broke' | 'ineffective' | 'unmeasured';
 }
@@ -80,7 +81,7 @@ function verdictOf({
   if (stoppedServing !== null) return 'broke';
   if (falseElections + summary.unelected > 0 || runs.some(({ violations }) => violations > 0)) return 'broke';
   if (failure !== undefined || runs.length < Math.max(all.length, cell.runs ?? 1)) return 'unmeasured';
-  if (counting === 'unknown') return 'unmeasured';
+  if (counting === 'unknown' || missedItsFault(of)) return 'unmeasured';
   return runs.every((run) => testsContention(cell.contention, run)) ? 'held' : 'ineffective';
 }
 

@@ -11,6 +11,11 @@ export interface Service {
   readonly figure: 'p99' | 'wait' | 'waitBound';
   /** The delay that occurred in both halves of every run, so that a single stall of the machine cannot explain it. */
   readonly repeatedDelayMs: number;
+  /** The delay of the best run. */
+  readonly minDelayMs: number;
+  /** The write p50 of the best run and of the worst. NaN, which decides no comparison, if a run did not record it. */
+  readonly minP50Ms: number;
+  readonly maxP50Ms: number;
   /** The share of the writes that was acknowledged: over all runs, in the worst run and in the best. */
   readonly share: number;
   readonly minShare: number;
@@ -47,6 +52,9 @@ export function serviceOf(cases: readonly Contended[]): Service | null {
   return {
     ...slowest,
     repeatedDelayMs: Math.max(...all.map(({ repeatedDelayMs }) => repeatedDelayMs)),
+    minDelayMs: Math.max(...all.map(({ minDelayMs }) => minDelayMs)),
+    minP50Ms: Math.max(...all.map(({ minP50Ms }) => minP50Ms)),
+    maxP50Ms: Math.max(...all.map(({ maxP50Ms }) => maxP50Ms)),
     share: Math.min(...all.map(({ share }) => share)),
     minShare: Math.min(...all.map(({ minShare }) => minShare)),
     maxShare: Math.min(...all.map(({ maxShare }) => maxShare)),
@@ -60,13 +68,15 @@ function serviceOfCase(each: Contended): Service | null {
   const runs = each.runs.flatMap(({ clients, series }) => (clients?.sent ? { ...clients, series } : []));
   const sum = (key: 'sent' | 'acknowledged'): number => runs.reduce((total, run) => total + run[key], 0);
   const shares = runs.map(({ acknowledged, sent }) => acknowledged / sent);
-  const delays = runs.flatMap(({ latency, longestWaitMs, longestOutageMs, series }) => [
-    latency?.p99Ms ?? longestWaitMs ?? longestOutageMs,
-    ...(series === undefined ? [] : maximaOfHalves(series.clientMs)),
-  ]);
+  const delays = runs.map((run) => run.latency?.p99Ms ?? run.longestWaitMs ?? run.longestOutageMs);
+  const halves = runs.flatMap(({ series }) => (series === undefined ? [] : maximaOfHalves(series.clientMs)));
+  const medians = runs.map(({ latency }) => latency?.p50Ms ?? Number.NaN);
   return {
     ...(p99Ms === null ? wait : { delayMs: p99Ms, figure: 'p99' }),
-    repeatedDelayMs: Math.min(...delays),
+    repeatedDelayMs: Math.min(...delays, ...halves),
+    minDelayMs: Math.min(...delays),
+    minP50Ms: Math.min(...medians),
+    maxP50Ms: Math.max(...medians),
     share: sum('acknowledged') / sum('sent'),
     minShare: Math.min(...shares),
     maxShare: Math.max(...shares),
@@ -88,7 +98,13 @@ export function servesBetter(a: Service | null, b: Service | null): boolean {
   if (a === null || b === null) return false;
   if (a.minShare - b.maxShare >= noise.share) return true;
   if (b.share - a.share >= noise.share) return false;
-  return b.repeatedDelayMs >= Math.max(noise.delayFactor * a.delayMs, a.delayMs + noise.delayMs);
+  // A single stall of the machine does not move the median either.
+  const isLasting = isClearlyShorter(a.maxP50Ms, b.minP50Ms);
+  return isClearlyShorter(a.delayMs, isLasting ? b.minDelayMs : b.repeatedDelayMs);
+}
+
+function isClearlyShorter(ms: number, thanMs: number): boolean {
+  return thanMs >= Math.max(noise.delayFactor * ms, ms + noise.delayMs);
 }
 
 /** Formats the delay with its unit. */

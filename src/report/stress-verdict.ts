@@ -36,11 +36,13 @@ interface Verdict {
   /** Sentences that explain the choice. */
   readonly notes?: readonly string[];
   /** The shortest stable timeout of a sweep, if there is one. */
-  readonly stableMs?: number | null | undefined;
+  readonly stable?: Setting | undefined;
 }
 
 /** A smaller share of acknowledged writes is an outage, however short each wait was. */
 const minShare = 0.9;
+
+const pollingCaveat = 'polling can miss interruptions';
 
 /**
  * Returns the headline, and notes on the margin and on ties.
@@ -77,21 +79,25 @@ function systemBlocks(
     // The verdict begins with the system's name, so the names of its cases need not repeat it.
     const own = all
       .filter(({ system }) => system === name)
-      .map((each) => ({ ...each, name: each.name.replace(`, ${name}`, '') }));
+      .map((each) => ({ ...each, name: `${each.name},`.replace(`, ${name},`, ',').slice(0, -1) }));
     return { name, ...verdictOf(own, gridOf(own), isComplete) };
   });
   const timeouts = verdicts.map(
-    ({ name, stableMs }) => `${stableMs ? `${stableMs} ms` : 'none confirmed'} for ${name}`,
+    ({ name, stable }) => `${stable ? `${stable.timeoutMs} ms` : 'none confirmed'} for ${name}`,
   );
+  const polled = verdicts.filter(({ stable }) => stable && !isExact(stable.cases)).map(({ name }) => name);
+  const caveat = (scope: string): string => (polled.length === 0 ? '' : `, but ${pollingCaveat}${scope}`);
   const wordings = sweepsTimeout
     ? [
-        `Shortest stable timeout: ${timeouts.join(', ')}.`,
-        `A timeout is confirmed for ${verdicts.filter(({ stableMs }) => stableMs).length} of ${systems.length} systems.`,
+        `Shortest stable timeout: ${timeouts.join(', ')}${caveat(` of ${listed(polled)}`)}.`,
+        `A timeout is stable for ${verdicts.filter(({ stable }) => stable).length} of ${systems.length} systems${caveat('')}.`,
       ]
     : (stoppedVerdict(all) ?? rankSystems(systems, all)).wordings;
   return [
     say(inTwoLines(...wordings), 'answer'),
-    ...verdicts.map((each) => say([`${each.name}:`, each.wordings[0], ...(each.notes ?? [])].join(' '))),
+    ...verdicts.map(({ name, wordings: [text = ''], notes = [] }) =>
+      say([text.startsWith(`${name} `) ? text : `${name}: ${text}`, ...notes].join(' ')),
+    ),
   ];
 }
 
@@ -176,7 +182,7 @@ function sweepVerdict(all: readonly Contended[], grid: Grid, isComplete: boolean
             ...tieNote(stable.filter(({ timeoutMs }) => timeoutMs === choice.timeoutMs)),
           ],
   };
-  return { ...verdict, stableMs: stable[0]?.timeoutMs };
+  return { ...verdict, stable: stable[0] };
 }
 
 /** Says why no load could confirm a timeout. Returns null if no case was limited. */
@@ -194,7 +200,8 @@ function limitedVerdict(cases: readonly Contended[], limited: readonly Contended
 /** @param choice The shortest stable timeout, or the longest timeout if none is stable. */
 function timeoutWordings(choice: Setting, places: readonly string[]): string[] {
   const instability = instabilityOf(choice);
-  const complaint = complaintOf(choice);
+  const complaints = [complaintOf(choice) ?? [], isExact(choice.cases) ? [] : pollingCaveat].flat();
+  const complaint = complaints.length === 0 ? null : listed(complaints);
   const claim = (name: string, place: string): string =>
     instability === null
       ? `The shortest stable timeout${place} is ${name}${complaint === null ? '' : `, but ${complaint}`}`

@@ -3,6 +3,7 @@
  * faults.
  */
 import type { BlameCause, Election } from '../lab/result/election.js';
+import { missedItsFault } from '../lab/analysis/case-problems.js';
 import { explain } from '../lab/analysis/explain.js';
 import type { Result } from '../lab/result/result.js';
 import { listed } from '../text/format.js';
@@ -60,6 +61,7 @@ export function stressReport(result: Result): Report {
       ...verdictBlocks(cells, grid, result.complete),
       ...stoppedWarnings(measured),
       ...untestedWarnings(cells, result.complete),
+      ...(result.complete ? missingFaultWarning(measured) : []),
       ...controlWarning(cells),
       ...main,
       ...sharedPauseNotes(measured),
@@ -92,6 +94,13 @@ function stoppedWarnings(cells: readonly Contended[]): Block[] {
   return cells.flatMap(({ name, stoppedServing }) =>
     stoppedServing === null ? [] : say(`Stopped serving (${name}): ${stoppedServing}.`, 'bad'),
   );
+}
+
+/** Names the cases of a system that ended before their first fault, and so look better than the others. */
+function missingFaultWarning(cells: readonly Contended[]): Block[] {
+  const names = cells.filter(({ of }) => missedItsFault(of)).map(({ name }) => name);
+  const text = `No fault was injected (${names.join('; ')}). A fault waits until every member serves, and then for more than an election timeout. Use a longer \`--duration\` or a lighter load.`;
+  return names.length === 0 ? [] : [say(text, 'warning')];
 }
 
 /** The verdict of a sweep covers only the loads, so an unstable control must be named. */

@@ -54,11 +54,11 @@ for (const [name, cell, experiment] of [
     const inMemory = on({ fileSystem: tmpfs }, cell, experiment);
     for (const text of [textOf(inMemory), await renderPage(reportOf(inMemory))]) {
       t.regex(text, /no flush reached a disk.*Set TMPDIR/u);
-      t.regex(text, /logs in memory \(tmpfs\)/u);
-      t.notRegex(text, /logs on disk/u);
+      t.regex(text, /(?:logs|temporary folder) in memory \(tmpfs\)/u);
+      t.notRegex(text, /on disk/u);
     }
     const onDisk = textOf(on({ fileSystem: ext4 }, cell, experiment));
-    t.regex(onDisk, /logs on disk \(ext4\)/u);
+    t.regex(onDisk, /(?:logs|temporary folder) on disk \(ext4\)/u);
     t.notRegex(onDisk, /no flush/u);
   });
 }

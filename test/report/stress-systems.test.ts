@@ -62,7 +62,9 @@ function caseOf(
     }),
   );
   const system = { name: varied.system ?? 'etcd', about: 'version 3', askEveryMs: 250 };
-  const found = { ...base, runs, cell: { ...base.cell, name: contention, varied, system } };
+  const { voters, learners, electionTimeoutMs, heartbeatMs, seed } = base.cell.cluster;
+  const cluster = { voters, learners, electionTimeoutMs, heartbeatMs, seed } as CellResult['cell']['cluster'];
+  const found = { ...base, runs, cell: { ...base.cell, name: contention, varied, system, cluster } };
   return { ...found, summary: summarizeCell(found) };
 }
 
@@ -117,6 +119,37 @@ test('several systems are ranked by their clients, and each gets its own verdict
   );
   t.regex(textOf(...pair({ p99Ms: 900 }, stopped)), /^etcd stopped serving/u);
   t.regex(textOf(...pair({ p99Ms: 900 }, unknown)), /^Inconclusive/u);
+});
+
+test('a headline says if its stable timeout rests on polls', (t) => {
+  t.regex(textOf(...sweep('a', polled(1), polled(0))), /^.* is 200 ms, but polling can miss interruptions/u);
+  t.regex(
+    textOf(...sweep('a', { ...polled(1), p99Ms: 900 }, { ...polled(0), p99Ms: 900 })),
+    /^.*were slow and polling can miss/u,
+  );
+  t.regex(
+    textOf(...sweep('a', {}, {}), ...sweep('b', polled(0), polled(0))),
+    /^.* for b, but polling can miss interruptions of b\./u,
+  );
+});
+
+test("a system's verdict names it once, and the setup claims no logs", (t) => {
+  const text = textOf(
+    ...pair(stopped, {}).map((each) => ({
+      ...each,
+      cell: { ...each.cell, name: `${contention}, ${each.cell.system?.name}` },
+    })),
+  );
+  t.regex(text, /\nelectorate stopped serving.*\n\netcd: No interruptions under quota:100m@all \(/u);
+  t.notRegex(text, /logs/u);
+});
+
+test('a case that ended before its first fault is inconclusive, and meets no limit', (t) => {
+  const quiet = caseOf(polled(0));
+  const spared: CellResult = { ...quiet, cell: { ...quiet.cell, fault: 'kill' } };
+  t.regex(textOf(spared), /^Inconclusive.*No fault was injected/su);
+  const { limits } = parseLimits(['client-wait=1s'], 'stress', [{ system: 'etcd' }]);
+  t.false(checkLimits(resultOf('stress', [spared]), limits).passed);
 });
 
 test('each of two systems under a quota has one row of 80 columns', (t) => {

@@ -33,11 +33,15 @@ function gap(share: number): Partial<Run> {
   return { heartbeatGaps: summarize([share]), timedOutGaps: 0 };
 }
 
-function writes(p99Ms: number, acknowledged = 1000, sent = 1000): Partial<Run> {
-  const latency = { p50Ms: p99Ms / 2, p99Ms, maxMs: 2 * p99Ms };
+function writes(p99Ms: number, acknowledged = 1000, sent = 1000, p50Ms = p99Ms / 2): Partial<Run> {
+  const latency = { p50Ms, p99Ms, maxMs: 2 * p99Ms };
   return {
     clients: { sent, acknowledged, outages: 0, outageMs: 0, longestOutageMs: 0, longestWaitMs: 30, latency },
   };
+}
+
+function percentiles(p50Ms: number, p99Ms: number): Partial<Run> {
+  return writes(p99Ms, 1000, 1000, p50Ms);
 }
 
 /** The slowest write of each step of a run. */
@@ -188,9 +192,12 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['less than twice the p99 is noise', { [pause]: [writes(599), writes(300)] }, stable(100)],
   ['one slow run is noise', { [pause]: [{ runs: [writes(900), writes(20)] }, writes(20)] }, stable(100)],
   ['one fast run is noise', { [pause]: [writes(900), { runs: [writes(900), writes(20)] }] }, stable(100)],
-  ['one early stall is noise', { [pause]: [{ ...writes(900), ...steps(900, 5, 5, null) }, writes(20)] }, stable(100)],
-  ['one late stall is noise', { [pause]: [{ ...writes(900), ...steps(5, 5, 5, 900) }, writes(20)] }, stable(100)],
-  ['repeated stalls are not noise', { [pause]: [{ ...writes(900), ...steps(900, 5, null, 900) }, writes(20)] }, better(200)],
+  ['one early stall is noise', { [pause]: [{ ...percentiles(5, 900), ...steps(900, 5, 5, null) }, writes(20)] }, stable(100)],
+  ['one late stall is noise', { [pause]: [{ ...percentiles(5, 900), ...steps(5, 5, 5, 900) }, writes(20)] }, stable(100)],
+  ['a p99 with a clearly longer p50 is not noise', { [pause]: [{ ...percentiles(218, 721), ...steps(721, 400) }, percentiles(24, 231)] }, better(200)],
+  ['a longer p50 in one run is noise', { [pause]: [{ runs: [{ ...percentiles(24, 721), ...steps(721, 400) }, percentiles(218, 721)] }, percentiles(24, 231)] }, stable(100)],
+  ['a longer p50 alone decides nothing', { [pause]: [percentiles(218, 300), percentiles(24, 231)] }, stable(100)],
+  ['repeated stalls are not noise', { [pause]: [{ ...percentiles(5, 900), ...steps(900, 5, null, 900) }, writes(20)] }, better(200)],
   ['the share decides if both p99 are at the deadline', { [pause]: [writes(5000, 500), writes(5000, 950)] }, better(200)],
   ['failed writes in one run are noise', { [pause]: [{ runs: [writes(5000, 500), writes(5000, 950)] }, writes(5000, 950)] }, stable(100)],
   ['all writes acknowledged in one run are noise', { [pause]: [writes(5000, 500), { runs: [writes(5000, 500), writes(5000)] }] }, stable(100)],

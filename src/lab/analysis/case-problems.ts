@@ -83,6 +83,11 @@ export function hadNoEffect({ cell, runs }: CellResult): boolean {
   return runs.length > 0 && !runs.some((run) => testsContention(cell.contention, run));
 }
 
+/** Whether the stress runs of an external system all ended before it was ready for its first fault. */
+export function missedItsFault({ cell, runs, elections }: CellResult): boolean {
+  return cell.fault !== null && elections.length === 0 && runs.some(({ system }) => system !== undefined);
+}
+
 /**
  * Says what is wrong with the measurements of a case, or returns null if nothing is.
  * @returns A predicate such as `was skipped`, and its reason after a colon, if there is one.
@@ -98,6 +103,7 @@ export function flawOf(measured: CellResult): { readonly what: string; readonly 
   }
   const stopped = whyStoppedServing(runs);
   if (stopped !== null) return { what: 'stopped serving', why: because(stopped) };
+  if (missedItsFault(measured)) return { what: 'ended before its first fault', why: '' };
   const hasData = runs.length + throughput.length > 0 || elections.some(isFaultInduced);
   return hasData ? null : { what: 'was not measured', why: '' };
 }

@@ -30,7 +30,8 @@ type CellOption = 'runs' | 'durationMs' | 'fault' | 'recovery' | 'clients' | 'cl
 
 /**
  * The options of {@link stress}. All scenarios share the cell options. Here `clients` defaults to 2 and
- * `clientIntervalMs` to 20, and `fault`, if set, is injected every second.
+ * `clientIntervalMs` to 20, and `fault`, if set, is injected every second or, with `system`, whenever all members serve
+ * again.
  */
 interface StressOptions extends Pick<CellOptions, CellOption> {
   /**
@@ -88,7 +89,10 @@ export const stressOptionTable: OptionTable = {
       about: 'number of runs per scenario, each on a new cluster',
     },
     durationMs: { defaultText: '10000', about: 'duration of each run' },
-    fault: { defaultText: 'none', about: 'fault to inject into the leader every second' },
+    fault: {
+      defaultText: 'none',
+      about: 'fault to inject into the leader every second; in a system, whenever all members serve again',
+    },
     recovery: {},
     clients: { defaultText: '2', about: 'number of clients that write at a fixed interval during the run' },
     clientIntervalMs: { defaultText: '20' },

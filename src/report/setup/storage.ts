@@ -9,8 +9,10 @@ import { say, type Block } from '../blocks.js';
 export function describeLogs(cell: Cell, fileSystem: FileSystem | undefined): string {
   if (cell.cluster.store === 'memory') return 'logs in memory';
   if (!writesLocalLogs(cell)) return "logs in the hosts' temporary folders";
-  if (fileSystem === undefined) return 'logs on disk (file system unknown)';
-  return `logs ${fileSystem.inMemory ? 'in memory' : 'on disk'} (${fileSystem.type})`;
+  // An external system may store nothing in the folder that it gets.
+  const subject = cell.system === undefined ? 'logs' : 'temporary folder';
+  if (fileSystem === undefined) return `${subject} on disk (file system unknown)`;
+  return `${subject} ${fileSystem.inMemory ? 'in memory' : 'on disk'} (${fileSystem.type})`;
 }
 
 /** Says which cases started from prepared data, because a long log or a large snapshot changes the figures. */
@@ -34,7 +36,7 @@ function flushesToMemory({ machine: { fileSystem }, cells }: Result): string[] {
   if (fileSystem?.inMemory !== true || cell === undefined) return [];
   const remedy = typeof cell.cluster.dataDir === 'string' ? '`--data-dir`' : 'TMPDIR';
   return [
-    `The logs were in memory (${fileSystem.type}), so no flush reached a disk and writes look faster than they are. ` +
+    `The ${cell.system === undefined ? 'logs were' : 'temporary folder was'} in memory (${fileSystem.type}), so no flush reached a disk and writes look faster than they are. ` +
       `Set ${remedy} to a folder on a disk, and measure again.`,
   ];
 }
