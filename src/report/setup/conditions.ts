@@ -48,7 +48,9 @@ export function endedEarly({ complete, cells }: Result): Block[] {
   const missing = cells
     .filter((each) => !isMeasured(each) && each.failure === undefined)
     .map(({ cell }) => cell.name);
-  const rest = missing.length === 0 ? '' : ` Not measured: ${listed(missing)}.`;
+  // The name of a case in a sweep has commas of its own.
+  const names = listed(missing.map((name) => (name.includes(',') ? `"${name}"` : name)));
+  const rest = missing.length === 0 ? '' : ` Not measured: ${names}.`;
   return [say(`Ended early, after ${listed(found)}.${cells.map(shortenedRun).join('')}${rest}`, 'warning')];
 }
 
