@@ -9,7 +9,7 @@ type Edits = Readonly<Record<string, string>>;
 
 const bank = `
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setInterval as every, setTimeout as sleep } from 'node:timers/promises';
 import { setTimeout as later } from 'node:timers';
 import v8 from 'node:v8';
 import zlib from 'node:zlib';
@@ -268,6 +268,21 @@ const laterBugs: readonly (readonly [kind: string, message: RegExp, Readonly<Rec
       'expiry by node:timers': inPay('later((each) => { each.balance = 0; }, 6e4, account).unref()'),
       'expiry by timers/promises': inPay(`${hour}.then(${reset})`),
       'expiry by AbortSignal.timeout': inPay(`(this.signal = AbortSignal.timeout(6e4)).onabort = ${reset}`),
+      'expiry by a listener of AbortSignal.timeout': inPay(
+        `AbortSignal.timeout(6e4).addEventListener('abort', ${reset})`,
+      ),
+      'expiry by an interval of timers/promises': inPay(
+        `every(6e4, null, { ref: false }).next().then(${reset})`,
+      ),
+      'a watchdog that changes the state and throws': inPay(
+        'later(() => { this.#fees = 0; throw 1; }, 3.6e6).unref()',
+      ),
+      'a watchdog that changes the state and exits': inPay(
+        'later(() => { this.#fees = 0; process.exit(1); }, 3.6e6).unref()',
+      ),
+      'a timeout whose handler changes the state': inPay(
+        `new Promise((_, reject) => later(reject, 6e4).unref()).catch(${reset})`,
+      ),
       'a chain of timers': inPay(`Promise.resolve().then(() => ${hour}).then(() => ${hour}).then(${reset})`),
       'a sweep by setInterval': inConstructor(`setInterval(() => { ${sweep} }, 6e4).unref()`),
       'a sweep in a loop': inConstructor(`(async () => { for (;;) { await ${hour}; ${sweep} } })()`),
@@ -275,6 +290,16 @@ const laterBugs: readonly (readonly [kind: string, message: RegExp, Readonly<Rec
       'a timer that `query` sets': inQuery(`later(${reset}, 6e4).unref()`),
       'a timer that changes a hidden field': hiddenTimer,
       'a timer in a class without snapshots': { ...hiddenTimer, 'snapshot()': 'unused()' },
+    },
+  ],
+  [
+    'unawaited',
+    /only frees expired entries fails too, because .* Free them in `apply`/su,
+    {
+      'the remedy for a timer that frees expired entries': {
+        ...inConstructor('this.expired = [1]; setInterval(() => { this.expired = []; }, 6e4).unref()'),
+        ...encoded('{ ...this.save(), expired: this.expired }', '(this.expired = saved.expired, saved)'),
+      },
     },
   ],
   [

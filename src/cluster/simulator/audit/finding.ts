@@ -10,7 +10,7 @@ export interface Step {
   readonly query: string | null;
 }
 
-/** For each kind of cause: its name, where each of the two values was seen, and the remedy. */
+/** For each kind of cause: its name, where each of the two values was seen, and the lines of the remedy. */
 const kinds = {
   nondeterministic: [
     '`apply` is not deterministic',
@@ -46,7 +46,10 @@ const kinds = {
     'a timer changes the state',
     'before the timer has run',
     'after it',
-    'Each node runs a timer at another point of the log. Propose a command when the time is up, or add a missing `await`.',
+    'The audit ran the timer early. Each node runs a timer at another point of the log, so their states differ.',
+    'Propose a command when the time is up, or add a missing `await`.',
+    'A timer that only frees expired entries fails too, because the audit cannot prove that no result depends on them.',
+    'Free them in `apply` instead, by a time that the command carries.',
   ],
   unawaited: [
     '`apply` is not deterministic, because it returns before its work is done',
@@ -77,7 +80,7 @@ const maxShown = 200;
 
 export function auditError(finding: Finding, latest: Step, seed: number): ElectorateError {
   const { kind, path, values, note, cause, step: { index, command, query } = latest } = finding;
-  const [name, first, second, remedy] = kinds[kind];
+  const [name, first, second, ...remedy] = kinds[kind];
   const lines = [
     `The audit of the state machine failed with seed ${seed}: ${name}.`,
     command === null ? 'No command had been applied.' : `Command at index ${index}: ${shown(command)}`,
@@ -85,7 +88,7 @@ export function auditError(finding: Finding, latest: Step, seed: number): Electo
     values &&
       `\`${shown(path)}\` is ${shownValue(values[0])} ${first}, and ${shownValue(values[1])} ${second}.`,
     note && shown(note),
-    remedy,
+    ...remedy,
   ];
   return new ElectorateError('auditFailed', lines.filter(Boolean).join('\n  '), {
     details: {

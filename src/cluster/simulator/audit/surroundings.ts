@@ -6,6 +6,7 @@ import { promiseHooks } from 'node:v8';
 import { streamOf } from '../../../base/random-streams.js';
 import { realTimeout } from '../../../base/time/real-timers.js';
 import { drawBetween, type RandomState } from '../../../raft/random.js';
+import { replace, type Replacement } from './replace.js';
 
 /** What a call reads from outside its instance. Equal surroundings give equal readings. */
 export interface Surroundings {
@@ -17,8 +18,6 @@ export interface Surroundings {
 }
 
 export type Source = 'the clock' | '`Math.random`';
-
-type Replacement = readonly [holder: object, name: string, value: unknown];
 
 type Readers = Readonly<Record<'now' | 'draw', () => number>>;
 
@@ -98,12 +97,4 @@ function inTime<T>(pending: Promise<T>, timeoutMs: number): Promise<T> {
     );
     pending.finally(cancel).then(resolve, reject);
   });
-}
-
-/** Returns a function that restores the property. */
-function replace([holder, name, value]: Replacement): () => void {
-  const original = Reflect.getOwnPropertyDescriptor(holder, name);
-  Reflect.defineProperty(holder, name, { value, configurable: true, writable: true });
-  return () =>
-    original ? Reflect.defineProperty(holder, name, original) : Reflect.deleteProperty(holder, name);
 }
