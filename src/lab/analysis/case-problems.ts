@@ -19,6 +19,8 @@ export interface CaseProblem {
   readonly name: string;
   /** A sentence that names the case, the side and the reason. */
   readonly text: string;
+  /** Set on the note for a case that the release of the other result could not have had. */
+  readonly isNewerCase?: true;
 }
 
 /** @param what The predicate of the sentence, such as `is missing from the first result`. */
@@ -44,23 +46,40 @@ export function caseProblems(first: readonly CellResult[], second: readonly Cell
   // A machine that cannot apply a contention skips it every time.
   if ([...first, ...second].every(isSkipped))
     return [problemOf(cell, 'note', `was skipped in both results: ${first[0]?.runs[0]?.missing?.reason}`)];
-  const sides = Object.entries({ first, second });
-  const flaws = sides.flatMap(([side, turns]) => {
-    const [flaw] = turns.flatMap((turn) => flawOf(turn) ?? []);
-    return flaw === undefined
-      ? []
-      : [problemOf(cell, 'unmeasured', `${flaw.what} in the ${side} result${flaw.why}`)];
-  });
+  const flaws = flawProblems(first, second);
   if (flaws.length > 0) return flaws;
   const [kindA, kindB] = [first, second].map((turns) => kindOf(turns[0] as CellResult));
   if (kindA !== kindB)
     return [
       problemOf(cell, 'unmeasured', `measures ${kindA} in the first result and ${kindB} in the second`),
     ];
-  const idle = sides.filter(([, turns]) => turns.every(hadNoEffect));
+  const idle = Object.entries({ first, second }).filter(([, turns]) => turns.every(hadNoEffect));
   return idle.length === 1 && !idle[0]?.[1].every(({ runs }) => runs.every(couldNotTell))
     ? [problemOf(cell, 'weak', `had no effective contention in the ${idle[0]?.[0]} result`)]
     : countingProblems(first, second);
+}
+
+/** Like {@link caseProblems}, for a case that one side lacks because its release could not have had it. */
+export function newerCaseProblems(
+  first: readonly CellResult[],
+  second: readonly CellResult[],
+): CaseProblem[] {
+  const flaws = flawProblems(first, second);
+  if (flaws.length > 0 && ![...first, ...second].every(isSkipped)) return flaws;
+  const { cell } = (first[0] ?? second[0]) as CellResult;
+  const side = first.length === 0 ? 'first' : 'second';
+  const what = `is not compared, because the release of the ${side} result could not measure it`;
+  return [{ ...problemOf(cell, 'note', what), isNewerCase: true }];
+}
+
+function flawProblems(first: readonly CellResult[], second: readonly CellResult[]): CaseProblem[] {
+  const { cell } = (first[0] ?? second[0]) as CellResult;
+  return Object.entries({ first, second }).flatMap(([side, turns]) => {
+    const [flaw] = turns.flatMap((turn) => flawOf(turn) ?? []);
+    return flaw === undefined
+      ? []
+      : [problemOf(cell, 'unmeasured', `${flaw.what} in the ${side} result${flaw.why}`)];
+  });
 }
 
 /** Names interruptions that cannot be compared. A less complete count in the second result could hide a regression. */

@@ -11,11 +11,12 @@ import {
 import { isFaultInduced, isStalled, type Election } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
 import { kolmogorovSmirnov, kolmogorovSmirnovP, minSamplesForP99 } from '../result/statistics.js';
-import { effectiveOptions } from '../run/varied.js';
-import { caseProblems, problemOf, type CaseProblem } from '../analysis/case-problems.js';
+import { caseProblems, newerCaseProblems, problemOf, type CaseProblem } from '../analysis/case-problems.js';
 import { listFigures } from './figure-labels.js';
 import { electionSamples, runSamples, type Figure, type Samples } from './figure-samples.js';
-import { isIncidental, pairCases, type CasePair } from './pair-cases.js';
+import { newerCases } from './newer-cases.js';
+import { pairCases, type CasePair } from './pair-cases.js';
+import { haveSameOptions } from './same-options.js';
 import { isUnstable } from '../result/stability.js';
 
 /**
@@ -96,7 +97,8 @@ interface ComparedSide {
 /**
  * Compares two results case by case, at a confidence level of 99% for the whole comparison. Cases are paired by their
  * options, in any order, and the remaining ones by position. It covers elections after a fault, throughput runs and
- * contention runs. A case that has none of these on both sides is omitted.
+ * contention runs. A case that has none of these on both sides is omitted. So is an additional case that the
+ * release of the other result could not measure, such as that of a new rule in `ablate`.
  *
  * An `ElectorateWarning` names each case that was paired by position, skipped, failed or unsafe, or that cannot support
  * a verdict for another reason.
@@ -105,8 +107,8 @@ interface ComparedSide {
  * @param b The result to compare with it.
  * @param maxRegression The tolerated regression, as a fraction of A's value: 0.05 allows 5%. With the default
  * 0, any significant regression sets `regressed`.
- * @throws {ElectorateError} `invalidOption` if the results have different numbers of cases, or no case has comparable
- * measurements. The message names the cases.
+ * @throws {ElectorateError} `invalidOption` if the results have different numbers of other cases, or no case has
+ * comparable measurements. The message names the cases.
  * @example
  * ```js
  * import { compare, readResult } from 'electorate/lab';
@@ -144,10 +146,17 @@ export function compare(a: Result, b: Result, maxRegression = 0): ComparedCells[
 export function compareTurns(a: readonly Result[], b: readonly Result[], maxRegression = 0): ComparedCells[] {
   const { cells, problems } = compareCases(a, b, maxRegression);
   const failing = problems.filter(({ type }) => type === 'unmeasured').map(({ text }) => text);
-  if (cells.length === 0 || a[0]?.cells.length !== b[0]?.cells.length)
+  if (cells.length === 0 || !haveEquallyManyCases(a[0] as Result, b[0] as Result))
     refuse(`to have measurements of the same benchmark cases. ${failing.join(' ')}`);
-  for (const { text } of problems) warn(text);
+  // An upgrade must not make a script warn that compares with its stored baseline.
+  for (const { text, isNewerCase } of problems) if (!isNewerCase) warn(text);
   return cells;
+}
+
+/** Whether the numbers of cases agree, with or without those that one release could not have had. */
+function haveEquallyManyCases(a: Result, b: Result): boolean {
+  const surplus = a.cells.length - b.cells.length;
+  return surplus === 0 || surplus === newerCases(a, b).length - newerCases(b, a).length;
 }
 
 /** What a comparison found. It passes if no figure has regressed and all problems are notes. */
@@ -172,9 +181,14 @@ export function compareCases(a: readonly Result[], b: readonly Result[], maxRegr
   const pairs = paired.map(
     ([first, second]) => [(first && ofA.get(first)) ?? [], (second && ofB.get(second)) ?? []] as const,
   );
+  const newer = new Set([...newerCases(firstA, firstB), ...newerCases(firstB, firstA)]);
   const problems = [
     ...paired.flatMap((pair) => pairingProblem(pair, firstA, firstB)),
-    ...pairs.flatMap(([first, second]) => caseProblems(first, second)),
+    ...pairs.flatMap(([first, second]) =>
+      [...first, ...second].some((each) => newer.has(each))
+        ? newerCaseProblems(first, second)
+        : caseProblems(first, second),
+    ),
   ];
   const tables = pairs.flatMap(([first, second]) =>
     (['election', 'run'] as const).flatMap((sampled) => tableOf(first, second, sampled) ?? []),
@@ -319,13 +333,6 @@ function repetitionsOf(results: readonly Result[], side: string): Map<CellResult
     }
   }
   return repetitions;
-}
-
-function haveSameOptions(a: Cell, b: Cell): boolean {
-  const [first, second] = [effectiveOptions(a), effectiveOptions(b)];
-  return [...first.keys(), ...second.keys()].every(
-    (name) => isIncidental(name) || (first.get(name) ?? null) === (second.get(name) ?? null),
-  );
 }
 
 /** The samples that both sides have of one case. Each list has one entry per turn. */

@@ -1,16 +1,24 @@
 /** Pairs the benchmark cases of two results by their options. No side effects. */
-import { clusterOptionTable } from '../../options/cluster-options.js';
 import type { CellResult, Result } from '../result/result.js';
 import { effectiveOptions } from '../run/varied.js';
-
-/** Whether an option may differ between two measurements of the same case, as the amount measured does. */
-export function isIncidental(name: string): boolean {
-  const isAmount = name === 'elections' || name === 'runs' || name === 'durationMs';
-  return isAmount || clusterOptionTable[name.replace(/\..*/u, '')]?.comparison === 'ignored';
-}
+import { newerCases } from './newer-cases.js';
+import { isIncidental } from './same-options.js';
 
 /** A case of each result, and whether they were paired only because neither has a counterpart. */
 export type CasePair = readonly [first: CellResult | null, second: CellResult | null, isLeftOver: boolean];
+
+/** Returns every case of both results in one pair. The {@link newerCases} come last, and are paired with null. */
+export function pairCases(a: Result, b: Result): CasePair[] {
+  const [newerOfA, newerOfB] = [newerCases(a, b), newerCases(b, a)];
+  return [
+    ...pairByOptions(
+      a.cells.filter((each) => !newerOfA.includes(each)),
+      b.cells.filter((each) => !newerOfB.includes(each)),
+    ),
+    ...newerOfA.map((each): CasePair => [each, null, false]),
+    ...newerOfB.map((each): CasePair => [null, each, false]),
+  ];
+}
 
 /**
  * Returns each case of `a` with its counterpart in `b`, and then the other cases of `b`. If the results have equally
@@ -19,14 +27,14 @@ export type CasePair = readonly [first: CellResult | null, second: CellResult | 
  * A case is identified by the options that vary within a result. An option that differs only between the results is
  * the change under test, so two results with one case each are always paired.
  */
-export function pairCases(a: Result, b: Result): CasePair[] {
-  const all = [...a.cells, ...b.cells];
+function pairByOptions(a: readonly CellResult[], b: readonly CellResult[]): CasePair[] {
+  const all = [...a, ...b];
   const options = new Map(all.map((each) => [each, effectiveOptions(each.cell)]));
   const valueOf = (each: CellResult, name: string): unknown => options.get(each)?.get(name) ?? null;
   const valuesOf = (each: CellResult, names: readonly string[]): string =>
     JSON.stringify(names.map((name) => valueOf(each, name)));
   const varying = [...new Set([...options.values()].flatMap((values) => [...values.keys()]))].filter((name) =>
-    [a, b].some(({ cells }) => new Set(cells.map((each) => valueOf(each, name))).size > 1),
+    [a, b].some((cells) => new Set(cells.map((each) => valueOf(each, name))).size > 1),
   );
   const essential = varying.filter((name) => !isIncidental(name));
   const swept = essential.filter((name) => all.some(({ cell }) => Object.hasOwn(cell.varied ?? {}, name)));
@@ -40,11 +48,11 @@ export function pairCases(a: Result, b: Result): CasePair[] {
     (each) => (knowsSwept ? valuesOf(each, swept) : null),
     ({ cell }) => (cell.name === '' ? null : cell.name.split(', ').toSorted().join(', ')),
   ];
-  const partners = a.cells.map((): CellResult | null => null);
-  const left = [...b.cells];
+  const partners = a.map((): CellResult | null => null);
+  const left = [...b];
   for (const keyOf of keys) {
     const leftKeys = left.map(keyOf);
-    for (const [at, each] of a.cells.entries()) {
+    for (const [at, each] of a.entries()) {
       const key = partners[at] === null ? keyOf(each) : null;
       const found = key === null ? -1 : leftKeys.indexOf(key);
       if (found === -1) continue;
@@ -52,9 +60,9 @@ export function pairCases(a: Result, b: Result): CasePair[] {
       partners[at] = left.splice(found, 1)[0] ?? null;
     }
   }
-  const pairs = a.cells.map((each, at): CasePair => {
+  const pairs = a.map((each, at): CasePair => {
     const partner = partners[at] ?? null;
-    const isLeftOver = partner === null && a.cells.length === b.cells.length;
+    const isLeftOver = partner === null && a.length === b.length;
     return [each, isLeftOver ? (left.shift() ?? null) : partner, isLeftOver];
   });
   return [...pairs, ...left.map((each): CasePair => [null, each, false])];

@@ -1,0 +1,18 @@
+/** Decides whether two measurements are of the same benchmark case. No side effects. */
+import { clusterOptionTable } from '../../options/cluster-options.js';
+import type { Cell } from '../result/cell.js';
+import { effectiveOptions } from '../run/varied.js';
+
+/** Whether two cases agree in all options but the incidental and the `ignored` ones. */
+export function haveSameOptions(a: Cell, b: Cell, ignored: readonly string[] = []): boolean {
+  const [first, second] = [effectiveOptions(a), effectiveOptions(b)];
+  return [...first.keys(), ...second.keys()]
+    .filter((name) => !isIncidental(name) && !ignored.includes(name))
+    .every((name) => (first.get(name) ?? null) === (second.get(name) ?? null));
+}
+
+/** Whether an option may differ between two measurements of the same case, as the amount measured does. */
+export function isIncidental(name: string): boolean {
+  const isAmount = name === 'elections' || name === 'runs' || name === 'durationMs';
+  return isAmount || clusterOptionTable[name.replace(/\..*/u, '')]?.comparison === 'ignored';
+}
