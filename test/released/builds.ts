@@ -18,11 +18,13 @@ export const fourthRelease = '6158ad09';
 /** Version 0.3.0. It is the first release whose threads run only from bundles. */
 export const fifthRelease = 'd51f322c';
 /** Version 0.4.0. */
-export const latestRelease = '159df660';
+export const sixthRelease = '159df660';
+/** Version 0.5.0. */
+export const seventhRelease = '45807b49';
 /** The releases without bundles and simulated clusters. Only the `long` tier builds them. */
 export const olderReleases: readonly string[] = [...releases, thirdRelease, fourthRelease];
 /** The releases that `.ci/run` compares this checkout with. */
-export const recentReleases: readonly string[] = [fifthRelease, latestRelease];
+export const recentReleases: readonly string[] = [fifthRelease, sixthRelease, seventhRelease];
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const run = promisify(execFile);

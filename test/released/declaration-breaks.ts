@@ -10,8 +10,21 @@ import { ts } from 'ts-morph';
  */
 type Use = 'reads' | 'writes' | 'names';
 
+interface Strictness {
+  /**
+   * Whether a program may build any type but a class, as a test does with a fake status. Otherwise it builds only the
+   * arguments that the package never hands out.
+   */
+  readonly protectsFakes: boolean;
+}
+
 /** Returns one sentence for each break, such as `ClusterEvent(voteRefused).leaseRemainingMs is gone`. */
-export function declarationBreaks(program: ts.Program, oldFile: string, newFile: string): string[] {
+export function declarationBreaks(
+  program: ts.Program,
+  oldFile: string,
+  newFile: string,
+  strictness: Strictness,
+): string[] {
   const checker = program.getTypeChecker();
   const exportsOf = (file: string): Map<string, ts.Symbol> => {
     const source = program.getSourceFile(file);
@@ -24,7 +37,7 @@ export function declarationBreaks(program: ts.Program, oldFile: string, newFile:
     );
   };
   const current = exportsOf(newFile);
-  const comparison = new Comparison(program);
+  const comparison = new Comparison(program, strictness);
   return comparison.settle(() =>
     [...exportsOf(oldFile)].flatMap(([name, old]) => {
       const now = current.get(name);
@@ -44,12 +57,14 @@ export function declarationBreaks(program: ts.Program, oldFile: string, newFile:
 class Comparison {
   readonly #program: ts.Program;
   readonly #checker: ts.TypeChecker;
+  readonly #protectsFakes: boolean;
   /** The breaks of each pair of types, so that recursive types end and a break is reported under one path. */
   readonly #known = new Map<ts.Type, Map<ts.Type, Partial<Record<Use, string[]>>>>();
-  /** The old types that the package hands out. A program passes these back, and does not build them. */
+  /** The old types that the package hands out. A program passes these back, and builds them only as fakes. */
   readonly #returned = new Set<ts.Type>();
 
-  constructor(program: ts.Program) {
+  constructor(program: ts.Program, { protectsFakes }: Strictness) {
+    this.#protectsFakes = protectsFakes;
     this.#program = program;
     this.#checker = program.getTypeChecker();
   }
@@ -125,16 +140,17 @@ class Comparison {
   #objects(old: ts.Type, now: ts.Type, use: Use, path: string): string[] {
     const checker = this.#checker;
     const [before, after] = [fieldsOf(old), fieldsOf(now)];
+    const isClass = ((old.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
+    const isBuilt = !isClass && (this.#protectsFakes || (use === 'writes' && !this.#returned.has(old)));
     const breaks = [...before].flatMap(([name, field]) => {
       const other = after.get(name);
       const place = `${path}.${name}`;
       if (other === undefined) return [`${place} is gone`];
-      if (use === 'writes' && isOptional(field) && !isOptional(other)) return [`${place} is now required`];
+      if ((use === 'writes' || isBuilt) && isOptional(field) && !isOptional(other))
+        return [`${place} is now required`];
       return this.types(checker.getTypeOfSymbol(field), checker.getTypeOfSymbol(other), use, place);
     });
-    // Nor does a program build the instances of the package's classes.
-    const isOpaque = ((old.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
-    if (use === 'writes' && !this.#returned.has(old) && !isOpaque)
+    if (isBuilt)
       for (const [name, field] of after)
         if (!before.has(name) && !isOptional(field)) breaks.push(`${path}.${name} is new and required`);
     const [oldValues, newValues] = [old.getStringIndexType(), now.getStringIndexType()];

@@ -2,23 +2,31 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { Project } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
-import { history, latestRelease, recentReleases } from './builds.js';
+import { history, recentReleases, seventhRelease } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
 import { compilerOptions, project, testDeclarations } from './declarations.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const breaksSince = testDeclarations(recentReleases);
 
-testRequiring(history).serial('the check fails when a field of an event is renamed', (t) => {
-  const events = project.addSourceFileAtPath(join(root, 'dist/src/raft/events.d.ts'));
-  const text = events.getFullText();
-  t.teardown(() => void events.replaceWithText(text));
-  events.replaceWithText(text.replace('readonly sharedSilentMs', 'readonly renamedMs'));
-  t.regex(breaksSince(latestRelease).join('\n'), /\(\w+\)\.sharedSilentMs is gone/u);
-});
+testRequiring(history).serial(
+  'the check fails when a field of an event is renamed, or a status gains a required one',
+  (t) => {
+    const events = project.addSourceFileAtPath(join(root, 'dist/src/raft/events.d.ts'));
+    const text = events.getFullText();
+    t.teardown(() => void events.replaceWithText(text));
+    events.replaceWithText(text.replace('readonly sharedSilentMs', 'readonly renamedMs'));
+    const status = project.addSourceFileAtPath(join(root, 'dist/src/replica/status.d.ts'));
+    const added = status.getInterfaceOrThrow('ReplicaStatus').addProperty({ name: 'added', type: 'number' });
+    t.teardown(() => added.remove());
+    const breaks = breaksSince(seventhRelease).join('\n');
+    t.regex(breaks, /\(\w+\)\.sharedSilentMs is gone/u);
+    t.regex(breaks, /\.added is new and required/u);
+  },
+);
 
 test('comlink is pinned to one version', (t) => {
   // Its private messages are part of the protocol between replicas.
@@ -28,8 +36,10 @@ test('comlink is pinned to one version', (t) => {
   );
 });
 
-/** Each row has the old and the new declarations, a program that uses the old ones, and the expected break. */
-const changes = [
+/** The old and the new declarations, a program that uses the old ones, and the expected break. */
+type Change = readonly [before: string, after: string, use: string, expected: string | null];
+
+const changes: readonly Change[] = [
   ['export const a = 1', 'export const b = 1', 'm.a', 'a is gone'],
   ['export class A {}', 'export interface A {}', 'new m.A()', 'A is gone'],
   ['export interface O { a?: 1 }', 'export interface O { b?: 1 }', '(o: m.O) => o.a', 'O.a is gone'],
@@ -101,14 +111,75 @@ const changes = [
     'm.put(m.get())',
     null,
   ],
-] as const;
+];
+
+const changesForFakes: readonly Change[] = [
+  [
+    'export interface S { a: 1 }',
+    'export interface S { a: 1; b: 2 }',
+    '{ a: 1 } satisfies m.S',
+    'S.b is new and required',
+  ],
+  ['export interface S { a?: 1 }', 'export interface S { a: 1 }', '{} satisfies m.S', 'S.a is now required'],
+  [
+    'export interface S { a: 1 }',
+    'export interface S { a: 1; f(): void }',
+    '{ a: 1 } satisfies m.S',
+    'S.f is new and required',
+  ],
+  [
+    'export interface S { all: { a: 1 }[] | null }',
+    'export interface S { all: { a: 1; b: 2 }[] | null }',
+    '{ all: [{ a: 1 }] } satisfies m.S',
+    'S.all[].b is new and required',
+  ],
+  [
+    "export type E = { type: 'a' } | { type: 'b' }",
+    "export type E = { type: 'a'; n: 1 } | { type: 'b' }",
+    "{ type: 'a' } satisfies m.E",
+    'E(a).n is new and required',
+  ],
+  [
+    "export type R = Record<'a', 1>",
+    "export type R = Record<'a' | 'b', 1>",
+    '{ a: 1 } satisfies m.R',
+    'R.b is new and required',
+  ],
+  [
+    'export function f(): Promise<{ a: 1 }>',
+    'export function f(): Promise<{ a: 1; b: 2 }>',
+    '{ a: 1 } satisfies Awaited<ReturnType<typeof m.f>>',
+    'f()[].b is new and required',
+  ],
+  [
+    'export interface S { a: 1 }',
+    'export interface S { a: 1; b?: { c: 2 } }',
+    '{ a: 1 } satisfies m.S',
+    null,
+  ],
+  [
+    "export type E = { type: 'a' }",
+    "export type E = { type: 'a' } | { type: 'b'; n: 1 }",
+    "{ type: 'a' } satisfies m.E",
+    null,
+  ],
+  ['export class C { #private }', 'export class C { #private; f(): void }', 'new m.C()', null],
+];
 
 test('the check reports a change if, and only if, the compiler then refuses a program', (t) => {
+  checkChanges(t, changes, false);
+});
+
+test('regression: the check reports a required field that a typed fake lacks', (t) => {
+  checkChanges(t, changesForFakes, true);
+});
+
+function checkChanges(t: ExecutionContext, rows: readonly Change[], protectsFakes: boolean): void {
   const small = new Project({
     compilerOptions: { ...compilerOptions, types: [] },
     useInMemoryFileSystem: true,
   });
-  const users = changes.map(([before, after, use], at) =>
+  const users = rows.map(([before, after, use], at) =>
     Object.entries({ before, after }).map(([side, text]) => {
       small.createSourceFile(`/${side}${at}.d.ts`, text);
       return small.createSourceFile(
@@ -118,10 +189,10 @@ test('the check reports a change if, and only if, the compiler then refuses a pr
     }),
   );
   const program = small.getProgram().compilerObject;
-  for (const [at, [, after, , expected]] of changes.entries()) {
+  for (const [at, [, after, , expected]] of rows.entries()) {
     const compiles = users[at]?.map((user) => program.getSemanticDiagnostics(user.compilerNode).length === 0);
     t.deepEqual(compiles, [true, expected === null], after);
-    const breaks = declarationBreaks(program, `/before${at}.d.ts`, `/after${at}.d.ts`);
+    const breaks = declarationBreaks(program, `/before${at}.d.ts`, `/after${at}.d.ts`, { protectsFakes });
     t.deepEqual(breaks, expected === null ? [] : [expected], after);
   }
-});
+}

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Project, ts, type CompilerOptions, type SourceFile } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
-import { extractReleases, folderOf, history } from './builds.js';
+import { extractReleases, fifthRelease, folderOf, history, olderReleases, sixthRelease } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
 import { packagePath } from '../support/packages.js';
 
@@ -18,6 +18,12 @@ export const compilerOptions: CompilerOptions = {
   types: ['node'],
   typeRoots: [packagePath('@types/node', '..')],
 };
+
+/**
+ * Releases up to 0.5.0 added required fields to the types of these, such as `ReplicaStatus.work`. Programs now rely on
+ * those fields, so they stay. The comparison with 0.5.0 finds any further one.
+ */
+const releasesWithBrokenFakes = new Set([...olderReleases, fifthRelease, sixthRelease]);
 
 /** Returns the path of each entry point's declarations, by the name under which a program imports it. */
 function entryPointsOf(folder: string): Map<string, string> {
@@ -48,8 +54,11 @@ export function testDeclarations(commits: readonly string[]): (commit: string) =
     // Adding a file discards the compiler's work, so all releases are added at once.
     pairsByRelease ??= new Map(commits.map((release) => [release, pairsOf(release)]));
     const program = project.getProgram().compilerObject;
+    const protectsFakes = !releasesWithBrokenFakes.has(commit);
     return (pairsByRelease.get(commit) ?? pairsOf(commit)).flatMap(({ name, old, now }) =>
-      declarationBreaks(program, old.getFilePath(), now.getFilePath()).map((text) => `${name}: ${text}`),
+      declarationBreaks(program, old.getFilePath(), now.getFilePath(), { protectsFakes }).map(
+        (text) => `${name}: ${text}`,
+      ),
     );
   };
   for (const commit of commits)

@@ -28,8 +28,9 @@ const spoken = 'electorate.1';
 const firstFrameTypes = ['control', 'deliver', 'events', 'goodbye', 'ping', 'pong', 'requests'];
 
 testRecording('cc8e636', 'messages.jsonl', firstFrameTypes, 1);
-// This release takes the first term of a group from the wall clock.
+// These releases take the first term of a group from the wall clock.
 testRecording('159df660', '159df660.jsonl', [...firstFrameTypes, 'exitSocket'], 220_670_953);
+testRecording('45807b49', '45807b49.jsonl', [...firstFrameTypes, 'exitSocket'], 220_756_911);
 
 function testRecording(
   commit: string,

@@ -29,6 +29,14 @@ for (const [command, names, told] of [
   ],
   ['merge', ['159df660/simulate.json'], /No invariant violations in 3 seeds/u],
   ['replay', ['159df660/recording.html'], /n1.* crashed.*elected.* term 2/su],
+  ['explain', ['45807b49/bench-simulation.json'], /elected [\d.]+ ms after the fault/u],
+  [
+    'compare',
+    ['45807b49/bench-writes.json', '45807b49/bench-writes.json'],
+    /throughput, writes\/s +([\d,.]+) +\1/u,
+  ],
+  ['merge', ['45807b49/simulate.json'], /No invariant violations in 3 seeds/u],
+  ['replay', ['45807b49/recording.html'], /n1.* crashed.*elected.* term 2/su],
 ] as const) {
   test.serial(`${command} prints ${names[0]}`, async (t) => {
     const files = names.map((name) => (/\.(?:json|html)$/u.test(name) ? releasedFile(name) : name));

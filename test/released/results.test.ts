@@ -4,8 +4,9 @@ import { parseResult } from '../../src/lab/result/read.js';
 import { readReleased } from './files.js';
 
 const names = ['bench-simulation.json', 'bench-threads.json', 'bench-writes.json', 'stress.json'];
+const folders = ['', '159df660/', '45807b49/'];
 
-for (const name of [...names, ...names.map((file) => `159df660/${file}`), '45807b49/stress.json']) {
+for (const name of folders.flatMap((folder) => names.map((file) => folder + file))) {
   test(`${name} is read as it was written`, (t) => {
     const text = readReleased(name);
     t.deepEqual(parseResult(text, name), JSON.parse(text));

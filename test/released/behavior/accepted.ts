@@ -1,5 +1,5 @@
 /** The only list of intended differences from the behavior of a release. */
-import { fifthRelease, latestRelease } from '../builds.js';
+import { fifthRelease, sixthRelease } from '../builds.js';
 
 export interface AcceptedDifference {
   /** The releases whose programs notice the difference. */
@@ -22,12 +22,12 @@ export const accepted: readonly AcceptedDifference[] = [
     changelog: '`setLink` and `partition` keep earlier faults with',
   },
   {
-    releases: [latestRelease],
+    releases: [sixthRelease],
     difference: /^campaign when the voter has just resumed: "leaseLive" is now "no lease"$/u,
     changelog: 'A staged `campaign()` no longer loses with `leaseLive`',
   },
   {
-    releases: [latestRelease],
+    releases: [sixthRelease],
     difference: /^crash during a write in onCluster: "stored" is now "lost"$/u,
     changelog: "In a benchmark's `onCluster`, `crash` loses a pending write again",
   },
