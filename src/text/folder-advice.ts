@@ -4,7 +4,7 @@
 export function moveAside(id: string): string {
   return (
     'check with `electorate status` that the other members have a leader and hold the data, ' +
-    `then stop ${id}, move its folder aside, start it with an empty one`
+    `then stop ${id}, move its folder aside, start it with an empty one and all members in \`members\``
   );
 }
 

@@ -2,7 +2,8 @@
 import { replace } from './replace.js';
 
 /** The modules of Node.js that only pass such a call on. */
-const relays = /^node:(?:timers|internal\/(?:timers|async_hooks|event_target|process\/task_queues))/u;
+const relays =
+  /^node:(?:timers|events|internal\/(?:timers|events\/abort_listener|async_hooks|event_target|process\/task_queues))/u;
 /** The package `undici` is the `fetch` of Node.js. One timer drives the timeouts of all its requests. */
 const nodeFiles = /^node:|[\\/]node_modules[\\/]undici[\\/]/u;
 const packageFiles = /[\\/]node_modules[\\/]/u;

@@ -81,6 +81,8 @@ export class Timers {
         if (isOver(timer)) continue;
         this.haveRun = true;
         await fireContained(timer);
+        // An interval that counts its runs would fail at its next regular one.
+        if (!isOver(timer)) containWhenDue(timer, this);
       }
   }
 
