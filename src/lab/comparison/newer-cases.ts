@@ -8,6 +8,8 @@ const ruleNames = Object.keys(standardRules) as (keyof Rules)[];
 
 /** Returns the cases of `result` that need a rule or a default load that the release of `other` lacked. */
 export function newerCases(result: Result, other: Result): CellResult[] {
+  // Equally many cases pair up by position, so none of them lacks a counterpart.
+  if (result.cells.length === other.cells.length) return [];
   return [...new Set([...casesOfNewerLoads(result, other), ...casesOfNewerRules(result, other)])];
 }
 

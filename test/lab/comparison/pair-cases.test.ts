@@ -242,7 +242,6 @@ test('a missing case that the other release could have had still fails the compa
   t.deepEqual(typesOf([ruleSweep({}, { preVote: false })], [now]), ['unmeasured']);
   t.deepEqual(typesOf([control], [now]), ['unmeasured', 'note']);
   t.throws(() => compare(control, now), { message: /"preVote" is missing/u });
-  t.deepEqual(typesOf([oldAblation], [ruleSweep({}, added)]), ['unmeasured', 'note']);
   t.deepEqual(typesOf([control], [sweepOf({}, { cluster: { profile: 'vanilla' } })]), ['unmeasured']);
 });
 
@@ -264,4 +263,8 @@ test('only a stress result of 0.1.0 may lack the default load `pool`', (t) => {
   const now = { ...old, cells: [...old.cells, cellOf({ contention: 'pool:32' }, [], [runOf()])] };
   t.deepEqual(typesOf([{ ...old, version: '0.1.0' }], [now]), ['note']);
   t.deepEqual(typesOf([{ ...old, version: '0.2.0' }], [now]), ['unmeasured']);
+});
+
+test('equally many cases pair up by position, as in earlier releases, even if one has a new rule', (t) => {
+  t.deepEqual(positions(oldAblation, ruleSweep({}, { voterSendsEntries: false })), [[0, 0], [1, 1]]); // prettier-ignore
 });
