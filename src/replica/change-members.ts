@@ -149,8 +149,8 @@ async function findStore(id: NodeId, address: string, group: Configuration, call
     : `Either its \`dataDir\` is from before a recovery or a replacement of all members, or two groups have this name. ${whichGroup}`;
   throw new ElectorateError(
     'storeForeign',
-    `Replica ${id} at ${address} cannot be added. ${why}. Keep the group that holds the data. Stop the other replicas, ` +
-      'move their folders aside, start them with empty ones and all members in `members`, and add them to that group',
+    `Replica ${id} at ${address} cannot be added. ${why}. Keep the group that holds the data. If a replica has the wrong volume, mount the right one. Otherwise stop the replicas of the group that you do not keep, ` +
+      'move their folders aside, start them with empty ones and all members in `members`, and add them to the group that you keep. That section also covers fencing tokens',
     { details: { node: id } },
   );
 }

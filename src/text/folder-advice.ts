@@ -15,5 +15,5 @@ export function oldCopyRemedy(id: string): string {
 
 /** How an operator chooses between two groups of one name. */
 export const whichGroup: string =
-  'To tell which holds the data, run `electorate status` on each: a group that formed by mistake is newer and has a shorter log. ' +
+  'To tell which holds the data, run `electorate status` on each: a group that formed by mistake is newer, and usually has a shorter log. ' +
   'See "Two groups have one name" in docs/members.md';
