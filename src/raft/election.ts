@@ -33,6 +33,7 @@ import { laterOf, type Time } from './time.js';
 import {
   armElectionTimer,
   armTimer,
+  armTimerAt,
   drawRetryWait,
   isVotingMember,
   observe,
@@ -110,7 +111,8 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
   const holdBackMs = takeHoldBackMs(state, time);
   if (holdBackMs === 0) return campaign(turn);
   reportUnfitWait(turn, 'rivals', holdBackMs);
-  armTimer(turn, 'election', holdBackMs);
+  // The rivals also campaign while this node is stalled. On the running clock, the wait could outlast the unfit period.
+  armTimerAt(turn, 'election', time.nowMs + holdBackMs, holdBackMs, 'now');
 }
 
 /**

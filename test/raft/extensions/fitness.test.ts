@@ -156,3 +156,11 @@ test('regression: a refusal long ago does not let a leader accept proposals afte
   node.advance(11 * T, 0);
   t.deepEqual(node.propose(0).replies, [{ type: 'leaderUnconfirmed' }]);
 });
+
+test("regression: a node's own stalls do not lengthen its wait for its rivals", (t) => {
+  const node = leader();
+  node.advance(2 * T);
+  node.fire('quorumCheck');
+  node.fire('election');
+  t.like(node.state.timers.election, { clock: 'now', deadlineMs: node.nowMs + T });
+});
