@@ -61,6 +61,8 @@ for (const [what, seed] of [
   ['the needed follower stalls during its slow writes', 1_314_048_893],
   ['a timer is due at the very end of a stall', 1_314_049_964],
   ['a fast voter stores nothing, so that the first commit needs two slow writes', 93_978_412],
+  ['the only possible leader is unfit and keeps stalling', 230_429_559],
+  ['a slow voter grants the pre-votes of two rivals at once', 1_327_314_648],
 ] as const)
   test(`regression: writes resume if ${what}`, (t) => {
     t.true(run(drawPartialCase(seed), 90_000).writes.length > 10);

@@ -3,7 +3,7 @@ import type { Phase } from '../events.js';
 import { configurationInForce } from '../log.js';
 import type { RaftState } from '../state.js';
 import { drawBetween } from '../random.js';
-import { writeMsOf } from './disks.js';
+import { quorumWriteTimeoutMs, writeMsOf } from './disks.js';
 
 /** The largest group for which the configured waits are meant. */
 const smallGroup = 9;
@@ -43,7 +43,10 @@ export function backoffRangeMs(state: RaftState): number {
   const { failedRounds, options, roundTripMs, timeoutMs } = state;
   const growth = 2 ** Math.min(failedRounds, maxDoublings);
   const measuredMs = sizeFactor(state) * Math.min(timeoutMs, (roundTripMs ?? 0) * growth);
-  return Math.max(Math.min(timeoutMs, options.retryJitterMs * growth), measuredMs);
+  // A voter replies to no pre-vote during a write, and then to all at once. Rivals that both retry within that write
+  // become candidates together and split the vote, which starts the voter's next write.
+  const maxMs = Math.max(timeoutMs, quorumWriteTimeoutMs(state));
+  return Math.max(Math.min(maxMs, options.retryJitterMs * growth), measuredMs);
 }
 
 /** The backoff has long reached its limit by then, and without a bound 0·2^k would become NaN. */
