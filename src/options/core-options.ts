@@ -157,8 +157,8 @@ export const coreTable = {
   },
   /**
    * Maximum random backoff after the first failed election round, in ms. The bound doubles with each further
-   * failure, up to the election timeout, or up to twice a quorum's write time if that is longer. If replies take longer
-   * than `retryJitterMs`, their round trip is the first bound.
+   * failure, up to the election timeout. After a failed vote among slow disks, it grows up to twice a quorum's write
+   * time. If replies take longer than `retryJitterMs`, their round trip is the first bound.
    *
    * @default 10
    */

@@ -111,7 +111,7 @@ export function handleElectionTimeout(turn: Turn, waitingContact: Time | null): 
   const holdBackMs = takeHoldBackMs(state, time);
   if (holdBackMs === 0) return campaign(turn);
   reportUnfitWait(turn, 'rivals', holdBackMs);
-  // The rivals also campaign while this node is stalled. On the running clock, the wait could outlast the unfit period.
+  // The rivals also campaign while this node is stalled. On the running clock, its stalls would multiply the wait.
   armTimerAt(turn, 'election', time.nowMs + holdBackMs, holdBackMs, 'now');
 }
 

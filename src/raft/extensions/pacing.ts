@@ -1,6 +1,6 @@
 /** Derives a campaigning node's waits from the measured round trips and the size of the group. */
 import type { Phase } from '../events.js';
-import { configurationInForce } from '../log.js';
+import { configurationInForce, lastPositionOf } from '../log.js';
 import type { RaftState } from '../state.js';
 import { drawBetween } from '../random.js';
 import { quorumWriteTimeoutMs, writeMsOf } from './disks.js';
@@ -43,10 +43,17 @@ export function backoffRangeMs(state: RaftState): number {
   const { failedRounds, options, roundTripMs, timeoutMs } = state;
   const growth = 2 ** Math.min(failedRounds, maxDoublings);
   const measuredMs = sizeFactor(state) * Math.min(timeoutMs, (roundTripMs ?? 0) * growth);
-  // A voter replies to no pre-vote during a write, and then to all at once. Rivals that both retry within that write
-  // become candidates together and split the vote, which starts the voter's next write.
-  const maxMs = Math.max(timeoutMs, quorumWriteTimeoutMs(state));
-  return Math.max(Math.min(maxMs, options.retryJitterMs * growth), measuredMs);
+  return Math.max(Math.min(maxBackoffMs(state), options.retryJitterMs * growth), measuredMs);
+}
+
+/**
+ * A voter replies to no pre-vote during a write, and then to all at once. Rivals that both retry within that write become
+ * candidates together and split the vote, which starts the voter's next write. A backoff must be able to outlast it.
+ */
+function maxBackoffMs(state: RaftState): number {
+  // A split vote leaves a term without an entry. A node that is only cut off may hold stale reports of slow writes.
+  if (lastPositionOf(state.log).term === state.currentTerm) return state.timeoutMs;
+  return Math.max(state.timeoutMs, quorumWriteTimeoutMs(state));
 }
 
 /** The backoff has long reached its limit by then, and without a bound 0·2^k would become NaN. */
