@@ -3,7 +3,7 @@ import type { MutantsByFile } from './mutant.js';
 
 export const raftNetworks: MutantsByFile = {
   'raft/extensions/pacing.ts': [
-    ['the backoff grows beyond T', 'Math.min(timeoutMs, options', 'Math.min(Infinity, options'],
+    ['the backoff has no limit', 'Math.min(maxBackoffMs(state), options', 'Math.min(Infinity, options'],
     ['pitfall 27: the backoff never grows', 'options.retryJitterMs * growth', 'options.retryJitterMs'],
     ['a backoff of 0 becomes NaN', 'Math.min(failedRounds, maxDoublings)', 'failedRounds'],
     ['the backoff ignores slow replies', '(roundTripMs ?? 0) * growth', '0'],
