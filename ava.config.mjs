@@ -1,14 +1,39 @@
-/** `npm test` chooses the files and calls AVA. To run one file with its full output: `npx ava dist/test/raft/log.test.js`. */
-import { appendFileSync, statSync } from 'node:fs';
-
-// After `tsc` alone, the threads would silently run the code of the build before.
-const writtenMs = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-if (writtenMs('dist/workers/bundled/package.json') < writtenMs('dist/src/index.js'))
-  throw new Error('The bundles are out of date. Run "npm run build".');
+/** Configures AVA for `npm test`, and for direct calls such as `npx ava test/raft/log.test.ts`. */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 
 // `npm test` counts from this report, which has one line of JSON for each test. A test's own runs of AVA must not add to it.
 const report = process.env.TEST_REPORT;
 delete process.env.TEST_REPORT;
+
+if (report === undefined)
+  await prepareDirectCall().catch((error) => {
+    console.error(error.message);
+    process.exit(2);
+  });
+
+/**
+ * Builds, and points AVA to the compiled files. `@ava/typescript` maps paths too, but it builds no bundles and excludes
+ * `dist` from the test files.
+ */
+async function prepareDirectCall() {
+  const root = fileURLToPath(new URL('.', import.meta.url));
+  const build = spawnSync(process.execPath, ['tools/build.mjs', '--install'], {
+    cwd: root,
+    stdio: 'inherit',
+  });
+  if (build.status !== 0) process.exit(1);
+  const { compiledPath, parseArguments } = await import('./dist/test/runner/arguments.js');
+  const { watchTests } = await import('./dist/test/runner/setup.js');
+  const { words, flags, forTests, watches } = parseArguments(process.argv.slice(2));
+  if (watches) await watchTests([...words, ...flags, ...forTests]);
+  // AVA reads its patterns after it has loaded this file.
+  const patterns = words.map((word) =>
+    ['debug', 'reset-cache'].includes(word) ? word : compiledPath(word, root),
+  );
+  process.argv.splice(2, Infinity, ...patterns, ...flags, ...forTests);
+}
 
 async function observeRun({ events }) {
   for await (const { type, title, skip, todo } of events) {
@@ -22,7 +47,7 @@ async function observeRun({ events }) {
 
 export default {
   ...(report !== undefined && { observeRun, nonSemVerExperiments: { observeRunsFromConfig: true } }),
-  files: ['dist/test/**/*.test.js'],
+  files: ['dist/test/**/*.test.js', ...(report === undefined ? ['!dist/test/joined/**'] : [])],
   require: ['./dist/test/runner/prepare-process.js'],
   timeout: '10m',
   concurrency: 3,

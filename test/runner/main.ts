@@ -1,21 +1,24 @@
 /**
- * `npm test [-- TIER... FILE...]` runs the tiers `quick` and `smoke`, or those given, and prints the failures and a
- * summary. A source file or a folder, such as `test/raft`, narrows the run; without a tier, it runs all but `long`.
+ * `npm test [-- TIER... PATH... FLAG...]` runs the chosen tests, and prints the failures and a summary. With flags of
+ * AVA, it prints AVA's own output.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
+import { findFlag, parseArguments, type Arguments } from './arguments.js';
 import { testEnvironment } from './environment.js';
-import { tierOf, tiers, type Tier } from './tiers.js';
+import { filesOf, jobsOf, type Job } from './jobs.js';
+import { isStale, watchTests } from './setup.js';
+import { tiers } from './tiers.js';
 
-/** One run of AVA. */
-interface Job {
-  readonly name: string;
-  readonly args: readonly string[];
-}
+const usage = `npm test -- [TIER...] [PATH[:LINE]...] [FLAG...]
+
+The tiers are ${tiers.join(', ')}. The default is quick and smoke,
+or all but long for a folder. The flags are those of AVA, except --config:
+`;
 
 /** Matches a passed test in AVA's output, with the lines that it has logged. */
 const passedTest = /^ {2}[✔√] .*\n(?: {4,}.*\n)*/gmu;
@@ -29,7 +32,23 @@ const avaScript = join(createRequire(import.meta.url).resolve('ava'), '../cli.mj
 /** Holds the generated files of this run. */
 const joined = `dist/test/joined/${process.pid}`;
 const counts = { passed: 0, failed: 0, skipped: 0 };
-const files = filesOf(process.argv.slice(2));
+const { words, flags, forTests, watches, files } = readCommandLine();
+if (findFlag(flags, 'help', 'version') !== undefined) {
+  if (flags.includes('--help')) console.log(usage);
+  // With this variable, `ava.config.mjs` does not build.
+  const env = { ...process.env, TEST_REPORT: '' };
+  const { status } = spawnSync(process.execPath, [avaScript, ...flags], { env, stdio: 'inherit' });
+  process.exit(status ?? 1);
+}
+if (watches) await watchTests([...words, ...flags, ...forTests]);
+if (await isStale()) {
+  console.error('The build is stale. Run "npm run build".');
+  process.exit(1);
+}
+
+const showsAva = flags.length > 0;
+const print = flags.includes('--tap') ? console.error : console.log;
+mkdirSync(joined, { recursive: true });
 /** The temporary folder of the tests. An interrupted test does not remove its own files. */
 const temporary = mkdtempSync(resolve(tmpdir(), 'tests-'));
 process.on('exit', () => {
@@ -38,63 +57,29 @@ process.on('exit', () => {
 // Ctrl-C reaches AVA too, which then names the pending tests and fails.
 process.once('SIGINT', () => (counts.failed += 1));
 process.once('SIGTERM', () => (counts.failed += 1));
-await Promise.all(jobsOf(files).map(run));
-if (counts.passed + counts.failed === 0) console.log('No test ran.');
-console.log(summaryOf(counts));
+await Promise.all(jobsOf(files, flags, joined).map(run));
+if (counts.passed + counts.failed === 0) print('No test ran.');
+print(summaryOf(counts));
 process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;
 
-function filesOf(words: readonly string[]): string[] {
-  const named = tiers.filter((tier) => words.includes(tier));
-  const paths = words.filter((word) => !named.includes(word as Tier));
-  const byDefault = paths.length === 0 ? ['quick', 'smoke'] : tiers.filter((tier) => tier !== 'long');
-  const chosen: readonly string[] = named.length > 0 ? named : byDefault;
-  const all = readdirSync('dist/test', { recursive: true, encoding: 'utf8' })
-    .map((file) => `dist/test/${file.replaceAll('\\', '/')}`)
-    .filter((file) => file.endsWith('.test.js') && !file.startsWith('dist/test/joined/'))
-    .toSorted();
-  const found = (paths.length > 0 ? paths : ['test']).flatMap((word) => {
-    const path = `dist/${relative('.', word)
-      .replaceAll('\\', '/')
-      .replace(/^dist\//u, '')
-      .replace(/\.ts$/u, '.js')}`;
-    const own = all.filter(
-      (file) => file === path || (file.startsWith(`${path}/`) && chosen.includes(tierOf(file))),
-    );
-    if (own.length > 0) return own;
-    console.error(
-      `Expected a tier (${tiers.join(', ')}), or a file or folder with tests to run, got "${word}"`,
-    );
+function readCommandLine(): Arguments & { readonly files: readonly string[] } {
+  try {
+    const given = parseArguments(process.argv.slice(2));
+    const direct = findFlag(given.flags, 'config', 'break', 'host', 'port');
+    if (direct !== undefined) throw new Error(`${direct} works only with "npx ava"`);
+    return { ...given, files: filesOf(given.words) };
+  } catch (error) {
+    console.error((error as Error).message);
     return process.exit(2);
-  });
-  return [...new Set(found)];
-}
-
-/**
- * Starting a process takes longer than most quick files need to run, so those share two processes. Their tests run one
- * at a time, so that none can disturb another. Every other file has its own process.
- */
-function jobsOf(all: readonly string[]): Job[] {
-  const quick = all.filter((file) => tierOf(file) === 'quick');
-  const others = all.filter((file) => tierOf(file) !== 'quick');
-  const halves = [0, 1].map((half) => quick.filter((_, index) => index % 2 === half));
-  mkdirSync(joined, { recursive: true });
-  const jobs = halves
-    .filter((half) => half.length > 0)
-    .map((half, index) => {
-      const path = `${joined}/quick-${index + 1}.test.js`;
-      writeFileSync(path, half.map((file) => `import '../../../../${file}';\n`).join(''));
-      return { name: `quick (half ${index + 1})`, args: ['--serial', '--timeout=2m', path] };
-    });
-  return others.length === 0
-    ? jobs
-    : [...jobs, { name: [...new Set(others.map(tierOf))].join(', '), args: others }];
+  }
 }
 
 async function run({ name, args }: Job, index: number): Promise<void> {
   const report = `${joined}/report-${index}.jsonl`;
   writeFileSync(report, '');
   const startMs = performance.now();
-  const ava = spawn(process.execPath, [avaScript, '--no-color', ...args], {
+  const color = flags.includes('--color') ? [] : ['--no-color'];
+  const ava = spawn(process.execPath, [avaScript, ...color, ...args, ...flags, ...forTests], {
     env: { ...testEnvironment(process.env), TEST_REPORT: report, TMPDIR: temporary, TEMP: temporary },
     stdio: ['ignore', 'pipe', 'pipe'],
     // AVA drops its own timeout for good if that expires within a test's `t.timeout`. On SIGINT it names what hangs.
@@ -104,8 +89,11 @@ async function run({ name, args }: Job, index: number): Promise<void> {
   // AVA ends its workers only on SIGINT.
   process.on('SIGTERM', () => ava.kill('SIGINT'));
   let output = '';
-  for (const stream of [ava.stdout, ava.stderr])
-    stream.setEncoding('utf8').on('data', (text) => (output += text));
+  for (const stream of ['stdout', 'stderr'] as const)
+    ava[stream].setEncoding('utf8').on('data', (text: string) => {
+      if (showsAva) process[stream].write(text.replace(experimentsNote, ''));
+      else output += text;
+    });
   const [code] = await once(ava, 'close');
 
   const lines = readFileSync(report, 'utf8').split('\n').slice(0, -1);
@@ -117,6 +105,7 @@ async function run({ name, args }: Job, index: number): Promise<void> {
   const own = { passed: testsOf('passed').length, failed, skipped: skipped.length };
   for (const key of ['passed', 'failed', 'skipped'] as const) counts[key] += own[key];
 
+  if (showsAva) return;
   if (failed > 0)
     console.log(output.replaceAll(passedTest, '').replaceAll(avaFrame, '').replace(experimentsNote, ''));
   else for (const { title } of skipped) console.log(`  - [skip] ${title}`);

@@ -77,6 +77,20 @@ test('a quick test that uses a real resource fails the run, even if it catches t
   );
 });
 
+test("AVA's flags apply to all chosen tiers as one run, and a match of nothing fails", async (t) => {
+  const files = {
+    a: "test('a lease', (t) => t.is(1, 1));",
+    b: "test('a vote', (t) => t.fail());",
+    'c.smoke': "test('a lease', (t) => t.is(1, 1));",
+    'd.real': "test('a lease', (t) => t.fail());",
+  };
+  const { code, output } = await runWith(files, ['--tap', '-m', '*lease*']);
+  t.is(code, 0, output);
+  t.deepEqual(output.match(/^1\.\.\d+/gmu), ['1..2']);
+  t.like(await runWith(files, ['smoke', '--match=nothing']), { code: 1 });
+  t.regex((await runWith(files, ['--help'])).output, /quick, smoke[^]*--fail-fast/u);
+});
+
 test('a word that names no tier and no test is refused', async (t) => {
   const { code, output } = await runWith({ a: '' }, ['smok']);
   t.is(code, 2);

@@ -99,7 +99,7 @@ async function checkout() {
     setUp: () => run('test', '--install'),
     start: (flag: string) => spawn(process.execPath, [...args, flag], optionsOf('test')),
     installInto: (path: string) => cpSync(at('registry'), at(path), { recursive: true }),
-    leftovers: () => readdirSync(at('.')).filter((name) => name.startsWith('.build-')),
+    leftovers: () => readdirSync(at('.')).filter((name) => /^\.build-\d/u.test(name)),
     [Symbol.asyncDispose]: folder[Symbol.asyncDispose],
   };
 }
@@ -225,6 +225,17 @@ for (const [signal, calls] of [
       t.deepEqual([code, clone.read('calls'), clone.leftovers()], [0, calls, []]);
     },
   );
+
+withShell('a source that is saved during a build is compiled before the command runs', async (t) => {
+  await using clone = await checkout();
+  clone.write('src/a.ts', 'slow');
+  const build = clone.start('--install');
+  await once(build.stdout, 'data');
+  clone.write('src/a.ts', 'saved');
+  build.stdin.destroy();
+  await once(build, 'exit');
+  t.is(clone.read('dist/src/a.ts'), 'saved');
+});
 
 withShell('an abandoned lock expires although its process id is in use again', async (t) => {
   await using clone = await checkout();

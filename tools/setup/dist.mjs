@@ -1,20 +1,9 @@
 /** Decides whether `dist` is up to date, and replaces its files while commands are running from it. */
-import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { installedVersions } from './dependencies.mjs';
+import { contentOf, digestOf, filesOf, folders } from './files.mjs';
 
-const folders = ['src', 'workers', 'bench', 'tools', 'test'];
 const sources = ['package.json', 'package-lock.json', 'tsconfig.json', ...folders];
 const outputs = ['notices.md', ...folders];
 /** Holds the digests of the inputs and outputs of the last complete build. */
@@ -27,17 +16,14 @@ export function digestOfInputs() {
 
 /** Returns whether `dist` is the complete, unchanged build of the inputs with this digest. */
 export function isBuiltFrom(inputs) {
-  return contentOf(stamp)?.toString() === inputs + digestOf('dist', outputs).digest('hex');
+  const built = contentOf(stamp)?.toString() ?? '';
+  return built.startsWith(inputs) && built === inputs + digestOf('dist', outputs).digest('hex');
 }
 
 /** Moves a complete build into `dist`. A rename is atomic, so a reader never finds a file missing or half written. */
 export function publish(staging, inputs) {
   writeFileSync(`${staging}/built`, inputs + digestOf(staging, outputs).digest('hex'));
   if (!existsSync('dist')) return renameSync(staging, 'dist');
-  // `ava.config.mjs` takes the time of this file, whose text never changes, for that of the bundles.
-  const marker = 'dist/workers/bundled/package.json';
-  if (existsSync(marker)) utimesSync(marker, new Date(), new Date());
-
   const [before, after] = ['dist', staging].map((root) => new Set(filesOf(root, outputs)));
   const added = [...after].filter((file) => !before.has(file));
   const changed = [...after].filter(
@@ -51,34 +37,4 @@ export function publish(staging, inputs) {
     renameSync(`${staging}/${file}`, `dist/${file}`);
   }
   for (const file of filesOf('dist', outputs)) if (!after.has(file)) rmSync(`dist/${file}`);
-}
-
-/** Hashes names and contents, because a copy or a checkout changes the modification times. */
-function digestOf(root, paths) {
-  const hash = createHash('sha256');
-  for (const file of filesOf(root, paths)) {
-    const content = contentOf(`${root}/${file}`) ?? '';
-    hash.update(`${file} ${content.length} `).update(content);
-  }
-  return hash;
-}
-
-/** Lists the files at or below these paths, relative to `root`. `test/joined` belongs to the runs of `npm test`. */
-function filesOf(root, paths) {
-  return paths.flatMap((path) => {
-    const stats = statSync(`${root}/${path}`, { throwIfNoEntry: false });
-    if (stats === undefined || path === 'test/joined') return [];
-    if (!stats.isDirectory()) return [path];
-    const children = readdirSync(`${root}/${path}`).map((name) => `${path}/${name}`);
-    return filesOf(root, children.toSorted());
-  });
-}
-
-/** An editor or another build may remove a file at any time. */
-function contentOf(file) {
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    if (error.code !== 'ENOENT') throw error;
-  }
 }

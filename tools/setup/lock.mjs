@@ -37,7 +37,7 @@ async function acquire() {
       (name) => /^\.build-\d+(?:\.lock|\.cache)?$/u.test(name) && name !== lock,
     );
     const held = others.find(isHeld);
-    if (held === undefined) return others.filter(isLeftOver).forEach(remove);
+    if (held === undefined) return others.forEach(remove);
     remove(lock);
     if (attempt === 3) console.error(`Waiting for the build of process ${pidOf(held)}.`);
     await sleep(100 + Math.random() * 200);
@@ -47,11 +47,6 @@ async function acquire() {
 function isHeld(name) {
   const renewedMs = statSync(name, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   return name.endsWith('.lock') && Date.now() - renewedMs < expiryMs && isOwnerAlive(name);
-}
-
-/** `npm run watch` keeps its cache between builds, without the lock. */
-function isLeftOver(name) {
-  return !name.endsWith('.cache') || !isOwnerAlive(name);
 }
 
 function isOwnerAlive(name) {
@@ -77,7 +72,7 @@ function renew() {
 }
 
 function release() {
-  [staging, lock].forEach(remove);
+  [staging, `${staging}.cache`, lock].forEach(remove);
 }
 
 function remove(path) {

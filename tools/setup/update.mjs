@@ -1,49 +1,52 @@
 /** Brings the dependencies and `dist` up to date. The working directory is the clone. */
 import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { cpSync, existsSync, rmSync, statSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withCache } from './cache.mjs';
+import { exitCodeOf, runNode } from './child.mjs';
 import { installAdvice, isInstalled, otherInstaller } from './dependencies.mjs';
 import { digestOfInputs, isBuiltFrom, publish } from './dist.mjs';
 import { withLock } from './lock.mjs';
 
 const require = createRequire(import.meta.url);
 
-/**
- * Installs, if `installs` allows it, and builds. Writes nothing to a clone that is up to date. With a `cache` folder,
- * the compiler repeats only the work that has changed since the last call.
- */
-export async function update(installs, cache) {
+/** Installs, if `installs` allows it, and builds. Writes nothing to a clone that is up to date. */
+export async function update(installs) {
   const mustInstall = () => installs && !isInstalled();
   if (!mustInstall() && isBuiltFrom(digestOfInputs())) return;
   await withLock(async (staging) => {
     // Another command may have done either step while this one waited.
     if (mustInstall()) await install();
-    // The digest comes first, because a file that is saved during the build must cause another one.
-    const inputs = digestOfInputs();
-    if (isBuiltFrom(inputs)) return;
-    if (installs) console.error('Building.');
-    await compile(staging, cache);
-    publish(staging, inputs);
+    for (let inputs = digestOfInputs(); !isBuiltFrom(inputs); inputs = digestOfInputs()) {
+      if (installs) console.error('Building.');
+      await compile(staging);
+      if (digestOfInputs() === inputs) return publish(staging, inputs);
+      // A file was saved during the build, and the compiler may have read either version.
+      rmSync(staging, { recursive: true });
+    }
   });
 }
 
-/** Builds after each change, until the process is interrupted. */
-export async function watch() {
-  const cache = `.build-${process.pid}.cache`;
-  const clear = () => rmSync(cache, { recursive: true, force: true, maxRetries: 3 });
-  clear();
-  process.on('exit', clear);
+/**
+ * Builds after each change, until the process is interrupted.
+ *
+ * @param {{ args: string[], cwd: string }} [tests] What Node.js runs after each successful build.
+ */
+export async function watch(tests) {
   for (let tried; ; await sleep(1000)) {
     const inputs = digestOfInputs();
     if (inputs === tried) continue;
     tried = inputs;
-    await update(false, cache).then(
-      () => console.log('The bundles are up to date. Watching for file changes.'),
-      (error) => console.error(error.message),
-    );
+    try {
+      await update(false);
+      // AVA ends its workers only on SIGINT.
+      if (tests !== undefined) await runNode(tests.args, 'SIGINT', tests.cwd);
+      console.log('The build is up to date. Watching for file changes.');
+    } catch (error) {
+      console.error(error.message);
+    }
   }
 }
 
@@ -57,36 +60,23 @@ async function install() {
     stdio: ['ignore', 'ignore', 'inherit'],
     env: { ...process.env, ELECTORATE_INSTALLING: process.cwd() },
   });
-  await succeed(npm, '"npm ci" failed.');
+  if ((await exitCodeOf(npm)) !== 0) throw new Error('"npm ci" failed.');
 }
 
-async function compile(staging, cache) {
+async function compile(staging) {
   const tsc = needing('typescript', () => {
     const script = join(require.resolve('typescript/package.json'), '../bin/tsc');
     execFileSync(process.execPath, [script, '--version'], { stdio: 'ignore' });
     return script;
   });
   needing('esbuild', () => require('esbuild').transformSync(''));
-  if (cache === undefined) await run(tsc, '-p', 'tsconfig.json', '--outDir', staging);
-  else {
-    await run(tsc, '-p', 'tsconfig.json', '--incremental', '--outDir', cache);
-    // The compiler leaves the output of a deleted source behind.
-    const filter = (path) => statSync(path).isDirectory() || existsSync(sourceOf(relative(cache, path)));
-    cpSync(cache, staging, { recursive: true, filter });
-  }
+  await withCache(staging, (flags) => run(tsc, '-p', 'tsconfig.json', ...flags));
   await run(tsc, '-p', 'src/live/browser', '--outDir', `${staging}/src`);
   await run(`${staging}/tools/bundle.js`);
 }
 
-function sourceOf(output) {
-  return output.replace(/(?:\.d)?\.([cm]?)[jt]s(?:\.map)?$/u, '.$1ts');
-}
-
-function run(...command) {
-  return succeed(
-    spawn(process.execPath, command, { stdio: 'inherit' }),
-    'The build failed, so dist is unchanged.',
-  );
+async function run(...args) {
+  if ((await runNode(args, 'SIGKILL')) !== 0) throw new Error('The build failed, so dist is unchanged.');
 }
 
 /** Exits if a tool or its native binary is not installed. */
@@ -98,13 +88,4 @@ function needing(name, tryOut) {
     // `npm ci --omit=dev` runs `prepare` too, and should succeed in a checkout that is already built.
     process.exit(process.env.npm_lifecycle_event === 'prepare' && existsSync('dist/workers/bundled') ? 0 : 1);
   }
-}
-
-/** Waits for a child process, and throws `failure` unless it exits with 0. */
-async function succeed(child, failure) {
-  const stop = () => child.kill();
-  process.prependListener('exit', stop);
-  const [code] = await once(child, 'exit');
-  process.off('exit', stop);
-  if (code !== 0) throw new Error(failure);
 }

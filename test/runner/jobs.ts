@@ -1,0 +1,67 @@
+/** Chooses the files of `npm test`, and divides them among runs of AVA. */
+import { readdirSync, writeFileSync } from 'node:fs';
+import { compiledPath, findFlag } from './arguments.js';
+import { tierOf, tiers, type Tier } from './tiers.js';
+
+/** One run of AVA. */
+export interface Job {
+  readonly name: string;
+  readonly args: readonly string[];
+}
+
+/** AVA selects tests by a suffix such as `:4,7-9`. */
+const lineNumbers = /:[\d,-]+$/u;
+
+/** Returns the compiled files of these tiers and paths, with any line numbers. Throws if a path has no tests. */
+export function filesOf(words: readonly string[]): string[] {
+  const named = tiers.filter((tier) => words.includes(tier));
+  const paths = words.filter((word) => !named.includes(word as Tier));
+  const byDefault = paths.length === 0 ? ['quick', 'smoke'] : tiers.filter((tier) => tier !== 'long');
+  const chosen: readonly string[] = named.length > 0 ? named : byDefault;
+  const all = readdirSync('dist/test', { recursive: true, encoding: 'utf8' })
+    .map((file) => `dist/test/${file.replaceAll('\\', '/')}`)
+    .filter((file) => file.endsWith('.test.js') && !file.startsWith('dist/test/joined/'))
+    .toSorted();
+  const found = (paths.length > 0 ? paths : ['test']).flatMap((word) => {
+    const path = compiledPath(word, '.');
+    if (all.includes(path.replace(lineNumbers, ''))) return [path];
+    const own = all.filter((file) => file.startsWith(`${path}/`) && chosen.includes(tierOf(file)));
+    if (own.length > 0) return own;
+    throw new Error(
+      `Expected a tier (${tiers.join(', ')}), or a file or folder with tests to run, got "${word}"`,
+    );
+  });
+  return [...new Set(found)];
+}
+
+/**
+ * Starting a process takes longer than most quick files need to run, so those share two processes. Their tests run one
+ * at a time, so that none can disturb another. Every other file has its own process.
+ * The files that join the quick ones are written to the folder `joined`.
+ */
+export function jobsOf(all: readonly string[], flags: readonly string[], joined: string): Job[] {
+  // Line numbers and these flags refer to single files.
+  const mayJoin = findFlag(flags, 'concurrency', 'update-snapshots') === undefined;
+  const quick = all.filter((file) => mayJoin && !lineNumbers.test(file) && tierOf(file) === 'quick');
+  const others = all.filter((file) => !quick.includes(file));
+  const halves = [0, 1]
+    .map((half) => quick.filter((_, index) => index % 2 === half))
+    .filter((half) => half.length > 0)
+    .map((half, index) => {
+      const path = `${joined}/quick-${index + 1}.test.js`;
+      writeFileSync(path, half.map((file) => `import '../../../../${file}';\n`).join(''));
+      return path;
+    });
+  // Flags such as `--match`, `--fail-fast` and `--tap` have their meaning only within one run.
+  if (flags.length > 0)
+    return [{ name: nameOf(all), args: halves.length > 0 ? ['--serial', ...halves, ...others] : others }];
+  const jobs = halves.map((path, index) => ({
+    name: `quick (half ${index + 1})`,
+    args: ['--serial', '--timeout=2m', path],
+  }));
+  return others.length === 0 ? jobs : [...jobs, { name: nameOf(others), args: others }];
+}
+
+function nameOf(files: readonly string[]): string {
+  return [...new Set(files.map((file) => tierOf(file.replace(lineNumbers, ''))))].join(', ');
+}

@@ -1,0 +1,28 @@
+/** Runs child processes that end with this process. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+
+/**
+ * Runs Node.js, and resolves to its exit code. If this process exits first, the child and its own children get `signal`.
+ *
+ * @param {readonly string[]} args
+ * @param {NodeJS.Signals} signal
+ * @param {string} [cwd]
+ */
+export function runNode(args, signal, cwd) {
+  const hasGroups = process.platform !== 'win32';
+  const child = spawn(process.execPath, args, { cwd, stdio: 'inherit', detached: hasGroups });
+  return exitCodeOf(child, () => (hasGroups ? process.kill(-child.pid, signal) : child.kill()));
+}
+
+/**
+ * Waits for a child process, and calls `stop` if this process exits first.
+ *
+ * @param {import('node:child_process').ChildProcess} child
+ * @returns {Promise<number | null>}
+ */
+export async function exitCodeOf(child, stop = () => child.kill()) {
+  process.prependListener('exit', stop);
+  const [code] = await once(child, 'exit').finally(() => process.off('exit', stop));
+  return code;
+}
