@@ -1,5 +1,6 @@
 /** Keeps the compiler's output and incremental state between builds. Only the holder of the lock may use them. */
-import { cpSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { installedVersions } from './dependencies.mjs';
 import { contentOf, digestOf, filesOf, folders } from './files.mjs';
 
@@ -24,8 +25,7 @@ export async function withCache(staging, compile) {
   const before = readState();
   try {
     await compile(['--incremental', '--tsBuildInfoFile', `${own}/${state}`, '--outDir', own]);
-    for (const folder of folders.filter((name) => existsSync(`${own}/${name}`)))
-      cpSync(`${own}/${folder}`, `${staging}/${folder}`, { recursive: true });
+    for (const file of filesOf(own, folders)) copy(`${own}/${file}`, `${staging}/${file}`);
   } finally {
     // A type error leaves a valid state. A crash leaves the old one, whose stamp then rejects any new output.
     if (readState() !== before) writeFileSync(`${own}/${stamp}`, digestOfCache(own));
@@ -40,6 +40,17 @@ function isReusable() {
   return filesOf(cache, folders)
     .filter((file) => /\.[cm]?js$/u.test(file))
     .every((file) => sources.has(file.replace(/js$/u, 'ts')) || sources.has(file));
+}
+
+/**
+ * Most copies are deleted at once, which can take seconds longer for those of `cpSync`.
+ *
+ * @param {string} from
+ * @param {string} to
+ */
+function copy(from, to) {
+  mkdirSync(dirname(to), { recursive: true });
+  writeFileSync(to, readFileSync(from));
 }
 
 /** @param {string} folder */
