@@ -76,8 +76,6 @@ jobs:
   # These runners lack the optional tools, so the tests that need one are skipped.
   other-systems:
     runs-on: ${{ matrix.os }}
-    # The tests have run only on imitations of these systems, so a failure does not block a pull request.
-    continue-on-error: true
     timeout-minutes: 20
     strategy:
       fail-fast: false

@@ -136,7 +136,7 @@ for (const [line, message] of [
     `Expected \`${flag}\` to be a path`,
   ]),
   ['bench --json /no/such/x.json', 'Expected `--json <file>` to be a file in a writable folder'],
-  ['bench --json /tmp', 'Expected `--json <file>` to be a file in a writable folder'],
+  ['bench --json test', 'Expected `--json <file>` to be a file in a writable folder'],
   ['bench --json package.json/x.json', 'Expected `--json <file>` to be a file in a writable folder'],
   ['certificates a/b', 'Expected `replicas[0]` to be 1 to 64 letters'],
   ['certificates a A', "Expected `replicas` to be distinct, ignoring case, got [ 'a', 'A' ]"],
@@ -146,10 +146,7 @@ for (const [line, message] of [
     'Expected `--report <file>` to be a file in a writable folder',
   ],
   ['bench --svg /no/such/x', 'Expected `--svg <folder>` to be a writable folder'],
-  [
-    'bench --json /tmp/same --report /tmp/./same',
-    'Expected `--report <file>` to differ from `--json <file>`',
-  ],
+  ['bench --json same --report ./same', 'Expected `--report <file>` to differ from `--json <file>`'],
   ['stress --contention burners:4x,hurry:3', 'Expected `--contention <list>` to be `none` or like burners:4'],
   [
     'stress --contention hog:100/500@n9',

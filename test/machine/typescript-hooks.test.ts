@@ -1,12 +1,18 @@
 /** Finds the file that an import in TypeScript stands for. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
 import { findSource } from '../../src/machine/typescript-hooks.js';
-import { writeProgram } from '../apps/program.js';
+import { temporaryFolder } from '../cluster/support.js';
 
-test('an import finds the TypeScript source only where the JavaScript file is missing', (t) => {
+test('an import finds the TypeScript source only where the JavaScript file is missing', async (t) => {
   const files = ['both.js', 'both.ts', 'a.ts', 'b.mts', 'folder/index.ts', 'data.json'];
-  const parent = `${pathToFileURL(writeProgram(t, Object.fromEntries(files.map((file) => [file, ''])))).href}/m.ts`;
+  await using project = await temporaryFolder();
+  const root = join(project.path, 'my app');
+  mkdirSync(join(root, 'folder'), { recursive: true });
+  for (const file of files) writeFileSync(join(root, file), '');
+  const parent = pathToFileURL(join(root, 'm.ts')).href;
   const expected = {
     './both.js': './both.js',
     './both.js?v=2': './both.js?v=2',

@@ -107,7 +107,13 @@ async function run({ name, args }: Job, index: number): Promise<void> {
 
   if (showsAva) return;
   if (failed > 0)
-    console.log(output.replaceAll(passedTest, '').replaceAll(avaFrame, '').replace(experimentsNote, ''));
+    console.log(
+      output
+        .replaceAll('\r\n', '\n')
+        .replaceAll(passedTest, '')
+        .replaceAll(avaFrame, '')
+        .replace(experimentsNote, ''),
+    );
   else for (const { title } of skipped) console.log(`  - [skip] ${title}`);
   console.log(`${name} in ${Math.round((performance.now() - startMs) / 1000)} s: ${summaryOf(own)}`);
 }

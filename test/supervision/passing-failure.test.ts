@@ -4,12 +4,13 @@ import { ElectorateError } from '../../src/base/errors.js';
 import { failureOf, machineFailure } from '../../src/base/failure.js';
 import { failureFromText } from '../../src/supervision/failure-text.js';
 import { isDiskFull, isPassing } from '../../src/supervision/passing-failure.js';
+import { testRequiring } from '../support/requirements.js';
 
 const errorWith = (code: string, message = 'it failed'): Error => Object.assign(new Error(message), { code });
 
 test('a shortage, an I/O error and a held lock may pass, as Node.js and LevelDB report them', (t) => {
   for (const [errno, cause] of [
-    ...['ENFILE', 'ENOMEM', 'EIO', 'ENOSPC', 'EDQUOT'].map((code) => [code, errorWith(code)] as const),
+    ...['ENFILE', 'ENOMEM', 'EIO', 'ENOSPC'].map((code) => [code, errorWith(code)] as const),
     ['EBUSY', Object.assign(errorWith('UNKNOWN'), { errno: -constants.errno.EBUSY })],
     ['EAGAIN', errorWith('ERR_WORKER_INIT_FAILED', 'Worker initialization failure: EAGAIN')],
     ['EMFILE', errorWith('LEVEL_IO_ERROR', 'IO error: /data/LOCK: Too many open files')],
@@ -19,6 +20,13 @@ test('a shortage, an I/O error and a held lock may pass, as Node.js and LevelDB 
     t.true(isPassing(failure), errno);
   }
   t.true(isPassing(failureOf('store', new ElectorateError('storeLocked', 'in use'))));
+});
+
+testRequiring('posix')('an exceeded disk quota may pass', (t) => {
+  const cause = errorWith('EDQUOT');
+  const failure = failureOf('store', new ElectorateError('dataDirUnusable', 'Cannot open', { cause }));
+  t.is(failure.errno, 'EDQUOT');
+  t.true(isPassing(failure));
 });
 
 test('a bug, a full heap, a missing permission and a damaged store do not pass, whatever their words', (t) => {

@@ -2,6 +2,7 @@ import { readdir, readFile, readlink, stat, symlink, writeFile } from 'node:fs/p
 import { join } from 'node:path';
 import test from 'ava';
 import { resolveOutputs, writeDocument, writePictures } from '../../../src/cli/output/output.js';
+import { testRequiring } from '../../support/requirements.js';
 import { folderOf } from '../support.js';
 
 test('pictures are added to a directory only if its existing pictures are ours', async (t) => {
@@ -14,7 +15,7 @@ test('pictures are added to a directory only if its existing pictures are ours',
   t.throws(() => resolveOutputs({ svg }, ''), { code: 'invalidOption', message: /cat\.svg/u });
 });
 
-test('a symlink is kept, and its target is written', async (t) => {
+testRequiring('posix')('a symlink is kept, and its target is written', async (t) => {
   const folder = await folderOf(t);
   const [file, link] = [join(folder, 'a.json'), join(folder, 'link')];
   await writeFile(file, 'one', { mode: 0o600 });
@@ -26,9 +27,12 @@ test('a symlink is kept, and its target is written', async (t) => {
   t.deepEqual((await readdir(folder)).toSorted(), ['a.json', 'link']);
 });
 
-test('a device is written in place, and a missing directory is named', async (t) => {
+testRequiring('posix')('a device is written in place', async (t) => {
   await writeDocument('/dev/null', () => ['anything']);
   t.false((await stat('/dev/null')).isFile());
+});
+
+test('a missing directory of a document is named', async (t) => {
   const file = join(await folderOf(t), 'none', 'a.json');
   await t.throwsAsync(
     writeDocument(file, () => ['x']),
