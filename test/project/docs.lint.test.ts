@@ -23,7 +23,9 @@ const texts = new Map(
 
 test('every link of a page leads to a file, or to a heading of one', (t) => {
   t.true(pages.length > 5);
-  for (const [page, text] of texts) {
+  const others = ['CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map((name) => new URL(name, root));
+  for (const page of [...texts.keys(), ...others]) {
+    const text = readFileSync(new URL(page), 'utf8');
     const links = [...text.matchAll(/\]\(([^)\s]+)\)/gu)].map(([, link = '']) => link);
     for (const link of links.filter((to) => !/^https?:/u.test(to))) {
       const target = new URL(link, page);
@@ -33,6 +35,14 @@ test('every link of a page leads to a file, or to a heading of one', (t) => {
       if (heading !== '') t.true(headingsOf(readFileSync(target, 'utf8')).includes(heading), link);
     }
   }
+});
+
+test('the index of the manual lists every page', (t) => {
+  const index = readFileSync(new URL('docs/README.md', root), 'utf8');
+  const names = readdirSync(new URL('docs', root), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.md') && name !== 'README.md')
+    .map((name) => name.replaceAll('\\', '/'));
+  for (const name of names) t.true(index.includes(`](${name}): `), name);
 });
 
 test('every heading that an error message or a comment in src cites is on its page', (t) => {
