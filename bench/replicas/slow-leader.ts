@@ -16,9 +16,11 @@ import { ForkedReplica } from '../support/replica-process.js';
 import type { Calls } from '../support/slow-leader-service.js';
 
 const ids = ['a', 'b', 'c'];
-const electionTimeoutMs = 300;
+/** With a shorter timeout, an election replaces the throttled leader even without the rule. */
+const electionTimeoutMs = 1_000;
 const limit = { percent: 10, periodMs: 100, isAbove: false };
-const phaseMs = size(20 * electionTimeoutMs, 100);
+const phaseMs = size(6_000, 100);
+const transferWaitMs = size(20 * electionTimeoutMs, 100);
 const service = new URL('../support/slow-leader-service.js', import.meta.url);
 
 printHeader(
@@ -26,7 +28,8 @@ printHeader(
 );
 const refusal = await refusalOf('cpu', (cgroup) => cgroup.limit(limit.percent, limit.periodMs));
 if (refusal === null) {
-  await measure(false);
+  // The run says nothing about the rule unless the control is slow.
+  checkTarget('writes kept without slowLeaderHandover', await measure(false), '≤', 40, '%');
   checkTarget('writes kept with slowLeaderHandover', await measure(true), '≥', 80, '%');
 } else console.log(`Skipped: ${refusal}`);
 
@@ -57,7 +60,7 @@ async function measure(slowLeaderHandover: boolean): Promise<number> {
   const leaders = [leader];
   for (const id of ids) group.process(id).onReport(() => leaders.push(id));
   quota.begin(0);
-  await write(others, phaseMs);
+  await write(others, transferWaitMs);
   const after = await write(others, phaseMs);
   const { exerted, evidence } = await quota.end();
   if (!exerted) throw new Error(`The leader was not throttled: ${evidence}`);
