@@ -4,10 +4,13 @@ import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 // `npm test` counts from this report, which has one line of JSON for each test. A test's own runs of AVA must not add to it.
-const report = process.env.TEST_REPORT;
-delete process.env.TEST_REPORT;
+const report = process.env.ELECTORATE_TEST_REPORT;
+delete process.env.ELECTORATE_TEST_REPORT;
 
-if (report === undefined)
+// The arguments after `--` belong to the tests.
+const firstSpecial = process.argv.find((word) => ['--help', '--version', '--'].includes(word));
+const runsNoTests = firstSpecial !== undefined && firstSpecial !== '--';
+if (report === undefined && !runsNoTests)
   await prepareDirectCall().catch((error) => {
     console.error(error.message);
     process.exit(2);

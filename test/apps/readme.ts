@@ -18,8 +18,9 @@ export function codeBlock(name: string): string {
 
 /** The output of a script. */
 export async function runScript(script: string): Promise<string> {
-  // Inside the package its own name resolves to what `npm pack` exports.
-  const folder = fileURLToPath(new URL(`./readme-${process.pid}/`, import.meta.url));
+  // Inside the package its own name resolves to what `npm pack` exports. In any other folder of `dist`, the
+  // script would make the build look stale.
+  const folder = fileURLToPath(new URL(`../joined/readme-${process.pid}/`, import.meta.url));
   await mkdir(folder, { recursive: true });
   try {
     await writeFile(`${folder}script.mjs`, script);

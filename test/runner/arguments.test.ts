@@ -13,8 +13,8 @@ test("AVA's flags are told from tiers and paths in each spelling", (t) => {
   );
 });
 
-test('a flag that AVA would ignore is refused', (t) => {
-  for (const flag of ['--macth=a', '--match', '--serial=1']) t.throws(() => parseArguments([flag]));
+test('a flag that AVA would ignore or reject is refused', (t) => {
+  for (const flag of ['--macth=a', '--match', '--serial=1', '-wt']) t.throws(() => parseArguments([flag]));
 });
 
 test('the path of a test source leads to its compiled file', (t) => {

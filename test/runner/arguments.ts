@@ -42,6 +42,8 @@ export function parseArguments(given: readonly string[]): Arguments {
   // AVA accepts `-m=title`, where `parseArgs` would keep the equals sign.
   const args = given.slice(0, end).map((arg) => arg.replace(/^(-\w)=/u, '$1'));
   const { positionals, tokens, values } = parseArgs({ args, options, allowPositionals: true, tokens: true });
+  if (values.watch === true && values.tap === true)
+    throw new Error('Expected --tap without --watch, because TAP describes a single run');
   const flags = tokens
     .filter((token) => token.kind === 'option')
     .filter(({ name }) => name !== 'watch')

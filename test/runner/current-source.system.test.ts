@@ -14,4 +14,5 @@ test('regression: AVA tests the current source, and the runner refuses a stale b
   const { status, output } = run(ava, '--match=second');
   t.is(status, 1);
   t.regex(output, /error TS[^]*The build failed/u);
+  t.is(run(ava, '--help').status, 0);
 });

@@ -9,6 +9,9 @@ export interface Job {
   readonly args: readonly string[];
 }
 
+/** A quick test waits for nothing, so a hang shows sooner than in the other tiers. */
+const quickTimeout = '--timeout=2m';
+
 /** AVA selects tests by a suffix such as `:4,7-9`. */
 const lineNumbers = /:[\d,-]+$/u;
 
@@ -53,11 +56,14 @@ export function jobsOf(all: readonly string[], flags: readonly string[], joined:
       return path;
     });
   // Flags such as `--match`, `--fail-fast` and `--tap` have their meaning only within one run.
-  if (flags.length > 0)
-    return [{ name: nameOf(all), args: halves.length > 0 ? ['--serial', ...halves, ...others] : others }];
+  if (flags.length > 0) {
+    const serial = halves.length > 0 ? ['--serial'] : [];
+    const timeout = others.length === 0 && findFlag(flags, 'timeout') === undefined ? [quickTimeout] : [];
+    return [{ name: nameOf(all), args: [...serial, ...timeout, ...halves, ...others] }];
+  }
   const jobs = halves.map((path, index) => ({
     name: `quick (half ${index + 1})`,
-    args: ['--serial', '--timeout=2m', path],
+    args: ['--serial', quickTimeout, path],
   }));
   return others.length === 0 ? jobs : [...jobs, { name: nameOf(others), args: others }];
 }

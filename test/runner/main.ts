@@ -35,9 +35,7 @@ const counts = { passed: 0, failed: 0, skipped: 0 };
 const { words, flags, forTests, watches, files } = readCommandLine();
 if (findFlag(flags, 'help', 'version') !== undefined) {
   if (flags.includes('--help')) console.log(usage);
-  // With this variable, `ava.config.mjs` does not build.
-  const env = { ...process.env, TEST_REPORT: '' };
-  const { status } = spawnSync(process.execPath, [avaScript, ...flags], { env, stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [avaScript, ...flags], { stdio: 'inherit' });
   process.exit(status ?? 1);
 }
 if (watches) await watchTests([...words, ...flags, ...forTests]);
@@ -80,7 +78,12 @@ async function run({ name, args }: Job, index: number): Promise<void> {
   const startMs = performance.now();
   const color = flags.includes('--color') ? [] : ['--no-color'];
   const ava = spawn(process.execPath, [avaScript, ...color, ...args, ...flags, ...forTests], {
-    env: { ...testEnvironment(process.env), TEST_REPORT: report, TMPDIR: temporary, TEMP: temporary },
+    env: {
+      ...testEnvironment(process.env),
+      ELECTORATE_TEST_REPORT: report,
+      TMPDIR: temporary,
+      TEMP: temporary,
+    },
     stdio: ['ignore', 'pipe', 'pipe'],
     // AVA drops its own timeout for good if that expires within a test's `t.timeout`. On SIGINT it names what hangs.
     timeout: (name.includes('long') ? 90 : 40) * 60_000,
@@ -88,6 +91,9 @@ async function run({ name, args }: Job, index: number): Promise<void> {
   });
   // AVA ends its workers only on SIGINT.
   process.on('SIGTERM', () => ava.kill('SIGINT'));
+  // A reader such as `head` may close the pipe before the run ends.
+  if (showsAva)
+    for (const stream of [process.stdout, process.stderr]) stream.on('error', () => ava.kill('SIGINT'));
   let output = '';
   for (const stream of ['stdout', 'stderr'] as const)
     ava[stream].setEncoding('utf8').on('data', (text: string) => {
