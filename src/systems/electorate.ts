@@ -14,8 +14,6 @@ import type { System } from './system.js';
 /** The commands that take `--system`. */
 export type SystemCommand = 'bench' | 'stress';
 
-const member = fileURLToPath(new URL('../../workers/system-member.js', import.meta.url));
-
 export const electorateFor = (command: SystemCommand): System => ({
   name: 'electorate',
   canTransfer: true,
@@ -29,6 +27,8 @@ export const electorateFor = (command: SystemCommand): System => ({
   async start({ ids, electionTimeoutMs, heartbeatMs }, { folder, freePort, run, post }) {
     // The members would fail in the same way, but the benchmark would wait for a leader first.
     await loadLevel();
+    // An application's bundle may have no `import.meta.url`, so this must not run on import.
+    const member = fileURLToPath(new URL('../../workers/system-member.js', import.meta.url));
     const [client, peer] = [await portsFor(ids, freePort), await portsFor(ids, freePort)];
     for (const id of ids) {
       const options: ReplicaOptions = {
