@@ -9,8 +9,8 @@ export interface Job {
   readonly args: readonly string[];
 }
 
-/** A quick test waits for nothing, so a hang shows sooner than in the other tiers. */
-const quickTimeout = '--timeout=2m';
+/** A quick test waits for nothing, so a hang shows sooner than in the other tiers. All seeds can take minutes. */
+const quickTimeout = process.env['ALL_SEEDS'] === 'true' ? '--timeout=10m' : '--timeout=2m';
 
 /** AVA selects tests by a suffix such as `:4,7-9`. */
 const lineNumbers = /:[\d,-]+$/u;
