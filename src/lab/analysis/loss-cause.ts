@@ -44,6 +44,8 @@ export function causeOfLoss(succession: Succession): LossCause {
       ? causeOf(last('transferBegun') ?? handover, leader)
       : null;
   if (transfer !== null && last('takingOver') !== undefined) return transfer;
+  // A removed leader exits after its transfer, and a successor may learn of that exit first.
+  if (transfer?.fault === 'remove') return transfer;
   if (stepDown?.reason === 'notVoter') return { fault: 'remove', event: stepDown, atMs: stepDown.atMs };
 
   const isByQuorumCheck = stepDown?.reason === 'quorumLost' || stepDown?.reason === 'noProgress';
