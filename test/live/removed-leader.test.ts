@@ -5,8 +5,7 @@ import { record } from '../../src/live/record.js';
 test('regression: a recording names the removal of a leader whose transfer never arrives', async (t) => {
   await using cluster = await Cluster.start({ engine: 'simulation', seed: 1, nodes: 3 });
   const { id, term } = await cluster.settle();
-  for (const other of cluster.nodeIds.filter((each) => each !== id))
-    await cluster.setLink(id, other, { loss: 1, messages: 'timeoutNow' });
+  await cluster.setLink(id, '*', { loss: 1, messages: 'timeoutNow' });
   const recording = record(cluster);
   await cluster.removeNode(id);
   await cluster.waitForLeader({ afterTerm: term });

@@ -5,10 +5,11 @@ import { isThere, processStates } from '../contention/process-state.js';
 import { testRequiring } from '../support/requirements.js';
 import { ava, createProject } from './project.js';
 
+/** This test waits for a message that never comes, so only the signal can end its process. */
 const hanging = `import test from 'ava';
   test('hangs', () => {
     console.log('pids', process.pid, process.ppid);
-    return new Promise((resolve) => setTimeout(resolve, 120_000));
+    return new Promise((resolve) => new BroadcastChannel('silent').addEventListener('message', resolve));
   });`;
 
 for (const [name, script, signal] of [
