@@ -54,7 +54,7 @@ const libraries = await bundle({
   lineLimit: 200,
 });
 
-const threadBundles = await bundle({
+const threadBundles = bundle({
   ...ownCodeIn('workers/bundled'),
   entryPoints: threads.map((name) => `workers/${name}.js`),
   // The two packages receive fixes without a release of ours; comlink's version is pinned, so it is bundled. The
@@ -67,10 +67,8 @@ const threadBundles = await bundle({
   sourcemap: true,
   sourcesContent: false,
 });
-// The extension `.cjs` would do too, but the file tracers of deployment tools follow only URLs of `.js` files.
-writeFileSync('workers/bundled/package.json', '{ "type": "commonjs" }\n');
 
-const main = await bundle({
+const main = bundle({
   stdin: {
     contents: ['index', ...classModules].map((stem) => `export * from './${stem}.js';`).join('\n'),
     resolveDir: 'src',
@@ -84,12 +82,20 @@ const main = await bundle({
   sourcemap: true,
   sourcesContent: false,
 });
+
+await Promise.all([
+  threadBundles,
+  main,
+  bundleEntry('src/index'),
+  bundleEntry('src/systems/system'),
+  bundleEntry('src/machine/map', { hasDefault: true }),
+]);
+
+// The extension `.cjs` would do too, but the file tracers of deployment tools follow only URLs of `.js` files.
+writeFileSync('workers/bundled/package.json', '{ "type": "commonjs" }\n');
 // Programs find `cli/main.js` relative to the resolved package, as examples/three-replicas.js does.
 writeFileSync('src/entry.js', "export { Cluster, ElectorateError, Replica } from './bundled/index.js';\n");
 
-await bundleEntry('src/index');
-await bundleEntry('src/systems/system');
-await bundleEntry('src/machine/map', { hasDefault: true });
 // A second copy of the lab would be larger than all other entry points together.
 writeFileSync('src/lab.cjs', "module.exports = require('./lab.js');\n");
 writeTypes('src/lab', ['*']);
@@ -103,7 +109,7 @@ for (const stem of classModules) {
 }
 
 // A test compares this file with THIRD-PARTY-NOTICES.md.
-writeFileSync('notices.md', noticesOf([libraries, threadBundles, main]));
+writeFileSync('notices.md', noticesOf([libraries, await threadBundles, await main]));
 // npm sets this mode only when it links the package, and each build replaces the file.
 chmodSync('src/cli/main.js', 0o755);
 

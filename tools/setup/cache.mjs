@@ -12,6 +12,7 @@ const stamp = 'digest';
 
 /**
  * Calls `compile` with the compiler's flags for an incremental build, and copies the whole output to `staging`.
+ * A file that is already there takes precedence.
  *
  * @param {string} staging
  * @param {(flags: string[]) => Promise<void>} compile
@@ -25,7 +26,7 @@ export async function withCache(staging, compile) {
   const before = readState();
   try {
     await compile(['--incremental', '--tsBuildInfoFile', `${own}/${state}`, '--outDir', own]);
-    for (const file of filesOf(own, folders)) copy(`${own}/${file}`, `${staging}/${file}`);
+    copyMissing(own, staging);
   } finally {
     // A type error leaves a valid state. A crash leaves the old one, whose stamp then rejects any new output.
     if (readState() !== before) writeFileSync(`${own}/${stamp}`, digestOfCache(own));
@@ -48,9 +49,11 @@ function isReusable() {
  * @param {string} from
  * @param {string} to
  */
-function copy(from, to) {
-  mkdirSync(dirname(to), { recursive: true });
-  writeFileSync(to, readFileSync(from));
+function copyMissing(from, to) {
+  const present = new Set(filesOf(to, folders));
+  const files = filesOf(from, folders).filter((file) => !present.has(file));
+  for (const folder of new Set(files.map(dirname))) mkdirSync(`${to}/${folder}`, { recursive: true });
+  for (const file of files) writeFileSync(`${to}/${file}`, readFileSync(`${from}/${file}`));
 }
 
 /** @param {string} folder */

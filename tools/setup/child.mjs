@@ -7,11 +7,11 @@ import { once } from 'node:events';
  *
  * @param {readonly string[]} args
  * @param {NodeJS.Signals} signal
- * @param {string} [cwd]
+ * @param {{ cwd?: string, env?: NodeJS.ProcessEnv }} options
  */
-export function runNode(args, signal, cwd) {
+export function runNode(args, signal, options) {
   const hasGroups = process.platform !== 'win32';
-  const child = spawn(process.execPath, args, { cwd, stdio: 'inherit', detached: hasGroups });
+  const child = spawn(process.execPath, args, { ...options, stdio: 'inherit', detached: hasGroups });
   return exitCodeOf(child, () => (hasGroups ? process.kill(-child.pid, signal) : child.kill()));
 }
 

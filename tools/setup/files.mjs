@@ -21,8 +21,11 @@ export function filesOf(root, paths) {
     const stats = statSync(`${root}/${path}`, { throwIfNoEntry: false });
     if (stats === undefined || path === 'test/joined') return [];
     if (!stats.isDirectory()) return [path];
-    const children = readdirSync(`${root}/${path}`).map((name) => `${path}/${name}`);
-    return filesOf(root, children.toSorted());
+    return readdirSync(`${root}/${path}`, { withFileTypes: true })
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+      .flatMap((entry) =>
+        entry.isFile() ? `${path}/${entry.name}` : filesOf(root, [`${path}/${entry.name}`]),
+      );
   });
 }
 

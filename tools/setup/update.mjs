@@ -42,7 +42,7 @@ export async function watch(tests) {
     try {
       await update(false);
       // AVA ends its workers only on SIGINT.
-      if (tests !== undefined) await runNode(tests.args, 'SIGINT', tests.cwd);
+      if (tests !== undefined) await runNode(tests.args, 'SIGINT', { cwd: tests.cwd });
       console.log('The build is up to date. Watching for file changes.');
     } catch (error) {
       console.error(error.message);
@@ -70,13 +70,20 @@ async function compile(staging) {
     return script;
   });
   needing('esbuild', () => require('esbuild').transformSync(''));
-  await withCache(staging, (flags) => run(tsc, '-p', 'tsconfig.json', ...flags));
-  await run(tsc, '-p', 'src/live/browser', '--outDir', `${staging}/src`);
+  // The browser's code compiles while this process verifies the cache.
+  const browser = run(tsc, '-p', 'src/live/browser', '--outDir', `${staging}/src`);
+  await withCache(staging, async (flags) => {
+    await browser;
+    await run(tsc, '-p', 'tsconfig.json', ...flags);
+  }).finally(() => browser);
   await run(`${staging}/tools/bundle.js`);
 }
 
 async function run(...args) {
-  if ((await runNode(args, 'SIGKILL')) !== 0) throw new Error('The build failed, so dist is unchanged.');
+  // The compiler and esbuild are short-lived Go programs, which finish sooner if they collect garbage less often.
+  const env = { GOGC: '300', ...process.env };
+  if ((await runNode(args, 'SIGKILL', { env })) !== 0)
+    throw new Error('The build failed, so dist is unchanged.');
 }
 
 /** Exits if a tool or its native binary is not installed. */
