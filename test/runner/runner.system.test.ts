@@ -150,3 +150,24 @@ testRequiring('posix', processStates)(
     t.regex(output, /pending[^]*waits/u);
   },
 );
+
+testRequiring('posix')(
+  'regression: a reader that closes the pipe ends the run without a crash',
+  async (t) => {
+    const talks = `test('talks', (t) => {
+    t.is(1, 1);
+    setInterval(() => console.log('a line'), 20).unref();
+    return new Promise((resolve) => setTimeout(resolve, 60_000));
+  });`;
+    const { code, output, generated } = await runWith(
+      { 'a.smoke': talks },
+      ['--serial'],
+      {},
+      async (runner) => {
+        runner.stdout?.destroy();
+      },
+    );
+    t.notRegex(output, /EPIPE/u);
+    t.deepEqual({ code, generated }, { code: 1, generated: [] });
+  },
+);
