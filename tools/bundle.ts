@@ -83,13 +83,16 @@ const main = bundle({
   sourcesContent: false,
 });
 
-await Promise.all([
+const concurrent = [
   threadBundles,
   main,
   bundleEntry('src/index'),
   bundleEntry('src/systems/system'),
   bundleEntry('src/machine/map', { hasDefault: true }),
-]);
+];
+// If this process exited at the first failure, esbuild would go on writing into a folder that is being removed.
+await Promise.allSettled(concurrent);
+await Promise.all(concurrent);
 
 // The extension `.cjs` would do too, but the file tracers of deployment tools follow only URLs of `.js` files.
 writeFileSync('workers/bundled/package.json', '{ "type": "commonjs" }\n');

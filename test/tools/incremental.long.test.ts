@@ -13,6 +13,27 @@ test.serial('a build compiles only what has changed, even after a type error', a
   t.deepEqual([run('tools/build.mjs').status, compiledMs()], [0, firstMs]);
 });
 
+test.serial("the browser's compiler decides on the modules that both compilers build", async (t) => {
+  const { at, run, write } = await createProject(t);
+  const configure = (options: object): void =>
+    write(
+      'src/live/browser/tsconfig.json',
+      JSON.stringify({ compilerOptions: { rootDir: '../..', types: [], ...options } }),
+    );
+  const state = () => ({
+    names: readdirSync(at('.')),
+    page: readFileSync(at('dist/src/live/browser/page.js'), 'utf8'),
+  });
+  write('src/live/browser/page.ts', '// a comment\nconst unused = 1;\nexport {};');
+  configure({ removeComments: true });
+  t.deepEqual(run('tools/build.mjs'), { status: 0, output: '' });
+  const built = state();
+  t.notRegex(built.page, /a comment/u);
+  configure({ noUnusedLocals: true });
+  t.is(run('tools/build.mjs').status, 1);
+  t.deepEqual(state(), built);
+});
+
 test.serial('an incremental build equals a clean one', async (t) => {
   const { at, run, write } = await createProject(t);
   const build = (): string[][] => {

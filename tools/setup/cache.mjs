@@ -12,7 +12,7 @@ const stamp = 'digest';
 
 /**
  * Calls `compile` with the compiler's flags for an incremental build, and copies the whole output to `staging`.
- * A file that is already there takes precedence.
+ * A file that is already there stays: some modules are also compiled for the browser, and pages need that version.
  *
  * @param {string} staging
  * @param {(flags: string[]) => Promise<void>} compile

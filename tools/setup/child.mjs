@@ -12,7 +12,19 @@ import { once } from 'node:events';
 export function runNode(args, signal, options) {
   const hasGroups = process.platform !== 'win32';
   const child = spawn(process.execPath, args, { ...options, stdio: 'inherit', detached: hasGroups });
-  return exitCodeOf(child, () => (hasGroups ? process.kill(-child.pid, signal) : child.kill()));
+  return exitCodeOf(child, () => (hasGroups ? killGroup(child.pid, signal) : child.kill()));
+}
+
+/**
+ * @param {number} pid
+ * @param {NodeJS.Signals} signal
+ */
+function killGroup(pid, signal) {
+  try {
+    process.kill(-pid, signal);
+  } catch {
+    // The group has just ended, and the other exit hooks must still run.
+  }
 }
 
 /**
