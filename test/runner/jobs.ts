@@ -62,7 +62,7 @@ export function jobsOf(all: readonly string[], flags: readonly string[], joined:
     return [{ name: nameOf(all), args: [...serial, ...timeout, ...halves, ...others] }];
   }
   const jobs = halves.map((path, index) => ({
-    name: `quick (half ${index + 1})`,
+    name: halves.length > 1 ? `quick (half ${index + 1})` : 'quick',
     args: ['--serial', quickTimeout, path],
   }));
   return others.length === 0 ? jobs : [...jobs, { name: nameOf(others), args: others }];

@@ -16,8 +16,9 @@ import { tiers } from './tiers.js';
 
 const usage = `npm test -- [TIER...] [PATH[:LINE]...] [FLAG...]
 
-The tiers are ${tiers.join(', ')}. The default is quick and smoke,
-or all but long for a folder. The flags are those of AVA, except --config:
+The tiers are ${tiers.join(', ')}.
+The default is quick and smoke, or all but long for a folder.
+The flags are those of AVA. For --config and debug, use "npx ava".
 `;
 
 /** Matches a passed test in AVA's output, with the lines that it has logged. */

@@ -306,3 +306,18 @@ for (const [script, isBuilt, exitCode, missing = 'the compiler'] of [
       t.is(existsSync(bundles), isBuilt);
     },
   );
+
+for (const [tool, file, pid] of [
+  ['esbuild', 'index.js', 'process.pid'],
+  ['typescript', 'bin/tsc', 'process.ppid'],
+])
+  withShell(`regression: Ctrl-C during the check of ${tool} does not report it as missing`, async (t) => {
+    await using clone = await checkout();
+    clone.installInto('node_modules');
+    clone.write(
+      `node_modules/${tool}/${file}`,
+      `process.kill(${pid}, 'SIGINT'); throw new Error('interrupted');`,
+    );
+    t.like(clone.run('build'), { status: 130, stderr: '' });
+    t.deepEqual(clone.leftovers(), []);
+  });

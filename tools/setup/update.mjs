@@ -3,7 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { withCache } from './cache.mjs';
 import { exitCodeOf, runNode } from './child.mjs';
 import { installAdvice, isInstalled, otherInstaller } from './dependencies.mjs';
@@ -38,6 +38,7 @@ export async function watch(tests) {
   for (let tried; ; await sleep(1000)) {
     const inputs = digestOfInputs();
     if (inputs === tried) continue;
+    if (tried !== undefined) console.log('A file has changed.');
     tried = inputs;
     try {
       await update(false);
@@ -64,12 +65,12 @@ async function install() {
 }
 
 async function compile(staging) {
-  const tsc = needing('typescript', () => {
+  const tsc = await needing('typescript', () => {
     const script = join(require.resolve('typescript/package.json'), '../bin/tsc');
     execFileSync(process.execPath, [script, '--version'], { stdio: 'ignore' });
     return script;
   });
-  needing('esbuild', () => require('esbuild').transformSync(''));
+  await needing('esbuild', () => require('esbuild').transformSync(''));
   // The browser's code compiles while this process verifies the cache.
   const browser = run(tsc, '-p', 'src/live/browser', '--outDir', `${staging}/src`);
   await withCache(staging, async (flags) => {
@@ -87,10 +88,13 @@ async function run(...args) {
 }
 
 /** Exits if a tool or its native binary is not installed. */
-function needing(name, tryOut) {
+async function needing(name, tryOut) {
   try {
     return tryOut();
   } catch {
+    // Ctrl-C ends the tool too. A full turn of the event loop lets this process handle its own signal first.
+    await setImmediate();
+    await setImmediate();
     console.error(`Cannot build without ${name}, so dist is unchanged. Run ${installAdvice()}.`);
     // `npm ci --omit=dev` runs `prepare` too, and should succeed in a checkout that is already built.
     process.exit(process.env.npm_lifecycle_event === 'prepare' && existsSync('dist/workers/bundled') ? 0 : 1);
