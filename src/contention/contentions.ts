@@ -272,7 +272,8 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   flood: {
     forms: ['flood:1x'],
-    about: 'each node sends each peer a full mailbox of messages ten times per second, beside proposals',
+    about:
+      'each node sends each peer a full mailbox of messages ten times per second, and a client floods each node with proposals',
     pauses: false,
     isLimit: false,
     perNode: null,
