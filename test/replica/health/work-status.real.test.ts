@@ -63,8 +63,11 @@ test.serial('regression: an ignored error shows after a transfer, and even after
   const { replica, mandate } = await settledMandate(await group.startAll());
   const watch = new Watch(replica);
   const job = new EventTarget();
-  const led = ['transferred', 'stopped'].map((moment) =>
+  const moments = new Set(['transferred', 'stopped']);
+  const led = [...moments].map((moment) =>
     replica.lead(async () => {
+      // After a long stall the replica may lead again, and a second run would wait for an event that has passed.
+      if (!moments.delete(moment)) return;
       await once(job, moment);
       throw Object.assign(new Error(moment), { code: 'ECONNABORTED' });
     }),
