@@ -19,9 +19,10 @@ for (const [system, program, exact] of [
   ['examples/redis-lock.js', 'redis-server', false],
 ] as const)
   needing(program)(`a long pause of the leader interrupts ${system}`, async (t) => {
+    // The count is exact only if the paused member replies, so it must run long enough between the pauses.
     const { code, output, json } = await stress(
       t,
-      `--system ${system} --contention stop:2500/2600@leader --duration 2500 --election-timeout 300 --client-interval 100`,
+      `--system ${system} --contention stop:2500/5000@leader --duration 5000 --election-timeout 300 --client-interval 100`,
     );
     t.is(code, 0, output);
     t.notRegex(output, /undefined|null|NaN/u);
