@@ -154,11 +154,8 @@ testRequiring('posix', processStates)(
 testRequiring('posix')(
   'regression: a reader that closes the pipe ends the run without a crash',
   async (t) => {
-    const talks = `test('talks', (t) => {
-    t.is(1, 1);
-    setInterval(() => console.log('a line'), 20).unref();
-    return new Promise((resolve) => setTimeout(resolve, 60_000));
-  });`;
+    // This test never ends by itself.
+    const talks = "test('talks', () => new Promise(() => setInterval(() => console.log('a line'), 20)));";
     const { code, output, generated } = await runWith(
       { 'a.smoke': talks },
       ['--serial'],
