@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-// `npm test` counts from this report, which has one line of JSON for each test. A test's own runs of AVA must not add to it.
+// `npm test` reads this report: see test/runner/report.ts. A test's own runs of AVA must not add to it.
 const report = process.env.ELECTORATE_TEST_REPORT;
 delete process.env.ELECTORATE_TEST_REPORT;
 
@@ -39,17 +39,36 @@ async function prepareDirectCall() {
 }
 
 async function observeRun({ events }) {
-  for await (const { type, title, skip, todo } of events) {
+  // In a shared process, the tests of each file follow a marker: see test/runner/mark-file.ts.
+  const declaringFiles = new Map();
+  const filesOfTests = new Map();
+  for await (const { type, title, skip, todo, testFile, duration } of events) {
+    const key = `${testFile} ${title}`;
+    if (/^dist\/test\/\S+\.test\.js$/u.test(title)) {
+      if (type === 'declared-test') declaringFiles.set(testFile, title);
+      continue;
+    }
+    if (type === 'declared-test') filesOfTests.set(key, declaringFiles.get(testFile));
     const outcome =
       skip || (todo && type === 'selected-test')
         ? 'skipped'
         : { 'test-passed': 'passed', 'test-failed': 'failed' }[type];
-    if (outcome !== undefined) appendFileSync(report, `${JSON.stringify({ outcome, title })}\n`);
+    if (outcome === undefined) continue;
+    write({ outcome, title });
+    if (filesOfTests.get(key) !== undefined) write({ file: filesOfTests.get(key), ms: duration ?? 0 });
   }
 }
 
+function write(line) {
+  appendFileSync(report, `${JSON.stringify(line)}\n`);
+}
+
 export default {
-  ...(report !== undefined && { observeRun, nonSemVerExperiments: { observeRunsFromConfig: true } }),
+  ...(report !== undefined && {
+    observeRun,
+    nonSemVerExperiments: { observeRunsFromConfig: true },
+    environmentVariables: { ELECTORATE_TEST_REPORT: report },
+  }),
   files: ['dist/test/**/*.test.js', ...(report === undefined ? ['!dist/test/joined/**'] : [])],
   require: ['./dist/test/runner/prepare-process.js'],
   timeout: '10m',

@@ -52,7 +52,7 @@ export function jobsOf(all: readonly string[], flags: readonly string[], joined:
     .filter((half) => half.length > 0)
     .map((half, index) => {
       const path = `${joined}/quick-${index + 1}.test.js`;
-      writeFileSync(path, half.map((file) => `import '../../../../${file}';\n`).join(''));
+      writeFileSync(path, half.map((file) => importsOf(file, flags)).join(''));
       return path;
     });
   // Flags such as `--match`, `--fail-fast` and `--tap` have their meaning only within one run.
@@ -66,6 +66,12 @@ export function jobsOf(all: readonly string[], flags: readonly string[], joined:
     args: ['--serial', quickTimeout, path],
   }));
   return others.length === 0 ? jobs : [...jobs, { name: nameOf(others), args: others }];
+}
+
+/** With flags, the user sees AVA's own output, where a marker would count as a test. */
+function importsOf(file: string, flags: readonly string[]): string {
+  const marker = flags.length === 0 ? `import '../../runner/mark-file.js?${file}';\n` : '';
+  return `${marker}import '../../../../${file}';\n`;
 }
 
 function nameOf(files: readonly string[]): string {

@@ -1,16 +1,17 @@
 /**
- * `npm test [-- TIER... PATH... FLAG...]` runs the chosen tests, and prints the failures and a summary. With flags of
- * AVA, it prints AVA's own output.
+ * `npm test [-- TIER... PATH... FLAG...]` runs the chosen tests, and prints the failures, the slowest files and a
+ * summary. With flags of AVA, it prints AVA's own output.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { findFlag, parseArguments, type Arguments } from './arguments.js';
 import { testEnvironment } from './environment.js';
 import { filesOf, jobsOf, type Job } from './jobs.js';
+import { describeSlowest, readReport, type FileTime } from './report.js';
 import { isStale, watchTests } from './setup.js';
 import { tiers } from './tiers.js';
 
@@ -33,6 +34,7 @@ const avaScript = join(createRequire(import.meta.url).resolve('ava'), '../cli.mj
 /** Holds the generated files of this run. */
 const joined = `dist/test/joined/${process.pid}`;
 const counts = { passed: 0, failed: 0, skipped: 0 };
+const times: FileTime[] = [];
 const { words, flags, forTests, watches, files } = readCommandLine();
 if (findFlag(flags, 'help', 'version') !== undefined) {
   if (flags.includes('--help')) console.log(usage);
@@ -57,6 +59,7 @@ process.on('exit', () => {
 process.once('SIGINT', () => (counts.failed += 1));
 process.once('SIGTERM', () => (counts.failed += 1));
 await Promise.all(jobsOf(files, flags, joined).map(run));
+if (!showsAva) for (const line of describeSlowest(times)) print(line);
 if (counts.passed + counts.failed === 0) print('No test ran.');
 print(summaryOf(counts));
 process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;
@@ -74,7 +77,7 @@ function readCommandLine(): Arguments & { readonly files: readonly string[] } {
 }
 
 async function run({ name, args }: Job, index: number): Promise<void> {
-  const report = `${joined}/report-${index}.jsonl`;
+  const report = resolve(joined, `report-${index}.jsonl`);
   writeFileSync(report, '');
   const startMs = performance.now();
   const color = flags.includes('--color') ? [] : ['--no-color'];
@@ -103,8 +106,8 @@ async function run({ name, args }: Job, index: number): Promise<void> {
     });
   const [code] = await once(ava, 'close');
 
-  const lines = readFileSync(report, 'utf8').split('\n').slice(0, -1);
-  const tests = lines.map((line) => JSON.parse(line) as { outcome: keyof typeof counts; title: string });
+  const { tests, fileTimes } = readReport(report);
+  times.push(...fileTimes);
   const testsOf = (kind: keyof typeof counts) => tests.filter(({ outcome }) => outcome === kind);
   const skipped = testsOf('skipped');
   // A run can also fail by a timeout, an uncaught exception or a file that does not load.

@@ -49,8 +49,26 @@ test('a run prints its failures, its skipped tests and a summary, and leaves the
   t.is(code, 1);
   t.regex(output, /\[fail\]: wrong/u);
   t.regex(output, /\[skip\] left out/u);
-  t.notRegex(output, /✔|not run/u);
+  t.notRegex(output, /✔|not run|slowest/u);
   t.true(output.endsWith('\n2 passed, 1 failed, 1 skipped\n'));
+});
+
+test('a run of many files names the ten slowest, whether they share a process or not', async (t) => {
+  const work = 'for (const endMs = Date.now() + 1000; Date.now() < endMs; );';
+  const { code, output } = await runWith({
+    ...Object.fromEntries([...'abcdefghij'].map((name) => [name, `test('${name}', (t) => t.is(1, 1));`])),
+    e: `test('works', (t) => { ${work} t.is(1, 1); });`,
+    'k.smoke': `${work} test('loads slowly', (t) => t.is(1, 1));`,
+  });
+  t.is(code, 0, output);
+  t.regex(output, /\nThe slowest files:\n(?: +\d+\.\d s {2}test\/\S+\n){10}11 passed/u);
+  t.deepEqual(
+    output
+      .match(/(?<=[1-9]\d*\.\d s {2})\S+/gu)
+      ?.slice(0, 2)
+      .toSorted(),
+    ['test/e.test.ts', 'test/k.smoke.test.ts'],
+  );
 });
 
 test('a quick test that uses a real resource fails the run, even if it catches the error', async (t) => {
