@@ -2,7 +2,7 @@
 
 /** The flags of Node.js, colors, the terminal, the locale, the time zone and debug output. */
 const personal =
-  /^(?:NODE_(?!EXTRA_CA_CERTS$|V8_COVERAGE$).*|UV_.*|.*COLOR.*|TERM|COLUMNS|LINES|LANG(?:UAGE)?|LC_.*|TZ|DEBUG|ELECTORATE_.*|npm_config_node_options)$/iu;
+  /^(?:NODE_(?!V8_COVERAGE$).*|UV_.*|.*COLOR.*|TERM|COLUMNS|LINES|LANG(?:UAGE)?|LC_.*|TZ|DEBUG|ELECTORATE_.*|npm_config_node_options)$/iu;
 
 const pnpPreloads = /--[a-z-]+[ =](?:"[^"]*\.pnp\.[^"]*"|\S*\.pnp\.\S*)/gu;
 
@@ -16,9 +16,19 @@ export function testEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
     ...Object.fromEntries(Object.entries(given).filter(([name]) => !personal.test(name))),
     // With Yarn Plug'n'Play, no package loads without the preloads.
     NODE_OPTIONS: given['TEST_NODE_OPTIONS'] ?? given['NODE_OPTIONS']?.match(pnpPreloads)?.join(' '),
+    TEST_EXTRA_CA_CERTS: given['NODE_EXTRA_CA_CERTS'],
     LANG: 'C.UTF-8',
     TZ: 'UTC',
     no_proxy: direct,
     NO_PROXY: direct,
   };
+}
+
+/**
+ * Returns the variable that a package manager may need to trust the registry. Other processes go without it, because
+ * Node.js 20 then parses all its root certificates at each start, which triples the time to start.
+ */
+export function registryTrust(): NodeJS.ProcessEnv {
+  const file = process.env['TEST_EXTRA_CA_CERTS'];
+  return file === undefined ? {} : { NODE_EXTRA_CA_CERTS: file };
 }

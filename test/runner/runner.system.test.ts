@@ -1,6 +1,7 @@
 /** Runs `npm test` on small made-up projects. */
 import { execFile, type ChildProcess } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -25,6 +26,7 @@ async function runWith(
       filter: (file) => !file.includes('.test.'),
     });
   linkPackages(project.path);
+  mkdirSync(join(project.path, 'dist/test/apps'));
   for (const [name, code] of Object.entries(files))
     writeFileSync(join(project.path, `dist/test/${name}.test.js`), `import test from 'ava';\n${code}`);
   const ended = await new Promise<{ code: unknown; output: string }>((resolve, reject) => {
@@ -115,7 +117,7 @@ test('a word that names no tier and no test is refused', async (t) => {
   t.regex(output, /Expected a tier \(quick, smoke.*got "smok"/u);
 });
 
-test("the user's flags, colors, locale, time zone and proxy do not reach the tests", async (t) => {
+test("the user's flags, colors, locale, time zone and proxy do not reach the tests, and extra CAs only those of apps", async (t) => {
   const env = {
     NODE_OPTIONS: '--max-old-space-size=4096',
     NODE_NO_WARNINGS: '1',
@@ -124,15 +126,17 @@ test("the user's flags, colors, locale, time zone and proxy do not reach the tes
     LC_ALL: 'de_DE.UTF-8',
     TZ: 'Asia/Kolkata',
     no_proxy: '',
+    NODE_EXTRA_CA_CERTS: devNull,
   };
   const a = `test('plain', (t) => {
     for (const [name, value] of ${JSON.stringify(Object.entries(env))}) t.not(process.env[name], value, name);
     t.deepEqual([(1234.5).toLocaleString(), new Date(0).getHours()], ['1,234.5', 0]);
     console.log('  ✔ a line that looks like a passed test');
   });`;
-  const { code, output } = await runWith({ a }, [], env);
+  const installs = `test('trusts', (t) => t.is(process.env.NODE_EXTRA_CA_CERTS, ${JSON.stringify(devNull)}));`;
+  const { code, output } = await runWith({ a, 'apps/b.smoke': installs }, [], env);
   t.is(code, 0, output);
-  t.true(output.endsWith('\n1 passed, 0 failed, 0 skipped\n'));
+  t.true(output.endsWith('\n2 passed, 0 failed, 0 skipped\n'));
 });
 
 test('a run in which no test ran fails', async (t) => {
