@@ -16,10 +16,33 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # Pushes and pull requests get the default run. The daily and the manual run use --full.
-  checks:
+  # Pushes and pull requests get the default parts. The daily and the manual run get every part.
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        env:
+          LIST: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--list' || '--list-default' }}
+        run: |
+          parts=$(.ci/run "$LIST" | jq --raw-input --null-input --compact-output '[inputs]')
+          echo "parts=$parts" >> "$GITHUB_OUTPUT"
+
+  checks:
+    needs: list
+    runs-on: ubuntu-24.04
+    # A part may take 20 minutes on an idle machine. A shared runner can be slower, and has to install the tools.
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -42,17 +65,12 @@ jobs:
           cache-dependency-path: test/checkers/porcupine/go.sum
       # Some system tests need root, and git lets root work only in a repository that it trusts.
       - run: sudo git config --system --add safe.directory '*'
-      - name: Default run
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: sudo env "PATH=$PATH" .ci/run
-      - name: Full run
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: sudo env "PATH=$PATH" .ci/run --full
+      - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.part }}
       - name: Keep the histories that Porcupine rejected
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: porcupine-findings
+          name: porcupine-findings-${{ matrix.part }}
           path: porcupine-findings
           if-no-files-found: ignore
 

@@ -1,0 +1,137 @@
+# The parts of .ci/run, which reads this file and defines `stage`. CONTRIBUTING.md describes them.
+
+# Each part is in one lane, and the parts of a lane run in this order. The first lane depends on real time. The two
+# background lanes only compute, at low priority, and get the CPU while the first one waits for timers. `paused` and
+# `porcupine` mostly wait, so they come early. A mutant counts as killed if its tests time out, so the mutants run alone.
+real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
+real_time+=(long-apps bench node-26 macos)
+background_tests=(lint deep long-simulator)
+background_checkers=(histories models fresh-seeds)
+alone=(mutants-1 mutants-2 mutants-3 mutants-4)
+
+default_parts=(lint deep histories user system)
+
+# Prints the part that runs a file of the `long` tier. The last rule leaves no file without a part.
+part_of() {
+  case $1 in
+    test/apps/* | test/runner/* | test/tools/*) echo long-apps ;;
+    test/cluster/* | test/machine/*) echo long-cluster ;;
+    test/core-simulator/*) echo long-simulator ;;
+    test/lab/*) echo long-lab ;;
+    test/operator/* | test/released/* | test/replica/operations/*) echo long-operations ;;
+    test/replica/*) echo long-replica ;;
+    test/data-dir/* | test/storage/*) echo long-storage ;;
+    *) echo long-other ;;
+  esac
+}
+
+# Prints the programs that a part needs, apart from those that every part gets.
+tools_of() {
+  case $1 in
+    lint | porcupine) echo go ;;
+    histories) echo go javac mvn ;;
+    models | fresh-seeds) echo javac mvn ;;
+    user | paused) echo strace promtool ;;
+    system) echo strace go ;;
+    long-replica) echo promtool ip nft haproxy ;;
+    long-operations) echo strace ip nft openssl ;;
+    long-storage) echo strace ;;
+    long-other) echo go chromium ip cc etcd redis-server ;;
+    bench) echo go chromium etcd ;;
+  esac
+}
+
+run_stages_of() {
+  local profile
+  case $1 in
+    lint)
+      stage npm run lint
+      stage check_go_format
+      ;;
+    deep) stage npm test -- deep ;;
+    histories)
+      stage npm run judge:tla -- --seed 3 --seeds 1
+      stage npm run judge:tla -- --seed 1 --seeds 50 --profile members
+      stage npm run judge:porcupine -- --seed 1 --for 0 --only simulation figure-8
+      stage compare_with_baseline
+      stage node dist/bench/cost.js
+      stage node dist/bench/slow-elections.js --seed 1 --cases 30
+      stage node dist/bench/partial-failures.js --seed 1 --cases 60
+      stage node dist/bench/partial-failures.js --histories --seed 1 --cases 20
+      stage simulate --seed 1 --seeds 100
+      stage simulate --seed 1 --seeds 50 --profile replicas
+      stage simulate --seed 1 --seeds 150 --profile members
+      ;;
+    user) stage .ci/as-user sh -c 'npm test && npm test -- real' ;;
+    system)
+      stage npm test -- system
+      stage npm run judge:porcupine -- --seed 1 --for 12 --only cluster replicas
+      ;;
+    models)
+      stage node dist/bench/partial-failures.js --graphs
+      stage npm run judge:tla -- --models
+      ;;
+    fresh-seeds)
+      # Without --seed, each prints the seed that it drew, and the command that replays a failure.
+      for profile in mixed replicas members; do stage simulate --for 60 --profile "$profile"; done
+      for profile in mixed members; do stage npm run judge:tla -- --for 90 --profile "$profile"; done
+      ;;
+    porcupine) stage npm run judge:porcupine -- --for 120 ;;
+    # The `quick` tier has no timers, so a pause cannot change its results.
+    paused) stage env ALL_SEEDS=false .ci/paused npm test -- smoke real ;;
+    long-other)
+      stage test_long "$1"
+      # One of these tests needs an ordinary user.
+      stage .ci/as-user npm test -- test/cli/output/destinations.long.test.ts
+      ;;
+    long-*) stage test_long "$1" ;;
+    bench)
+      stage vet_go_driver
+      # The benchmarks start many processes and need no registry: see `registryTrust` in test/runner/environment.ts.
+      stage env -u NODE_EXTRA_CA_CERTS npm run bench:smoke
+      ;;
+    # `user` tries all seeds.
+    node-26) stage env ALL_SEEDS=false .ci/node-line 26 ;;
+    macos)
+      if [ "$(id -u)" -eq 0 ]; then
+        stage .ci/as-user --macos npm test -- quick smoke real
+      else
+        echo "Left out, because it needs root: .ci/as-user --macos"
+      fi
+      ;;
+    mutants-*) stage npm run mutations -- --part "${1#mutants-}/${#alone[@]}" ;;
+  esac
+}
+
+# Compares simulated elections with the default options, which are deterministic, with the committed baseline.
+# `node dist/bench/baseline.js bench/baseline.json` updates the baseline.
+compare_with_baseline() {
+  node dist/bench/baseline.js dist/baseline-now.json &&
+    node dist/src/cli/main.js compare bench/baseline.json dist/baseline-now.json --max-regression 5
+}
+
+check_go_format() {
+  local changes
+  changes=$(gofmt -d bench/peers) && [ -z "$changes" ] || { echo "$changes"; return 1; }
+}
+
+# Vetting the Go driver of bench/peers.ts downloads and compiles two libraries.
+vet_go_driver() (
+  cd bench/peers || exit
+  export GOTOOLCHAIN=local
+  if go list -m go > /dev/null 2>&1; then
+    go vet .
+  else
+    echo "Left out, because bench/peers/go.mod needs a newer Go: go vet"
+  fi
+)
+
+simulate() { node dist/src/cli/main.js simulate "$@"; }
+
+test_long() {
+  local file files=()
+  while read -r file; do
+    if [ "$(part_of "$file")" = "$1" ]; then files+=("$file"); fi
+  done < <(find test -name '*.long.test.ts' | sort)
+  npm test -- long "${files[@]}"
+}
