@@ -17,7 +17,8 @@ for (const [file, list] of Object.entries(mutants)) {
 
 test('every file with mutants has a suite, and its tests exist', (t) => {
   for (const file of Object.keys(mutants)) {
-    const suite = suiteOf(file).flat();
+    const { quick, others } = suiteOf(file);
+    const suite = [...quick, ...others];
     t.not(suite.length, 0, file);
     for (const name of suite) t.true(existsSync(new URL(`../${name}`, import.meta.url)), name);
   }

@@ -52,7 +52,7 @@ export function compile(work: string, words: readonly string[]): Broken[] {
   return broken;
 }
 
-/** A compiled copy of the project whose only test file imports the others. */
+/** Makes a compiled copy of the project, and returns its folder. */
 export function createLane(work: string, index: number): string {
   const lane = join(work, `lane-${index}`);
   mkdirSync(lane);
@@ -67,11 +67,7 @@ export function createLane(work: string, index: number): string {
   // Tests read their transcripts and plans from the source tree.
   symlinkSync(join(root, 'test'), join(lane, 'test'), 'junction');
   linkPackages(lane);
-  const config = {
-    type: 'module',
-    ava: { files: ['dist/test/suite.test.js'], workerThreads: false, timeout: '10m' },
-  };
-  writeFileSync(join(lane, 'package.json'), JSON.stringify(config));
+  writeFileSync(join(lane, 'package.json'), '{ "type": "module" }');
   return lane;
 }
 

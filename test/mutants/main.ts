@@ -1,108 +1,105 @@
 /**
  * Mutation testing: `npm run mutations [-- WORD...]` applies each mutant of this folder to a temporary copy of the project and
- * reports the first test that fails. A WORD selects the mutants whose name or file contains it, and `--markdown FILE` writes
- * the table to a file. Exits with 1 if a mutant survives or does not load, or if its text no longer occurs exactly once in its source file.
+ * reports a test that fails with it and passes without it. A WORD selects the mutants whose name or file contains it.
+ *
+ * - `--part K/N` runs the Kth of N shares of the selected mutants.
+ * - `--update` stores the killing tests in `killers.json`, so that later runs try them first.
+ * - `--markdown FILE` writes the table to a file.
+ *
+ * Exits with 1 if a mutant survives or is invalid, and with 2 if an argument is wrong or the text of a mutant no longer occurs
+ * exactly once in its source file.
  */
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { renderText } from '../../src/report/render/text.js';
 import { compile, createLane, type Broken } from './broken-copies.js';
-import { runBatch, type Outcome } from './run-batch.js';
-import { suiteOf } from './suites.js';
+import { attemptsFor, readKillers, writeKillers, type Killers } from './killers.js';
+import { Lane } from './lane.js';
+import { parsePart, shareOf, type Part } from './parts.js';
+import { judge, type Verdict } from './verdict.js';
 
-interface Verdict {
+interface Row {
   readonly broken: Broken;
-  /** The title of the first test that failed; null when none did. */
+  /** The title of the test that killed the mutant; null when none did. */
   readonly killedBy: string | null;
 }
 
-/** Kills the running batches. They have their own process groups, so an interrupt does not reach them. */
-const interrupted = new AbortController();
+async function main(): Promise<number> {
+  const { values, positionals } = parseArgs({
+    options: {
+      part: { type: 'string', default: '1/1' },
+      update: { type: 'boolean' },
+      markdown: { type: 'string' },
+    },
+    allowPositionals: true,
+  });
+  const part = parsePart(values.part);
+  const killers = readKillers();
+  const work = realpathSync(mkdtempSync(join(tmpdir(), 'electorate-mutations-')));
+  const lanes: Lane[] = [];
+  // The lanes have their own process groups, so an interrupt does not reach them.
+  process.once('exit', () => {
+    for (const lane of lanes) lane.stop();
+    if (values.update === true) writeKillers(killers);
+    rmSync(work, { recursive: true, force: true, maxRetries: 3 });
+  });
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 
-async function main(words: readonly string[], markdown: string | undefined): Promise<number> {
-  const work = mkdtempSync(join(tmpdir(), 'electorate-mutations-'));
-  const clean = (): void => rmSync(work, { recursive: true, force: true });
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => {
-      interrupted.abort();
-      clean();
-      process.exit(1);
-    });
-  }
-  try {
-    const broken = compile(work, words);
-    const unmatched = words.find(
-      (word) => !broken.some(({ file, name }) => `${file} ${name}`.includes(word)),
+  const broken = select(work, positionals.length > 0 ? positionals : [''], part);
+  while (lanes.length < Math.min(availableParallelism(), broken.length))
+    lanes.push(new Lane(createLane(work, lanes.length)));
+  const rows = await runAll(lanes, broken, killers);
+  if (values.markdown === undefined) process.stdout.write(`${tableOf(rows)}\n`);
+  else writeFileSync(values.markdown, markdownOf(rows));
+  process.stdout.write(`${summaryOf(rows)}\n`);
+  return rows.some(({ killedBy }) => killedBy === null) ? 1 : 0;
+}
+
+function select(work: string, words: readonly string[], part: Part): Broken[] {
+  const all = compile(work, words);
+  const unmatched = words.find((word) => !all.some(({ file, name }) => `${file} ${name}`.includes(word)));
+  if (unmatched !== undefined)
+    throw new Error(`Expected a part of a mutant's name or file, got "${unmatched}"`);
+  if (part.count > all.length)
+    throw new Error(
+      `Expected \`--part\` to have no more shares than mutants (${all.length}), got "${part.index}/${part.count}"`,
     );
-    if (unmatched !== undefined)
-      throw new Error(`Expected a part of a mutant's name or file, got "${unmatched}"`);
-    const lanes = Array.from({ length: availableParallelism() }, (_, lane) => createLane(work, lane));
-    await checkUnbroken(lanes, broken);
-    const verdicts = await runAll(lanes, broken);
-    if (markdown === undefined) process.stdout.write(`${tableOf(verdicts)}\n`);
-    else writeFileSync(markdown, markdownOf(verdicts));
-    process.stdout.write(`${summaryOf(verdicts)}\n`);
-    return verdicts.some(({ killedBy }) => killedBy === null) ? 1 : 0;
-  } finally {
-    clean();
-  }
+  return shareOf(all, part);
 }
 
-/** Runs the suite of each source folder without a mutant, because a failure there would count as a kill. */
-async function checkUnbroken(lanes: readonly string[], broken: readonly Broken[]): Promise<void> {
-  const files = new Map(broken.map(({ file }) => [topFolderOf(file), file])).values();
-  const failures: string[] = [];
-  const work = async (lane: string): Promise<void> => {
-    for (const file of files) {
-      const outcome = await firstFailure(lane, file);
-      if (outcome.type !== 'passed') failures.push(`${topFolderOf(file)}: ${outcome.text}`);
+/** Judges the mutants, and adds each kill to `killers`. */
+async function runAll(lanes: readonly Lane[], all: readonly Broken[], killers: Killers): Promise<Row[]> {
+  const rows: Row[] = [];
+  const waiting = all.entries();
+  const work = async (lane: Lane): Promise<void> => {
+    for (const [at, broken] of waiting) {
+      const verdict = await judge(lane, broken, attemptsFor(broken, killers));
+      if (verdict.type === 'killed')
+        (killers[broken.file] ??= {})[broken.name] = `${verdict.file}: ${verdict.title}`;
+      rows[at] = { broken, killedBy: killerOf(verdict) };
+      process.stderr.write(progressOf(broken, verdict));
     }
-  };
-  await Promise.all(lanes.map(work));
-  if (failures.length > 0)
-    throw new Error(`The tests fail before anything is broken:\n${failures.join('\n')}`);
-}
-
-async function runAll(lanes: readonly string[], broken: readonly Broken[]): Promise<Verdict[]> {
-  const verdicts: Verdict[] = [];
-  const waiting = [...broken];
-  const work = async (lane: string): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const target = join(lane, 'dist', 'src', next.file.replace(/ts$/u, 'js'));
-      copyFileSync(next.compiled, target);
-      const outcome = await firstFailure(lane, next.file);
-      copyFileSync(join(dirname(next.compiled), basename(target)), target);
-      verdicts.push({ broken: next, killedBy: outcome.type === 'failed' ? outcome.text : null });
-      const why = outcome.type === 'passed' ? 'survives' : `is invalid (${outcome.text})`;
-      process.stderr.write(outcome.type === 'failed' ? '.' : `\n${why}: ${next.file}: ${next.name}\n`);
-    }
+    lane.stop();
   };
   await Promise.all(lanes.map(work));
   process.stderr.write('\n');
-  return broken.map(
-    (one) => verdicts.find((verdict) => verdict.broken === one) ?? { broken: one, killedBy: null },
-  );
+  return rows;
 }
 
-/** Runs the tests for a source file until one fails. A batch that does not load decides only if no other does. */
-async function firstFailure(lane: string, file: string): Promise<Outcome> {
-  let outcome: Outcome = { type: 'passed' };
-  for (const batch of suiteOf(file)) {
-    const next = await runBatch(lane, [`../src/${file.replace(/ts$/u, 'js')}`, ...batch], interrupted.signal);
-    if (next.type === 'failed') return next;
-    if (outcome.type === 'passed') outcome = next;
-  }
-  return outcome;
+function killerOf(verdict: Verdict): string | null {
+  if (verdict.type !== 'killed') return null;
+  return verdict.hangs ? `${verdict.title} (does not end)` : verdict.title;
 }
 
-function topFolderOf(file: string): string {
-  return file.slice(0, file.indexOf('/'));
+function progressOf({ file, name }: Broken, verdict: Verdict): string {
+  if (verdict.type === 'killed') return '.';
+  return `\n${verdict.type === 'survived' ? 'survives' : `is invalid (${verdict.error})`}: ${file}: ${name}\n`;
 }
 
-function tableOf(verdicts: readonly Verdict[]): string {
-  const rows = verdicts.map(({ broken, killedBy }) => [broken.file, broken.name, killedBy ?? 'NOTHING']);
+function tableOf(results: readonly Row[]): string {
+  const rows = results.map(({ broken, killedBy }) => [broken.file, broken.name, killedBy ?? 'NOTHING']);
   return table(['file', 'broken so that', 'killed by'], rows);
 }
 
@@ -111,9 +108,9 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
 }
 
 /** Renders one section per source file and one row per mutant. */
-function markdownOf(verdicts: readonly Verdict[]): string {
-  const sections = filesOf(verdicts).map((file) => {
-    const rows = verdicts
+function markdownOf(results: readonly Row[]): string {
+  const sections = filesOf(results).map((file) => {
+    const rows = results
       .filter(({ broken }) => broken.file === file)
       .map(({ broken, killedBy }) => `| ${cell(broken.name)} | ${cell(killedBy ?? '**nothing**')} |`);
     return [`## \`src/${file}\``, '', '| broken so that | killed by |', '| --- | --- |', ...rows, ''];
@@ -121,7 +118,7 @@ function markdownOf(verdicts: readonly Verdict[]): string {
   return [
     '# Mutants and what kills them',
     '',
-    'Written by `npm run mutations -- --markdown FILE`. Each row has a mutant and the first test that fails with it.',
+    'Written by `npm run mutations -- --markdown FILE`. Each row has a mutant and a test that fails with it.',
     '',
     ...sections.flat(),
   ].join('\n');
@@ -132,22 +129,21 @@ function cell(text: string): string {
 }
 
 /** Counts the killed mutants of each file, and the distinct tests that killed them. */
-function summaryOf(verdicts: readonly Verdict[]): string {
-  const rows = filesOf(verdicts).map((file) => {
-    const own = verdicts.filter(({ broken }) => broken.file === file);
+function summaryOf(results: readonly Row[]): string {
+  const rows = filesOf(results).map((file) => {
+    const own = results.filter(({ broken }) => broken.file === file);
     const killers = own.flatMap(({ killedBy }) => killedBy ?? []);
     return [file, ...[own.length, killers.length, new Set(killers).size].map(String)];
   });
-  const killed = verdicts.filter(({ killedBy }) => killedBy !== null).length;
-  return `${table(['file', 'mutants', 'killed', 'by different tests'], rows)}\n${killed} of ${verdicts.length} killed`;
+  const killed = results.filter(({ killedBy }) => killedBy !== null).length;
+  return `${table(['file', 'mutants', 'killed', 'by different tests'], rows)}\n${killed} passed, ${results.length - killed} failed`;
 }
 
-function filesOf(verdicts: readonly Verdict[]): string[] {
-  return [...new Set(verdicts.map(({ broken }) => broken.file))];
+function filesOf(results: readonly Row[]): string[] {
+  return [...new Set(results.map(({ broken }) => broken.file))];
 }
 
-const { values, positionals } = parseArgs({
-  options: { markdown: { type: 'string' } },
-  allowPositionals: true,
+process.exitCode = await main().catch((error: Error) => {
+  console.error(error.message);
+  process.exit(2);
 });
-process.exitCode = await main(positionals.length > 0 ? positionals : [''], values.markdown);

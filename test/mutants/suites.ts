@@ -33,21 +33,22 @@ const tests = readdirSync(new URL('..', import.meta.url), { recursive: true, enc
   .filter((file) => file.endsWith('.test.js'))
   .toSorted();
 
-/**
- * Returns the compiled tests for a source file, relative to `dist/test`, in batches that run one after the other. The
- * file's own quick tests come first: they are the most likely to fail, and their titles say the most. Only quick files
- * can share a process.
- */
-export function suiteOf(file: string): string[][] {
-  const groups = (suites[file.slice(0, file.indexOf('/'))] ?? []).map(testsAt);
+/** Compiled test files, relative to `dist/test`. */
+export interface Suite {
+  /** The source file's own tests come first: they are the most likely to fail, and their titles say the most. */
+  readonly quick: readonly string[];
+  readonly others: readonly string[];
+}
+
+/** Returns the tests for a source file. */
+export function suiteOf(file: string): Suite {
+  const all = (suites[file.slice(0, file.indexOf('/'))] ?? []).flatMap(testsAt);
   const isOwn = (test: string): boolean => posix.basename(test, '.test.js') === posix.basename(file, '.ts');
-  const quick = groups.map((group) => group.filter((test) => tierOf(test) === 'quick'));
-  const others = groups.flat().filter((test) => tierOf(test) !== 'quick');
-  return [
-    quick.flat().filter(isOwn),
-    ...quick.map((group) => group.filter((test) => !isOwn(test))),
-    ...others.map((test) => [test]),
-  ].filter((batch) => batch.length > 0);
+  const quick = all.filter((test) => tierOf(test) === 'quick');
+  return {
+    quick: [...quick.filter(isOwn), ...quick.filter((test) => !isOwn(test))],
+    others: all.filter((test) => tierOf(test) !== 'quick'),
+  };
 }
 
 function testsAt(start: string): string[] {
