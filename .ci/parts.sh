@@ -1,11 +1,11 @@
 # The parts of .ci/run, which reads this file and defines `stage`. CONTRIBUTING.md describes them.
 
 # Each part is in one lane, and the parts of a lane run in this order. The first lane depends on real time. The two
-# background lanes only compute, at low priority, and get the CPU while the first one waits for timers. `paused` and
-# `porcupine` mostly wait, so they come early. A mutant counts as killed if its tests time out, so the mutants run alone.
+# background lanes tolerate delays, so they run at low priority and get the CPU while the first one waits for timers.
+# `paused` and `porcupine` mostly wait, so they come early. The mutants use every core, and run after all the others.
 real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
-real_time+=(long-apps bench node-26 macos)
-background_tests=(lint deep long-simulator)
+real_time+=(long-apps bench macos)
+background_tests=(lint deep long-simulator node-26)
 background_checkers=(histories models fresh-seeds)
 alone=(mutants-1 mutants-2 mutants-3 mutants-4)
 
@@ -62,7 +62,7 @@ run_stages_of() {
       stage simulate --seed 1 --seeds 50 --profile replicas
       stage simulate --seed 1 --seeds 150 --profile members
       ;;
-    user) stage .ci/as-user sh -c 'npm test && npm test -- real' ;;
+    user) stage .ci/as-user npm test -- quick smoke real ;;
     system)
       stage npm test -- system
       stage npm run judge:porcupine -- --seed 1 --for 12 --only cluster replicas

@@ -83,8 +83,7 @@ test('--full runs each listed part, each file of `long` once, and every share of
 test('the default run has every tier but `long`, and a failed stage stops no other', (t) => {
   const failed = run([], 'npm run lint');
   t.deepEqual(timedParts(failed), run(['--list-default']).lines.toSorted());
-  // Without a tier, `npm test` runs `quick` and `smoke`.
-  const commands = failed.commands.join('\n').replace('npm test &&', 'npm test -- quick smoke &&');
+  const commands = failed.commands.join('\n');
   t.deepEqual(
     tiers.filter((tier) => !new RegExp(`npm (?:run|test --)[ a-z]* ${tier}\\b`, 'u').test(commands)),
     ['long'],
