@@ -135,7 +135,8 @@ export function testInstallation(source: string, find: (folder: string) => Promi
       t.deepEqual((await readdir(join(installed, 'dist'))).toSorted(), ['src', 'workers']);
       const { packages, megabytes } = await sizeOf(join(folder, 'node_modules'));
       t.log(`${packages} packages, ${megabytes.toFixed(1)} MB`);
-      t.true(packages <= 45 && megabytes <= 25);
+      // The limits only catch an accident. The size limit is a fifth above the size when it was last set.
+      t.true(packages <= 45 && megabytes <= 30);
 
       const pages = ['README.md', 'docs/scripts.md'].map((page) => readFile(join(root, page), 'utf8'));
       const readme = (await Promise.all(pages)).join('');
