@@ -2,10 +2,11 @@
  * The second step of the build. It adds bundles to the output of `tsc`, and redirects the modules of the public classes
  * to the main bundle. "Bundles" in CONTRIBUTING.md says why each kind exists.
  */
-import { chmodSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
+import { replaceFile } from '../src/base/files/files.js';
 import { noticesOf } from './notices.js';
 
 // Paths are relative to the output of `tsc`: the staging folder whose files then move to `dist`.
@@ -41,7 +42,7 @@ const requireLevel: Plugin = {
 // A run on a finished build must bundle the modules, and not their redirects.
 for (const stem of classModules)
   if (readFileSync(`src/${stem}.js`, 'utf8') === redirect)
-    renameSync(`src/${stem}.unbundled.js`, `src/${stem}.js`);
+    replaceFile(`src/${stem}.unbundled.js`, `src/${stem}.js`);
 
 const libraries = await bundle({
   entryPoints: readdirSync('../src/base/libraries').map((name) => ({
@@ -107,7 +108,7 @@ for (const file of ['index.js', 'index.d.ts'])
   writeFileSync(`src/lab/${file}`, `export * from ${JSON.stringify('../lab.js')};\n`);
 
 for (const stem of classModules) {
-  renameSync(`src/${stem}.js`, `src/${stem}.unbundled.js`);
+  replaceFile(`src/${stem}.js`, `src/${stem}.unbundled.js`);
   writeFileSync(`src/${stem}.js`, redirect);
 }
 

@@ -3,11 +3,12 @@
  * example `README stress`. All sessions and pictures are simulated, so they are the same on every machine.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { format } from 'oxfmt';
+import { removePath } from '../src/base/files/files.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { measureFigure16 } from '../src/lab/experiments/figure-16.js';
 import { explanationReport } from '../src/report/explain.js';
@@ -81,6 +82,6 @@ for (const page of pages) {
     const style = JSON.parse(readFileSync(new URL('../.oxfmtrc.json', docs), 'utf8'));
     writeFileSync(file, (await format(file, text, style)).code);
   } finally {
-    rmSync(folder, { recursive: true });
+    removePath(folder);
   }
 }

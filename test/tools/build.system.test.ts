@@ -237,6 +237,45 @@ withShell('a source that is saved during a build is compiled before the command 
   t.is(clone.read('dist/src/a.ts'), 'saved');
 });
 
+/** Refuses the first three attempts to rename or remove each path, as Windows does while a virus scanner reads it. */
+const scanner = `const fs = require('node:fs');
+  for (const name of ['renameSync', 'rmSync']) {
+    const [act, attempts] = [fs[name], new Map()];
+    fs[name] = (path, ...rest) => {
+      attempts.set(path, (attempts.get(path) ?? 0) + 1);
+      const code = fs.existsSync('held') ? 'EPERM' : [null, 'EPERM', 'EACCES', 'EBUSY'][attempts.get(path) % 4];
+      if (code !== null) throw Object.assign(new Error(code), { code });
+      return act(path, ...rest);
+    };
+  }
+  require('node:module').syncBuiltinESMExports();`;
+
+withShell('regression: a build retries each refused rename and removal, for a while', async (t) => {
+  await using clone = await checkout();
+  clone.installInto('node_modules');
+  clone.write('scanner.cjs', scanner);
+  const args = ['--require', clone.at('scanner.cjs'), clone.at('tools/build.mjs')];
+  for (const [file, text] of [
+    ['src/a.ts', 'first'],
+    ['src/a.ts', 'changed'],
+    ['src/b.ts', 'added'],
+    ['src/b.ts', null],
+  ] as const) {
+    if (text === null) [file, '.build-cache'].forEach(clone.remove);
+    else clone.write(file, text);
+    clone.write('.build-999999999/left-by-a-killed-build');
+    const { status, stderr } = spawnSync(process.execPath, args);
+    t.is(status, 0, String(stderr));
+    t.is(existsSync(clone.at(`dist/${file}`)) ? clone.read(`dist/${file}`) : null, text);
+    t.deepEqual(clone.leftovers(), []);
+  }
+  clone.write('held');
+  clone.write('src/a.ts', 'last');
+  const { status, stderr } = spawnSync(process.execPath, args);
+  t.not(status, 0);
+  t.regex(String(stderr), /EPERM/u);
+});
+
 withShell('an abandoned lock expires although its process id is in use again', async (t) => {
   await using clone = await checkout();
   clone.write(`.build-${process.pid}.lock`);

@@ -1,8 +1,9 @@
 /** Keeps the compiler's output and incremental state between builds. Only the holder of the lock may use them. */
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { installedVersions } from './dependencies.mjs';
 import { contentOf, digestOf, filesOf, folders } from './files.mjs';
+import { removePath, replaceFile } from './held-files.mjs';
 
 /** This folder is a sibling of `dist`, so that the relative paths in source maps fit both. */
 const cache = '.build-cache';
@@ -20,8 +21,8 @@ const stamp = 'digest';
 export async function withCache(staging, compile) {
   // The compiler of a killed build may go on writing, so each build works under a name of its own.
   const own = `${staging}.cache`;
-  if (isReusable()) renameSync(cache, own);
-  else rmSync(cache, { recursive: true, force: true });
+  if (isReusable()) replaceFile(cache, own);
+  else removePath(cache);
   const readState = () => contentOf(`${own}/${state}`)?.toString();
   const before = readState();
   try {
@@ -30,7 +31,7 @@ export async function withCache(staging, compile) {
   } finally {
     // A type error leaves a valid state. A crash leaves the old one, whose stamp then rejects any new output.
     if (readState() !== before) writeFileSync(`${own}/${stamp}`, digestOfCache(own));
-    if (existsSync(own)) renameSync(own, cache);
+    if (existsSync(own)) replaceFile(own, cache);
   }
 }
 

@@ -1,8 +1,9 @@
 /** Decides whether `dist` is up to date, and replaces its files while commands are running from it. */
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { installedVersions } from './dependencies.mjs';
 import { contentOf, digestOf, filesOf, folders } from './files.mjs';
+import { removePath, replaceFile } from './held-files.mjs';
 
 const sources = ['package.json', 'package-lock.json', 'tsconfig.json', ...folders];
 const outputs = ['notices.md', ...folders];
@@ -23,7 +24,7 @@ export function isBuiltFrom(inputs) {
 /** Moves a complete build into `dist`. A rename is atomic, so a reader never finds a file missing or half written. */
 export function publish(staging, inputs) {
   writeFileSync(`${staging}/built`, inputs + digestOf(staging, outputs).digest('hex'));
-  if (!existsSync('dist')) return renameSync(staging, 'dist');
+  if (!existsSync('dist')) return replaceFile(staging, 'dist');
   const [before, after] = ['dist', staging].map((root) => new Set(filesOf(root, outputs)));
   const added = [...after].filter((file) => !before.has(file));
   const changed = [...after].filter(
@@ -33,8 +34,8 @@ export function publish(staging, inputs) {
   for (const file of [...added, ...changed, 'built']) {
     mkdirSync(dirname(`dist/${file}`), { recursive: true });
     // Where names ignore case, this removes the old spelling of a renamed file.
-    if (file !== 'built' && !before.has(file)) rmSync(`dist/${file}`, { force: true });
-    renameSync(`${staging}/${file}`, `dist/${file}`);
+    if (file !== 'built' && !before.has(file)) removePath(`dist/${file}`);
+    replaceFile(`${staging}/${file}`, `dist/${file}`);
   }
-  for (const file of filesOf('dist', outputs)) if (!after.has(file)) rmSync(`dist/${file}`);
+  for (const file of filesOf('dist', outputs)) if (!after.has(file)) removePath(`dist/${file}`);
 }

@@ -2,9 +2,10 @@
  * Lets one process at a time install or build. Each contender creates `.build-PID.lock`, and backs off if it then sees
  * that of another live process. No two share a file, so removing the lock of a killed process cannot race.
  */
-import { readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { removePath } from './held-files.mjs';
 
 /** The holder renews its lock each second. An older one is abandoned, even if a new process has the same id. */
 const expiryMs = 30_000;
@@ -77,7 +78,7 @@ function release() {
 
 function remove(path) {
   try {
-    rmSync(path, { recursive: true, force: true });
+    removePath(path);
   } catch (error) {
     // The compiler of a killed build may still be writing. The next build removes its files.
     if (error.code !== 'ENOTEMPTY') throw error;

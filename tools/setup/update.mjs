@@ -1,6 +1,6 @@
 /** Brings the dependencies and `dist` up to date. The working directory is the clone. */
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
@@ -8,6 +8,7 @@ import { withCache } from './cache.mjs';
 import { exitCodeOf, runNode } from './child.mjs';
 import { installAdvice, isInstalled, otherInstaller } from './dependencies.mjs';
 import { digestOfInputs, isBuiltFrom, publish } from './dist.mjs';
+import { removePath } from './held-files.mjs';
 import { withLock } from './lock.mjs';
 
 const require = createRequire(import.meta.url);
@@ -24,7 +25,7 @@ export async function update(installs) {
       await compile(staging);
       if (digestOfInputs() === inputs) return publish(staging, inputs);
       // A file was saved during the build, and the compiler may have read either version.
-      rmSync(staging, { recursive: true });
+      removePath(staging);
     }
   });
 }
