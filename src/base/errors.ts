@@ -26,8 +26,8 @@ export type ErrorCode =
   /** The leader has not heard from a quorum recently, and nothing was replicated. It is safe to retry. */
   | 'leaderUnconfirmed'
   /**
-   * The value may or may not be committed. A node had accepted it when the call was aborted, or the leader
-   * lost leadership and the value could not be resent. Check the state before you propose it again.
+   * The value may or may not be committed. A node had accepted it when the call timed out or was aborted, or
+   * the leader lost leadership and the value could not be resent. Check the state before you propose it again.
    */
   | 'outcomeUnknown'
   /** The node is overloaded or its state machine is stuck, and nothing was replicated. It is safe to retry later. */
@@ -116,7 +116,7 @@ export type ErrorCode =
   | 'startFailed'
   /**
    * The call had not finished after its `timeoutMs`. The message says what the nodes were doing. Work that had
-   * started is not undone.
+   * started is not undone. A proposal that rejects with this code is never applied.
    */
   | 'timedOut'
   /**

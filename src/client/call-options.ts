@@ -11,7 +11,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /**
    * Cancels the call after this time, in ms on the cluster's clock. The call then rejects with `timedOut`, and the
-   * message says what the nodes were doing. A proposal may reject with `outcomeUnknown`, as after a `signal`.
+   * message says what the nodes were doing. A proposal that was already sent to a node rejects with
+   * `outcomeUnknown` instead.
    *
    * @default 30000 for `waitFor`, `settle` and `campaign`; otherwise Infinity, or in a simulation at least 60000
    */

@@ -7,7 +7,13 @@ import { toJson } from '../options/json.js';
 import { checkValue } from '../options/option-table.js';
 import { asLogIndex, type LogIndex, type NodeId } from '../raft/brands.js';
 import { limits, type CallOptions } from '../client/call-options.js';
-import { notLeader, type Answered, type Applied, type LogEntry } from '../client/remote-node.js';
+import {
+  notLeader,
+  outcomeUnknown,
+  type Answered,
+  type Applied,
+  type LogEntry,
+} from '../client/remote-node.js';
 import type { ClusterClient } from './cluster-client.js';
 
 /** Options of {@link NodeHandle.log}. */
@@ -93,7 +99,9 @@ export interface NodeHandle<M = undefined> {
    * @throws {ElectorateError} `notLeader` (`details.leaderId` names the leader, if known), `nodeDown`,
    * `invalidOption`, `valueTooLarge`, `leaderUnconfirmed`, `mailboxFull`, `unknownCommand` or `storeFailed`.
    * In these cases nothing was replicated.
-   * @throws {ElectorateError} `outcomeUnknown` if the node lost leadership or exited before it replied.
+   * @throws {ElectorateError} `outcomeUnknown` if the value had been sent, and the node lost leadership or exited
+   * before it replied, or the call timed out. `timedOut` only if a `paced` value was never sent.
+   * @throws The reason of `signal` if it aborts. The value may still be committed.
    * @throws {ElectorateError} `commandFailed` if the value was committed and the state machine threw.
    */
   propose<T>(value: CommandOf<M, T>, options?: NodeProposeOptions): Promise<Applied<ResultOf<M>>>;
@@ -147,7 +155,12 @@ export function createNodeHandle<M>(client: ClusterClient, id: NodeId): NodeHand
       const json = toJson(value, client.options.maxValueBytes);
       const applied = await client.explained(what, options, (limit) => {
         const remote = nodes.remote(id);
-        const send = (): Promise<Applied<unknown>> => remote.propose({ type: 'command', json }, limit);
+        const send = (): Promise<Applied<unknown>> =>
+          remote.propose({ type: 'command', json }, limit).catch((error: unknown) => {
+            // The node may still commit the value. The reason of the caller's own signal stays as it is.
+            const isTimeout = error === limit.signal?.reason && error !== options.signal?.reason;
+            throw isTimeout ? outcomeUnknown(id, 'the call timed out', error) : error;
+          });
         if (options.paced !== true) return send();
         // Each node has its own queue, so that a hung one holds up no other proposals.
         const queue = (remote.queue ??= nodes.toLeader.admissionOf('proposals'));

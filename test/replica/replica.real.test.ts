@@ -1,6 +1,6 @@
 /** Tests replicas of one group over real sockets. They share a process, but each has its own threads and store. */
 import { execFile } from 'node:child_process';
-import { rm } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspect, promisify } from 'node:util';
 import test from 'ava';
@@ -39,6 +39,22 @@ test.serial(
     await eventually(async () => await follows(again));
     t.is((await again.status()).node?.incarnation, 2);
     t.deepEqual(await again.read({ get: first.id } as never), { [first.id]: 1 } as never);
+  },
+);
+
+test.serial(
+  'a proposal that times out after it was sent rejects with outcomeUnknown on any replica',
+  async (t) => {
+    const stateMachine = new URL('../state-machines/scripted.js', import.meta.url);
+    await using group = await Group.create({ ...steady, stateMachine });
+    const replicas = await group.startAll();
+    await settledMandate(replicas);
+    // The first proposal of a replica waits for a session before it is sent.
+    await Promise.all(replicas.map((replica) => replica.propose({})));
+    const wait = { until: join(group.path, 'go on'), by: 'promise' };
+    for (const replica of replicas)
+      await t.throwsAsync(replica.propose({ wait }, { timeoutMs: 20 }), { code: 'outcomeUnknown' });
+    await writeFile(wait.until, '');
   },
 );
 

@@ -91,6 +91,7 @@ export function testWaits(options: ClusterOptions): void {
     });
     await cluster.crash('n1');
     await cluster.hang('n2');
+    const sendsValue = (limit: CallOptions): Promise<unknown> => cluster.node('n2').propose(1, limit);
     const calls: readonly ((limit: CallOptions) => Promise<unknown>)[] = [
       (limit) => cluster.waitForLeader(limit),
       (limit) => cluster.waitFor('elected', limit),
@@ -106,11 +107,14 @@ export function testWaits(options: ClusterOptions): void {
       (limit) => cluster.changeMembers({ voters: ['n3'] }, limit),
       (limit) => cluster.node('n2').status(limit),
       (limit) => cluster.node('n2').log(limit),
-      (limit) => cluster.node('n2').propose(1, limit),
+      sendsValue,
       (limit) => cluster.node('n2').read(null as never, limit),
     ];
     for (const call of calls) {
-      const expected = { code: 'timedOut', message: /^Timed out after 5 ms[^]*n1: crashed\n {2}n2: hung/u };
+      const expected =
+        call === sendsValue
+          ? { code: 'outcomeUnknown', message: /\. Timed out after 5 ms[^]*n1: crashed\n {2}n2: hung/u }
+          : { code: 'timedOut', message: /^Timed out after 5 ms[^]*n1: crashed\n {2}n2: hung/u };
       await t.throwsAsync(call({ timeoutMs: 5 }), expected, call.toString());
       const mine = new Error('mine');
       const cancel = new AbortController();

@@ -45,8 +45,7 @@ export class History {
       return applied;
     } catch (error) {
       const code = error instanceof ElectorateError ? error.code : null;
-      const mayBeSent =
-        code === 'outcomeUnknown' || (via === 'node' && (code === null || code === 'timedOut'));
+      const mayBeSent = code === 'outcomeUnknown' || (via === 'node' && code === null);
       if (code === 'commandFailed') Object.assign(write, { outcome: 'applied', returnedAt: this.#tick() });
       else if (!mayBeSent) write.outcome = 'refused';
       throw error;

@@ -1,5 +1,5 @@
 /** The only list of intended differences from the behavior of a release. */
-import { fifthRelease, sixthRelease } from '../builds.js';
+import { fifthRelease, seventhRelease, sixthRelease } from '../builds.js';
 
 export interface AcceptedDifference {
   /** The releases whose programs notice the difference. */
@@ -30,5 +30,10 @@ export const accepted: readonly AcceptedDifference[] = [
     releases: [sixthRelease],
     difference: /^crash during a write in onCluster: "stored" is now "lost"$/u,
     changelog: "In a benchmark's `onCluster`, `crash` loses a pending write again",
+  },
+  {
+    releases: [fifthRelease, sixthRelease, seventhRelease],
+    difference: /^node\.propose when hung: "timedOut" is now "outcomeUnknown"$/u,
+    changelog: 'Check scripts that expect `timedOut` from `cluster.node(id).propose()`.',
   },
 ];
