@@ -9,7 +9,7 @@ import type ReplicatedMap from '../../src/machine/map.js';
 import { downgradeStore } from '../../src/storage/downgrade.js';
 import { temporaryFolder, valuesAt } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
-import { recentReleases } from './builds.js';
+import { commits, recentReleases } from './releases.js';
 
 const released = fileURLToPath(new URL('../../../test/released/data/', import.meta.url));
 const stateMachine = new URL('../../src/machine/map.js', import.meta.url);
@@ -130,18 +130,18 @@ for (const [name, use] of [
   });
 }
 
-for (const commit of recentReleases)
+for (const release of recentReleases)
   for (const [name, use] of [
     ['cluster', useCluster],
     ['values', useValues],
     ['replica', useReplica],
   ] as const) {
-    test(`a directory from ${commit} (${name}) opens completely, and keeps its format versions`, async (t) => {
+    test(`a directory from ${release} (${name}) opens completely, and keeps its format versions`, async (t) => {
       await using folder = await temporaryFolder();
-      cpSync(join(released, commit, name), folder.path, { recursive: true });
+      cpSync(join(released, commits[release], name), folder.path, { recursive: true });
       const formats = await formatsIn(folder.path);
       await use(t, folder.path);
       t.deepEqual(await formatsIn(folder.path), formats);
-      t.deepEqual(readdirSync(folder.path), readdirSync(join(released, commit, name)));
+      t.deepEqual(readdirSync(folder.path), readdirSync(join(released, commits[release], name)));
     });
   }

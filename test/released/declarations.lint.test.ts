@@ -5,9 +5,10 @@ import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { Project } from 'ts-morph';
 import { testRequiring } from '../support/requirements.js';
-import { history, recentReleases, seventhRelease } from './builds.js';
 import { declarationBreaks } from './declaration-breaks.js';
 import { compilerOptions, project, testDeclarations } from './declarations.js';
+import { recentReleases } from './releases.js';
+import { history } from './sources.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const breaksSince = testDeclarations(recentReleases);
@@ -22,7 +23,7 @@ testRequiring(history).serial(
     const status = project.addSourceFileAtPath(join(root, 'dist/src/replica/status.d.ts'));
     const added = status.getInterfaceOrThrow('ReplicaStatus').addProperty({ name: 'added', type: 'number' });
     t.teardown(() => added.remove());
-    const breaks = breaksSince(seventhRelease).join('\n');
+    const breaks = breaksSince('0.5.0').join('\n');
     t.regex(breaks, /\(\w+\)\.sharedSilentMs is gone/u);
     t.regex(breaks, /\.added is new and required/u);
   },

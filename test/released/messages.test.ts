@@ -16,6 +16,7 @@ import type { Message } from '../../src/raft/messages.js';
 import { checkReply, checkRequest } from '../../src/replica/foreign-data.js';
 import { readIntroduction } from '../../src/replica/joining/founding.js';
 import { follower } from '../raft/harness.js';
+import type { Release } from './releases.js';
 
 interface Heard {
   /** A `call` comes from the process that opened the connection, and an `answer` from its peer. */
@@ -27,16 +28,17 @@ interface Heard {
 const spoken = 'electorate.1';
 const firstFrameTypes = ['control', 'deliver', 'events', 'goodbye', 'ping', 'pong', 'requests'];
 
-testRecording('cc8e636', 'messages.jsonl', firstFrameTypes, 1);
+testRecording('0.1.0-first', 'messages.jsonl', firstFrameTypes, 1);
 // These releases take the first term of a group from the wall clock.
-testRecording('159df660', '159df660.jsonl', [...firstFrameTypes, 'exitSocket'], 220_670_953);
-testRecording('45807b49', '45807b49.jsonl', [...firstFrameTypes, 'exitSocket'], 220_756_911);
+testRecording('0.4.0', '159df660.jsonl', [...firstFrameTypes, 'exitSocket'], 220_670_953);
+testRecording('0.5.0', '45807b49.jsonl', [...firstFrameTypes, 'exitSocket'], 220_756_911);
+testRecording('0.6.0', 'c175a1af.jsonl', [...firstFrameTypes, 'exitSocket'], 220_800_514);
 
 function testRecording(
-  commit: string,
+  release: Release,
   fileName: string,
   frameTypes: readonly string[],
-  firstTerm: number,
+  firstLeaderTerm: number,
 ): void {
   const file = new URL(`../../../test/released/messages/${fileName}`, import.meta.url);
   const heard = readFileSync(file, 'utf8')
@@ -57,7 +59,7 @@ function testRecording(
     );
   }
 
-  test(`the protocol version of ${commit} is supported, and its hellos and introductions are parsed`, (t) => {
+  test(`the protocol version of ${release} is supported, and its hellos and introductions are parsed`, (t) => {
     t.is(protocol, spoken);
     for (const { kind, from, text } of heard) {
       if (kind === 'hello') t.like(readHello(text), JSON.parse(decodeURIComponent(text)));
@@ -66,7 +68,7 @@ function testRecording(
     }
   });
 
-  test(`the requests, calls, replies, events and all nine message types of ${commit} pass validation`, (t) => {
+  test(`the requests, calls, replies, events and all nine message types of ${release} pass validation`, (t) => {
     const seen = new Set<string>();
     for (const { kind, from, frame } of frames) {
       seen.add(frame.type === 'port' ? frame.port : frame.type);
@@ -78,7 +80,7 @@ function testRecording(
     t.is(new Set(readMessages().map(({ type }) => type)).size, 9);
   });
 
-  test(`a node that receives the messages of ${commit} to c becomes a voter, follows the next leader, and has the map`, async (t) => {
+  test(`a node that receives the messages of ${release} to c becomes a voter, follows the next leader, and has the map`, async (t) => {
     const node = follower({ id: 'c', voters: null });
     const map = new ReplicatedMap();
     const host = new StateMachineHost(map);
@@ -92,7 +94,7 @@ function testRecording(
     const { log, commitIndex, currentTerm } = node.state;
     await host.apply(log.entries.filter(({ index }) => index <= commitIndex));
     t.deepEqual(configurationInForce(log).configuration.voters.toSorted(), ['a', 'b', 'c']);
-    t.is(Number(currentTerm), firstTerm + 2);
+    t.is(Number(currentTerm), firstLeaderTerm + 2);
     t.deepEqual(
       map.query({ list: '' }),
       Object.fromEntries([2, 3, 4, 5, 6, 7, 8, 9, 10].map((value) => [`key-${value}`, value])),

@@ -15,8 +15,10 @@ import { electorate } from '../cli/electorate.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { freePorts } from '../network/support.js';
 import { testRequiring } from '../support/requirements.js';
-import { buildReleases, fileOf, history, importFrom, releases, thirdRelease } from './builds.js';
+import { buildReleases, fileOf, importFrom } from './builds.js';
 import { checksumsIn, copyReleased } from './folders.js';
+import { formatOneReleases, type Release } from './releases.js';
+import { history } from './sources.js';
 
 const run = promisify(execFile);
 const limits = { timeout: 120_000, killSignal: 'SIGKILL' } as const;
@@ -37,7 +39,7 @@ const isPresent = await onSmallDisk('true').then(
   () => false,
 );
 
-buildReleases([...releases, thirdRelease]);
+buildReleases([...formatOneReleases, '0.2.0-first']);
 
 /** The vote, log and snapshot of a store. Client sessions are part of the entries and of the snapshot's data. */
 async function contentOf(store: Store): Promise<unknown> {
@@ -51,17 +53,20 @@ async function readNow(path: string, group = 'billing', node = 'a'): Promise<unk
   return await contentOf(await openDiskStore(path, { group, node }, { founded: true }));
 }
 
-async function readAs(commit: string, path: string, group = 'billing', node = 'a'): Promise<unknown> {
+async function readAs(release: Release, path: string, group = 'billing', node = 'a'): Promise<unknown> {
   type Open = (path: string, owner: object, options: object) => Promise<Store>;
-  const { openLevelStore } = await importFrom<{ openLevelStore: Open }>(commit, 'src/storage/level-store.js');
+  const { openLevelStore } = await importFrom<{ openLevelStore: Open }>(
+    release,
+    'src/storage/level-store.js',
+  );
   return await contentOf(await openLevelStore(path, { format: 2, group, node }, { founded: true }));
 }
 
 /** Starts the cluster or the replica of a folder, with a release or with this checkout. */
-async function start(kind: 'Cluster' | 'Replica', dataDir: string, commit?: string) {
-  const { Cluster, Replica } = commit ? await importFrom<typeof current>(commit, 'src/index.js') : current;
-  const stateMachine = commit
-    ? pathToFileURL(fileOf(commit, 'src/machine/map.js'))
+async function start(kind: 'Cluster' | 'Replica', dataDir: string, release?: Release) {
+  const { Cluster, Replica } = release ? await importFrom<typeof current>(release, 'src/index.js') : current;
+  const stateMachine = release
+    ? pathToFileURL(fileOf(release, 'src/machine/map.js'))
     : new URL('../../src/machine/map.js', import.meta.url);
   const options = { dataDir, stateMachine, snapshotAfter: 20, electionTimeoutMs: 1_000 };
   if (kind === 'Cluster') return await Cluster.start<ReplicatedMap>({ ...options, nodes: 3 });
@@ -71,16 +76,16 @@ async function start(kind: 'Cluster' | 'Replica', dataDir: string, commit?: stri
   return await Replica.start<ReplicatedMap>({ ...options, ...own });
 }
 
-for (const commit of releases)
+for (const release of formatOneReleases)
   for (const kind of ['Cluster', 'Replica'] as const)
     testRequiring('posix', history).serial(
-      `a ${kind} of ${commit} migrates whole, ${commit} refuses it unharmed, and opens it whole after a downgrade`,
+      `a ${kind} of ${release} migrates whole, ${release} refuses it unharmed, and opens it whole after a downgrade`,
       async (t) => {
         t.timeout(300_000);
         await using folder = await temporaryFolder();
         const [dataDir, copy] = [join(folder.path, 'data'), join(folder.path, 'copy')];
         const written: Record<string, number> = {};
-        const checkAndWrite = async (version?: string): Promise<void> => {
+        const checkAndWrite = async (version?: Release): Promise<void> => {
           await using started = await start(kind, dataDir, version);
           t.deepEqual<unknown, object>(await started.read({ list: '' }), written);
           for (let count = 0; count < 25; count += 1) {
@@ -89,23 +94,23 @@ for (const commit of releases)
             written[`ключ ${to}`] = to;
           }
         };
-        await checkAndWrite(commit);
+        await checkAndWrite(release);
         const identity = JSON.parse(readFileSync(join(dataDir, 'electorate.json'), 'utf8'));
         const group: string = kind === 'Cluster' ? identity.group : 'billing';
         const ids: readonly string[] = identity.nodes;
 
         for (const id of ids) {
           cpSync(join(dataDir, id), join(copy, id), { recursive: true });
-          const expected = await readAs(commit, join(dataDir, id), group, id);
+          const expected = await readAs(release, join(dataDir, id), group, id);
           t.deepEqual(await readNow(join(copy, id), group, id), expected);
         }
         await checkAndWrite();
 
         const before = ids.map((id) => checksumsIn(join(dataDir, id)));
-        await t.throwsAsync(start(kind, dataDir, commit), { code: 'storeForeign', message: notOfAStore });
+        await t.throwsAsync(start(kind, dataDir, release), { code: 'storeForeign', message: notOfAStore });
         // The first release has no such command.
-        if (kind === 'Replica' && commit !== releases[0]) {
-          const recover = [fileOf(commit, 'src/cli/main.js'), 'recover', '--force', dataDir];
+        if (kind === 'Replica' && release !== '0.1.0-first') {
+          const recover = [fileOf(release, 'src/cli/main.js'), 'recover', '--force', dataDir];
           await t.throwsAsync(run(process.execPath, recover, limits), { message: notOfAStore });
         }
         t.deepEqual(
@@ -118,10 +123,10 @@ for (const commit of releases)
         t.like(await electorate(['downgrade', dataDir]), { code: 0, stderr: '' });
         for (const id of ids)
           t.deepEqual(
-            await readAs(commit, join(dataDir, id), group, id),
+            await readAs(release, join(dataDir, id), group, id),
             await readNow(join(copy, id), group, id),
           );
-        await checkAndWrite(commit);
+        await checkAndWrite(release);
         await checkAndWrite();
       },
     );
@@ -133,19 +138,19 @@ testRequiring('posix', history).serial(
     const dataDir = copyReleased('replica', folder.path);
     await readNow(join(dataDir, 'a'));
     rmSync(join(dataDir, 'a', 'wal'), { recursive: true });
-    for (const commit of releases)
-      await t.throwsAsync(start('Replica', dataDir, commit), { code: 'storeLost' });
+    for (const release of formatOneReleases)
+      await t.throwsAsync(start('Replica', dataDir, release), { code: 'storeLost' });
   },
 );
 
 for (const kind of ['Cluster', 'Replica'] as const)
   testRequiring('posix', history).serial(
-    `a ${kind} changes between ${thirdRelease} and this checkout, while that release leaves the end file behind`,
+    `a ${kind} changes between 0.2.0-first and this checkout, while that release leaves the end file behind`,
     async (t) => {
       t.timeout(300_000);
       await using folder = await temporaryFolder();
       const written: Record<string, number> = {};
-      const checkAndWrite = async (version: string | undefined, padding: number): Promise<void> => {
+      const checkAndWrite = async (version: Release | undefined, padding: number): Promise<void> => {
         await using started = await start(kind, folder.path, version);
         t.deepEqual<unknown, object>(await started.read({ list: 'k' }), written);
         for (let count = 0; count < 25; count += 1) {
@@ -157,20 +162,21 @@ for (const kind of ['Cluster', 'Replica'] as const)
       };
       // With padding, the release starts new segments and deletes the one that the end file names.
       for (const padding of [0, 0, segmentBytes / 16])
-        for (const version of [thirdRelease, undefined]) await checkAndWrite(version, version ? padding : 0);
+        for (const version of ['0.2.0-first', undefined] as const)
+          await checkAndWrite(version, version ? padding : 0);
       await run(
         process.execPath,
-        [fileOf(thirdRelease, 'src/cli/main.js'), 'downgrade', folder.path],
+        [fileOf('0.2.0-first', 'src/cli/main.js'), 'downgrade', folder.path],
         limits,
       );
-      await checkAndWrite(releases[1], 0);
+      await checkAndWrite('0.1.0-second', 0);
       await checkAndWrite(undefined, 0);
     },
   );
 
 /** Returns a store in the format that a conversion starts from, and its content according to a release. */
 async function storeFor(direction: string, folder: string): Promise<{ original: string; expected: unknown }> {
-  const expected = await readAs(releases[0], copyReleased('replica/a', join(folder, 'expected')));
+  const expected = await readAs('0.1.0-first', copyReleased('replica/a', join(folder, 'expected')));
   const original = copyReleased('replica/a', join(folder, 'original'));
   if (direction === 'downgrade') await readNow(original);
   return { original, expected };
@@ -185,12 +191,12 @@ async function checkWhole(t: ExecutionContext, path: string, expected: unknown, 
   };
   t.deepEqual(await readNow(copy()), expected, step);
   const isMarked = readdirSync(path).some((name) => name.startsWith('wal'));
-  for (const commit of releases) {
-    if (isMarked) await t.throwsAsync(readAs(commit, copy()), { message: notOfAStore }, step);
-    else t.deepEqual(await readAs(commit, copy()), expected, step);
+  for (const release of formatOneReleases) {
+    if (isMarked) await t.throwsAsync(readAs(release, copy()), { message: notOfAStore }, step);
+    else t.deepEqual(await readAs(release, copy()), expected, step);
   }
   await downgradeStore(path);
-  for (const commit of releases) t.deepEqual(await readAs(commit, path), expected, step);
+  for (const release of formatOneReleases) t.deepEqual(await readAs(release, path), expected, step);
 }
 
 /** The `count`th time that one thread makes this system call on this file. */

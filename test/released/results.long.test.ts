@@ -6,6 +6,7 @@ import test from 'ava';
 import { electorate } from '../cli/electorate.js';
 import { temporaryFolder } from '../cluster/support.js';
 import { releasedFile } from './files.js';
+import { commits, releasesSince } from './releases.js';
 
 for (const [command, names, told] of [
   [
@@ -21,22 +22,19 @@ for (const [command, names, told] of [
     ['recording.html'],
     /n1 has crashed\n.*n2 gives n1 up .*n2 is elected in term 2, by n2 and n3/su,
   ],
-  ['explain', ['159df660/bench-simulation.json'], /elected [\d.]+ ms after the fault/u],
-  [
-    'compare',
-    ['159df660/bench-writes.json', '159df660/bench-writes.json'],
-    /throughput, writes\/s +([\d,.]+) +\1/u,
-  ],
-  ['merge', ['159df660/simulate.json'], /No invariant violations in 3 seeds/u],
-  ['replay', ['159df660/recording.html'], /n1.* crashed.*elected.* term 2/su],
-  ['explain', ['45807b49/bench-simulation.json'], /elected [\d.]+ ms after the fault/u],
-  [
-    'compare',
-    ['45807b49/bench-writes.json', '45807b49/bench-writes.json'],
-    /throughput, writes\/s +([\d,.]+) +\1/u,
-  ],
-  ['merge', ['45807b49/simulate.json'], /No invariant violations in 3 seeds/u],
-  ['replay', ['45807b49/recording.html'], /n1.* crashed.*elected.* term 2/su],
+  ...releasesSince('0.4.0').flatMap((release) => {
+    const file = (name: string): string => `${commits[release]}/${name}`;
+    return [
+      ['explain', [file('bench-simulation.json')], /elected [\d.]+ ms after the fault/u],
+      [
+        'compare',
+        [file('bench-writes.json'), file('bench-writes.json')],
+        /throughput, writes\/s +([\d,.]+) +\1/u,
+      ],
+      ['merge', [file('simulate.json')], /No invariant violations in 3 seeds/u],
+      ['replay', [file('recording.html')], /n1.* crashed.*elected.* term 2/su],
+    ] as const;
+  }),
 ] as const) {
   test.serial(`${command} prints ${names[0]}`, async (t) => {
     const files = names.map((name) => (/\.(?:json|html)$/u.test(name) ? releasedFile(name) : name));

@@ -3,18 +3,20 @@ import { join } from 'node:path';
 import { electorate } from '../cli/electorate.js';
 import { Processes } from '../replica/processes.js';
 import { testRequiring } from '../support/requirements.js';
-import { history, programOf, releases } from './builds.js';
+import { programOf } from './builds.js';
+import { formatOneReleases, type Release } from './releases.js';
+import { history } from './sources.js';
 
 /** `UPGRADES=10` takes some minutes. */
 const upgrades = Number(process.env['UPGRADES'] ?? 1);
 
 /** Declares the test for a release that the test file builds. */
-export function testRollingUpgrade(commit: string): void {
+export function testRollingUpgrade(release: Release): void {
   testRequiring('posix', history).serial(
-    `a group of ${commit} is upgraded one by one and rolled back while all write, and each version leads the other`,
+    `a group of ${release} is upgraded one by one and rolled back while all write, and each version leads the other`,
     async (t) => {
       t.timeout(300_000 * upgrades);
-      const program = programOf(commit);
+      const program = programOf(release);
       await using processes = await Processes.create({
         electionTimeoutMs: 500,
         counts: true,
@@ -28,7 +30,7 @@ export function testRollingUpgrade(commit: string): void {
           await (at === 1 ? processes.kill(id) : processes.end(id));
           await processes.leading();
           const isRollback = roll % 2 === 1;
-          if (isRollback && releases.some((release) => release === commit))
+          if (isRollback && formatOneReleases.includes(release))
             t.regex((await electorate(['downgrade', join(processes.path, id)])).stdout, /: converted to/u);
           await processes.start(id, isRollback ? { program } : {});
           await Promise.all(processes.ids.map((each) => processes.writes(each)));

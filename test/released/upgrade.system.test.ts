@@ -1,6 +1,7 @@
 /** The rolling upgrades from the recent releases. `replicas.long.test.ts` has those from the earlier ones. */
-import { buildReleases, recentReleases } from './builds.js';
+import { buildReleases } from './builds.js';
+import { recentReleases } from './releases.js';
 import { testRollingUpgrade } from './rolling-upgrade.js';
 
 buildReleases(recentReleases);
-for (const commit of recentReleases) testRollingUpgrade(commit);
+for (const release of recentReleases) testRollingUpgrade(release);

@@ -1,19 +1,23 @@
-/** A host of the last release accepts this version's clusters, so it must understand all that they send. */
+/** A host of a release accepts this version's clusters, so it must understand all that they send. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Cluster } from '../../../src/cluster/cluster.js';
 import { freePorts } from '../../network/support.js';
-import { buildReleases, fileOf, fourthRelease, history, thirdRelease } from '../../released/builds.js';
+import { buildReleases, fileOf } from '../../released/builds.js';
+import { releasesSince } from '../../released/releases.js';
+import { history } from '../../released/sources.js';
 import { testRequiring } from '../../support/requirements.js';
 
-buildReleases([thirdRelease, fourthRelease]);
+const releases = releasesSince('0.2.0-first');
 
-for (const commit of [thirdRelease, fourthRelease])
+buildReleases(releases);
+
+for (const release of releases)
   testRequiring('posix', history).serial(
-    `regression: a hang does not end a cluster on a host of ${commit}`,
+    `regression: a hang does not end a cluster on a host of ${release}`,
     async (t) => {
       const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-      const host = spawn(process.execPath, [fileOf(commit, 'src/cli/main.js'), 'host', '--listen', address]);
+      const host = spawn(process.execPath, [fileOf(release, 'src/cli/main.js'), 'host', '--listen', address]);
       t.teardown(async () => void (host.kill() && (await once(host, 'exit'))));
       await Promise.race([once(host.stdout, 'data'), once(host.stderr, 'data')]);
       await using cluster = await Cluster.start({ nodes: 1, hosts: [address] });

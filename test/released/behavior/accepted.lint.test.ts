@@ -6,10 +6,9 @@ import { accepted } from './accepted.js';
 const text = readFileSync(new URL('../../../../CHANGELOG.md', import.meta.url), 'utf8');
 
 for (const { releases, changelog } of accepted)
-  for (const commit of releases)
-    test(`the changelog says after release ${commit}: ${changelog}`, (t) => {
-      const version = new RegExp(`^\\| ([\\d.]+).*\\| ${commit} `, 'mu').exec(text)?.[1];
-      const end = text.indexOf(`\n## ${version}\n`);
-      t.not(end, -1, 'The release needs a row in the table of versions, and a section.');
+  for (const release of releases)
+    test(`the changelog says after release ${release}: ${changelog}`, (t) => {
+      const end = text.indexOf(`\n## ${release}\n`);
+      t.not(end, -1, 'The release needs a section.');
       t.true(text.slice(0, end).includes(changelog));
     });

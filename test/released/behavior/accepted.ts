@@ -1,9 +1,9 @@
 /** The only list of intended differences from the behavior of a release. */
-import { fifthRelease, seventhRelease, sixthRelease } from '../builds.js';
+import type { Release } from '../releases.js';
 
 export interface AcceptedDifference {
   /** The releases whose programs notice the difference. */
-  readonly releases: readonly string[];
+  readonly releases: readonly Release[];
   /** Matches the lines that the check prints for the difference, and no others. */
   readonly difference: RegExp;
   /** A part of the line of `CHANGELOG.md` that announces it. */
@@ -12,27 +12,27 @@ export interface AcceptedDifference {
 
 export const accepted: readonly AcceptedDifference[] = [
   {
-    releases: [fifthRelease],
+    releases: ['0.3.0'],
     difference: /^heal\(result of .+\): \[.*\] is now \["n2"\]$/u,
     changelog: "Check scripts that pass a fault's result to `heal`.",
   },
   {
-    releases: [fifthRelease],
+    releases: ['0.3.0'],
     difference: /^(?:partition|setLink)\((?:add|update)\): \[.*\] is now \[(?:"n4",)?"n5"\]$/u,
     changelog: '`setLink` and `partition` keep earlier faults with',
   },
   {
-    releases: [sixthRelease],
+    releases: ['0.4.0'],
     difference: /^campaign when the voter has just resumed: "leaseLive" is now "no lease"$/u,
     changelog: 'A staged `campaign()` no longer loses with `leaseLive`',
   },
   {
-    releases: [sixthRelease],
+    releases: ['0.4.0'],
     difference: /^crash during a write in onCluster: "stored" is now "lost"$/u,
     changelog: "In a benchmark's `onCluster`, `crash` loses a pending write again",
   },
   {
-    releases: [fifthRelease, sixthRelease, seventhRelease],
+    releases: ['0.3.0', '0.4.0', '0.5.0', '0.6.0'],
     difference: /^node\.propose when hung: "timedOut" is now "outcomeUnknown"$/u,
     changelog: 'Check scripts that expect `timedOut` from `cluster.node(id).propose()`.',
   },

@@ -3,7 +3,9 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { testRequiring } from '../../support/requirements.js';
-import { buildReleases, fifthRelease, folderOf, history, recentReleases } from '../builds.js';
+import { buildReleases, folderOf } from '../builds.js';
+import { recentReleases, type Release } from '../releases.js';
+import { history } from '../sources.js';
 import { accepted } from './accepted.js';
 import { differences, type Behavior } from './differences.js';
 
@@ -13,28 +15,25 @@ const observed = new Map<string, Promise<Behavior>>();
 
 buildReleases(recentReleases);
 
-for (const commit of recentReleases)
+for (const release of recentReleases)
   testRequiring(history)(
-    `programs behave as on release ${commit}, but for the accepted differences`,
+    `programs behave as on release ${release}, but for the accepted differences`,
     async (t) => {
-      t.deepEqual(await breaksSince(commit, root), []);
+      t.deepEqual(await breaksSince(release, root), []);
     },
   );
 
-testRequiring(history)(
-  'the check finds the warning and the refused campaign of release 159df660',
-  async (t) => {
-    const breaks = (await breaksSince(fifthRelease, folderOf('159df660'))).join('\n');
-    t.regex(breaks, /^partition, then partition\(other\): warns: /mu);
-    t.regex(breaks, /^campaign when the voter has just resumed: "no lease" is now "leaseLive"$/mu);
-  },
-);
+testRequiring(history)('the check finds the warning and the refused campaign of release 0.4.0', async (t) => {
+  const breaks = (await breaksSince('0.3.0', folderOf('0.4.0'))).join('\n');
+  t.regex(breaks, /^partition, then partition\(other\): warns: /mu);
+  t.regex(breaks, /^campaign when the voter has just resumed: "no lease" is now "leaseLive"$/mu);
+});
 
-async function breaksSince(commit: string, checkout: string): Promise<string[]> {
-  const [old, now] = await Promise.all([behaviorOf(folderOf(commit)), behaviorOf(checkout)]);
+async function breaksSince(release: Release, checkout: string): Promise<string[]> {
+  const [old, now] = await Promise.all([behaviorOf(folderOf(release)), behaviorOf(checkout)]);
   return differences(old, now).filter(
     (line) =>
-      !accepted.some(({ releases, difference }) => releases.includes(commit) && difference.test(line)),
+      !accepted.some(({ releases, difference }) => releases.includes(release) && difference.test(line)),
   );
 }
 
