@@ -3,7 +3,6 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testEnvironment } from '../runner/environment.js';
-import { tierOf } from '../runner/tiers.js';
 import type { Outcome, Report, Request } from './host/main.js';
 
 /** `stopped` means that the process ended during a test: at the time limit, or by a crash. */
@@ -22,11 +21,10 @@ export class Lane {
     this.#folder = folder;
   }
 
-  /** Runs the tests of one file until one fails. Only quick files can share a process. */
+  /** Runs the tests of one file until one fails. Only files in virtual time can share a process. */
   async run(request: Request): Promise<Result> {
-    const isQuick = tierOf(request.file) === 'quick';
-    if (!isQuick || this.#served >= requestsPerProcess) this.stop();
-    if (isQuick) return await this.#ask(request);
+    if (!request.isVirtual || this.#served >= requestsPerProcess) this.stop();
+    if (request.isVirtual) return await this.#ask(request);
     const restore = this.#plant(request.mutant);
     try {
       return await this.#ask(request);

@@ -296,7 +296,7 @@ export const raftReplication: MutantsByFile = {
     [
       'a snapshot makes a learner campaign',
       '  applyConfiguration(turn, configuration);\n  sendSnapshotPartReply(turn, position);\n}',
-      "  armTimer(turn, 'election', state.timeoutMs);\n  sendSnapshotPartReply(turn, position);\n}\nimport { armTimer } from './turn.js';",
+      "  armTimer(turn, 'election', state.timeoutMs);\n  sendSnapshotPartReply(turn, position);\n}\nimport { armTimer } from '../turn.js';",
     ],
     [
       'the configuration with the higher index outlives a snapshot',

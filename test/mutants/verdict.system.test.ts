@@ -68,6 +68,12 @@ test('a test that also fails without the mutant kills nothing', async (t) => {
   ]);
 });
 
+test('a module sees the built-in functions that a test replaces', async (t) => {
+  const tests = `import os, { uptime } from 'node:os'; import { syncBuiltinESMExports } from 'node:module';
+    test('is one', (t) => { os.uptime = one; syncBuiltinESMExports(); t.is(uptime(), 1); });`;
+  t.deepEqual(await verdictsOf(t, [two], { tests }), [killed]);
+});
+
 test('a recorded killer that no longer exists kills nothing', async (t) => {
   t.deepEqual(await verdictsOf(t, [two], { title: 'was renamed' }), [{ type: 'survived' }]);
 });

@@ -1,5 +1,6 @@
 /** Loads the project's modules anew for each mutant, without the cost of a new process. */
 import { readFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { SourceTextModule, SyntheticModule, type Module } from 'node:vm';
 
 /** What V8 compiled from each source text. */
@@ -11,6 +12,7 @@ export class Modules {
   readonly #replaced: ReadonlyMap<string, string>;
   readonly #test: unknown;
   readonly #loaded = new Map<string, Promise<Module>>();
+  readonly #updates: (() => void)[] = [];
   #linking: Promise<unknown> = Promise.resolve();
 
   /** `root` is a URL, `replaced` maps URLs to the files that are read instead, and `test` is the default export of `ava`. */
@@ -48,8 +50,10 @@ export class Modules {
   }
 
   async #create(name: string): Promise<Module> {
-    if (name === 'ava') return moduleOf({ default: this.#test });
-    if (!name.startsWith(this.#root) || name.endsWith('.cjs')) return moduleOf(await import(name));
+    if (name === 'ava') return this.#wrap({ default: this.#test });
+    if (name === 'node:module')
+      return this.#wrap({ ...(await import(name)), syncBuiltinESMExports: () => this.#syncExports() });
+    if (!name.startsWith(this.#root) || name.endsWith('.cjs')) return this.#wrap(await import(name));
     const source = readFileSync(this.#replaced.get(name) ?? new URL(name), 'utf8');
     const cachedData = codeCache.get(source);
     const module = new SourceTextModule(source, {
@@ -66,15 +70,26 @@ export class Modules {
       codeCache.set(source, module.createCachedData());
     return module;
   }
+
+  #wrap(exports: Readonly<Record<string, unknown>>): Module {
+    const update = (): void => {
+      for (const [name, value] of Object.entries(exports)) module.setExport(name, value);
+    };
+    const module = new SyntheticModule(Object.keys(exports), () => {
+      update();
+      this.#updates.push(update);
+    });
+    return module;
+  }
+
+  /** Tests replace functions of built-in modules, and the wrappers hold copies of those. */
+  #syncExports(): void {
+    syncBuiltinESMExports();
+    for (const update of this.#updates) update();
+  }
 }
 
 /** Turns a path into a URL, and keeps the name of a package. */
 function nameOf(specifier: string, parent: string): string {
   return /^[./]/u.test(specifier) ? new URL(specifier, parent).href : specifier;
-}
-
-function moduleOf(exports: Readonly<Record<string, unknown>>): Module {
-  return new SyntheticModule(Object.keys(exports), function () {
-    for (const [name, value] of Object.entries(exports)) this.setExport(name, value);
-  });
 }
