@@ -5,6 +5,7 @@ import test from 'ava';
 import { asNodeId } from '../../src/raft/brands.js';
 import type { Configuration } from '../../src/raft/configuration.js';
 import type { MembershipOutcome } from '../../src/raft/effects.js';
+import { recordWriteLatency } from '../../src/raft/extensions/disks.js';
 import { configurationInForce } from '../../src/raft/log.js';
 import type { Message } from '../../src/raft/messages.js';
 import { candidate, follower, followerOf, leader, type TestNode } from './harness.js';
@@ -196,6 +197,19 @@ test('§4.2.1 the change fails after 10 T if a new voter never replies; an exist
   group.wait(1);
   t.deepEqual(group.replies(), [{ type: 'catchUpFailed', nodes: ['n4', 'n5'].map(asNodeId) }]);
   t.deepEqual(group.inForce(), members(abc, null, ['n4']));
+});
+
+test('§4.2.1 a leader waits longer than 10 T for a new voter only if the disks of its quorum are slow', (t) => {
+  const learners = [0, 3 * T].map((writeMs) => {
+    const group = new Group(abc, ['n4']);
+    group.silent.add('n4');
+    group.change([...abc, 'n4']);
+    group.leader.advance(11 * T);
+    for (const id of ['n2', 'n3']) recordWriteLatency(group.leader.state, asNodeId(id), writeMs);
+    group.leader.fire('heartbeat');
+    return group.inForce().learners;
+  });
+  t.deepEqual(learners, [[], [asNodeId('n4')]]);
 });
 
 test('§4.2.1 a failed change also removes learners that an earlier leader added for it', (t) => {

@@ -1,8 +1,8 @@
-/** The limit of the retry backoff beside slow disks. */
+/** The limits of the retry backoff. */
 import test from 'ava';
 import { asTerm } from '../../../src/raft/brands.js';
 import { backoffRangeMs } from '../../../src/raft/extensions/pacing.js';
-import { leader } from '../harness.js';
+import { follower, leader } from '../harness.js';
 import { T } from '../setup.js';
 
 test('regression: slow disks widen the backoff after a failed vote, but not on a node that is only cut off', (t) => {
@@ -13,4 +13,17 @@ test('regression: slow disks widen the backoff after a failed vote, but not on a
   const cutOff = { ...node.state, failedRounds: 20, slowWrites };
   t.is(backoffRangeMs(cutOff), T);
   t.is(backoffRangeMs({ ...cutOff, currentTerm: asTerm(cutOff.currentTerm + 1) }), 6 * T);
+});
+
+test('without retry jitter, the backoff stays 0 after any number of failed rounds', (t) => {
+  const { state } = follower({ options: { retryJitterMs: 0 } });
+  t.is(backoffRangeMs({ ...state, failedRounds: 2_000, roundTripMs: null }), 0);
+});
+
+test('a group of 27 with slow replies backs off three times as long as a group of 9', (t) => {
+  const ranges = [9, 27].map((length) => {
+    const { state } = follower({ voters: Array.from({ length }, (_, at) => `n${at + 1}`) });
+    return backoffRangeMs({ ...state, failedRounds: 3, roundTripMs: T });
+  });
+  t.deepEqual(ranges, [T, 3 * T]);
 });

@@ -72,6 +72,13 @@ test('among responsive peers the longer log ranks first, because it can win the 
   t.is(ranksIn(node.fire('heartbeat')), '1 2 0 3');
 });
 
+test('among peers that replay their logs, the one with fewer entries left ranks first', (t) => {
+  const node = leader(five);
+  receiveReplies(node, 'n2', 'n3', 'n4', 'n5');
+  for (const [at, peer] of (node.state.leadership?.peers ?? []).entries()) peer.unapplied = 40 - 10 * at;
+  t.is(ranksIn(node.fire('heartbeat')), '3 2 1 0');
+});
+
 test('pitfall 17: learners have no rank, and a demoted voter loses its rank', (t) => {
   const node = leader({ ...five, learners: ['n6'] });
   t.is(ranksIn(node.fire('heartbeat')), '0 1 2 3 -');
