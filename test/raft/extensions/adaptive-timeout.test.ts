@@ -11,7 +11,7 @@ import {
 } from '../../../src/raft/extensions/follower-lease.js';
 import type { AppendEntries, GapReport, Message } from '../../../src/raft/messages.js';
 import { canonicalKey, cloneState } from '../../../src/core-simulator/checks/exploration/state-copies.js';
-import { follower, followerOf, leader, type TestNode } from '../harness.js';
+import { candidate, follower, followerOf, leader, type TestNode } from '../harness.js';
 import type { Outcome } from '../outcome.js';
 import { isNear } from '../ranges.js';
 import { configurationEntry, h, members, slot, stateOf, T, type Setup } from '../setup.js';
@@ -571,4 +571,24 @@ test('a leader that gets replies from less than a quorum records no gap', (t) =>
   }
   t.is(node.state.timeoutMs, T);
   t.is(node.state.gaps?.quorum.gapMs, 0);
+});
+
+test('a reported gap raises T only while it is recent', (t) => {
+  const timeouts = [0, holdMs + 20 * halfLifeMs].map((ageMs) => {
+    const node = leader(adaptive);
+    beat(node, 2 * h, () => report({ heardMs: T, ageMs }));
+    return node.state.timeoutMs;
+  });
+  t.deepEqual(timeouts, [bridging(T), T]);
+});
+
+test('a slow vote raises the T of the new leader, but its own stall during the vote does not', (t) => {
+  const isRaised = [3 * T, 0].map((runningMs) => {
+    const node = candidate(adaptive);
+    node.advance(3 * T, runningMs);
+    for (const peer of ['n2', 'n3']) node.peer(peer).repliesToVote();
+    t.is(node.state.role, 'leader');
+    return node.state.timeoutMs > T;
+  });
+  t.deepEqual(isRaised, [true, false]);
 });

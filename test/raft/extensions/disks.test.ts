@@ -6,6 +6,7 @@ import {
   quorumWriteTimeoutMs,
   recordWriteLatency,
 } from '../../../src/raft/extensions/disks.js';
+import { drawElectionTimeout } from '../../../src/raft/turn.js';
 import { candidate, follower, followerOf, leader, type TestNode } from '../harness.js';
 import { T } from '../setup.js';
 import { unfitRecord } from './unfit-record.js';
@@ -73,4 +74,8 @@ test('a pending write is reported, but does not extend its own limit', (t) => {
   recordWriteLatency(node.state, node.state.id, 9 * T, true);
   t.is(limitOf(node), 10);
   t.is(node.peer('n2').appends().message('appendEntriesReply').writeMs, 9 * T);
+});
+
+test('an election timeout allows for two writes of a slow quorum', (t) => {
+  t.true(drawElectionTimeout(withDisks(follower(), [3, 3, 3]).state) >= 6 * T);
 });

@@ -49,6 +49,7 @@ const endings: readonly [title: string, ending: Ending, forMs: number][] = [
   ['makes no progress', { reason: 'noProgress', ledMs: 10 * T }, 40 * T],
   ['stalls and makes no progress', { reason: 'noProgress', ledMs: 10 * T, stalledMs: 90 * T }, 400 * T],
   ['had a slow write', { state: { flushMs: T } }, 20 * T],
+  ['had a slow write after 5 T', { ledMs: 5 * T, state: { flushMs: T } }, 20 * T],
   ['had a slow vote', { state: { roundTripMs: 2 * T } }, 40 * T],
   ['is preferred and lasts T', preferred, 20 * T],
   ['is preferred and lasts 5 T', { ...preferred, ledMs: 5 * T }, 2.5 * T],

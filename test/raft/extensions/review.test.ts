@@ -276,6 +276,8 @@ test('regression: a slow leader that is elected again does not start its wait ov
 test('a slow leader passes over a first successor that is no faster', (t) => {
   const setup = { ...slow.setup, voters: ['n1', 'n2', 'n3', 'n4', 'n5'] };
   t.is(run({ ...slow, setup, n2: { delayMs: 40 } }), 'slow to n3 after 10 T');
+  // Here n2 keeps its rank, because it is only a little slower than the other peers.
+  t.is(run({ ...slow, setup, n2: { delayMs: 20 }, n3: { delayMs: 10 } }), 'slow to n3 after 10 T');
 });
 
 for (const [timeouts, wasSlow, transfer] of [

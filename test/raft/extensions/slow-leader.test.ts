@@ -1,6 +1,7 @@
 /** The measure of the rule `slowLeaderHandover`. */
 import assert from 'node:assert/strict';
 import test from 'ava';
+import { sampleDelay } from '../../../src/raft/extensions/delay.js';
 import { isMuchFaster, timeFollower } from '../../../src/raft/extensions/slow-leader.js';
 import type { RaftState } from '../../../src/raft/state.js';
 import { leader } from '../harness.js';
@@ -31,6 +32,16 @@ test('one slow call barely raises the delay, and counts once', (t) => {
   const delayMs = timeFollower(state, time);
   t.true(delayMs > 0 && delayMs < 1);
   t.is(timeFollower(state, time), delayMs);
+});
+
+test('a slow call or a stall confirms a delay for T, and a fast call does not', (t) => {
+  const confirmedMs = (applyMs: number, stallMs: number): number => {
+    const state = stateOf();
+    Object.assign(state.delay, { at: { nowMs: 0, runningMs: 0 }, workMs: 40, workedMs: 0, applyMs });
+    sampleDelay(state, { nowMs: stallMs, runningMs: 0 });
+    return Math.max(0, state.delay.confirmedUntilMs - stallMs);
+  };
+  t.deepEqual([confirmedMs(40, 0), confirmedMs(1, 30), confirmedMs(1, 0)], [T, T, 0]);
 });
 
 test('regression: a running clock that starts ahead does not turn the delay into NaN', (t) => {
