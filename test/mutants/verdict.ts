@@ -103,7 +103,7 @@ async function run(lane: Lane, request: Request): Promise<Result> {
 
 /** Tests in virtual time are limited by their CPU time, so that a busy machine kills no mutant. */
 function firstLimitOf(file: string): Time {
-  if (!isVirtual(file)) return { cpuMs: Infinity, wallMs: 30_000 };
+  if (!isVirtual(file)) return { cpuMs: Infinity, wallMs: 15_000 };
   return { cpuMs: tierOf(file) === 'quick' ? 3_000 : 60_000, wallMs: unbrokenLimit.wallMs };
 }
 

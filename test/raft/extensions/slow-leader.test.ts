@@ -34,13 +34,15 @@ test('one slow call barely raises the delay, and counts once', (t) => {
   t.is(timeFollower(state, time), delayMs);
 });
 
+/** Returns for how long one sample confirms a delay of 40 ms. */
+function confirmedMs(applyMs: number, stallMs: number): number {
+  const state = stateOf();
+  Object.assign(state.delay, { at: { nowMs: 0, runningMs: 0 }, workMs: 40, workedMs: 0, applyMs });
+  sampleDelay(state, { nowMs: stallMs, runningMs: 0 });
+  return Math.max(0, state.delay.confirmedUntilMs - stallMs);
+}
+
 test('a slow call or a stall confirms a delay for T, and a fast call does not', (t) => {
-  const confirmedMs = (applyMs: number, stallMs: number): number => {
-    const state = stateOf();
-    Object.assign(state.delay, { at: { nowMs: 0, runningMs: 0 }, workMs: 40, workedMs: 0, applyMs });
-    sampleDelay(state, { nowMs: stallMs, runningMs: 0 });
-    return Math.max(0, state.delay.confirmedUntilMs - stallMs);
-  };
   t.deepEqual([confirmedMs(40, 0), confirmedMs(1, 30), confirmedMs(1, 0)], [T, T, 0]);
 });
 
