@@ -13,6 +13,7 @@ const notBenchmarks = new Set(['run-all.js', 'baseline.js']);
 /** Benchmarks whose full run takes longer than ten minutes. */
 const slow = new Set([
   'busy-false-elections.js',
+  'cpu-limit.js',
   'cpu-starvation.js',
   'killed-leader.js',
   'large-state.js',
@@ -35,6 +36,7 @@ const alone = new Set([
   'replicas.js',
   'slow-leader.js',
   'soak.js',
+  'cpu-limit.js',
   'cpu-starvation.js',
   'starved-replicas.js',
   'thread-pool.js',

@@ -30,6 +30,12 @@ export interface Thread {
   unref(): void;
 }
 
+/** The bounds of the time between two batches of concurrent requests. Both are 0 unless a CPU quota throttles. */
+export interface BatchIntervals {
+  readonly minMs: number;
+  readonly maxMs: number;
+}
+
 /** What the code on one thread may ask of the machine. */
 export interface Platform extends EventLoop {
   /** Like `after`, but a stall of the process, which also stops the awaited thread, does not count. */
@@ -39,8 +45,8 @@ export interface Platform extends EventLoop {
   /** Returns the operating system's id of this thread, or null if it has none. */
   osThreadId(): number | null;
   cpus(): number;
-  /** Only in a replica's service: returns the least time between two batches of requests (`cpu/scarce-cpu.ts`). */
-  readonly batchIntervalMs?: () => number;
+  /** Only in a replica's service: returns the time between two batches of requests (`client/batch-pace.ts`). */
+  readonly batchIntervals?: () => BatchIntervals;
   /** A `'script'` channel carries events or control calls. In virtual time it has no delay. */
   createChannel(purpose?: 'script'): MessageChannel;
   /** Takes the next message of a port without waiting for the event loop, like `receiveMessageOnPort`. */

@@ -58,6 +58,7 @@ export class Admission {
    */
   #isOverloaded = false;
   #refusal: Promise<never> | null = null;
+  #onIdle: (() => void) | null = null;
 
   /** @param overloaded Creates the error for refused calls. */
   constructor(limits: AdmissionLimits, overloaded: () => ElectorateError, loop: EventLoop = callerEventLoop) {
@@ -86,6 +87,11 @@ export class Admission {
     this.#bytes += bytes;
     if (this.#running === 0) this.#limits.window?.restartIfUnused();
     return this.#waiting === 0 && this.#hasRoom ? this.#start(bytes, call) : this.#wait(bytes, signal, call);
+  }
+
+  /** Resolves as soon as no call runs or waits. Only the one shutdown of a client may call this. */
+  async idle(): Promise<void> {
+    if (this.#running > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
   }
 
   /** Records that a running call has received a result of this many characters. */
@@ -131,6 +137,7 @@ export class Admission {
       this.#bytes -= bytes;
       if (this.#running < this.#limits.maxRunning / 2) this.#isOverloaded = false;
       this.#startWaiting();
+      if (this.#running === 0) this.#onIdle?.();
     };
     result.then(finish, finish);
     return result;

@@ -1,53 +1,119 @@
 /**
- * Decides when a throttled replica passes on its clients' requests. A batch costs about as much CPU time as a single
+ * Batches the requests of a replica while a CPU quota throttles it. A batch costs about as much CPU time as a single
  * request. If each request went on at once, a few of them would use up the quota, and the heartbeats would wait.
+ *
+ * Requests are held only while waiting can add to their batch. Callers that await their replies send nothing more
+ * meanwhile, so the next batch goes as soon as half the callers of the last one are back. Requests that follow a schedule
+ * do not come back with the replies, and are collected for up to one interval.
+ *
+ * Each type of request has its own batches, so a slow query holds back no write, and a slow disk holds back no read.
  */
+import { requestWidths, type Requests } from '../actor/node-ports.js';
+import type { BatchIntervals } from '../base/platform.js';
 import type { Cancel, EventLoop } from '../base/time/event-loop.js';
 
-/** A wait is reconsidered once in the usual period of a CPU quota, because the interval can grow or shrink meanwhile. */
+/** A wait is reconsidered once in the usual period of a CPU quota, because the intervals can change meanwhile. */
 const recheckMs = 100;
 
 interface BatchPaceDeps {
   readonly loop: EventLoop;
-  /** Returns the least time between two batches, which is 0 unless the process is throttled. */
-  intervalMs(): number;
-  /** Returns the number of requests without a reply, including those that wait for the next batch. */
-  pending(): number;
+  intervals(): BatchIntervals;
+  /** Whether the request with this id still waits for its reply. */
+  isPending(id: number): boolean;
+  post(batch: Requests): void;
 }
 
-/** The schedule of the batches on one port. */
+/** The requests of one type. */
+interface Stream {
+  readonly held: (Requests & { readonly rows: unknown[] })[];
+  /** The last batch that was posted. */
+  last: { readonly postedMs: number; readonly firstId: number; readonly size: number };
+  /** The number of requests since the first reply to that batch. Each counts as a caller that is back. */
+  returned: number;
+  cancelTimer: Cancel | null;
+}
+
+/** Decides when the requests on one port are posted. Requests of one type keep their order. */
 export class BatchPace {
   readonly #deps: BatchPaceDeps;
-  readonly #held: (() => void)[] = [];
-  #cancel: Cancel | null = null;
-  #sentMs = Number.NEGATIVE_INFINITY;
-  #wereConcurrent = false;
+  readonly #streams = { propose: newStream(), readIndex: newStream(), query: newStream() };
+  readonly #all = Object.values(this.#streams);
 
   constructor(deps: BatchPaceDeps) {
     this.#deps = deps;
   }
 
-  /** Calls `send` now, or when the next batch is due. The calls keep their order. */
-  whenDue(send: () => void): void {
-    this.#held.push(send);
-    if (this.#cancel === null) this.#check();
+  /** Posts these requests now, or as part of the next batch. */
+  send(batch: Requests): void {
+    // A slice only fetches a result that the node already has.
+    if (batch.type === 'slice') return this.#deps.post(batch);
+    // A caller may come back with a request of another type.
+    for (const stream of this.#all)
+      if (!this.#deps.isPending(stream.last.firstId)) stream.returned += sizeOf(batch);
+    const own = this.#streams[batch.type];
+    if (own.held.length === 0 && this.#waitMs(own) < 1) this.#post(own, batch);
+    else hold(own, batch);
+    for (const stream of this.#all) if (stream.held.length > 0) this.#check(stream);
   }
 
-  /** Sends everything that waits. */
+  /** Posts everything that is held. */
   flush(): void {
-    this.#cancel?.();
-    this.#cancel = null;
-    this.#sentMs = this.#deps.loop.nowMs();
-    this.#wereConcurrent = this.#deps.pending() > 1;
-    for (const send of this.#held.splice(0)) send();
+    for (const stream of this.#all) this.#release(stream);
   }
 
-  #check(): void {
-    const { intervalMs, loop, pending } = this.#deps;
-    // A caller that awaits each reply has nothing to add to a batch.
-    if (pending() <= 1 && !this.#wereConcurrent) return this.flush();
-    const waitMs = this.#sentMs + intervalMs() - loop.nowMs();
-    if (waitMs < 1) return this.flush();
-    this.#cancel = loop.after(Math.min(waitMs, recheckMs), () => this.#check());
+  #check(stream: Stream): void {
+    const waitMs = this.#waitMs(stream);
+    if (waitMs < 1) return this.#release(stream);
+    stream.cancelTimer ??= this.#deps.loop.after(Math.min(waitMs, recheckMs), () => {
+      stream.cancelTimer = null;
+      this.#check(stream);
+    });
   }
+
+  #waitMs({ last, returned }: Stream): number {
+    // Waiting for all callers would let a single scheduled request delay those that await their replies.
+    const areBack = 2 * returned >= last.size;
+    // A lone caller costs too little to be slowed down.
+    if (areBack && last.size <= 1) return 0;
+    const { minMs, maxMs } = this.#deps.intervals();
+    return last.postedMs + (areBack ? minMs : maxMs) - this.#deps.loop.nowMs();
+  }
+
+  #release(stream: Stream): void {
+    stream.cancelTimer?.();
+    stream.cancelTimer = null;
+    for (const batch of stream.held.splice(0)) {
+      const width = requestWidths[batch.type];
+      // A request that was cancelled or abandoned while it was held must not spend the quota.
+      const rows = batch.rows.filter((_, at) =>
+        this.#deps.isPending(batch.rows[at - (at % width)] as number),
+      );
+      if (rows.length > 0) this.#post(stream, { ...batch, rows });
+    }
+  }
+
+  #post(stream: Stream, batch: Requests): void {
+    stream.last = {
+      postedMs: this.#deps.loop.nowMs(),
+      firstId: batch.rows[0] as number,
+      size: sizeOf(batch),
+    };
+    stream.returned = 0;
+    this.#deps.post(batch);
+  }
+}
+
+function newStream(): Stream {
+  return { held: [], last: { postedMs: 0, firstId: 0, size: 0 }, returned: 0, cancelTimer: null };
+}
+
+function hold({ held }: Stream, batch: Requests): void {
+  const last = held.at(-1);
+  if (last !== undefined && last.fetchesSlices === batch.fetchesSlices)
+    for (const value of batch.rows) last.rows.push(value);
+  else held.push({ ...batch, rows: [...batch.rows] });
+}
+
+function sizeOf({ type, rows }: Requests): number {
+  return rows.length / requestWidths[type];
 }

@@ -94,6 +94,11 @@ export class LeaderCalls {
     );
   }
 
+  /** Resolves once the proposals and the reads have each had a moment without a pending call. */
+  async idle(): Promise<void> {
+    await Promise.all([this.proposals.idle(), this.#reads.idle()]);
+  }
+
   /** Creates a queue for one kind of calls to a node. */
   admissionOf(kind: keyof typeof maxWaitingCalls): Admission {
     const laneSize = this.#nodes.options.mailbox.data;

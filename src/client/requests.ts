@@ -5,7 +5,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import {
   replyWidth,
-  requestWidths,
   sliceBytes,
   type Replies,
   type Deferred,
@@ -64,8 +63,6 @@ export class Requests {
   #waiting = new Map<number, Waiting>();
   readonly #outboxes: Readonly<Record<Batch['type'], Outbox>>;
   readonly #pace: BatchPace | undefined;
-  /** The number of pending requests that only a leader can serve. */
-  #forLeader = 0;
   #lastId = 0;
   #bytes = 0;
   #release: () => void = () => {};
@@ -74,9 +71,14 @@ export class Requests {
     this.#platform = platform;
     this.#port = port;
     this.#keepAlive = keepAlive;
-    const { batchIntervalMs: intervalMs } = platform;
-    this.#pace = intervalMs && new BatchPace({ loop: platform, intervalMs, pending: () => this.#forLeader });
-    const outbox = (type: Batch['type']): Outbox => this.#createOutbox(type);
+    const post = (batch: Batch): void => port.postMessage(batch);
+    const isPending = (id: number): boolean => this.#waiting.has(id);
+    const { batchIntervals: intervals } = platform;
+    const pace = intervals && new BatchPace({ loop: platform, intervals, isPending, post });
+    this.#pace = pace;
+    const send = pace === undefined ? post : (batch: Batch): void => pace.send(batch);
+    const outbox = (type: Batch['type']): Outbox =>
+      new Outbox(platform, (rows) => send({ type, rows, fetchesSlices: true }));
     this.#outboxes = {
       propose: outbox('propose'),
       readIndex: outbox('readIndex'),
@@ -148,27 +150,11 @@ export class Requests {
     this.#pace?.flush();
   }
 
-  #createOutbox(type: Batch['type']): Outbox {
-    const post = (rows: unknown[]): void =>
-      this.#port.postMessage({ type, rows, fetchesSlices: true } satisfies Batch);
-    const pace = this.#pace;
-    // A slice only fetches a result that the node already has.
-    if (pace === undefined || type === 'slice') return new Outbox(this.#platform, post);
-    const width = requestWidths[type];
-    return new Outbox({ soon: (send) => this.#platform.soon(() => pace.whenDue(send)) }, (rows) => {
-      if (this.#platform.batchIntervalMs?.() === 0) return post(rows);
-      // A request that was cancelled or abandoned while it waited must not spend the quota.
-      const wanted = rows.filter((_, at) => this.#waiting.has(rows[at - (at % width)] as number));
-      if (wanted.length > 0) post(wanted);
-    });
-  }
-
   #wait(bytes: number, kind: Kind, signal: AbortSignal | undefined): Promise<NodeReply> {
     this.#lastId += 1;
     const id = this.#lastId;
     if (this.#waiting.size === 0) this.#release = this.#keepAlive.acquire();
     this.#bytes += bytes;
-    if (kind !== 'query') this.#forLeader += 1;
     return new Promise((resolve, reject) => {
       if (signal === undefined) {
         this.#waiting.set(id, { bytes, kind, settle: resolve });
@@ -196,7 +182,6 @@ export class Requests {
     waiting.settle = null;
     this.#waiting.delete(id);
     this.#bytes -= waiting.bytes;
-    if (waiting.kind !== 'query') this.#forLeader -= 1;
     if (this.#waiting.size > 0) return settle;
     this.#release();
     // Replace the map when it is empty. A long-lived map leaves its garbage in V8's old generation, which is

@@ -38,11 +38,6 @@ export class FairQueue<Client> {
     this.#send = send;
   }
 
-  /** The number of requests that were sent and have no reply yet. */
-  get sentCount(): number {
-    return this.#sent.count;
-  }
-
   /** Sends or queues a batch. Returns false, and keeps none of it, if the client's queue is full. */
   offer(client: Client, requests: Requests): boolean {
     const { type, rows } = requests;

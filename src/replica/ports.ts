@@ -4,6 +4,7 @@
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { NodeEvents, NodeStatus } from '../actor/node-ports.js';
+import type { BatchIntervals } from '../base/platform.js';
 import { drain } from '../supervision/drain.js';
 import { leaderEvents } from '../supervision/leader-view.js';
 import type { NodeIncarnation } from '../supervision/node-thread.js';
@@ -21,8 +22,8 @@ interface PortsDeps {
   readonly isMonitored: boolean;
   /** The capacity of the data lane in the node's mailbox. */
   readonly laneSize: number;
-  /** Returns the least time between two batches of requests to the node. */
-  readonly batchIntervalMs: () => number;
+  /** Returns the bounds of the time between two batches of requests to the node. */
+  readonly batchIntervals: () => BatchIntervals;
   /** Sends a frame to a peer. Returns false if the peer is not connected. */
   ask(id: NodeId, frame: PortFrame): boolean;
   /** Posts to the service's thread. */
@@ -63,7 +64,7 @@ export class Ports {
     const multiplexer = new RequestMultiplexer(
       { controlPort, requestPort },
       this.#deps.laneSize,
-      this.#deps.batchIntervalMs,
+      this.#deps.batchIntervals,
     );
     this.#multiplexer = multiplexer;
     this.#leading = [];

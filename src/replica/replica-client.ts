@@ -1,7 +1,7 @@
 /** The part of a replica on the service's thread: it starts the supervisor thread, serves its messages and stops it. */
 import { callerEventLoop } from '../base/time/clock.js';
 import { onAbort, timeLimit } from '../base/pending-calls.js';
-import { watchBatchInterval } from '../base/cpu/scarce-cpu.js';
+import { isCpuScarce, watchBatchInterval } from '../base/cpu/scarce-cpu.js';
 import { callerPlatform } from '../base/platform.js';
 import { warn } from '../base/warn.js';
 import type { CallOptions } from '../client/call-options.js';
@@ -31,6 +31,9 @@ import { SharedLease } from '../lease/shared-lease.js';
 
 /** The maximum time that an exiting process waits for its supervisor thread to notify the peers, in ms. */
 const longestExitMs = 1_000;
+
+/** The maximum time that a graceful shutdown under a small CPU quota waits for pending requests, in ms. */
+const longestDrainMs = 1_000;
 
 /** The state behind one `Replica`. */
 export class ReplicaClient {
@@ -84,7 +87,7 @@ export class ReplicaClient {
     );
     const platform = {
       ...callerPlatform,
-      batchIntervalMs: yieldingToRenewals(watchBatchInterval(), new SharedLease(lease)),
+      batchIntervals: yieldingToRenewals(watchBatchInterval(), new SharedLease(lease)),
     };
     this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id, platform);
     this.#forgetExit = atExit((isLast) => this.#endByExit(isLast));
@@ -155,6 +158,11 @@ export class ReplicaClient {
     } catch {
       // Stop even if the transfer fails. The peers will detect that this replica is gone.
     }
+    // Requests that were held for a batch must not fail because of that delay.
+    if (isCpuScarce())
+      await this.nodes
+        .race(() => this.nodes.toLeader.idle(), { signal: timeLimit(longestDrainMs) })
+        .catch(() => {});
     this.#end(new ElectorateError('clusterStopped', 'The replica was stopped'));
     // The supervisor now notifies the peers itself and soon stops taking calls, so the exit hook is no longer
     // needed.

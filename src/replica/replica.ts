@@ -316,7 +316,8 @@ export class Replica<M = undefined> implements AsyncDisposable {
   /**
    * Stops the replica gracefully. It aborts the leadership signal, waits up to `windUpMs` for the `lead`
    * callback, transfers leadership, and closes the connections and the store. It is safe to call twice, and
-   * from within the callback.
+   * from within the callback. Under a CPU limit below half a core, it also waits up to a second for pending
+   * writes and reads.
    */
   stop(): Promise<void> {
     return this.#client.stop().then(() => retryPause(this));

@@ -13,6 +13,7 @@ import {
   type Requests,
 } from '../actor/node-ports.js';
 import { maxProposalsAtOnce } from '../base/limits.js';
+import type { BatchIntervals } from '../base/platform.js';
 import { nodeEventLoop } from '../base/time/clock.js';
 import type { EventLoop } from '../base/time/event-loop.js';
 import { BatchPace } from '../client/batch-pace.js';
@@ -44,21 +45,24 @@ export class RequestMultiplexer {
   readonly #onClose = new Set<() => void>();
   #lastNumber = 0;
   readonly #pace: BatchPace;
-  /** The requests that wait for the next batch of a throttled replica. */
-  readonly #held: (Requests & { readonly rows: unknown[] })[] = [];
 
   /**
    * @param node The ports of one incarnation, which close when it exits.
    * @param laneSize The capacity of the data lane in the node's mailbox.
-   * @param batchIntervalMs Returns the least time between two batches of concurrent requests.
+   * @param batchIntervals Returns the bounds of the time between two batches of requests.
    */
   constructor(
     node: { readonly controlPort: MessagePort; readonly requestPort: MessagePort },
     laneSize: number,
-    batchIntervalMs: () => number,
+    batchIntervals: () => BatchIntervals,
     loop: EventLoop = nodeEventLoop,
   ) {
-    this.#pace = new BatchPace({ loop, intervalMs: batchIntervalMs, pending: () => this.#queue.sentCount });
+    this.#pace = new BatchPace({
+      loop,
+      intervals: batchIntervals,
+      isPending: (id) => this.#pending.has(id),
+      post: (batch) => this.#requests.postMessage(batch),
+    });
     // Even a smaller lane takes one whole batch, which is the share of a single client.
     const capacity = Math.max(2 * maxProposalsAtOnce, laneSize);
     this.#queue = new FairQueue(capacity, (client, requests) => this.#send(client, requests));
@@ -118,18 +122,7 @@ export class RequestMultiplexer {
     const renumbered = [...rows];
     for (let at = 0; at < rows.length; at += requestWidths[type])
       renumbered[at] = this.#number(client, rows[at], bytesAt(requests, at));
-    const batch = { ...requests, rows: renumbered };
-    // A slice only fetches a result that the node already has.
-    if (type === 'slice') return this.#requests.postMessage(batch);
-    const last = this.#held.at(-1);
-    if (last?.type === type && last.fetchesSlices === batch.fetchesSlices)
-      for (const value of renumbered) last.rows.push(value);
-    else this.#held.push(batch);
-    if (last === undefined) this.#pace.whenDue(() => this.#postHeld());
-  }
-
-  #postHeld(): void {
-    for (const batch of this.#held.splice(0)) this.#requests.postMessage(batch);
+    this.#pace.send({ ...requests, rows: renumbered });
   }
 
   #reply(replies: Replies): void {

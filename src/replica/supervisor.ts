@@ -122,7 +122,7 @@ export class ReplicaSupervisor {
     this.#ports = new Ports({
       isMonitored: options.monitorAt !== null,
       laneSize: options.node.mailbox.data,
-      batchIntervalMs: yieldingToRenewals(watchBatchInterval(), new SharedLease(init.lease)),
+      batchIntervals: yieldingToRenewals(watchBatchInterval(), new SharedLease(init.lease)),
       ask: (other, frame) => this.#network.sendRequest(other, frame),
       post: (message, ports) => this.#events.post(message, ports),
       observe: (batch) => this.#observe(batch),

@@ -6,16 +6,23 @@ import { yieldingToRenewals } from '../../src/replica/renewals-first.js';
 
 test('batches are further apart only while a throttled leader has a lease that is running out', (t) => {
   const lease = new SharedLease(SharedLease.allocate());
-  const intervalAt = (nowMs: number, usualMs = 100): number =>
-    yieldingToRenewals(
-      () => usualMs,
-      lease,
-      () => nowMs,
-    )();
-  t.is(intervalAt(1000), 100);
+  const intervalAt = (nowMs: number, usualMs = 100): number[] =>
+    Object.values(
+      yieldingToRenewals(
+        () => usualMs,
+        lease,
+        () => nowMs,
+      )(),
+    );
+  t.deepEqual(intervalAt(1000), [0, 100]);
   lease.grant(asTerm(1), 1400, 500);
   t.deepEqual(
     [intervalAt(1100), intervalAt(1200), intervalAt(1400), intervalAt(1200, 0)],
-    [100, 500, 100, 0],
+    [
+      [0, 100],
+      [500, 500],
+      [0, 100],
+      [0, 0],
+    ],
   );
 });

@@ -20,14 +20,14 @@ const proposals = (count: number, json: string): Requests => ({
   rows: ids(count).flatMap((id) => [id, json, 0, 0, 0]),
 });
 
-function starvedNode(t: ExecutionContext, batchIntervalMs = () => 0) {
+function starvedNode(t: ExecutionContext, maxMs = 0) {
   const loop = new FakeLoop();
   const [control, requests] = [new MessageChannel(), new MessageChannel()];
   t.teardown(() => [control, requests].forEach(({ port1 }) => port1.close()));
   const multiplexer = new RequestMultiplexer(
     { controlPort: control.port1, requestPort: requests.port1 },
     laneSize,
-    batchIntervalMs,
+    () => ({ minMs: 0, maxMs }),
     loop,
   );
   return {
@@ -39,8 +39,14 @@ function starvedNode(t: ExecutionContext, batchIntervalMs = () => 0) {
         replies,
         repliedIds: () => replies.flat().filter((_, at) => at % replyWidth === 0),
         send: (batch: Requests) => multiplexer.ask(client, 'requests', batch),
+        call: (method: string) => multiplexer.ask(client, 'control', { id: 1, path: [method] }),
         disconnect: () => multiplexer.forget(client),
       };
+    },
+    received(): Requests[] {
+      const batches: Requests[] = [];
+      drain(requests.port2, (batch: Requests) => batches.push(batch));
+      return batches;
     },
     /** Lets the node reply to all requests that it has received, and returns their number. */
     async run(): Promise<number> {
@@ -135,7 +141,7 @@ test('a peer cannot lengthen the queue of a starved node by reconnecting', async
 });
 
 test('a throttled replica delays no request of a caller that awaits each reply', async (t) => {
-  const node = starvedNode(t, () => 140);
+  const node = starvedNode(t, 140);
   const client = node.connect();
   for (let count = 0; count < 20; count += 1) {
     client.send(proposals(1, '0'));
@@ -143,20 +149,41 @@ test('a throttled replica delays no request of a caller that awaits each reply',
   }
 });
 
-test('regression: a throttled replica passes on concurrent requests once per interval, which may grow meanwhile', async (t) => {
-  let intervalMs = 140;
-  const node = starvedNode(t, () => intervalMs);
+test('regression: a throttled leader passes on the held writes of all clients as soon as a caller is back', async (t) => {
+  const node = starvedNode(t, 140);
   const clients = [node.connect(), node.connect(), node.connect()];
   for (const client of clients) client.send(proposals(1, '0'));
   clients[0]?.send({ type: 'readIndex', rows: [2] });
-  t.is(await node.run(), 1);
-  intervalMs = 700;
-  node.loop.advance(690);
-  t.is(await node.run(), 0);
-  node.loop.advance(20);
+  t.is(await node.run(), 2, 'a read does not wait for a write');
+  clients[0]?.send(proposals(1, '0'));
   t.is(await node.run(), 3);
   t.deepEqual(
     clients.map((client) => client.repliedIds()),
-    [[1, 2], [1], [1]],
+    [[1, 2, 1], [1], [1]],
+  );
+});
+
+test('a throttled leader passes on its held writes before a leadership transfer', async (t) => {
+  const node = starvedNode(t, 140);
+  const client = node.connect();
+  for (let count = 0; count < 3; count += 1) client.send(proposals(1, '0'));
+  client.call('transfer');
+  t.is(await node.run(), 3);
+});
+
+test('a throttled leader keeps the queries of a release that fetches no slices in batches of their own', (t) => {
+  const node = starvedNode(t, 140);
+  const client = node.connect();
+  for (const fetchesSlices of [true, true, true, false, true])
+    client.send({ type: 'query', rows: [1, '0', null], ...(fetchesSlices && { fetchesSlices }) });
+  node.loop.advance(1000);
+  t.deepEqual(
+    node.received().map(({ rows, fetchesSlices }) => [rows.length / requestWidths.query, fetchesSlices]),
+    [
+      [1, true],
+      [2, true],
+      [1, undefined],
+      [1, true],
+    ],
   );
 });

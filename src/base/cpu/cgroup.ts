@@ -32,13 +32,25 @@ export type Controller = 'cpu' | 'freezer';
  * controller.
  */
 export function ownCgroup(controller: Controller): Cgroup | null {
-  if (process.platform !== 'linux') return null;
-  try {
-    const mountinfo = readFileSync('/proc/self/mountinfo', 'utf8');
-    return findCgroup(controller, { mountinfo, cgroup: readFileSync('/proc/self/cgroup', 'utf8') });
-  } catch {
-    return null;
-  }
+  return followOwnCgroup(controller)();
+}
+
+/** Like {@link ownCgroup}, for repeated calls. It parses the mounts again only if the process was moved. */
+export function followOwnCgroup(controller: Controller): () => Cgroup | null {
+  let known: { readonly text: string; readonly cgroup: Cgroup | null } | undefined;
+  return () => {
+    if (process.platform !== 'linux') return null;
+    try {
+      const text = readFileSync('/proc/self/cgroup', 'utf8');
+      if (text !== known?.text) {
+        const mountinfo = readFileSync('/proc/self/mountinfo', 'utf8');
+        known = { text, cgroup: findCgroup(controller, { mountinfo, cgroup: text }) };
+      }
+      return known.cgroup;
+    } catch {
+      return null;
+    }
+  };
 }
 
 /**

@@ -1,8 +1,9 @@
 /**
  * How a process saves CPU time under a small quota. Once the quota of a period is used up, the kernel stops all threads,
- * so any work can delay a heartbeat. Only Linux has such quotas, and a replica reads its own at the start.
+ * so any work can delay a heartbeat. Only Linux has such quotas.
  */
 import { sharedNowMs } from '../time/clock.js';
+import { followOwnCgroup } from './cgroup.js';
 import { ownQuota } from './own-quota.js';
 
 /** A quota of less than this many CPUs is scarce. With more, no burst of a node's own work outlasts one period. */
@@ -20,31 +21,43 @@ const throttledShare = 0.3;
 /** Requests are batched for this long after such a shortage, because the batching itself ends the throttling. */
 const holdMs = 10_000;
 
-/** The counters of the quota are read at most this often, because that costs CPU time too. */
+/** The quota and its counters are read at most this often. Ten readings a second would cost 5 % of a quota of 100m. */
 const readEveryMs = 1_000;
+
+type Quota = ReturnType<typeof ownQuota>;
 
 /** Whether this process has too small a CPU quota for optional work. */
 export function isCpuScarce(): boolean {
   return (ownQuota()?.cpus ?? Infinity) < scarceCpus;
 }
 
-/** Returns a function that gives the least time between two batches of requests: 0 unless a scarce quota throttles. */
+/**
+ * Returns a function that gives the longest time between two batches of requests: 0 unless a scarce quota throttles.
+ * It follows a quota that an operator changes while the process runs.
+ */
 export function watchBatchInterval(
-  quota: ReturnType<typeof ownQuota> = ownQuota(),
+  readQuota: () => Quota = quotaReader(),
   nowMs: () => number = sharedNowMs,
 ): () => number {
-  if (quota === null || quota.cpus >= scarceCpus) return () => 0;
+  let intervalMs = 0;
   let [readMs, throttledMs] = [-Infinity, -Infinity];
   let counters = { periods: 0, throttledPeriods: 0 };
   return () => {
     const atMs = nowMs();
     if (atMs - readMs >= readEveryMs) {
-      const before = counters;
-      counters = quota.throttling() ?? before;
+      const [quota, before] = [readQuota(), counters];
+      counters = quota?.throttling() ?? before;
+      intervalMs =
+        quota !== null && quota.cpus < scarceCpus ? Math.min(maxIntervalMs, batchCpuMs / quota.cpus) : 0;
       readMs = atMs;
       const throttled = counters.throttledPeriods - before.throttledPeriods;
       if (throttled > throttledShare * (counters.periods - before.periods)) throttledMs = atMs;
     }
-    return atMs - throttledMs < holdMs ? Math.min(maxIntervalMs, batchCpuMs / quota.cpus) : 0;
+    return atMs - throttledMs < holdMs ? intervalMs : 0;
   };
+}
+
+function quotaReader(): () => Quota {
+  const cgroup = followOwnCgroup('cpu');
+  return () => ownQuota(cgroup());
 }
