@@ -3,7 +3,7 @@
  * call a history illegal. A crash or a failed assertion is not enough.
  */
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, cpSync } from 'node:fs';
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compile, createLane } from '../../mutants/broken-copies.js';
 import { temporaryFolder } from '../../cluster/support.js';
@@ -35,11 +35,6 @@ async function main(): Promise<boolean> {
     const mutant = broken.find((one) => one.name === name);
     if (mutant === undefined) throw new Error(`There is no mutant "${name}"`);
     const lane = createLane(work.path, at);
-    cpSync(
-      new URL('../../../../test/checkers/porcupine', import.meta.url),
-      join(lane, 'test/checkers/porcupine'),
-      { recursive: true },
-    );
     copyFileSync(mutant.compiled, join(lane, 'dist/src', mutant.file.replace(/ts$/u, 'js')));
     const aim = fault === undefined ? [] : ['--faults', ...Array.from({ length: strikes }, () => fault)];
     const finding = firstFinding(lane, ['--only', source, ...aim]);
