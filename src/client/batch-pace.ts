@@ -2,9 +2,9 @@
  * Batches the requests of a replica while a CPU quota throttles it. A batch costs about as much CPU time as a single
  * request. If each request went on at once, a few of them would use up the quota, and the heartbeats would wait.
  *
- * Requests are held only while waiting can add to their batch. Callers that await their replies send nothing more
- * meanwhile, so the next batch goes as soon as half the callers of the last one are back. Requests that follow a schedule
- * do not come back with the replies, and are collected for up to one interval.
+ * Requests are held only while waiting can add to their batch. Those that arrive before the last batch is answered
+ * wait for its callers to come back with their next requests. They go as soon as half of those callers have, or after
+ * one interval. If nothing has arrived by the reply, there is nothing to collect, and the next request goes at once.
  *
  * Each type of request has its own batches, so a slow query holds back no write, and a slow disk holds back no read.
  */
@@ -28,7 +28,7 @@ interface Stream {
   readonly held: (Requests & { readonly rows: unknown[] })[];
   /** The last batch that was posted. */
   last: { readonly postedMs: number; readonly firstId: number; readonly size: number };
-  /** The number of requests since the first reply to that batch. Each counts as a caller that is back. */
+  /** How many callers of that batch count as back. Each request after its first reply stands for one. */
   returned: number;
   cancelTimer: Cancel | null;
 }
@@ -49,7 +49,8 @@ export class BatchPace {
     if (batch.type === 'slice') return this.#deps.post(batch);
     // A caller may come back with a request of another type.
     for (const stream of this.#all)
-      if (!this.#deps.isPending(stream.last.firstId)) stream.returned += sizeOf(batch);
+      if (!this.#deps.isPending(stream.last.firstId))
+        stream.returned += stream.held.length > 0 ? sizeOf(batch) : stream.last.size;
     const own = this.#streams[batch.type];
     if (own.held.length === 0 && this.#waitMs(own) < 1) this.#post(own, batch);
     else hold(own, batch);

@@ -85,9 +85,12 @@ export class ReplicaClient {
         },
       },
     );
+    const intervalMs = watchBatchInterval();
+    // A replica that shuts down holds no request, which would only make it more likely to fail.
+    const untilStopped = (): number => (this.#stopped === null ? intervalMs() : 0);
     const platform = {
       ...callerPlatform,
-      batchIntervals: yieldingToRenewals(watchBatchInterval(), new SharedLease(lease)),
+      batchIntervals: yieldingToRenewals(untilStopped, new SharedLease(lease)),
     };
     this.nodes = new Nodes(options.node, this.thread.keepAlive, options.id, platform);
     this.#forgetExit = atExit((isLast) => this.#endByExit(isLast));

@@ -128,6 +128,19 @@ for (const type of types) {
     t.deepEqual(service.batches, [1, 1]);
   });
 
+  test(`regression: a caller that awaits three ${type} requests and then one is not held`, async (t) => {
+    const service = serviceOf(() => 10);
+    const fanOut = async (): Promise<void> => {
+      await Promise.all([1, 2, 3].map(() => service.send(type)));
+      await service.send(type);
+      service.replies += 1;
+      void fanOut();
+    };
+    void fanOut();
+    await service.run(215);
+    t.is(service.replies, 10);
+  });
+
   test(`scheduled ${type} requests do not slow down a caller that awaits its replies`, async (t) => {
     const service = serviceOf(() => 10);
     service.awaitEach(type);
