@@ -4,8 +4,8 @@
 # background lanes tolerate delays, so they run at low priority and get the CPU while the first one waits for timers.
 # `paused` and `porcupine` mostly wait, so they come early. The mutants use every core, and run after all the others.
 real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
-real_time+=(long-apps bench macos)
-background_tests=(lint deep long-simulator node-26)
+real_time+=(long-apps bench node-26 macos)
+background_tests=(lint deep long-simulator)
 background_checkers=(histories models fresh-seeds)
 alone=(mutants-1 mutants-2 mutants-3 mutants-4)
 
@@ -90,8 +90,7 @@ run_stages_of() {
       # The benchmarks start many processes and need no registry: see `registryTrust` in test/runner/environment.ts.
       stage env -u NODE_EXTRA_CA_CERTS npm run bench:smoke
       ;;
-    # `user` tries all seeds.
-    node-26) stage env ALL_SEEDS=false .ci/node-line 26 ;;
+    node-26) stage .ci/node-line 26 ;;
     macos)
       if [ "$(id -u)" -eq 0 ]; then
         stage .ci/as-user --macos npm test -- quick smoke real

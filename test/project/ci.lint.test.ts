@@ -19,6 +19,7 @@ const standIn = `#!/bin/sh
 command="\${0##*/} $*"
 echo "$command" >> "$COMMANDS"
 case $command in "npm test "*) echo '2 passed, 0 failed, 1 skipped' ;; "npm run mutations "*) echo '3 passed, 0 failed' ;; esac
+if [ "kill the lane of $command" = "$FAILING" ]; then kill -KILL "$PPID"; fi
 [ "$command" != "$FAILING" ]`;
 const programs = ['bin/go', 'bin/gofmt', 'bin/node', 'bin/npm'];
 const scripts = ['.ci/as-user', '.ci/install-tools', '.ci/node-line', '.ci/paused'];
@@ -90,6 +91,12 @@ test('the default run has every tier but `long`, and a failed stage stops no oth
   );
   t.is(failed.status, 1);
   t.is(failed.lines.at(-1), '4 passed, 1 failed, 2 skipped');
+});
+
+test('regression: a part that has not finished fails the run, although none of its stages has failed', (t) => {
+  const { status, lines } = run([], 'kill the lane of npm test -- deep');
+  t.is(status, 1);
+  t.true(lines.includes('== failed: part deep did not finish'));
 });
 
 test('a part alone installs only what it needs', (t) => {
