@@ -30,10 +30,12 @@ export interface Thread {
   unref(): void;
 }
 
-/** The bounds of the time between two batches of concurrent requests. Both are 0 unless a CPU quota throttles. */
+/** The time between two batches of concurrent requests. Both values are 0 unless a CPU quota throttles. */
 export interface BatchIntervals {
+  /** How long to collect requests, unless the callers of the last batch come back sooner. */
+  readonly usualMs: number;
+  /** How long to wait in any case. */
   readonly minMs: number;
-  readonly maxMs: number;
 }
 
 /** What the code on one thread may ask of the machine. */

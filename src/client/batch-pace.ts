@@ -4,7 +4,7 @@
  *
  * Requests are held only while waiting can add to their batch. Those that arrive before the last batch is answered
  * wait for its callers to come back with their next requests. They go as soon as half of those callers have, or after
- * one interval. If nothing has arrived by the reply, there is nothing to collect, and the next request goes at once.
+ * one interval. If no request has had to wait, there is nothing to collect, and the next one goes at once.
  *
  * Each type of request has its own batches, so a slow query holds back no write, and a slow disk holds back no read.
  */
@@ -27,7 +27,12 @@ interface BatchPaceDeps {
 interface Stream {
   readonly held: (Requests & { readonly rows: unknown[] })[];
   /** The last batch that was posted. */
-  last: { readonly postedMs: number; readonly firstId: number; readonly size: number };
+  last: {
+    readonly postedMs: number;
+    readonly firstId: number;
+    readonly size: number;
+    readonly wasHeld: boolean;
+  };
   /** How many callers of that batch count as back. Each request after its first reply stands for one. */
   returned: number;
   cancelTimer: Cancel | null;
@@ -48,11 +53,9 @@ export class BatchPace {
     // A slice only fetches a result that the node already has.
     if (batch.type === 'slice') return this.#deps.post(batch);
     // A caller may come back with a request of another type.
-    for (const stream of this.#all)
-      if (!this.#deps.isPending(stream.last.firstId))
-        stream.returned += stream.held.length > 0 ? sizeOf(batch) : stream.last.size;
+    for (const stream of this.#all) if (this.#isAnswered(stream)) stream.returned += sizeOf(batch);
     const own = this.#streams[batch.type];
-    if (own.held.length === 0 && this.#waitMs(own) < 1) this.#post(own, batch);
+    if (own.held.length === 0 && this.#waitMs(own) < 1) this.#post(own, batch, false);
     else hold(own, batch);
     for (const stream of this.#all) if (stream.held.length > 0) this.#check(stream);
   }
@@ -71,13 +74,21 @@ export class BatchPace {
     });
   }
 
-  #waitMs({ last, returned }: Stream): number {
+  #isAnswered({ last }: Stream): boolean {
+    return !this.#deps.isPending(last.firstId);
+  }
+
+  #waitMs(stream: Stream): number {
+    const { held, last, returned } = stream;
     // Waiting for all callers would let a single scheduled request delay those that await their replies.
-    const areBack = 2 * returned >= last.size;
+    const awaited = held.length > 0 || last.wasHeld ? last.size / 2 : 1;
+    const areBack = returned >= awaited;
     // A lone caller costs too little to be slowed down.
     if (areBack && last.size <= 1) return 0;
-    const { minMs, maxMs } = this.#deps.intervals();
-    return last.postedMs + (areBack ? minMs : maxMs) - this.#deps.loop.nowMs();
+    const { minMs, usualMs } = this.#deps.intervals();
+    // A node that needs more than an interval for its reply is overloaded, and more batches would only slow it further.
+    const collectMs = areBack ? 0 : this.#isAnswered(stream) ? usualMs : 2 * usualMs;
+    return last.postedMs + Math.max(minMs, collectMs) - this.#deps.loop.nowMs();
   }
 
   #release(stream: Stream): void {
@@ -89,15 +100,16 @@ export class BatchPace {
       const rows = batch.rows.filter((_, at) =>
         this.#deps.isPending(batch.rows[at - (at % width)] as number),
       );
-      if (rows.length > 0) this.#post(stream, { ...batch, rows });
+      if (rows.length > 0) this.#post(stream, { ...batch, rows }, true);
     }
   }
 
-  #post(stream: Stream, batch: Requests): void {
+  #post(stream: Stream, batch: Requests, wasHeld: boolean): void {
     stream.last = {
       postedMs: this.#deps.loop.nowMs(),
       firstId: batch.rows[0] as number,
       size: sizeOf(batch),
+      wasHeld,
     };
     stream.returned = 0;
     this.#deps.post(batch);
@@ -105,7 +117,12 @@ export class BatchPace {
 }
 
 function newStream(): Stream {
-  return { held: [], last: { postedMs: 0, firstId: 0, size: 0 }, returned: 0, cancelTimer: null };
+  return {
+    held: [],
+    last: { postedMs: 0, firstId: 0, size: 0, wasHeld: false },
+    returned: 0,
+    cancelTimer: null,
+  };
 }
 
 function hold({ held }: Stream, batch: Requests): void {

@@ -22,7 +22,7 @@ interface PortsDeps {
   readonly isMonitored: boolean;
   /** The capacity of the data lane in the node's mailbox. */
   readonly laneSize: number;
-  /** Returns the bounds of the time between two batches of requests to the node. */
+  /** Returns the time between two batches of requests to the node. */
   readonly batchIntervals: () => BatchIntervals;
   /** Sends a frame to a peer. Returns false if the peer is not connected. */
   ask(id: NodeId, frame: PortFrame): boolean;

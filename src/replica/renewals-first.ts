@@ -6,7 +6,7 @@ import type { SharedLease } from '../lease/shared-lease.js';
 /** A renewal is late once only this share of a lease's length is left. With the defaults, a heartbeat is then overdue. */
 const lateShare = 0.5;
 
-/** Returns the bounds of the time between batches: up to `intervalMs`, and longer while the leader lease is running out. */
+/** Adds a least time between batches to `intervalMs` while the leader lease is running out. */
 export function yieldingToRenewals(
   intervalMs: () => number,
   lease: SharedLease,
@@ -14,11 +14,10 @@ export function yieldingToRenewals(
 ): () => BatchIntervals {
   return () => {
     const usualMs = intervalMs();
-    if (usualMs === 0) return { minMs: 0, maxMs: 0 };
+    if (usualMs === 0) return { minMs: 0, usualMs };
     const leftMs = lease.untilMs - nowMs();
     const isLate = leftMs > 0 && leftMs < lateShare * lease.lengthMs;
     // One batch per lease still goes out, because over a long link every renewal is late.
-    const minMs = isLate ? lease.lengthMs : 0;
-    return { minMs, maxMs: Math.max(minMs, usualMs) };
+    return { minMs: isLate ? lease.lengthMs : 0, usualMs };
   };
 }

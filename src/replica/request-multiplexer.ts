@@ -49,7 +49,7 @@ export class RequestMultiplexer {
   /**
    * @param node The ports of one incarnation, which close when it exits.
    * @param laneSize The capacity of the data lane in the node's mailbox.
-   * @param batchIntervals Returns the bounds of the time between two batches of requests.
+   * @param batchIntervals Returns the time between two batches of requests.
    */
   constructor(
     node: { readonly controlPort: MessagePort; readonly requestPort: MessagePort },

@@ -30,7 +30,7 @@ function serviceOf(replyMs: (type: Batch['type']) => number) {
     soon: (run) => loop.soon(run),
     batchIntervals: () => ({
       minMs: service.minMs,
-      maxMs: service.isThrottled ? Math.max(service.minMs, intervalMs) : 0,
+      usualMs: service.isThrottled ? intervalMs : 0,
     }),
   };
   const keepAlive = new KeepAlive({ ref: () => {}, unref: () => {} });
@@ -117,9 +117,9 @@ for (const type of types) {
       t.is(service.replies, 20);
     });
 
-  test(`an unanswered ${type} request holds back the next one for one interval at most`, (t) => {
+  test(`an unanswered ${type} request holds back the next one for two intervals at most`, (t) => {
     const service = serviceOf(() => 60_000);
-    for (const waitMs of [100, 35]) {
+    for (const waitMs of [100, 175]) {
       void service.send(type);
       service.loop.advance(waitMs);
     }
@@ -139,6 +139,22 @@ for (const type of types) {
     void fanOut();
     await service.run(215);
     t.is(service.replies, 10);
+  });
+
+  test(`regression: scheduled ${type} requests that arrive just after each reply are still collected`, (t) => {
+    const service = serviceOf(() => 35);
+    // A throttled process sees the replies and the requests of a whole period at once.
+    for (let period = 0; period < 10; period += 1) {
+      for (let count = 0; count < 8; count += 1) {
+        void service.send(type);
+        service.loop.advance(1);
+      }
+      service.loop.advance(92);
+    }
+    t.true(
+      service.batches.slice(1).every((size) => size >= 4),
+      service.batches.join(),
+    );
   });
 
   test(`scheduled ${type} requests do not slow down a caller that awaits its replies`, async (t) => {

@@ -20,7 +20,7 @@ test('batches are further apart only while a throttled leader has a lease that i
     [intervalAt(1100), intervalAt(1200), intervalAt(1400), intervalAt(1200, 0)],
     [
       [0, 100],
-      [500, 500],
+      [500, 100],
       [0, 100],
       [0, 0],
     ],

@@ -20,14 +20,14 @@ const proposals = (count: number, json: string): Requests => ({
   rows: ids(count).flatMap((id) => [id, json, 0, 0, 0]),
 });
 
-function starvedNode(t: ExecutionContext, maxMs = 0) {
+function starvedNode(t: ExecutionContext, usualMs = 0) {
   const loop = new FakeLoop();
   const [control, requests] = [new MessageChannel(), new MessageChannel()];
   t.teardown(() => [control, requests].forEach(({ port1 }) => port1.close()));
   const multiplexer = new RequestMultiplexer(
     { controlPort: control.port1, requestPort: requests.port1 },
     laneSize,
-    () => ({ minMs: 0, maxMs }),
+    () => ({ minMs: 0, usualMs }),
     loop,
   );
   return {

@@ -32,7 +32,7 @@ export function isCpuScarce(): boolean {
 }
 
 /**
- * Returns a function that gives the longest time between two batches of requests: 0 unless a scarce quota throttles.
+ * Returns a function that gives the usual time between two batches of requests: 0 unless a scarce quota throttles.
  * It follows a quota that an operator changes while the process runs.
  */
 export function watchBatchInterval(
