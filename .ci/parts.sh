@@ -4,9 +4,9 @@
 # background lanes tolerate delays, so they run at low priority and get the CPU while the first one waits for timers.
 # `paused` and `porcupine` mostly wait, so they come early. The mutants use every core, and run after all the others.
 real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
-real_time+=(long-apps bench node-26 macos)
+real_time+=(long-apps bench mutants-porcupine node-26 macos)
 background_tests=(lint deep long-simulator)
-background_checkers=(histories models fresh-seeds)
+background_checkers=(histories models fresh-seeds mutants-tla)
 alone=(mutants-1 mutants-2 mutants-3 mutants-4)
 
 default_parts=(lint deep histories user system)
@@ -28,9 +28,9 @@ part_of() {
 # Prints the programs that a part needs, apart from those that every part gets.
 tools_of() {
   case $1 in
-    lint | porcupine) echo go ;;
+    lint | porcupine | mutants-porcupine) echo go ;;
     histories) echo go javac mvn ;;
-    models | fresh-seeds) echo javac mvn ;;
+    models | fresh-seeds | mutants-tla) echo javac mvn ;;
     user | paused) echo strace promtool ;;
     system) echo strace go ;;
     long-replica) echo promtool ip nft haproxy ;;
@@ -98,6 +98,8 @@ run_stages_of() {
         echo "Left out, because it needs root: .ci/as-user --macos"
       fi
       ;;
+    mutants-porcupine) stage npm run judge:porcupine:mutants ;;
+    mutants-tla) stage npm run judge:tla -- --mutants ;;
     mutants-*) stage npm run mutations -- --part "${1#mutants-}/${#alone[@]}" ;;
   esac
 }

@@ -1,5 +1,4 @@
 /** Decides whether a mutant is killed: whether a test fails with it and passes without it. */
-import { isDeepStrictEqual } from 'node:util';
 import { tierOf } from '../runner/tiers.js';
 import type { Broken } from './broken-copies.js';
 import type { Request } from './host/main.js';
@@ -12,10 +11,10 @@ export interface Attempt {
   readonly title: string | null;
 }
 
-/** A mutant is `invalid` if no test kills it and some test could not judge it. `hangs` says that the test never ended. */
+/** A mutant is `invalid` if it does not load, or if no test kills it and some test could not judge it. `hangs` says that the test never ended. */
 export type Verdict =
   | { readonly type: 'killed'; readonly file: string; readonly title: string; readonly hangs: boolean }
-  | { readonly type: 'invalid'; readonly error: string }
+  | { readonly type: 'invalid'; readonly error: string; readonly isUnloadable?: boolean }
   | { readonly type: 'survived' };
 
 /** A test hangs only if it has taken so many times longer than it does without the mutant. */
@@ -36,7 +35,8 @@ export async function judge(lane: Lane, broken: Broken, attempts: readonly Attem
   let verdict: Verdict = { type: 'survived' };
   for (const request of requestsFor(mutant, attempts)) {
     const next = await judgeBy(lane, request);
-    if (next.type === 'killed') return next;
+    // Any later test could fail merely because the mutant does not load.
+    if (next.type === 'killed' || (next.type === 'invalid' && next.isUnloadable === true)) return next;
     if (verdict.type === 'survived') verdict = next;
   }
   return verdict;
@@ -65,15 +65,14 @@ async function judgeBy(lane: Lane, request: Request): Promise<Verdict> {
   const result = await run(lane, request);
   if (result.type === 'passed') return { type: 'survived' };
   if (result.type === 'invalid') return result;
-  const verdict = await confirm(lane, { ...request, only: result.title }, result);
+  const verdict = await confirm(lane, { ...request, only: result.title }, result.title);
   if (verdict.type !== 'survived') return verdict;
   return await judgeBy(lane, { ...request, except: [...request.except, result.title] });
 }
 
 /** Tells a kill from a test that is broken, slow or flaky. */
-async function confirm(lane: Lane, request: Request, first: Result & { title: string }): Promise<Verdict> {
+async function confirm(lane: Lane, request: Request, title: string): Promise<Verdict> {
   const { file } = request;
-  const { title } = first;
   const control = await run(lane, { ...request, mutant: null, limit: unbrokenLimit });
   const time = control.type === 'passed' ? control.times.get(title) : undefined;
   if (time === undefined) {
@@ -81,9 +80,8 @@ async function confirm(lane: Lane, request: Request, first: Result & { title: st
     return { type: 'invalid', error: `"${title}" in ${file} does not pass without the mutant` };
   }
   const limit = fairLimitOf(request.limit, time);
-  const wasCutShort = first.type === 'stopped' && !isDeepStrictEqual(limit, request.limit);
-  // A test in real time can fail by chance, so it must fail twice.
-  const last = wasCutShort || !isVirtual(file) ? await run(lane, { ...request, limit }) : first;
+  // The first failure may be due to chance, to a limit that was too short, or to what an earlier test left behind.
+  const last = await run(lane, { ...request, limit });
   if (last.type === 'passed') return { type: 'survived' };
   if (last.type === 'invalid') return last;
   return { type: 'killed', file, title, hangs: last.type === 'stopped' };

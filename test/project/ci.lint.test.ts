@@ -74,7 +74,7 @@ test('--full runs each listed part, each file of `long` once, and every share of
     (command) => /^npm test -- long (.*)/u.exec(command)?.[1]?.split(' ') ?? [],
   );
   t.deepEqual(files.toSorted(), longFiles.toSorted());
-  const mutants = parts.filter((part) => part.startsWith('mutants-'));
+  const mutants = parts.filter((part) => /^mutants-\d/u.test(part));
   t.deepEqual(
     full.commands.slice(-mutants.length),
     mutants.map((_, at) => `npm run mutations -- --part ${at + 1}/${mutants.length}`),

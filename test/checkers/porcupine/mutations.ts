@@ -41,7 +41,7 @@ async function main(): Promise<boolean> {
     console.log(`${name}\n  ${finding ?? `${source}: SURVIVES`}`);
     return finding !== null;
   });
-  console.log(`${caught.length} of ${trials.length} caught`);
+  console.log(`${caught.length} passed, ${trials.length - caught.length} failed`);
   return caught.length === trials.length;
 }
 

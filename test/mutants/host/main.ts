@@ -29,7 +29,7 @@ export interface Request {
 export type Outcome =
   | { readonly type: 'passed'; readonly times: ReadonlyMap<string, Time> }
   | { readonly type: 'failed'; readonly title: string; readonly error: string }
-  | { readonly type: 'invalid'; readonly error: string };
+  | { readonly type: 'invalid'; readonly error: string; readonly isUnloadable?: boolean };
 
 /** What this process sends to its parent. */
 export type Report = Outcome | { readonly type: 'started'; readonly title: string };
@@ -101,7 +101,7 @@ async function run({ file, isVirtual, mutant, only, except, limit }: Request): P
   try {
     await modulesOf(mutant).run(`${dist}test/${file}`);
   } catch (error) {
-    failure = { type: 'invalid', error: String(error) };
+    failure = { type: 'invalid', error: String(error), isUnloadable: isLoadError(error) };
     return failure;
   }
   await finished;
@@ -126,11 +126,16 @@ function modulesOf(mutant: Request['mutant']): Modules {
   return current.modules;
 }
 
+/** Whether an import cannot be resolved. A mutant may well make the top-level code of a test file throw something else. */
+function isLoadError(error: unknown): boolean {
+  return /SyntaxError|ReferenceError|ENOENT|Cannot find/u.test(String(error));
+}
+
 function failureOf(title: string | undefined, cause: unknown): Outcome {
   const error = inspect(cause, { depth: 4, breakLength: Infinity });
   // Mutants are compiled without a type check, so one can use a name that its file no longer has.
   const unknownName = /ReferenceError.*?(\w+ is not defined)/su.exec(error)?.[1];
-  if (unknownName !== undefined) return { type: 'invalid', error: unknownName };
+  if (unknownName !== undefined) return { type: 'invalid', error: unknownName, isUnloadable: true };
   return title === undefined ? { type: 'invalid', error } : { type: 'failed', title, error };
 }
 
