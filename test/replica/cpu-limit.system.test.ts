@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ReplicaGroup } from '../../bench/support/replica-group.js';
 import { ForkedReplica } from '../../bench/support/replica-process.js';
+import { ownCgroup } from '../../src/base/cpu/cgroup.js';
 import { Watchdog } from '../../src/cluster/watchdog.js';
 import { holdInCgroup, refusalOf } from '../../src/contention/cgroup/hold-in-cgroup.js';
 import type { Calls } from '../child-programs/limited-replica.js';
@@ -54,6 +55,9 @@ async function start(role: 'leader' | 'follower') {
     { pid: await limited.call('pid'), watchdog },
     { controller: 'cpu', isAbove: false },
   );
+  // Like the request of a pod, this weight lets the process reach its limit on a busy machine.
+  const weight = ownCgroup('cpu')?.version === 2 ? 'cpu.weight' : 'cpu.shares';
+  await writeFile(join(cgroup.group.folder, weight), '10000');
   return {
     limited,
     follower: group.process(follower),
@@ -104,7 +108,7 @@ for (const role of ['leader', 'follower'] as const) {
   test(`regression: the graceful shutdown of a throttled ${role} fails none of the writes that it holds`, async (t) => {
     await using replicas = await start(role);
     const { limited } = replicas;
-    replicas.setLimit(300);
+    replicas.setLimit(200);
     const count = async (): Promise<number> => {
       await replicas.throttle();
       await limited.call('takeBatches');
