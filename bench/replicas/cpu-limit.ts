@@ -129,14 +129,14 @@ async function throughputOf(
 }
 
 async function compareRestarts(watchdog: Watchdog): Promise<void> {
-  for (const millicores of givenLimits ?? [100, 80]) {
+  for (const millicores of givenLimits ?? [100]) {
     const setups = builds.map((build) => ({ build, millicores, roundTripMs: 0, options: {} }));
     await compareSchedules(builds.map(nameOf), setups, 100, watchdog);
   }
 }
 
 async function compareTimeouts(watchdog: Watchdog): Promise<void> {
-  for (const millicores of givenLimits ?? [60, 40]) {
+  for (const millicores of givenLimits ?? [100, 60]) {
     const setups = Object.values(timeouts).map((options) => ({
       build: ownBuild,
       millicores,

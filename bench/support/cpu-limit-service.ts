@@ -2,8 +2,9 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedNowMs } from '../../src/base/time/clock.js';
-import type * as Library from '../../src/index.js';
 import type ReplicatedMap from '../../src/machine/map.js';
+import type { ReplicaOptions } from '../../src/replica/options.js';
+import type * as Library from '../../src/replica/replica.js';
 import { sendReport, serveCalls } from './replica-child.js';
 import type { JobReport } from './replica-group.js';
 
@@ -39,7 +40,7 @@ function request(operation: Operation, key: number, limit: { timeoutMs?: number 
 serveCalls({
   pid: () => process.pid,
   async start() {
-    replica = await Replica.start<ReplicatedMap>(JSON.parse(options) as Library.ReplicaOptions);
+    replica = await Replica.start<ReplicatedMap>(JSON.parse(options) as ReplicaOptions);
     void replica.lead(async ({ signal }) => {
       sendReport<JobReport>({ type: 'leads', atMs: sharedNowMs() });
       if (!signal.aborted) await once(signal, 'abort');
