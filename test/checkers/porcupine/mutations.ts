@@ -11,7 +11,7 @@ import { exitWithoutGo } from './checkers.js';
 
 const trials: readonly (readonly [mutant: string, source: string, fault?: string])[] = [
   ['§6.4: a read needs no proof', 'simulation'],
-  ['§6.4: a node answers a read before it has caught up', 'cluster', 'cutOff'],
+  ['§6.4: a node serves a read before it has caught up', 'cluster', 'cutOff'],
   ['§6.3 a command is applied again', 'cluster', 'deafen'],
   ['§6.3 a command is applied again', 'replicas', 'deafen'],
   ['pitfall 15: commits an earlier term’s entry by counting', 'figure-8'],
