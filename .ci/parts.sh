@@ -4,7 +4,7 @@
 # background lanes tolerate delays, so they run at low priority and get the CPU while the first one waits for timers.
 # `paused` and `porcupine` mostly wait, so they come early. The mutants use every core, and run after all the others.
 real_time=(user system paused porcupine long-replica long-operations long-cluster long-storage long-lab long-other)
-real_time+=(long-apps bench mutants-porcupine node-26 macos)
+real_time+=(long-observer long-apps long-install bench mutants-porcupine node-26 macos)
 background_tests=(lint deep long-simulator)
 background_checkers=(histories models fresh-seeds mutants-tla)
 alone=(mutants-1 mutants-2 mutants-3 mutants-4)
@@ -14,9 +14,11 @@ default_parts=(lint deep histories user system)
 # Prints the part that runs a file of the `long` tier. The last rule leaves no file without a part.
 part_of() {
   case $1 in
-    test/apps/* | test/runner/* | test/tools/*) echo long-apps ;;
+    test/apps/package.* | test/apps/projects.* | test/tools/*) echo long-install ;;
+    test/apps/* | test/runner/*) echo long-apps ;;
     test/cluster/* | test/machine/*) echo long-cluster ;;
     test/core-simulator/*) echo long-simulator ;;
+    test/lab/observer/*) echo long-observer ;;
     test/lab/*) echo long-lab ;;
     test/operator/* | test/released/* | test/replica/operations/*) echo long-operations ;;
     test/replica/*) echo long-replica ;;
