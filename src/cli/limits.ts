@@ -1,11 +1,12 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
+import { runFigures } from '../lab/result/run-figures.js';
 import { checkValue, refuseOption } from '../options/option-table.js';
 import type { Limit } from './check-limits.js';
 import type { Options } from './command.js';
 import { parseMs } from './flag-values.js';
 
-const forms =
-  '200ms (the p50), p99=200ms, max=1s, mean=150ms, write-p50=20ms, write-p99=200ms, write-max=1s, client-wait=500ms, false-elections=0 or false-elections=2/min';
+const runLimits = runFigures.flatMap((of) => (of.limit === null ? [] : { of, ...of.limit }));
+const forms = `200ms (the p50), p99=200ms, max=1s, mean=150ms, ${runLimits.map(({ word }) => `${word}=500ms`).join(', ')}, false-elections=0 or false-elections=2/min`;
 
 /**
  * Parses the values of all `--fail-above` flags, each a comma-separated list of limits. Limits on different figures add
@@ -57,8 +58,8 @@ function parseList(text: string): { word: string; limit: Limit }[] {
 
 function kindOf(limit: Limit): string {
   if (limit.figure === 'latency') return limit.name;
-  if (limit.figure === 'writeLatency') return `write-${limit.statistic}`;
-  return limit.figure === 'falseElections' && limit.per !== null ? 'falseElectionRate' : limit.figure;
+  if (limit.figure === 'ofRuns') return limit.word;
+  return limit.per !== null ? 'falseElectionRate' : limit.figure;
 }
 
 function parseLimit(word: string): Limit {
@@ -72,14 +73,14 @@ function parseLimit(word: string): Limit {
   }
   const percentile = Number(/^p(\d+(?:\.\d+)?)$/u.exec(name)?.[1]);
   const share = name === 'max' ? 1 : name === 'mean' ? null : percentile / 100;
-  const statistic = (['p50', 'p99', 'max'] as const).find((each) => name === `write${each}`);
-  const isKnown =
-    name === 'clientwait' || statistic !== undefined || share === null || (share > 0 && share <= 1);
+  const ofRuns = runLimits.find((each) => each.word.replaceAll('-', '') === name);
+  const isKnown = ofRuns !== undefined || share === null || (share > 0 && share <= 1);
   const ms = parseMs(value);
   if (!isKnown || ms === null) refuseOption('failAbove', word, `to be a limit such as ${forms}`);
   const max = checkValue('failAbove', { type: 'number', above: 0 }, ms);
-  if (statistic !== undefined) return { figure: 'writeLatency', statistic, max };
-  return name === 'clientwait' ? { figure: 'clientWait', max } : { figure: 'latency', name, share, max };
+  return ofRuns === undefined
+    ? { figure: 'latency', name, share, max }
+    : { figure: 'ofRuns', ...ofRuns, max };
 }
 
 /** Returns the rule that a limit breaks if this case does not measure its figure, or null. */
@@ -93,14 +94,14 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
       return isStress && fault === undefined
         ? 'to be a limit such as false-elections=0 or write-p99=500ms, because election latency needs `fault`'
         : null;
-    case 'writeLatency':
-      if (!isStress)
-        return 'to be a limit such as client-wait=500ms (only `electorate stress` has a write latency)';
-      return clients === 0 ? 'to limit the write latency only with `clients` of 1 or more' : null;
-    case 'clientWait':
+    case 'ofRuns': {
+      const subject = limit.writeShare === undefined ? 'client wait' : 'write latency';
+      if (!isStress && limit.word !== 'client-wait')
+        return `to be a limit such as client-wait=500ms (only \`electorate stress\` measures ${limit.word})`;
       return (isStress || system === undefined) && (clients ?? (isStress ? 1 : 0)) === 0
-        ? 'to limit the client wait only with `clients` of 1 or more'
+        ? `to limit the ${subject} only with \`clients\` of 1 or more`
         : null;
+    }
     case 'falseElections':
       if (engine === 'simulation' || (system !== undefined && !isStress))
         return 'to limit false elections only on threads and without `system`';

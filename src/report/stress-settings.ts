@@ -84,11 +84,12 @@ export function failureOf({ cases, others, isComplete }: Setting): string | null
 export function missingMarginOf({ cases, others }: Setting): string | null {
   const broken = others.find((each) => falseElectionsOf([each]) > 0);
   if (broken !== undefined) return `had ${eventOf(others)}s ${placeOf(broken)}`;
+  if ([...cases, ...others].some(({ inRecovery }) => inRecovery > 0))
+    return 'had false elections in the recovery';
   const where = (each: Contended): string => (cases.includes(each) ? '' : ` ${placeOf(each)}`);
   const quiet = [...cases, ...others].filter(({ verdict }) => verdict !== 'broke');
   const call = closestCall(quiet);
   if (call !== null) return `had no margin${where(call.of)}, as ${call.text}`;
-  // Earlier releases left out the gaps that ended in a timeout.
   const averted = quiet.find(({ of }) => of.summary.saved > 0);
   return averted === undefined ? null : `had no margin${where(averted)}, as a follower timed out`;
 }

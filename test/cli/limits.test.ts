@@ -49,7 +49,10 @@ test('the client wait of a benchmark is the longest outage of its faults', (t) =
     ),
   ]);
   t.deepEqual(
-    [299, 300].map((max) => checkLimits(result, [{ figure: 'clientWait', max }]).passed),
+    [299, 300].map(
+      (max) =>
+        checkLimits(result, parseLimits([`client-wait=${max}`], 'bench', [{ clients: 1 }]).limits).passed,
+    ),
     [false, true],
   );
 });

@@ -5,11 +5,10 @@ import { parseLimits } from '../../src/cli/limits.js';
 import { compareCases } from '../../src/lab/comparison/compare.js';
 import type { CellResult } from '../../src/lab/result/result.js';
 import type { SystemRun } from '../../src/lab/result/run.js';
-import { summarizeCell } from '../../src/lab/result/summary.js';
 import { csvOf } from '../../src/report/render/csv.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
-import { cellOf, resultOf, runOf } from './fixture.js';
+import { cellOf, measuredOf, resultOf, runOf } from './fixture.js';
 
 /** How a case differs from three quiet runs of 20 s. */
 interface Sketch extends Partial<SystemRun> {
@@ -64,8 +63,7 @@ function caseOf(
   const system = { name: varied.system ?? 'etcd', about: 'version 3', askEveryMs: 250 };
   const { voters, learners, electionTimeoutMs, heartbeatMs, seed } = base.cell.cluster;
   const cluster = { voters, learners, electionTimeoutMs, heartbeatMs, seed } as CellResult['cell']['cluster'];
-  const found = { ...base, runs, cell: { ...base.cell, name: contention, varied, system, cluster } };
-  return { ...found, summary: summarizeCell(found) };
+  return measuredOf({ ...base, runs, cell: { ...base.cell, name: contention, varied, system, cluster } });
 }
 
 function textOf(...cells: CellResult[]): string {

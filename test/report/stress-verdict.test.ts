@@ -1,93 +1,29 @@
 /** Tests that the verdict of `stress` and its limits claim only what the runs tested. */
 import test from 'ava';
-import { checkLimits } from '../../src/cli/check-limits.js';
 import { parseLimits } from '../../src/cli/limits.js';
-import { declaredLoads } from '../../src/contention/contentions.js';
-import type { Election } from '../../src/lab/result/election.js';
 import type { CellResult, Result } from '../../src/lab/result/result.js';
-import type { Run, RunLoad } from '../../src/lab/result/run.js';
-import { summarize } from '../../src/lab/result/statistics.js';
-import { summarizeCell } from '../../src/lab/result/summary.js';
 import { renderText } from '../../src/report/render/text.js';
 import { reportOf } from '../../src/report/report.js';
-import { cellOf, electionOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
-
-/** How a case differs from one quiet run. With `runs`, it has one run for each entry. */
-interface Sketch extends Partial<Run> {
-  readonly runs?: readonly Partial<Run>[];
-  readonly elections?: readonly Election[];
-  readonly cell?: Partial<CellResult['cell']>;
-}
-
-const pause = 'stop:90/100@current-leader';
-const broke: Sketch = { elections: [needlessOf('runQueue')] };
-const averted: Sketch = { elections: [needlessOf('runQueue', { ...unwon, outcome: 'saved' })] };
-const leaderless: Sketch = {
-  cell: { fault: 'crash' },
-  elections: [electionOf(0, { ...unwon, outcome: 'nobody' })],
-};
-const throttled: Sketch = { commandQuota: { cpus: 0.5, throttled: 0.2 } };
-const base = cellOf({ contention: 'none' }, []).cell;
-
-function gap(share: number): Partial<Run> {
-  return { heartbeatGaps: summarize([share]), timedOutGaps: 0 };
-}
-
-function writes(p99Ms: number, acknowledged = 1000, sent = 1000, p50Ms = p99Ms / 2): Partial<Run> {
-  const latency = { p50Ms, p99Ms, maxMs: 2 * p99Ms };
-  return {
-    clients: { sent, acknowledged, outages: 0, outageMs: 0, longestOutageMs: 0, longestWaitMs: 30, latency },
-  };
-}
-
-function percentiles(p50Ms: number, p99Ms: number): Partial<Run> {
-  return writes(p99Ms, 1000, 1000, p50Ms);
-}
-
-/** The slowest write of each step of a run. */
-function steps(...clientMs: (number | null)[]): Partial<Run> {
-  const zeros = clientMs.map(() => 0);
-  const load = { stalled: zeros, cpuWait: zeros, throttled: zeros, writing: zeros, mainBusy: zeros };
-  const leader = clientMs.map(() => 'n1');
-  return {
-    series: { stepMs: 1000, load, gapMs: zeros, sharedGapMs: zeros, timedOutMs: zeros, clientMs, leader },
-  };
-}
-
-function led(
-  contention: string,
-  ledMs: number,
-  othersLedMs: number,
-  changes: Partial<RunLoad> = {},
-): Partial<Run> {
-  const measured = { exerted: true, nodes: ['n1'], ledMs, othersLedMs, ...changes };
-  return { loads: declaredLoads(contention).map((load) => ({ ...load, ...measured })) };
-}
-
-function caseOf(
-  contention: string,
-  sketch: Sketch = {},
-  varied: CellResult['cell']['varied'] = {},
-): CellResult {
-  const { runs: each = [{}], elections = [], cell, ...common } = sketch;
-  const found = {
-    cell: { ...base, name: contention, contention, varied: { contention, ...varied }, ...cell },
-    elections,
-    runs: each.map((run, at) => runOf({ run: at + 1, ...common, ...run })),
-    throughput: [],
-    costs: { message: [], candidateWrite: [], voterWrite: [], logWrite: [], notice: [] },
-  };
-  return { ...found, summary: summarizeCell(found) };
-}
-
-/** The cases of each contention, at timeouts of 100, 200 and 300 ms. */
-function sweep(loads: Readonly<Record<string, readonly Sketch[]>>, varied: object = {}): CellResult[] {
-  return Object.entries(loads).flatMap(([contention, sketches]) =>
-    sketches.map((sketch, at) =>
-      caseOf(contention, sketch, { electionTimeoutMs: 100 * (at + 1), ...varied }),
-    ),
-  );
-}
+import { needlessOf, resultOf } from './fixture.js';
+import {
+  averted,
+  broke,
+  caseOf,
+  gap,
+  gate,
+  halfFailed,
+  idle,
+  leaderless,
+  led,
+  pause,
+  percentiles,
+  skipped,
+  steps,
+  sweep,
+  throttled,
+  writes,
+  type Sketch,
+} from './stress-cases.js';
 
 function textOf(cells: readonly CellResult[], changes: Partial<Result> = {}): string {
   const { blocks } = reportOf(resultOf('stress', cells, changes));
@@ -96,12 +32,6 @@ function textOf(cells: readonly CellResult[], changes: Partial<Result> = {}): st
     .slice(sentences.findIndex(({ tone }) => tone === 'answer'))
     .map(({ text }) => text)
     .join('\n');
-}
-
-function gate(limits: string, ...cells: CellResult[]): { passed: boolean; text: string } {
-  const parsed = parseLimits([limits], 'stress', [{ fault: 'crash' }]).limits;
-  const { passed, blocks } = checkLimits(resultOf('stress', cells), parsed);
-  return { passed, text: renderText({ blocks }, { columns: 1000 }) };
 }
 
 const stable = (ms: number): RegExp => new RegExp(`^The shortest stable timeout.* is ${ms} ms`, 'u');
@@ -132,11 +62,6 @@ test('regression: a load that left the leader confirms no timeout, and a met lim
   }
 });
 
-test('a result without a record of its leaders assumes that an election took the load off the leader', (t) => {
-  t.regex(textOf(sweep({ 'hog:1/2@leader': [broke, {}] })), /^No timeout .* left the leader/u);
-  t.regex(textOf(sweep({ 'hog:1/2@leader': [averted, {}] })), stable(200));
-});
-
 test('a load that only followers had confirms no timeout', (t) => {
   for (const load of ['stop:90/100@follower', 'stop:90/100@n2']) {
     const spared = led(load, 0, 10_000);
@@ -160,12 +85,10 @@ test('regression: the verdict follows what a load declares, whatever its name', 
 
 test('regression: a quota around the command is a shared pause if it throttled a run', (t) => {
   const unused = { commandQuota: { cpus: 0.5, throttled: 0 } };
-  const machine = { ...resultOf('stress', []).machine, cpuQuota: throttled.commandQuota };
   for (const load of ['none', 'burners:2', pause]) {
     const unconfirmed = /^No timeout is confirmed, because the command's CPU quota.*Raise the quota/su;
     t.regex(textOf(sweep({ [load]: [{ runs: [unused, throttled] }, unused] })), unconfirmed);
-    t.regex(textOf(sweep({ [load]: [{}, {}] }), { machine }), unconfirmed);
-    t.regex(textOf(sweep({ [load]: [unused, unused] }), { machine }), stable(100));
+    t.regex(textOf(sweep({ [load]: [unused, unused] })), stable(100));
     t.regex(textOf([caseOf(load, throttled)]), /^No false elections.*, but all nodes paused together/u);
     t.regex(gate('false-elections=0', caseOf(load, throttled)).text, /paused all nodes together/u);
   }
@@ -181,7 +104,7 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['an averted election leaves no margin', { none: [{}, {}], [pause]: [averted, {}] }, stable(200)],
   ['unknown gaps leave the margin open', { [pause]: [broke, { heartbeatGaps: null }] }, /is 200 ms.*\nThe margin is unknown/u],
   ['a false election in the control rules a timeout out', { none: [broke, {}], [pause]: [{}, {}] }, /is 200 ms.*\n.*100 ms had false elections without contention/u],
-  ['a load that confirms nothing still rules a timeout out', { 'hog:1/2@leader': [broke, {}], 'disk:5': [{}, {}] }, /under disk:5 is 200 ms/u],
+  ['a load that confirms nothing still rules a timeout out', { 'hog:1/2@leader': [{ ...broke, ...led('hog:1/2@leader', 1, 9) }, {}], 'disk:5': [{}, {}] }, /under disk:5 is 200 ms/u],
   ['two leaders in one run rule a timeout out', { none: [{}, {}], [pause]: [{}, { runs: [{}, { violations: 1 }] }] }, /^No timeout.*two leaders/u],
   ['a fault without a new leader rules a timeout out', { none: [{}, {}], [pause]: [{}, leaderless] }, /^No timeout.*no leader/u],
   ['a clearly lower p99 wins', { [pause]: [fastButBroken, writes(120)] }, better(100)],
@@ -226,6 +149,22 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['a leader that was deposed at once lost its load', { 'disk:5@leader': [led('disk:5@leader', 0, 9), {}] }, /^No timeout.*because disk:5@leader left/u],
   ['a run without any leader spared none', { [pause]: [{ ...broke, ...led(pause, 0, 0) }, {}] }, stable(200)],
   ['a short headline still says that loads were left out', { 'stop:1/2': [{}, {}], [`${pause}+disk:200/1000@current-leader+memory:200@all`]: [writes(20), {}] }, /under 1 of 2 loads/u],
+  ['all longer timeouts must have held too', { [pause]: [{}, broke, {}] }, stable(300)],
+  ['a skipped timeout confirms no shorter one', { [pause]: [{}, skipped, {}] }, stable(300)],
+  ['a timeout with a failed run confirms no shorter one', { [pause]: [{}, halfFailed, {}] }, stable(300)],
+  ['the longest timeout is named if none held', { [pause]: [{}, broke] }, /^No timeout is confirmed under .*: 200 ms still had 1 false election/u],
+  ['the longest timeout may have been untested', { [pause]: [broke, {}, idle] }, /^No timeout is confirmed under .*: 300 ms was not fully tested/u],
+  ['the longest timeout may have had no margin', { [pause]: [broke, {}, gap(0.9)] }, /^No timeout is confirmed.*300 ms had no margin/u],
+  ['loads that were skipped or had no effect show nothing', { none: [{}, {}], [pause]: [skipped, idle] }, /^Inconclusive; not fully tested: /u],
+  ['a shorter timeout without a margin is explained', { 'disk:5': [gap(0.99), gap(0.5), {}], [pause]: [broke, gap(0.85), {}] }, /is 300 ms .*\nA timeout of 200 ms had no margin, .* 85 % /u],
+  ['a quota that was never used up counts as tested', { 'quota:50': [idle, idle] }, /under quota:50 is 100 ms.*in 2 of 2 runs.*--contention quota:50@all\+burners:1@all/su],
+  ['false elections in the controls are named', { none: [broke, broke], [pause]: [{}, {}] }, /^No timeout is confirmed.*control without contention had 2 false elections/su],
+  ['a false election in a recovery rules a timeout out', { [pause]: [{ ...broke, relievedMs: 500 }, {}] }, /is 200 ms.*\n.*100 ms had false elections in the recovery/u],
+  ['both sides of the choice have their figures', { 'disk:5': [{ ...broke, ...writes(120, 980) }, writes(2873, 140)] }, /with 100 ms \(1 false election, .* 120 ms, 98 % .*\) than with 200 ms \(0, 2,?873 ms, 14 %\)/u],
+  ['slow writes qualify the stable timeout', { [pause]: [{ ...broke, ...writes(70, 500) }, writes(400)] }, /is 200 ms, but writes were slow/u],
+  ['failed writes qualify the stable timeout', { 'disk:5': [{ ...idle, ...writes(5) }, writes(900, 0)] }, /is 200 ms, but writes failed .* 0 % acknowledged/u],
+  ['one failed write is not rounded away', { 'disk:5': [{ ...broke, ...writes(20) }, writes(60, 999)] }, /is 200 ms \(0 false elections, .* 60.0 ms, 99.9 %/u],
+  ['an unstable longest timeout has its figures', { 'disk:5': [{ ...broke, ...writes(300, 900) }, { ...broke, ...writes(400, 900) }] }, /^No timeout is confirmed.* 400 ms, 90 %/u],
 ];
 
 for (const [title, loads, expected] of sweeps)
@@ -343,6 +282,14 @@ test('without a sweep, the headline counts the false elections or qualifies thei
     [[caseOf(pause, { missing: { type: 'skipped', reason: 'Windows' } })], /^Nothing was measured/u],
     [[caseOf('disk:5', twice), caseOf(pause, broke)], /^3 false elections, 2 of them under disk:5\./u],
     [[failed], /^Inconclusive/u],
+    [[caseOf('disk:5', gap(0.98))], /^No false elections under disk:5\.\nThe margin .* 98 %/u],
+    ...[idle, skipped, halfFailed].flatMap((untested) => [
+      [[caseOf('none'), caseOf('disk:5', untested)], /^Inconclusive; not fully tested: disk:5\./u] as const,
+      [
+        [caseOf('disk:5'), caseOf('disk:9', untested)],
+        /^No false elections under disk:5; not fully tested: disk:9\./u,
+      ] as const,
+    ]),
     [[caseOf('disk:5'), caseOf('stop:1/2')], /^No false elections under disk:5 and stop:1\/2\./u],
     [
       [caseOf('disk:5'), caseOf('disk:5@n1', led('disk:5@n1', 1, 9))],
@@ -350,14 +297,6 @@ test('without a sweep, the headline counts the false elections or qualifies thei
     ],
   ] as const)
     t.regex(textOf(cells), expected);
-});
-
-test('an earlier result is judged by the longest wait of its runs, and not by a bound', (t) => {
-  const clients = { sent: 9, acknowledged: 9, outages: 0, outageMs: 0, longestOutageMs: 0 };
-  const runs = [20, 900].map((longestWaitMs) => ({ clients: { ...clients, longestWaitMs } }));
-  t.regex(textOf(sweep({ [pause]: [{ runs }, {}] })), /but writes were slow \(max client wait 900 ms/u);
-  const cell = { cluster: { ...base.cluster, electionTimeoutMs: 200 } };
-  t.regex(textOf(sweep({ [pause]: [broke, { clients, cell }] })), /is 200 ms \(.* wait <200 ms/u);
 });
 
 test('a limit fails if its figure is missing, and passes with a caveat if one run lacked its load', (t) => {
@@ -404,11 +343,50 @@ test('regression: a missing margin says that it comes from the control', (t) => 
 });
 
 test('regression: a load is not blamed for a run that was interrupted or too short', (t) => {
-  const idle = { exerted: false, durationMs: 1000 };
-  const interrupted = textOf([caseOf('disk:3000', idle)], { complete: false });
+  const short = { ...idle, durationMs: 1000 };
+  const interrupted = textOf([caseOf('disk:3000', short)], { complete: false });
   t.regex(interrupted, /interrupted before/u);
   t.notRegex(interrupted, /below its target/u);
   for (const load of ['stop:400/2000', 'stop:400/2000@follower', 'main:400/2000'])
-    t.regex(textOf([caseOf(load, idle)]), /`--duration 6s`/u);
-  t.notRegex(textOf([caseOf('stop:1/2', idle)]), /too short/u);
+    t.regex(textOf([caseOf(load, short)]), /`--duration 6s`/u);
+  t.notRegex(textOf([caseOf('stop:1/2', short)]), /too short/u);
+});
+
+test('every verdict is one sentence in two lines, above one table', (t) => {
+  const combined = 'hog:100/500@current-leader+disk:200/1000@current-leader+memory:200@leader';
+  for (const [title, loads] of sweeps) {
+    const [sketches = []] = Object.values(loads).toReversed();
+    for (const names of [
+      ['none'],
+      [combined],
+      [`stop:400/2000+${combined}`],
+      [combined, 'disk:20', 'stop:1/2'],
+    ]) {
+      const cells = sweep(Object.fromEntries(names.map((name) => [name, sketches])));
+      const { blocks } = reportOf(resultOf('stress', cells));
+      const answer = blocks.filter((block) => block.type === 'sentence' && block.tone === 'answer');
+      t.regex(renderText({ blocks: answer }), /^(?!.*\. ).+(?:\n.+)?$/u, title);
+      t.true(blocks.filter(({ type, pageOnly }) => type === 'table' && pageOnly !== true).length <= 2, title);
+    }
+  }
+});
+
+test('regression: a pause of all nodes confirms no timeout, and the report names the load that does', (t) => {
+  const quiet = [writes(20), writes(20)];
+  for (const [load, perNode] of [
+    ['stop:400/2000', 'stop:400/2000@current-leader'],
+    ['freeze:400/2000', 'stop:400/2000@current-leader'],
+    ['realtime:400/1000', 'stop:400/1000@current-leader'],
+    ['quota:50@pod', 'quota:50@all'],
+    ['burners:2+quota:50+disk:20', 'burners:2@all+quota:50@all+disk:20'],
+  ] as const) {
+    const text = textOf(sweep({ [load]: quiet }));
+    t.regex(text, /^No timeout is confirmed, because .* paused all nodes together/u);
+    t.true(text.includes(`\`--contention ${perNode}\`. \`advise\``), load);
+    t.notRegex(text, /confidence/u);
+    t.regex(textOf([caseOf(load)]), /^.*paused together/u);
+    t.regex(textOf(sweep({ [load]: quiet, 'disk:5': quiet })), /timeout under disk:5 is 100 ms/u);
+  }
+  for (const load of ['hog:400/2000@leader', 'hog:400/2000@all', 'main:400/2000'])
+    t.notRegex(textOf(sweep({ [load]: quiet })), /together/u);
 });

@@ -1,6 +1,5 @@
 /** Defines the figures that `compare` looks at, and collects their samples from a benchmark case. No side effects. */
-import { cpuPercentOf, interruptionsOf, throttledPercentOf } from '../analysis/system-figures.js';
-import { losses } from '../faults/losses.js';
+import { interruptionsOf } from '../analysis/system-figures.js';
 import {
   countOrNull,
   isFalseElection,
@@ -10,8 +9,16 @@ import {
   type Election,
   type Phases,
 } from '../result/election.js';
+import { recoveryTest } from '../result/false-elections.js';
 import type { CellResult } from '../result/result.js';
-import type { Run } from '../result/run.js';
+import {
+  appliesTo,
+  runFigures,
+  samplesOf,
+  valueInRun,
+  type ComparedRunFigure,
+  type RunFigure,
+} from '../result/run-figures.js';
 import { clientShiftOf } from './client-shift.js';
 
 /** The figures of elections after a fault. */
@@ -32,27 +39,15 @@ type ElectionFigure =
 /** The name of a figure. {@link ComparedFigure} describes each. */
 export type Figure =
   | ElectionFigure
+  | ComparedRunFigure
   | 'falseElections'
   | 'writesPerSecond'
-  | 'writeP50'
-  | 'writeP99'
-  | 'writeMax'
   | 'longestGap'
   | 'readsPerSecond'
   | 'readP50'
   | 'readP99'
   | 'refused'
-  | 'newTerms'
-  | 'needless'
-  | 'nearMisses'
-  | 'leaderless'
-  | 'unserved'
-  | 'longestWait'
-  | 'interruptions'
-  | 'polledInterruptions'
-  | 'failedWrites'
-  | 'cpu'
-  | 'throttled';
+  | 'newTerms';
 
 /** The samples of one figure, in the order in which they were measured. */
 export interface Samples {
@@ -80,7 +75,7 @@ const electionFigures: readonly ElectionFigure[] = [
 
 /** Returns the samples of each figure that the elections after a fault have. */
 export function electionSamples({ cell, elections, runs, stability }: CellResult): Map<Figure, Samples> {
-  const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
+  const isInRecovery = recoveryTest({ runs });
   // The end of a contention run can cut off the wait for a write.
   const awaitsWrites = cell.clients !== null && runs.length === 0;
   const columns = electionFigures
@@ -99,7 +94,7 @@ export function electionSamples({ cell, elections, runs, stability }: CellResult
       continue;
     falseElections.push(sinceFault);
     sinceFault = 0;
-    const isRecovery = election.atMs >= (relievedMs.get(election.run) ?? Infinity);
+    const isRecovery = isInRecovery(election);
     for (const { figure, values } of columns) {
       const applies = figure === 'unelected' || isRecovery === (figure === 'recovered');
       const value = applies ? valueOf(election, figure) : null;
@@ -182,74 +177,45 @@ function throughputSamples({ cell, throughput }: CellResult): Map<Figure, Sample
   ]);
 }
 
-/** The figures of a contention run are per minute, because runs can differ in length. */
-function contentionSamples({ cell, runs, elections }: CellResult): Map<Figure, Samples> {
-  const measured = runs
-    .filter(({ missing, durationMs }) => missing === null && durationMs > 0)
-    .map((run) => ({ ...run, minutes: run.durationMs / 60_000 }));
-  const of = samplerOf(measured);
-  const exposure = measured.reduce((sum, { minutes }) => sum + minutes, 0);
-  const falseElections = elections.filter(isFalseElection);
-  const needless = of(
-    ({ run, durationMs, minutes }) =>
-      falseElections.filter((election) => election.run === run && election.atMs <= durationMs).length /
-      minutes,
-  );
-  // Earlier releases, whose runs lack `handovers`, left out the time until a silent leader was suspected.
-  const silenced = new Set(
-    elections
-      .filter(({ fault }) => fault === null || ['silent', 'heard'].includes(losses[fault].leader))
-      .map(({ run }) => run),
-  );
-  const leaderless = of(({ run, handovers, withoutLeaderMs, minutes }) =>
-    handovers === undefined && silenced.has(run) ? undefined : withoutLeaderMs / minutes,
-  );
-  const method = measured[0]?.clients?.method?.name;
-  const client = (shiftOf: (run: (typeof measured)[number]) => number): NonNullable<Samples['client']> => ({
-    method,
-    shift: measured.reduce((sum, run) => sum + shiftOf(run) / measured.length, 0),
-  });
-  const unserved = of(({ clients, minutes }) => (clients === null ? undefined : clients.outageMs / minutes));
-  const seenInside: [Figure, Samples][] = [
-    ['needless', { ...needless, exposure }],
-    ['nearMisses', { ...of(({ nearMisses, minutes }) => nearMisses / minutes), exposure }],
-    ['leaderless', leaderless],
-  ];
-  return new Map<Figure, Samples>([
-    ...(cell.system === undefined ? seenInside : systemSamples(measured, exposure)),
-    ['unserved', { ...unserved, client: client((run) => clientShiftOf(cell, run).outageMs / run.minutes) }],
-    [
-      'longestWait',
-      {
-        ...of(({ clients }) => clients?.longestWaitMs),
-        client: client((run) => clientShiftOf(cell, run).waitMs),
-      },
-    ],
-    ['writeP50', of(({ clients }) => clients?.latency?.p50Ms)],
-    ['writeP99', of(({ clients }) => clients?.latency?.p99Ms)],
-    ['writeMax', of(({ clients }) => clients?.latency?.maxMs)],
-  ]);
+function contentionSamples(measured: CellResult): Map<Figure, Samples> {
+  const { cell } = measured;
+  const all = samplesOf(measured).filter(({ runs: [run] }) => run.missing === null && run.durationMs > 0);
+  const runs = all.map(({ runs: [run] }) => run);
+  const exposure = runs.reduce((sum, { durationMs }) => sum + durationMs / 60_000, 0);
+  const interruptions = interruptionsOf(runs);
+  const samples = new Map<Figure, Samples>();
+  for (const figure of runFigures.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    if (figure.compared === null || !appliesTo(figure, measured)) continue;
+    const { perMinute, clientShift, adjust = (value) => value } = figure.compared;
+    const scaled = (value: number, { durationMs }: (typeof runs)[number]): number =>
+      perMinute === undefined ? value : value / (durationMs / 60_000);
+    const values = all.flatMap((sample) => {
+      const value = valueInRun(figure, sample);
+      const adjusted = value === null ? null : adjust(value, sample);
+      return adjusted === null ? [] : scaled(adjusted, sample.runs[0]);
+    });
+    const client = clientShift && {
+      method: runs[0]?.clients?.method?.name,
+      shift: runs.reduce(
+        (sum, run) => sum + scaled(clientShiftOf(cell, run)[clientShift], run) / runs.length,
+        0,
+      ),
+    };
+    // An exact count and a polled one are different figures, so that they are never compared with each other.
+    const isInexact = figure.compared.figure === 'interruptions' && interruptions?.exact !== true;
+    samples.set(isInexact ? 'polledInterruptions' : figure.compared.figure, {
+      values: isInexact && interruptions === null ? [] : values,
+      ...(perMinute === 'events' && { exposure }),
+      ...(client && { client }),
+    });
+  }
+  return samples;
 }
 
-/** An exact count and a polled one are different figures, so that they are never compared with each other. */
-function systemSamples(
-  runs: readonly (Run & { readonly minutes: number })[],
-  exposure: number,
-): [Figure, Samples][] {
-  const of = samplerOf(runs);
-  const all = interruptionsOf(runs);
-  const rates = of(({ system, minutes }) =>
-    all && system?.interruptions ? system.interruptions.count / minutes : undefined,
-  );
-  return [
-    [all?.exact === true ? 'interruptions' : 'polledInterruptions', { ...rates, exposure }],
-    [
-      'failedWrites',
-      of(({ clients }) => (clients?.sent ? 100 * (1 - clients.acknowledged / clients.sent) : undefined)),
-    ],
-    ['cpu', of((run) => cpuPercentOf([run]) ?? undefined)],
-    ['throttled', of((run) => throttledPercentOf([run]) ?? undefined)],
-  ];
+/** A comparison lists the figures of the nodes first, then the clients' waits, and then their latency. */
+function rankOf({ compared }: RunFigure): number {
+  if (compared?.decides === 'writing') return 2;
+  return compared?.clientShift === undefined ? 0 : 1;
 }
 
 function samplerOf<R>(runs: readonly R[]): (pick: (run: R) => number | undefined) => Samples {

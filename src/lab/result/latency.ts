@@ -1,5 +1,6 @@
 /** The latencies of a case in which a fault without a leader counts as infinitely slow. No side effects. */
-import { isFaultInduced, type Election } from './election.js';
+import { isFaultInduced } from './election.js';
+import { recoveryTest } from './false-elections.js';
 import type { CellResult } from './result.js';
 import { summarize, type Summary } from './statistics.js';
 
@@ -8,13 +9,13 @@ import { summarize, type Summary } from './statistics.js';
  * @param until The end of the time: the election, or the first acknowledged write.
  */
 export function latenciesOf(
-  { elections, runs }: Pick<CellResult, 'elections' | 'runs'>,
+  measured: Pick<CellResult, 'elections' | 'runs'>,
   until: 'electedMs' | 'outageMs' = 'electedMs',
 ): number[] {
-  const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
-  const counts = (election: Election): boolean =>
-    isFaultInduced(election) && election.atMs < (relievedMs.get(election.run) ?? Infinity);
-  return elections.filter(counts).map((election) => election[until] ?? Infinity);
+  const isInRecovery = recoveryTest(measured);
+  return measured.elections
+    .filter((election) => isFaultInduced(election) && !isInRecovery(election))
+    .map((election) => election[until] ?? Infinity);
 }
 
 /** Summarises the election latency over all faults, whereas `summary.electedMs` covers those with a leader. */

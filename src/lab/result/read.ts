@@ -12,12 +12,14 @@ import { blameCauses, phaseNames, toMicrosecond, type Election, type Timeline } 
 import { faultNames } from '../faults/names.js';
 import { readLines } from './long-result.js';
 import type { Cell } from './cell.js';
+import { runFigures } from './run-figures.js';
 import type { Run, RunLoad, SystemRun } from './run.js';
 import type { Calls, CellResult, Costs, Result } from './result.js';
 import {
   boolean,
   listOf,
   maybe,
+  nested,
   number,
   object,
   oneOf,
@@ -300,14 +302,14 @@ const load: Shape<RunLoad> = object<RunLoad>({
   othersLedMs: numberOrNull,
 });
 
-const systemRun: Shape<SystemRun> = object<SystemRun>({
+const systemRun: Shape<SystemRun> = partly<SystemRun>({
   startMs: numberOrNull,
   stoppedServing: orNull(string),
   interruptions: orNull(object({ count: number, exact: boolean })),
   members: listOf(object({ id: string, cpuMs: numberOrNull, throttledMs: numberOrNull })),
 });
 
-const run: Shape<Run> = partly<Run>({
+const runRecord: Shape<Run> = partly<Run>({
   run: number,
   missing: orNull(
     object<NonNullable<Run['missing']>>({ type: oneOf(['skipped', 'failed']), reason: string }),
@@ -316,19 +318,27 @@ const run: Shape<Run> = partly<Run>({
   loads: maybe(listOf(load)),
   commandQuota: cpuQuota,
   withoutLeaderMs: count,
-  handovers: maybe(number),
   nearMisses: count,
   violations: maybe(count) as Shape<number>,
   system: maybe(systemRun),
   clients: orNull(
     partly<NonNullable<Run['clients']>>({
       outageMs: number,
-      longestWaitMs: maybe(number),
-      latency: maybe(object({ p50Ms: number, p99Ms: number, maxMs: number })),
+      latency: maybe(partly(sameFor(['p50Ms', 'p99Ms', 'maxMs'], number))),
       method: maybe(object({ name: string, deadlineMs: number })),
     }),
   ),
 });
+
+/** Earlier releases lack some figures, and an unknown one is null. */
+const storedFigures = runFigures.flatMap(({ source }) =>
+  typeof source === 'string' ? [nested(source.split('.'), maybe(numberOrNull))] : [],
+);
+
+const run: Shape<Run> = (value) => {
+  for (const check of storedFigures) check(value);
+  return runRecord(value);
+};
 
 const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: readonly ReadElection[] }>({
   cell: partly<Cell>({

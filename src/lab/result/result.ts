@@ -195,8 +195,16 @@ export interface CellSummary {
   readonly splitVotes: number;
   /** The number of injected faults after which no leader was elected before the measurement ended. */
   readonly unelected: number;
-  /** The number of false elections, which happened without an injected fault. A simulation takes it from `stability`. */
+  /**
+   * The number of false elections, which happened without an injected fault. Like `byHost` and `saved`, it covers the
+   * time under contention, and not the recovery. A simulation takes it from `stability`.
+   */
   readonly falseElections: number;
+  /**
+   * The number of false elections after the contention had ended. Absent without the option `recovery`, and in results
+   * of earlier releases, which add them to `falseElections`.
+   */
+  readonly recoveryFalseElections?: number | undefined;
   /** The number of false elections that a stall of the host explains, rather than the injected contention. */
   readonly byHost: number;
   /** The number of false timeouts that did not start a new term, because the pre-vote failed. */

@@ -158,6 +158,18 @@ export function listOf<T>(shape: Shape<T>): Shape<readonly T[]> {
   };
 }
 
+/** Validates the field at a path, unless a part of that path is missing or null. It changes nothing. */
+export function nested([name, ...rest]: readonly string[], shape: Shape<unknown>): Shape<unknown> {
+  if (name === undefined) return shape;
+  const inner = nested(rest, shape);
+  return (value) => {
+    if (value === undefined || value === null) return value;
+    if (!isRecord(value)) throw new ShapeError('an object');
+    readPart(inner, value[name], name);
+    return value;
+  };
+}
+
 /** A shared empty object, which saves memory because most elections have several empty fields. */
 const nothing = Object.freeze({});
 

@@ -17,6 +17,7 @@ import {
 } from './election.js';
 import { faults } from '../faults/faults.js';
 import { hasPlainLinks } from '../faults/network.js';
+import { recoveryTest, unforcedElections } from './false-elections.js';
 import { idealElection, type IdealInput } from './ideal.js';
 import type { Cell } from './cell.js';
 import type { Calls, CallsSummary, CellResult, CellSummary, Costs } from './result.js';
@@ -31,16 +32,13 @@ export function summarizeCell({
   costs,
   stability,
 }: Omit<CellResult, 'summary'>): CellSummary {
-  const relievedMs = new Map(runs.map((run) => [run.run, run.relievedMs]));
-  const isRecovered = ({ run, atMs }: Election): boolean => atMs >= (relievedMs.get(run) ?? Infinity);
+  const isRecovered = recoveryTest({ runs });
   const afterFault = elections.filter(isFaultInduced);
   const faultInduced = afterFault.filter((election) => !isRecovered(election));
   const won = faultInduced.filter(isTimed);
   const phased = faultInduced.filter(isWon);
   const ifSeen = (count: number): number => (cell.system === undefined ? count : Number.NaN);
-  const falseElections = elections.filter(
-    (election) => !isFaultInduced(election) && election.outcome !== 'saved',
-  );
+  const { underLoad, averted, inRecovery } = unforcedElections({ elections, runs });
   const of = (pick: (election: Election) => number | null): Summary | null => summaryOf(won.map(pick));
   const electedMs = of((election) => election.electedMs);
   const phase = (name: keyof WonElection['phases']): Summary =>
@@ -71,9 +69,10 @@ export function summarizeCell({
     marks: countMarks(faultInduced),
     splitVotes: ifSeen(faultInduced.reduce((sum, { splitVotes }) => sum + splitVotes, 0)),
     unelected: faultInduced.length - won.length,
-    falseElections: stability?.falseElections ?? ifSeen(falseElections.length),
-    byHost: ifSeen(falseElections.filter(({ blame }) => blame?.byHost === true).length),
-    saved: ifSeen(elections.filter(({ outcome }) => outcome === 'saved').length),
+    falseElections: stability?.falseElections ?? ifSeen(underLoad.length),
+    ...(cell.recovery && { recoveryFalseElections: inRecovery.length }),
+    byHost: ifSeen(underLoad.filter(({ blame }) => blame?.byHost === true).length),
+    saved: ifSeen(averted.length),
     ideal: hasIdeal(cell) && phased.length > 0 ? idealElection(idealInput(cell, costs)) : null,
     writes: callsSummaryOf(throughput.map(({ writes }) => writes)),
     reads: callsSummaryOf(throughput.map(({ reads }) => reads)),

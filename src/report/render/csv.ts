@@ -3,11 +3,9 @@
  * because scripts also read columns by position.
  */
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
-import { cpuPercentOf, failedWritesOf, throttledPercentOf } from '../../lab/analysis/system-figures.js';
-import { isFalseElection, isStalled, type Election } from '../../lab/result/election.js';
+import { isFalseElection, isStalled } from '../../lab/result/election.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
-import type { Run } from '../../lab/result/run.js';
-import { median } from '../../lab/result/statistics.js';
+import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
 
 const firstColumn = 'case';
 
@@ -18,7 +16,7 @@ const rowsPerPiece = 5000;
 
 /** Yields the text in pieces, because a million elections do not fit in one string. */
 export function* csvOf({ experiment, cells }: Result): Generator<string> {
-  const rowsOf =
+  const rowsOf: typeof contentionRows =
     experiment === 'stress'
       ? contentionRows
       : cells.some(({ cell }) => cell.writes !== null)
@@ -32,7 +30,7 @@ export function* csvOf({ experiment, cells }: Result): Generator<string> {
   for (const [at, measured] of cells.entries()) {
     const { name, varied } = measured.cell;
     for (let from = 0; ; from += rowsPerPiece) {
-      const rows = rowsOf(measured, from).map((row) => ({
+      const rows = rowsOf(measured, from, cells).map((row) => ({
         [firstColumn]: name || `case ${at + 1}`,
         ...varied,
         ...row,
@@ -103,71 +101,44 @@ function throughputRows({ throughput }: CellResult, from: number): Row[] {
     }));
 }
 
-function contentionRows({ cell, runs, elections }: CellResult, from: number): Row[] {
-  return runs.slice(from, from + rowsPerPiece).map((run) => {
-    const figures = figuresOf(
-      run,
-      elections.filter((election) => election.run === run.run),
-    );
-    return {
-      contention: cell.contention,
-      run: run.run,
-      status: run.missing?.type ?? 'measured',
-      // A run without measurements holds zeros, which would pass for a stable cluster.
-      ...(run.missing === null
-        ? figures
-        : Object.fromEntries(Object.keys(figures).map((name) => [name, null]))),
-      reason: run.missing?.reason,
-      handovers: run.missing === null ? run.handovers : null,
-      writeP50Ms: run.clients?.latency?.p50Ms,
-      writeP99Ms: run.clients?.latency?.p99Ms,
-      writeMaxMs: run.clients?.latency?.maxMs,
-      writesSent: run.clients?.sent,
-      writesAcknowledged: run.clients?.acknowledged,
-      ...(cell.system !== undefined && systemColumns(run)),
-    };
-  });
-}
+/** The columns of a contention run that 0.6.0 had, in its order. The figures that it lacked follow them. */
+const releasedColumns =
+  `exerted measuredMs falseElections falseElectionsPerMinute saved nearMisses withoutLeaderMs
+  longestWaitMs outageMs longestGapShare longestStallMs faults unelected electedP50Ms violations reason handovers
+  writeP50Ms writeP99Ms writeMaxMs writesSent writesAcknowledged`.split(/\s+/u);
+const releasedSystemColumns =
+  'writesFailed interruptions interruptionsExact cpuPercent throttledPercent startMs stoppedServing'.split(
+    ' ',
+  );
 
-/** Empties the columns that cannot be seen from outside, and adds those of an external system. */
-function systemColumns(run: Run): Row {
-  const { system } = run;
-  return {
-    falseElections: null,
-    falseElectionsPerMinute: null,
-    saved: null,
-    longestStallMs: null,
-    writesFailed: failedWritesOf([run]),
-    interruptions: system?.interruptions?.count,
-    interruptionsExact: system?.interruptions?.exact,
-    cpuPercent: cpuPercentOf([run]),
-    throttledPercent: throttledPercentOf([run]),
-    startMs: system?.startMs,
-    stoppedServing: system?.stoppedServing,
-  };
-}
-
-function figuresOf(run: Run, elections: readonly Election[]): Row {
-  const during = elections.filter(({ atMs }) => atMs < run.relievedMs);
-  const falseElections = during.filter(isFalseElection).length;
-  const latencies = during.flatMap(({ fault, electedMs }) => (fault === null ? [] : (electedMs ?? Infinity)));
-  return {
-    exerted: run.exerted,
-    measuredMs: run.durationMs,
-    falseElections,
-    falseElectionsPerMinute: (60_000 * falseElections) / run.durationMs,
-    saved: during.filter(({ outcome }) => outcome === 'saved').length,
-    nearMisses: run.nearMisses,
-    withoutLeaderMs: run.withoutLeaderMs,
-    longestWaitMs: run.clients?.longestWaitMs,
-    outageMs: run.clients?.outageMs,
-    longestGapShare: run.heartbeatGaps?.max,
-    longestStallMs: run.longestStall?.ms ?? 0,
-    faults: latencies.length,
-    unelected: latencies.filter((ms) => ms === Infinity).length,
-    electedP50Ms: latencies.length === 0 ? null : median(latencies),
-    violations: run.violations,
-  };
+/** @param cells All cases of the result, which share their columns. */
+function contentionRows(measured: CellResult, from: number, cells: readonly CellResult[]): Row[] {
+  const { cell } = measured;
+  const isSystem = cell.system !== undefined;
+  const columns = [...releasedColumns, ...(isSystem ? releasedSystemColumns : [])];
+  const figures = runFigures.filter((figure) => cells.some((each) => appliesTo(figure, each)));
+  return samplesOf(measured)
+    .slice(from, from + rowsPerPiece)
+    .map((sample) => {
+      const [{ run, missing, exerted, system }] = sample.runs;
+      const values = figures.map((figure) => [
+        figure.column,
+        appliesTo(figure, measured) ? valueInRun(figure, sample) : null,
+      ]);
+      return {
+        contention: cell.contention,
+        run,
+        status: missing?.type ?? 'measured',
+        ...Object.fromEntries(columns.map((column) => [column, null])),
+        ...Object.fromEntries(values),
+        exerted: missing === null ? exerted : null,
+        reason: missing?.reason,
+        ...(isSystem && {
+          interruptionsExact: system?.interruptions?.exact,
+          stoppedServing: system?.stoppedServing,
+        }),
+      };
+    });
 }
 
 function columnsOf(kind: 'write' | 'read', calls: Calls): Row {

@@ -99,7 +99,7 @@ test('contention runs give rates per minute of the time that was measured', (t) 
     longestWaitMs: 450,
   };
   const runs = [
-    runOf({ durationMs: 30_000, clients }),
+    runOf({ durationMs: 30_000, relievedMs: 30_001, clients }),
     runOf({ run: 2, durationMs: 120_000 }),
     runOf({ run: 3, durationMs: 0 }),
     runOf({ run: 4, missing: { type: 'skipped', reason: 'no cgroup' } }),

@@ -199,7 +199,10 @@ test('clients on one side only are named', (t) => {
 
 test('a baseline that could not confirm its burners outside Linux still compares', (t) => {
   const evidence = 'this operating system does not report how long threads wait for a CPU';
-  t.deepEqual(typesOf([stressWith([{ exerted: false, evidence }])], [stressWith([{}])]), []);
+  t.deepEqual(
+    typesOf([stressWith([{ exerted: false, evidence, loads: undefined }])], [stressWith([{}])]),
+    [],
+  );
 });
 
 const ruleSweep = (...all: Partial<Rules>[]): Result =>

@@ -1,0 +1,100 @@
+/** Builds the cases of a stress test from short sketches, and checks them against limits. */
+import { checkLimits } from '../../src/cli/check-limits.js';
+import { parseLimits } from '../../src/cli/limits.js';
+import { declaredLoads } from '../../src/contention/contentions.js';
+import type { Election } from '../../src/lab/result/election.js';
+import type { CellResult } from '../../src/lab/result/result.js';
+import type { Run, RunLoad } from '../../src/lab/result/run.js';
+import { summarize } from '../../src/lab/result/statistics.js';
+import { renderText } from '../../src/report/render/text.js';
+import { cellOf, clientsOf, electionOf, measuredOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
+
+/** How a case differs from one quiet run. With `runs`, it has one run for each entry. */
+export interface Sketch extends Partial<Run> {
+  readonly runs?: readonly Partial<Run>[];
+  readonly elections?: readonly Election[];
+  readonly cell?: Partial<CellResult['cell']>;
+}
+
+export const pause = 'stop:90/100@current-leader';
+export const broke: Sketch = { elections: [needlessOf('runQueue')] };
+export const averted: Sketch = { elections: [needlessOf('runQueue', { ...unwon, outcome: 'saved' })] };
+export const leaderless: Sketch = {
+  cell: { fault: 'crash' },
+  elections: [electionOf(0, { ...unwon, outcome: 'nobody' })],
+};
+export const throttled: Sketch = { commandQuota: { cpus: 0.5, throttled: 0.2 } };
+export const idle: Sketch = { exerted: false };
+export const skipped: Sketch = { missing: { type: 'skipped', reason: 'no cgroup' } };
+export const halfFailed: Sketch = { runs: [{}, { missing: { type: 'failed', reason: 'out of memory' } }] };
+const base = cellOf({ contention: 'none' }, []).cell;
+
+export function gap(share: number): Partial<Run> {
+  return { heartbeatGaps: summarize([share]) };
+}
+
+export function writes(
+  p99Ms: number,
+  acknowledged = 1000,
+  sent = 1000,
+  p50Ms: number = p99Ms / 2,
+): Partial<Run> {
+  const latency = { p50Ms, p99Ms, maxMs: 2 * p99Ms };
+  return {
+    clients: { ...clientsOf(30), sent, acknowledged, latency },
+  };
+}
+
+export function percentiles(p50Ms: number, p99Ms: number): Partial<Run> {
+  return writes(p99Ms, 1000, 1000, p50Ms);
+}
+
+/** The slowest write of each step of a run. */
+export function steps(...clientMs: (number | null)[]): Partial<Run> {
+  const zeros = clientMs.map(() => 0);
+  const load = { stalled: zeros, cpuWait: zeros, throttled: zeros, writing: zeros, mainBusy: zeros };
+  const leader = clientMs.map(() => 'n1');
+  return {
+    series: { stepMs: 1000, load, gapMs: zeros, sharedGapMs: zeros, timedOutMs: zeros, clientMs, leader },
+  };
+}
+
+export function led(
+  contention: string,
+  ledMs: number,
+  othersLedMs: number,
+  changes: Partial<RunLoad> = {},
+): Partial<Run> {
+  const measured = { exerted: true, nodes: ['n1'], ledMs, othersLedMs, ...changes };
+  return { loads: declaredLoads(contention).map((load) => ({ ...load, ...measured })) };
+}
+
+export function caseOf(
+  contention: string,
+  sketch: Sketch = {},
+  varied: CellResult['cell']['varied'] = {},
+): CellResult {
+  const { runs: each = [{}], elections = [], cell, ...common } = sketch;
+  return measuredOf({
+    cell: { ...base, name: contention, contention, varied: { contention, ...varied }, ...cell },
+    elections,
+    runs: each.map((run, at) => runOf({ run: at + 1, ...common, ...run })),
+    throughput: [],
+    costs: { message: [], candidateWrite: [], voterWrite: [], logWrite: [], notice: [] },
+  });
+}
+
+/** The cases of each contention, at timeouts of 100, 200 and 300 ms. */
+export function sweep(loads: Readonly<Record<string, readonly Sketch[]>>, varied: object = {}): CellResult[] {
+  return Object.entries(loads).flatMap(([contention, sketches]) =>
+    sketches.map((sketch, at) =>
+      caseOf(contention, sketch, { electionTimeoutMs: 100 * (at + 1), ...varied }),
+    ),
+  );
+}
+
+export function gate(limits: string, ...cells: CellResult[]): { passed: boolean; text: string } {
+  const parsed = parseLimits([limits], 'stress', [{ fault: 'crash' }]).limits;
+  const { passed, blocks } = checkLimits(resultOf('stress', cells), parsed);
+  return { passed, text: renderText({ blocks }, { columns: 1000 }) };
+}
