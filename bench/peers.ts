@@ -11,12 +11,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { onExit } from 'signal-exit';
+import type { ThreadTimes } from '../src/base/cpu/readings.js';
 import { Cluster } from '../src/cluster/cluster.js';
 import { burnInProcesses } from '../src/contention/burners.js';
 import { median, summarize } from '../src/lab/result/statistics.js';
 import { runExperiment } from '../src/lab/run/experiment.js';
 import { after, callAgain } from '../src/lab/run/throughput.js';
 import { counted } from '../src/report/words.js';
+import { watchCampaigns } from './support/campaign-times.js';
 import { figure, printHeader, size } from './support/harness.js';
 
 interface Timeouts {
@@ -29,6 +31,8 @@ interface Side {
   readonly name: string;
   /** Stops the leader of five nodes repeatedly. Returns the time until each next leader is elected, in ms. */
   readonly elect: (timeouts: Timeouts, elections: number) => Promise<number[]>;
+  /** Says where the time of the elections since the last call went. */
+  readonly takeNotes?: () => string[];
   /** Returns the number of elections among five healthy nodes. */
   readonly watch: (timeouts: Timeouts, forMs: number) => Promise<number[]>;
   /** Returns the 100-byte writes per second of closed-loop clients on three nodes. */
@@ -47,6 +51,12 @@ const warmUpMs = size(2500, 50);
 const parts: Readonly<Record<string, (sides: readonly Side[]) => Promise<void>>> = {
   'latency-150': (sides) => compareLatency(sides, standard, size(25, 2)),
   'latency-12': (sides) => compareLatency(sides, short, size(100, 2)),
+  'latency-loaded': async (sides) => {
+    for (const count of [0, 16, 32].slice(0, size(3, 2))) {
+      const loops = await burnInProcesses(count, 0);
+      await compareLatency(sides, standard, size(20, 1), `, beside ${count} busy loops`).finally(loops.end);
+    }
+  },
   idle: (sides) => compareFalseElections(sides, 'idle'),
   load: async (sides) => {
     const loops = await burnInProcesses(4, 0);
@@ -86,13 +96,21 @@ function requireGo(): string {
   return process.exit(0);
 }
 
-async function compareLatency(sides: readonly Side[], timeouts: Timeouts, elections: number): Promise<void> {
-  console.log(`\nElection latency in ms: five nodes, timeout ${timeouts.electionTimeoutMs} ms`);
-  for (const [{ name }, samples] of await inTurns(sides, (side) => side.elect(timeouts, elections))) {
+async function compareLatency(
+  sides: readonly Side[],
+  timeouts: Timeouts,
+  elections: number,
+  load = '',
+): Promise<void> {
+  console.log(`\nElection latency in ms: five nodes, timeout ${timeouts.electionTimeoutMs} ms${load}`);
+  for (const [{ name, takeNotes }, samples] of await inTurns(sides, (side) =>
+    side.elect(timeouts, elections),
+  )) {
     const { p50, p90, p99, max, count } = summarize(samples);
     console.log(
       `  ${name}: p50 ${figure(p50)}, p90 ${figure(p90)}, p99 ${figure(p99)}, max ${figure(max)} (${count} elections)`,
     );
+    for (const note of takeNotes?.() ?? []) console.log(`    ${note}`);
   }
 }
 
@@ -131,14 +149,31 @@ async function inTurns(
 
 function electorate(): Side {
   const store = 'memory';
+  const campaignsMs: number[] = [];
+  const threadTimes: ThreadTimes[] = [];
   return {
     name: 'electorate',
+    takeNotes: () => {
+      const times = threadTimes.splice(0);
+      const of = (key: keyof ThreadTimes): string => figure(median(times.map((each) => each[key])));
+      return [
+        `pre-vote and vote: p50 ${figure(median(campaignsMs.splice(0)))}`,
+        ...(times.some(({ ranMs }) => ranMs > 0)
+          ? [`the four survivors together, p50: ran ${of('ranMs')}, waited for a CPU ${of('waitedMs')}`]
+          : []),
+      ];
+    },
     elect: async (timeouts, elections) => {
       // To its followers, a hung leader is the same as a crash without notice, and it needs no new thread afterwards.
-      const { cells } = await runExperiment('bench', [
-        { fault: 'hang', elections, cluster: { ...timeouts, store } },
-      ]);
+      const { cells } = await runExperiment(
+        'bench',
+        [{ fault: 'hang', elections, cluster: { ...timeouts, store } }],
+        { onCluster: (cluster) => watchCampaigns(cluster, threadTimes) },
+      );
       const induced = cells.flatMap((cell) => cell.elections).filter(({ fault }) => fault !== null);
+      campaignsMs.push(
+        ...induced.flatMap(({ phases }) => (phases === null ? [] : phases.preVote + phases.vote)),
+      );
       return induced.map(({ electedMs }) => electedMs ?? Infinity);
     },
     watch: async (timeouts, forMs) => {

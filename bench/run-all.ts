@@ -17,6 +17,7 @@ const slow = new Set([
   'cpu-starvation.js',
   'killed-leader.js',
   'large-state.js',
+  'load-cross-check.js',
   'threads-against-simulation.js',
   'peers.js',
   'slow-elections.js',
@@ -31,6 +32,7 @@ const slow = new Set([
 const alone = new Set([
   'busy-false-elections.js',
   'client-cross-check.js',
+  'load-cross-check.js',
   'overload.js',
   'peers.js',
   'replicas.js',

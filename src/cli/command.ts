@@ -9,6 +9,7 @@ import { optionLines, refuseOption, type OptionLine, type OptionTable } from '..
 import { stderrLine } from './exit.js';
 import { parseFlagValue } from './flag-values.js';
 import { addHelp, type HelpSpec } from './help.js';
+import { withJitterInMs } from './jitter-flag.js';
 import { parseRules, ruleHint } from './rule-flag.js';
 
 /** The definition of one subcommand. */
@@ -68,7 +69,7 @@ export function addCommand(program: Command, spec: CommandSpec): Command {
             : 'to be followed only by flags (separate list values with commas and no spaces, as in --nodes 3,5, and quote a value with spaces)',
         );
       const typed = takesLists === true ? combinationsOf(withRules(command.opts())) : [command.opts()];
-      const [options = {}, ...others] = typed.map((flags) => typedOptions(table, flags));
+      const [options = {}, ...others] = typed.map((flags) => typedOptions(table, withJitterInMs(flags)));
       await spec.run([options, ...others], command.args);
     } catch (error) {
       if (!(error instanceof ElectorateError)) throw error;

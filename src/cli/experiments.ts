@@ -8,14 +8,18 @@ import { faults } from '../lab/faults/faults.js';
 import { faultNames } from '../lab/faults/names.js';
 import { figure16OptionTable, measureFigure16 } from '../lab/experiments/figure-16.js';
 import { longLinksOptionTable, measureDynatune, measureWideArea } from '../lab/experiments/long-links.js';
+import type { Cell } from '../lab/result/cell.js';
+import { runFigures } from '../lab/result/run-figures.js';
 import type { Result } from '../lab/result/result.js';
 import { stressCells, stressOptionTable } from '../lab/experiments/stress.js';
 import type { OptionSpec, OptionTable } from '../options/option-table.js';
 import { clusterOptionTable } from '../options/cluster-options.js';
 import { measureSystems } from '../systems/measure.js';
 import { namesSystem, stressSystems } from '../systems/stress/stress.js';
+import { benchCases } from './bench-cases.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
+import { limitsOption } from './limits.js';
 import { csvOption, outputTable, type OutputFlags } from './output/output.js';
 import { ruleOption } from './rule-flag.js';
 import { runAndReport } from './run-experiment.js';
@@ -31,19 +35,18 @@ interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {
 
 const faultGlossary = faultNames.map((name) => [name, faults[name].about] as const);
 
-/** The options of a benchmark case, without the contention options, which belong to `stress`. */
+/** The options of a benchmark case, without the contention options. */
 const benchTable = without(cellOptionTable, 'contention', 'recovery');
+const contentionGlossary = {
+  'Contention types (combine them with +)': Object.values(contentions).map(
+    ({ forms, about }) => [forms.join(', '), about] as const,
+  ),
+};
 const pageOption: OptionSpec = {
   type: 'switch',
   flag: '--page',
   about: 'show the cluster live in a browser during the run',
 };
-const limitsOption = (examples: string): OptionSpec => ({
-  type: 'text',
-  defaultText: 'no limit',
-  flag: '--fail-above <limits>',
-  about: `exit with 1 if a case exceeds a limit, e.g. ${examples}`,
-});
 /** The options that the command line handles itself and does not pass to the experiment. */
 const cliOnly = new Set(['page', 'failAbove', 'csv', ...Object.keys(outputTable)]);
 const systemOption: OptionSpec = {
@@ -80,6 +83,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
     examples: [
       'bench',
       'bench --nodes 3,5,7 --csv elections.csv --report report.html',
+      'bench --contention none,burners:4x --elections 20 --svg charts',
       'bench --elections 300 --fail-above p99=200ms',
       'bench --fault hang --duration 2min --json elections.json',
       'bench --engine simulation --election-timeout 50,150,500',
@@ -87,9 +91,15 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'bench --writes --clients 1,64,1024',
       'bench --writes --rate 5000 --fault crash',
     ],
-    glossary: { 'Faults (what --fault does to the leader)': faultGlossary },
+    glossary: { 'Faults (what --fault does to the leader)': faultGlossary, ...contentionGlossary },
     options: {
       ...benchTable,
+      contention: {
+        type: 'custom',
+        default: null,
+        flag: '--contention <load>',
+        about: 'CPU, memory or disk load to measure the elections under, e.g. none,burners:4x',
+      },
       rule: ruleOption,
       system: systemOption,
       page: pageOption,
@@ -97,7 +107,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       csv: csvOption,
     },
     first:
-      '--elections --fault --nodes --election-timeout --engine --link-delay --link-loss --writes --system --fail-above --json --csv --report'.split(
+      '--elections --fault --nodes --election-timeout --contention --engine --link-delay --link-loss --writes --system --fail-above --json --csv --report'.split(
         ' ',
       ),
     defaultTexts: {
@@ -106,13 +116,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       '--duration': 'until --elections is reached; 2000 with --writes',
     },
     takesLists: true,
-    measure: (cells, run) =>
-      cells.some((cell) => 'system' in cell)
-        ? measureSystems(
-            cells.map((cell) => ({ ...cell, system: String(cell['system']) })),
-            run,
-          )
-        : runExperiment('bench', cells, run),
+    measure: measureBench,
   },
   stress: {
     description:
@@ -130,11 +134,10 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       'stress --contention quota:50+burners:2 --fault crash',
     ],
     glossary: {
-      'Contention types (combine them with +)': Object.values(contentions).map(
-        ({ forms, about }) => [forms.join(', '), about] as const,
-      ),
+      ...contentionGlossary,
       'Faults (what --fault does to the leader)': faultGlossary.filter(([name]) => !faults[name].bringsNodes),
     },
+    legend: runFigures.flatMap(({ table }) => table?.meaning ?? []),
     options: {
       ...stressOptionTable,
       rule: ruleOption,
@@ -221,6 +224,19 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
     };
   },
 );
+
+async function measureBench(given: readonly Options[], run: ExperimentRun): Promise<Result> {
+  const cases = benchCases(given);
+  const announce = (cells: readonly Cell[]): Promise<unknown> => announceSkippedLoads(cells, run.signal);
+  if (cases.some((each) => 'system' in each))
+    return await measureSystems(
+      cases.map((each) => ({ ...each, system: String(each['system']) })),
+      run,
+      announce,
+    );
+  if (cases.some((each) => 'contention' in each)) await announce(resolveCells(cases));
+  return await runExperiment('bench', cases, run);
+}
 
 async function measureStress(
   cases: readonly Options[],

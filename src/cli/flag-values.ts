@@ -4,6 +4,7 @@
  */
 import { ElectorateError } from '../base/errors.js';
 import { refuseOption, type OptionSpec } from '../options/option-table.js';
+import { isJitterShare } from './jitter-flag.js';
 
 const milliseconds: Units = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000 };
 
@@ -36,6 +37,7 @@ export function parseFlagValue(flag: string, spec: OptionSpec, text: string): un
   switch (spec.type) {
     case 'number':
     case 'count':
+      if (isJitterShare(flag, typed)) return typed;
       if ('or' in spec && /^[a-z]/iu.test(typed)) return typed.toLowerCase();
       if (fitsAsSeconds(flag, spec, typed) && Number(typed) < (spec.min ?? 0)) {
         throw new ElectorateError(

@@ -12,6 +12,8 @@ export interface HelpSpec {
   readonly examples: readonly string[];
   /** Extra help sections that explain option values, keyed by heading. The short help shows only the words. */
   readonly glossary?: Readonly<Record<string, readonly (readonly [word: string, about: string])[]>>;
+  /** Sentences that explain the columns of the command's report. */
+  readonly legend?: readonly string[];
   /** The common flags, in the order in which the help lists them. Only `--help-all` shows the others. */
   readonly first?: readonly string[];
 }
@@ -38,22 +40,30 @@ export function addHelp(command: Command, spec: HelpSpec): void {
   );
 }
 
-function shortEnding({ glossary = {}, examples }: HelpSpec, name: string, others: number): string {
+function shortEnding({ glossary = {}, legend, examples }: HelpSpec, name: string, others: number): string {
   const lists = Object.entries(glossary).map(([heading, facts]) => {
     const words = new Help().boxWrap(facts.map(([word]) => word).join(', '), 78);
     return `${heading}:\n${words.replaceAll(/^/gmu, '  ')}`;
   });
   const more = `Run \`electorate ${name} --help-all\` for ${others} more options and all details.`;
-  return `\n${[...lists, examplesText(examples.slice(0, shortExamples)), more].join('\n\n')}`;
+  return `\n${[...lists, ...legendText(legend), examplesText(examples.slice(0, shortExamples)), more].join('\n\n')}`;
 }
 
-function fullEnding({ glossary = {}, examples }: HelpSpec): string {
+function fullEnding({ glossary = {}, legend, examples }: HelpSpec): string {
   const blocks = Object.entries(glossary).flatMap(([heading, facts]): Block[] => [
     { type: 'heading', text: `${heading}:` },
     { type: 'facts', facts: facts.map(([word, about]) => [`  ${word}`, about]) },
   ]);
-  const example: Block = { type: 'paste', text: examplesText(examples) };
+  const example: Block = {
+    type: 'paste',
+    text: [...legendText(legend), examplesText(examples)].join('\n\n'),
+  };
   return `\n${renderText({ blocks: [...blocks, example] }, { columns: process.stdout.columns })}`;
+}
+
+function legendText(legend: HelpSpec['legend']): string[] {
+  const text = legend && new Help().boxWrap(legend.join(' '), 78).replaceAll(/^/gmu, '  ');
+  return text === undefined ? [] : [`Columns of the report:\n${text}`];
 }
 
 function examplesText(examples: readonly string[]): string {

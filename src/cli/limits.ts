@@ -1,12 +1,20 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
 import { runFigures } from '../lab/result/run-figures.js';
-import { checkValue, refuseOption } from '../options/option-table.js';
+import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
 import type { Limit } from './check-limits.js';
 import type { Options } from './command.js';
 import { parseMs } from './flag-values.js';
 
 const runLimits = runFigures.flatMap((of) => (of.limit === null ? [] : { of, ...of.limit }));
 const forms = `200ms (the p50), p99=200ms, max=1s, mean=150ms, ${runLimits.map(({ word }) => `${word}=500ms`).join(', ')}, false-elections=0 or false-elections=2/min`;
+
+/** The flag's entry in a command's options. The command must list the flag as `cumulative`. */
+export const limitsOption = (examples: string): OptionSpec => ({
+  type: 'text',
+  defaultText: 'no limit',
+  flag: '--fail-above <limits>',
+  about: `exit with 1 if a case exceeds a limit, e.g. ${examples}`,
+});
 
 /**
  * Parses the values of all `--fail-above` flags, each a comma-separated list of limits. Limits on different figures add

@@ -9,6 +9,7 @@ type Load = () => Promise<readonly CommandSpec[]>;
 
 const measuring: Load = async () => (await import('./experiments.js')).measuring;
 const results: Load = async () => (await import('./results.js')).results;
+const report: Load = async () => [(await import('./report.js')).report];
 const checks: Load = async () => (await import('./checks.js')).checks;
 const up: Load = async () => [(await import('./up.js')).up];
 const host: Load = async () => [(await import('./host.js')).host];
@@ -25,6 +26,7 @@ const groups: Readonly<Record<string, readonly (readonly [name: string, load: Lo
     ['advise', measuring, 'recommend timeouts for this machine'],
   ],
   'Analyze results:': [
+    ['report', report, 'turn a saved result into text, HTML, SVG and CSV'],
     ['explain', results, 'break down the latency of individual elections'],
     ['compare', results, 'compare two results and detect regressions'],
     ['replay', results, 'play back a cluster recording in a browser'],

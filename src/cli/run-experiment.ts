@@ -1,4 +1,4 @@
-/** Runs an experiment for a command: shows its progress, writes its outputs, prints its report and sets the exit code. */
+/** Runs an experiment for a command: checks its outputs and limits, shows its progress and presents its result. */
 import { randomBytes } from 'node:crypto';
 import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,30 +9,16 @@ import type { Result } from '../lab/result/result.js';
 import type { ExperimentRun } from '../lab/run/experiment.js';
 import { showExperiment } from '../live/experiment-page.js';
 import { refuseOption } from '../options/option-table.js';
-import type { Report } from '../report/blocks.js';
 import { isMeasured } from '../report/setup/conditions.js';
-import { csvOf } from '../report/render/csv.js';
-import { hasFailed } from '../lab/analysis/case-problems.js';
-import { checkLimits } from './check-limits.js';
-import { renderPage } from '../report/render/page.js';
-import { renderPictures, renderSheet } from '../report/render/pictures.js';
-import { reportOf } from '../report/report.js';
 import { describeElection } from '../report/words.js';
 import type { Options } from './command.js';
 import { reserveStreams } from './output/destination.js';
 import { Interrupted, stderrLine, untilInterrupted } from './exit.js';
 import { parseLimits } from './limits.js';
-import {
-  besideEarlierOutput,
-  isPictureFile,
-  resolveOutputs,
-  writeDocument,
-  writePage,
-  writePictures,
-  type OutputFlags,
-} from './output/output.js';
+import { resolveOutputs, type OutputFlags } from './output/output.js';
 import { ResultFile } from './output/result-file.js';
-import { print, repeatHeadline, showProgress } from './output/terminal.js';
+import { showProgress } from './output/terminal.js';
+import { presentResult } from './present-result.js';
 
 /**
  * Runs an experiment, writes its output files and prints the report. The report goes to stderr if a
@@ -58,7 +44,9 @@ export async function runAndReport(
   for (const warning of warnings) process.stderr.write(stderrLine(`warning: ${warning}`));
   if (flags['page'] === true && combinations.some(({ engine }) => engine === 'simulation'))
     refuseOption('page', true, 'to be omitted in a simulation (use `electorate up --page` to watch one)');
-  if (flags['page'] === true && 'system' in flags) refuseOption('page', true, 'to be omitted with `system`');
+  for (const option of ['system', 'contention'])
+    if (flags['page'] === true && option in flags)
+      refuseOption('page', true, `to be omitted with \`${option}\``);
   const screen = reserveStreams(json, file, csv);
   // This precedes the validation, so that it explains an error about `0,5` that was meant as one number.
   if (combinations.length > 1)
@@ -100,52 +88,13 @@ export async function runAndReport(
     });
   if (!result.cells.some(isMeasured)) signal.throwIfAborted();
 
-  const pathOf = (path: string | null): string | null =>
-    path === null || result.complete ? path : besideEarlierOutput(path);
-  const kept: string[] = [];
-  const lost: string[] = [];
-  const keep = async (what: string, path: string | null, write: (path: string) => Promise<string | void>) => {
-    try {
-      if (path === null) return;
-      const written = (await write(path)) ?? path;
-      if (written !== '-') kept.push(`${what}: ${written}\n`);
-    } catch (error) {
-      if (!(error instanceof ElectorateError)) throw error;
-      lost.push(error.message);
-    }
-  };
-  // Write the JSON first, so that a failure to render the report does not lose the measurement.
-  await keep('JSON result', json, async () => await resultFile?.save(result));
-  await keep('CSV', pathOf(csv), (path) => writeDocument(path, () => csvOf(result), signal));
-  const verdict = checkLimits(result, limits);
-  let report: Report;
-  try {
-    report = reportOf(result);
-    print(withReminders(report), screen);
-    const judged = { ...report, blocks: [...verdict.blocks, ...report.blocks] };
-    await keep('SVG charts', pathOf(svg), async (path) =>
-      isPictureFile(path)
-        ? writePage(path, await renderSheet(report), signal)
-        : writePictures(path, await renderPictures(report)),
-    );
-    await keep('HTML report', pathOf(file), async (path) =>
-      writePage(path, await renderPage(judged), signal),
-    );
-  } finally {
-    screen.write(`\n${kept.join('')}`);
-  }
-  repeatHeadline(report, screen);
-  if (limits.length > 0) print({ ...report, blocks: verdict.blocks }, screen);
-  if (lost.length > 0) throw new ElectorateError('resultUnwritable', lost.join('. '));
-  if (!result.complete) signal.throwIfAborted();
-  if (hasFailed(result) || !verdict.passed) process.exitCode = 1;
-}
-
-function withReminders(report: Report): Report {
-  const blocks = report.blocks.map((block) =>
-    block.type === 'sentence' ? { ...block, text: block.reminder ?? block.text } : block,
+  await presentResult(
+    result,
+    { csv, svg, report: file, saveJson: resultFile && (() => resultFile.save(result)) },
+    limits,
+    screen,
+    signal,
   );
-  return { ...report, blocks };
 }
 
 function listOf(combinations: readonly Options[]): string {

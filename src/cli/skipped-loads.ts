@@ -1,4 +1,4 @@
-/** Says before a stress test which contentions it will skip, and prints a command that works on this machine. */
+/** Says before a measurement which contentions it will skip, and prints a command that works on this machine. */
 import { basename, delimiter, dirname } from 'node:path';
 import { onEveryLeader, whyUnavailable } from '../contention/availability.js';
 import { canonicalText } from '../contention/scenarios.js';
@@ -42,7 +42,12 @@ function commandWith(contentions: string): string {
   const others = args.filter(
     (arg, at) => !/^--contention(?:=|$)/u.test(arg) && args[at - 1] !== '--contention',
   );
-  const words = others.toSpliced(others.indexOf('stress') + 1, 0, '--contention', contentions);
+  const words = others.toSpliced(
+    others.findIndex((arg) => arg === 'stress' || arg === 'bench') + 1,
+    0,
+    '--contention',
+    contentions,
+  );
   return [...launcherOf(script), ...words].map(shellWord).join(' ');
 }
 

@@ -50,6 +50,8 @@ interface Kind extends Traits {
   /** One example of each syntax. */
   readonly forms: readonly string[];
   readonly about: string;
+  /** What the first number of its level counts. */
+  readonly unit: string;
   /** Matches a text after `@` that selects no nodes. */
   readonly modifier?: RegExp;
   /** @throws {ElectorateError} `invalidOption` */
@@ -61,6 +63,7 @@ const niceness = /^nice[-+.\d]*$/u;
 export const contentions: Readonly<Record<string, Kind>> = {
   burners: {
     forms: ['burners:4', 'burners:2x@nice5'],
+    unit: 'busy threads',
     modifier: niceness,
     about: 'busy-looping threads in the same process; 2x means two per CPU',
     pauses: false,
@@ -76,6 +79,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   processes: {
     forms: ['processes:2x'],
+    unit: 'busy processes',
     modifier: niceness,
     about: 'busy-looping processes; 2x means two per CPU',
     pauses: false,
@@ -85,6 +89,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   realtime: {
     forms: ['realtime:400/1000'],
+    unit: 'ms',
     about: 'real-time processes occupy every CPU for 400 ms of every 1000 ms',
     pauses: true,
     isLimit: false,
@@ -107,6 +112,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   spawns: {
     forms: ['spawns:16'],
+    unit: 'spawning processes',
     about: '16 processes that spawn short-lived processes in a loop',
     pauses: false,
     isLimit: false,
@@ -123,6 +129,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   starve: {
     forms: ['starve:4x@leader'],
+    unit: 'busy processes',
     about: 'the thread of a node runs at the lowest priority and competes with busy processes',
     pauses: false,
     isLimit: false,
@@ -145,6 +152,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   hog: {
     forms: ['hog:100/500@leader', 'hog:100/500@current-leader'],
+    unit: 'ms',
     about:
       'the event loop of a node is blocked for 100 ms of every 500 ms; @leader stays on the first leader, @current-leader moves to each new one',
     pauses: false,
@@ -171,6 +179,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   quota: {
     forms: ['quota:50', 'quota:100m', 'quota:50/100', 'quota:50@pod'],
+    unit: '% of one CPU',
     modifier: /^pod$/u,
     about:
       'a cgroup CPU quota of 50 % of one CPU per period (100 ms), as in a container; 100m is 10 %, as in Kubernetes; @pod sets it on the parent cgroup',
@@ -181,6 +190,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   stop: {
     forms: ['stop:400/2000'],
+    unit: 'ms',
     about: 'the process is suspended, as when a host pauses a virtual machine',
     pauses: true,
     halts: true,
@@ -190,6 +200,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   freeze: {
     forms: ['freeze:400/2000'],
+    unit: 'ms',
     about: 'the cgroup of the process is frozen, as by `docker pause`',
     pauses: true,
     isLimit: false,
@@ -198,6 +209,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   memory: {
     forms: ['memory:200', 'memory:200@leader'],
+    unit: 'MB/s',
     about: 'nodes allocate 200 MB/s and retain some of it, which causes garbage collection',
     pauses: false,
     isLimit: false,
@@ -226,6 +238,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   main: {
     forms: ['main:3000/5000'],
+    unit: 'ms',
     about: 'the main thread is blocked for 3000 ms of every 5000 ms',
     pauses: false,
     isLimit: false,
@@ -253,6 +266,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   pool: {
     forms: ['pool:32'],
+    unit: 'queued hashes',
     about: '32 password hashes (async pbkdf2) are always queued in the thread pool of Node.js',
     pauses: false,
     isLimit: false,
@@ -272,6 +286,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   flood: {
     forms: ['flood:1x'],
+    unit: 'mailbox capacities',
     about:
       'each node sends each peer a full mailbox of messages ten times per second, and a client floods each node with proposals',
     pauses: false,
@@ -302,6 +317,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   disk: {
     forms: ['disk:20', 'disk:200/1000@leader'],
+    unit: 'ms',
     about: 'each disk write takes 20 ms longer, or writes stall for 200 ms of every 1000 ms',
     pauses: false,
     isLimit: false,
@@ -331,6 +347,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
   },
   flushes: {
     forms: ['flushes:4'],
+    unit: 'flushing processes',
     about:
       '4 other processes write and fsync files in the temporary folder, or in the data folder if one is given',
     pauses: false,

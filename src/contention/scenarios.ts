@@ -7,7 +7,10 @@ import { readContention } from './contentions.js';
  * @throws {ElectorateError} `invalidOption` if a scenario is invalid or listed twice.
  */
 export function readScenarios(given: readonly string[]): string[] {
-  refuseBareLevels(given.flatMap((text) => text.split(',')).map((text) => text.trim()));
+  refuseBareLevels(
+    'contentions',
+    given.flatMap((text) => text.split(',')).map((text) => text.trim()),
+  );
   const texts = ['none', ...given.map((text) => text.trim()).filter((text) => text !== 'none')];
   const canonical = texts.map(canonicalText);
   const twice = texts.find((_, at) => canonical.indexOf(canonical[at] ?? '') !== at);
@@ -25,7 +28,7 @@ export function canonicalText(scenario: string): string {
 }
 
 /** Refuses a list of levels after one kind, such as `burners:1,2,4`, and spells out what was meant. */
-function refuseBareLevels(texts: readonly string[]): void {
+export function refuseBareLevels(option: string, texts: readonly string[]): void {
   const groups: { readonly prefix: string; readonly levels: string[] }[] = [];
   for (const text of texts) {
     const last = groups.at(-1);
@@ -41,9 +44,5 @@ function refuseBareLevels(texts: readonly string[]): void {
     const target = /@[^+,]*/u.exec(levels.join(','))?.[0] ?? needed;
     return levels.map((level) => prefix + (level.includes('@') ? level : level.replace(/(?=\+)|$/u, target)));
   });
-  refuseOption(
-    'contentions',
-    texts.join(','),
-    `to name the kind before each level (write ${meant.join(',')})`,
-  );
+  refuseOption(option, texts.join(','), `to name the kind before each level (write ${meant.join(',')})`);
 }

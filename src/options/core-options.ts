@@ -138,7 +138,8 @@ export const coreTable = {
     min: 0,
     default: 150,
     flag: '--election-jitter <ms>',
-    about: 'maximum random time added to the election timeout of an unranked node',
+    about:
+      'maximum random time added to the election timeout of an unranked node; as a flag, also a share of that timeout, e.g. 100%',
     applies: 'everywhere',
     setupText: 'jitter of unranked nodes up to %s ms',
   },

@@ -16,7 +16,9 @@ import type { CellResult, Result } from '../lab/result/result.js';
 import { idealInput } from '../lab/result/summary.js';
 import { inMs } from '../text/format.js';
 import { onPage, say, type Block, type Line, type Report } from './blocks.js';
-import { describeFault, conditions, titleOf, warnings } from './setup/conditions.js';
+import { describeFault, conditions, expectsIdleMachine, titleOf, warnings } from './setup/conditions.js';
+import { loadWarnings } from './load-warnings.js';
+import { loadEvidence } from './stress-runs.js';
 import { campaignDrift } from './setup/drift.js';
 import {
   timedInOrder,
@@ -25,6 +27,7 @@ import {
   timesTable,
   describeFalseElections,
   formatMedianInterval,
+  withoutLatency,
 } from './shared.js';
 import { counted, digits, markWords, percent, phaseWords } from './words.js';
 import { inTwoLines } from '../text/two-lines.js';
@@ -41,7 +44,8 @@ export function benchReport(result: Result, measured: CellResult): Report {
     blocks: [
       ...warnings(result),
       say(headline(measured), 'answer'),
-      ...excludingStalls(measured),
+      ...loadWarnings(result),
+      ...(expectsIdleMachine(measured) ? excludingStalls(measured) : []),
       ...campaignDrift([measured]),
       say(describeFault([measured])),
       ...(worst === undefined || won.length < 2
@@ -52,6 +56,7 @@ export function benchReport(result: Result, measured: CellResult): Report {
             ),
           ]),
       ...caseDetails(measured, won),
+      ...loadEvidence(measured),
       ...conditions(result),
     ],
   };
@@ -125,11 +130,13 @@ export function caseDetails(
 function headline(measured: CellResult): string {
   const { cell, summary } = measured;
   const latency = latencySummary(measured);
-  if (latency === null || summary.electedMs === null) return 'No leader was elected.';
+  if (latency === null || summary.electedMs === null) return withoutLatency([measured]);
   const isNew = cell.fault !== null && faults[cell.fault].leader === 'none';
+  const load = (cell.contention ?? 'none') === 'none' ? '' : ` under ${cell.contention}`;
   const subject = `Election latency${isNew ? ' at cold start' : ''}`;
   const unstable = isUnstable(measured) ? `, but unstable: ${describeFalseElections(measured)}` : '';
   return inTwoLines(
+    `${subject}${load}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
     `${subject}: ${formatLatency(latency, formatMedianInterval(measured))}${unstable}`,
     `${subject}: ${formatLatency(latency)}${unstable}`,
   );
@@ -149,7 +156,8 @@ function excludingStalls({ summary: { quietMs, stalled } }: CellResult): Block[]
 function notesOf({ elections, summary }: CellResult): string {
   const { ideal, splitVotes, marks, lateMs } = summary;
   const injected = elections.filter(isFaultInduced);
-  const again = injected.filter(({ rounds }) => rounds > 1).length;
+  // `rounds` would also count the rivals that campaigned in the winning term.
+  const again = injected.filter(({ termSteps }) => termSteps > 1).length;
   const anomalies = (Object.keys(markWords) as Mark[]).flatMap((mark) =>
     marks[mark] === undefined ? [] : [`${markWords[mark]}: ${counted(marks[mark], 'time')}.`],
   );
@@ -162,7 +170,7 @@ function notesOf({ elections, summary }: CellResult): string {
           'Expected: the theoretical mean without failed rounds, given the message and write latencies of this run.',
         ]),
     ...(summary.unelected === 0 ? [] : ['The table covers only the faults that a leader followed.']),
-    `${again} of ${counted(injected.length, 'election')} took more than one round; ${counted(splitVotes, 'split vote')}.`,
+    `${again} of ${counted(injected.length, 'election')} needed more than one term; ${counted(splitVotes, 'split vote')}.`,
     ...anomalies,
   ].join(' ');
 }

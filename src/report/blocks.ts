@@ -35,6 +35,8 @@ export type Block = { readonly pageOnly?: boolean } & (
       readonly rows: readonly (readonly string[])[];
       /** Text below the table that explains its columns. */
       readonly note?: string;
+      /** Further text below the table, which only the page shows. */
+      readonly glossary?: string;
       /** The election that each row describes, if the rows are elections. */
       readonly opens?: readonly Election[];
     }
@@ -54,6 +56,8 @@ export type Chart = {
   readonly title: string;
   /** The caption, which also serves as the description for screen readers. */
   readonly note: string;
+  /** How to use the chart on the page. An exported chart leaves it out. */
+  readonly hint?: string;
   /** The x-axis label, including the unit. */
   readonly x: string;
 } & (
@@ -81,7 +85,7 @@ export type Chart = {
       /** The elections of the run, including those that pre-vote averted. */
       readonly elections: readonly Election[];
     }
-  /** A heat map. The terminal shows it as a table. */
+  /** A heat map. */
   | {
       readonly type: 'grid';
       /** What the rows are. */

@@ -87,6 +87,13 @@ export function unstableCases(cells: readonly CellResult[]): Block[] {
   return rows.length === 0 ? [] : [{ type: 'table', head: ['Unstable', 'without an injected fault'], rows }];
 }
 
+/** Returns the headline of cases in which no election has a latency. */
+export function withoutLatency(cells: readonly CellResult[]): string {
+  return cells.some(({ summary }) => summary.unelected > 0)
+    ? 'No leader was elected.'
+    : 'No election latency was measured.';
+}
+
 /** Returns a headline. If `full` is too long for one, `brief` takes its place and `omitted` follows. */
 export function headlineBlocks(full: string, brief: string, omitted: string): Block[] {
   return inTwoLines(full, brief) === full ? [say(full, 'answer')] : [say(brief, 'answer'), say(omitted)];

@@ -110,7 +110,7 @@ function tileOf(
   each: Contended | undefined,
 ): Extract<Block, { type: 'grid' }>['rows'][number]['tiles'][number] {
   if (each === undefined) return { value: null, text: '–', about: 'not measured' };
-  const { name, verdict, minutes, suspicions, of, falseElections, counting, stoppedServing } = each;
+  const { name, verdict, minutes, suspicions, falseElections, counting, stoppedServing } = each;
   if (stoppedServing !== null) return { value: null, text: 'stopped', about: `${name}: ${stoppedServing}` };
   if (verdict === 'unmeasured')
     return {
@@ -121,9 +121,7 @@ function tileOf(
   if (verdict === 'ineffective')
     return { value: null, text: '0*', about: `${name}: the load did not take effect` };
   if (verdict === 'broke' && falseElections === 0)
-    return of.summary.unelected > 0
-      ? { value: null, text: 'no leader', about: `${name}: no leader was elected after a fault` }
-      : { value: null, text: 'unsafe', about: `${name}: two leaders in one term` };
+    return { value: null, text: 'unsafe', about: `${name}: two leaders in one term` };
   const value = falseElections === 0 ? 0 : falseElections / minutes;
   const about = `${name}: ${describeCount([each])} in ${formatRate(60 * minutes)} s`;
   return {

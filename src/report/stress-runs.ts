@@ -1,8 +1,9 @@
 /** The part of the `stress` report that shows the course of each run over time. */
+import type { CellResult } from '../lab/result/result.js';
 import type { Run } from '../lab/result/run.js';
 import { inMs } from '../text/format.js';
-import { say, type Block } from './blocks.js';
-import { describeCount, isTested, type Contended } from './stress-cases.js';
+import { onPage, say, type Block } from './blocks.js';
+import { describeCount, isTested, judge, type Contended } from './stress-cases.js';
 import { formatPercent } from './stress-table.js';
 
 /** A chart adds about 50 kB to the page. Beyond this number, only the worst cases get one. */
@@ -42,6 +43,13 @@ export function runBlocks(cells: readonly Contended[]): {
   };
 }
 
+/** Tabulates what the load of a benchmark did in each turn. Returns nothing for a case without a load. */
+export function loadEvidence(measured: CellResult): Block[] {
+  const each = judge(measured);
+  if (each.runs.length === 0) return [];
+  return onPage(...(each.system === null ? [effectsTable(each)] : systemTables(each)));
+}
+
 type RunOfCase = readonly [Contended, Run];
 
 /**
@@ -69,7 +77,8 @@ function chartOf({ name, of, runs }: Contended, { run, series, timeouts, duratio
     {
       type: 'run',
       title: `Over time: ${name}`,
-      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The table also counts writes that failed or ended after the run.${elections.length === 0 ? '' : ' Select a triangle for the details of its election.'}`,
+      note: `${which}Each step is ${inMs(series.stepMs)} long, and shows its worst node and the slowest write acknowledged in it. The report's table also counts writes that failed or ended after the run.`,
+      ...(elections.length > 0 && { hint: 'Select a triangle for the details of its election.' }),
       x: 's into the run',
       series,
       // The timers of an external system cannot be seen.

@@ -76,7 +76,6 @@ export function failureOf({ cases, others, isComplete }: Setting): string | null
   if (all.some(({ runs }) => runs.some(({ violations }) => violations > 0)))
     return 'had two leaders in one term';
   if (all.some(({ stoppedServing }) => stoppedServing !== null)) return 'stopped serving';
-  if (all.some(({ of }) => of.summary.unelected > 0)) return 'elected no leader after a fault';
   return isComplete ? null : 'was not fully tested';
 }
 

@@ -6,6 +6,7 @@ import { listed } from '../text/format.js';
 import { caseDetails } from './bench.js';
 import { isChart, onPage, say, type Block, type Report } from './blocks.js';
 import { describeFault, conditions, describeExitNotice, titleOf, warnings } from './setup/conditions.js';
+import { loadWarnings } from './load-warnings.js';
 import { campaignDrift } from './setup/drift.js';
 import { formatRatio, rankingHeadline } from './ranking.js';
 import {
@@ -16,7 +17,9 @@ import {
   unstableCases,
   formatMedianInterval,
   headlineBlocks,
+  withoutLatency,
 } from './shared.js';
+import { loadEvidence } from './stress-runs.js';
 import { trendCharts } from './trends.js';
 import { counted, latencyInMs } from './words.js';
 import { isUnstable } from '../lab/result/stability.js';
@@ -29,21 +32,13 @@ export function sweepReport(result: Result): Report {
   const faults = new Set(cells.map(({ cell }) => cell.fault));
   const [fault = null] = faults.size === 1 ? faults : [];
   const rows = cells.map((of) => ({ of, latency: latencySummary(of) }));
-  const trends = latencyTrends(cells);
-  const ranges = rangesChart({
-    title: 'Election latency range',
-    note: 'One row per benchmark case, over the faults that a leader followed.',
-    x: 'ms',
-    rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
-      electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
-    ),
-  });
   return {
     title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,
     cells,
     blocks: [
       ...warnings(result),
-      ...headline(cells),
+      ...latencyHeadline(cells, isUnstable),
+      ...loadWarnings(result),
       ...unstableCases(cells),
       ...casesWithoutLeader(cells),
       ...longestTail(cells),
@@ -53,21 +48,21 @@ export function sweepReport(result: Result): Report {
           ? `${faults.size} kinds of fault are injected. ${describeExitNotice(cells)}`.trim()
           : describeFault(cells),
       ),
-      ...trends,
-      ...latencyTable(cells),
+      ...latencyTrends(cells),
+      ...latencyTable(cells, isUnstable),
       ...timesTable(
         'Client write outage, ms',
         cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),
       ),
       ...incidentsTable(cells),
-      ...ranges,
+      ...latencyRanges(cells),
       ...onPage(...cellCurves(cells), { type: 'heading', text: 'Each case' }),
       ...rows.map(({ of, latency }, at): Block => {
         const name = of.cell.name || `case ${at + 1}`;
         return {
           type: 'fold',
           label: `${name}: ${latency === null ? 'no fault injected' : formatLatency(latency)}`,
-          blocks: caseDetails(of).flatMap((block): Block[] => {
+          blocks: [...caseDetails(of), ...loadEvidence(of)].flatMap((block): Block[] => {
             if (!isChart(block)) return [block];
             // The scatter plot of all elections would multiply the size of the page.
             const isDrawn = cells.length <= maxChartedCases && block.type !== 'marks';
@@ -80,13 +75,20 @@ export function sweepReport(result: Result): Report {
   };
 }
 
-function headline(cells: readonly CellResult[]): Block[] {
+/** Whether a case lost leaders that no fault had hit, which keeps it out of the ranking. */
+type StabilityTest = (measured: CellResult) => boolean;
+
+/** Returns the headline for the election latency of one or more cases. */
+export function latencyHeadline(
+  cells: readonly CellResult[],
+  isLeftOut: StabilityTest = () => false,
+): Block[] {
   const elected = cells.filter(({ summary }) => summary.electedMs !== null);
   const [first] = elected;
-  if (first === undefined) return [say('No leader was elected.', 'answer')];
+  if (first === undefined) return [say(withoutLatency(cells), 'answer')];
   const only = elected.length === 1 ? latencySummary(first) : null;
   if (only !== null) {
-    const figures = `${formatLatency(only)}${isUnstable(first) ? ', but unstable' : ''}.`;
+    const figures = `${formatLatency(only)}${isLeftOut(first) ? ', but unstable' : ''}.`;
     return headlineBlocks(
       `Election latency with ${first.cell.name}: ${figures}`,
       `Election latency in one case: ${figures}`,
@@ -96,7 +98,7 @@ function headline(cells: readonly CellResult[]): Block[] {
   const entries = elected.map((each) => ({
     name: each.cell.name,
     samples: latenciesOf(each),
-    isUnstable: isUnstable(each),
+    isUnstable: isLeftOut(each),
   }));
   return rankingHeadline(entries, {
     name: 'Election latency',
@@ -107,32 +109,37 @@ function headline(cells: readonly CellResult[]): Block[] {
 }
 
 function casesWithoutLeader(cells: readonly CellResult[]): Block[] {
-  const names = cells.filter(({ summary }) => summary.electedMs === null).map(({ cell }) => cell.name);
+  const names = cells
+    .filter(({ summary }) => summary.electedMs === null && summary.unelected > 0)
+    .map(({ cell }) => cell.name);
   return names.length === 0 || names.length === cells.length
     ? []
     : [say(`No leader was elected with ${listed(names)}.`, 'warning')];
 }
 
 /** Builds the main table, with the uncertainty of each p50 and its ratio to that of the best case. */
-function latencyTable(cells: readonly CellResult[]): Block[] {
+export function latencyTable(cells: readonly CellResult[], isLeftOut: StabilityTest = () => false): Block[] {
   const shown = cells.flatMap((of) => {
     const latency = latencySummary(of);
     return latency === null || latency.max === 0 ? [] : [{ of, latency }];
   });
-  const stable = shown.filter(({ of, latency }) => !isUnstable(of) && latency.p50 < Infinity);
+  const stable = shown.filter(({ of, latency }) => !isLeftOut(of) && latency.p50 < Infinity);
   const baseMs = Math.min(...(stable.length > 0 ? stable : shown).map(({ latency }) => latency.p50));
   const [table] = timesTable(
     'Election latency, ms',
     shown.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
-    `CI: the 95 % confidence interval of the p50. Ratio: to the lowest p50${stable.length > 0 && cells.some(isUnstable) ? ' without false elections' : ''}.`,
+    `CI: the 95 % confidence interval of the p50. Ratio: to the lowest p50${stable.length > 0 && cells.some(isLeftOut) ? ' without false elections' : ''}.`,
   );
   if (table?.type !== 'table') return [];
+  // The runs of a stress test hold as many elections as fit in their time.
+  const isTimed = cells.some(({ cell }) => cell.runs !== null);
   const rows = shown.map(({ of, latency }, at) => [
     ...(table.rows[at] ?? []),
     formatMedianInterval(of),
     formatRatio(latency.p50, baseMs),
+    ...(isTimed ? [String(latency.count)] : []),
   ]);
-  return [{ ...table, head: [...table.head, 'CI', 'ratio'], rows }];
+  return [{ ...table, head: [...table.head, 'CI', 'ratio', ...(isTimed ? ['elections'] : [])], rows }];
 }
 
 /** Message loss and split votes lengthen the tail long before they move the median. */
@@ -147,6 +154,22 @@ function longestTail(cells: readonly CellResult[]): Block[] {
   const [longest] = summaries.toSorted((a, b) => b.p99 - a.p99);
   if (cells.length < 2 || longest === undefined || longest.p99 <= notableTailRatio * longest.p50) return [];
   return [say(`The p99 reaches ${latencyInMs(longest.p99)} (${longest.name}).`)];
+}
+
+/** Returns the charts that compare the election latency of the cases. */
+export function latencyCharts(cells: readonly CellResult[]): Block[] {
+  return [...latencyTrends(cells), ...latencyRanges(cells)];
+}
+
+function latencyRanges(cells: readonly CellResult[]): Block[] {
+  return rangesChart({
+    title: 'Election latency range',
+    note: 'One row per benchmark case, over the faults that a leader followed.',
+    x: 'ms',
+    rows: cells.flatMap(({ cell, summary: { electedMs, ideal } }) =>
+      electedMs === null ? [] : [{ label: cell.name, summary: electedMs, expected: ideal?.meanMs }],
+    ),
+  });
 }
 
 /** Charts the election latency and, with clients, the write outage against each swept number. */

@@ -3,6 +3,7 @@
  * a compile error.
  */
 import type { BlameCause, Election, Lateness, Mark, Phases } from '../lab/result/election.js';
+import type { Cell } from '../lab/result/cell.js';
 import { losses } from '../lab/faults/losses.js';
 import type { Difference } from '../lab/result/difference.js';
 import { inMs } from '../text/format.js';
@@ -98,6 +99,14 @@ export function optionWords(option: string): {
     .replaceAll(/(?<=[a-z])[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`);
   if (option === 'linkLoss') return { words, unit: '%', factor: 100 };
   return { words, unit: /(?:Ms|Delay)$/u.test(option) ? 'ms' : '', factor: 1 };
+}
+
+/** Returns the jitter as a fraction of the election timeout, without the error of the division. */
+export function jitterShareOf({
+  electionJitterMs,
+  electionTimeoutMs,
+}: Pick<Cell['cluster'], 'electionJitterMs' | 'electionTimeoutMs'>): number {
+  return Number((electionJitterMs / electionTimeoutMs).toPrecision(12));
 }
 
 /** Formats a difference with its confidence interval, e.g. `+3.2 (+1.4 to +5.0)`. */

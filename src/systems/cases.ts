@@ -21,7 +21,7 @@ export interface SystemOptions extends CellOptions {
 /** The options that apply to every system. */
 const shared = ['name', 'fault', 'durationMs', 'nodes', 'electionTimeoutMs', 'heartbeatMs', 'seed'];
 const applicable: Readonly<Record<SystemCommand, readonly string[]>> = {
-  bench: [...shared, 'elections'],
+  bench: [...shared, 'contention', 'elections'],
   stress: [...shared, 'contention', 'runs', 'clients', 'clientIntervalMs'],
 };
 

@@ -13,7 +13,7 @@ import type { Processes } from './processes.js';
 import type { System } from './system.js';
 
 /** The run in which the faults are injected. */
-interface FailoverContext {
+export interface FailoverContext {
   readonly system: System;
   readonly cell: Cell;
   readonly processes: Processes;
@@ -53,7 +53,7 @@ const unobservable = {
 };
 
 /** Yields the pause before each fault, in ms. Each ends at another phase of the heartbeat interval. */
-export function* restsOf({ cluster }: Cell, seed: number): Iterable<number> {
+export function* restsOf({ cluster }: Cell, seed: number): Generator<number, never> {
   for (let share = (seed % 1000) / 1000; ; share = nextHeartbeatPhase(share))
     yield cluster.electionTimeoutMs + reconnectMs + share * cluster.heartbeatMs;
 }

@@ -1,21 +1,31 @@
 /** Implements `bench --system`, which benchmarks the systems in alternating runs. */
+import type { Cell } from '../lab/result/cell.js';
 import type { Result } from '../lab/result/result.js';
 import { runCells, type ExperimentRun } from '../lab/run/experiment.js';
 import { resolveSystemCases, type SystemOptions } from './cases.js';
 import { askEveryMs } from './group-observer.js';
+import { checkOutside } from './stress/outside-loads.js';
+import { stressTurn } from './stress/turn.js';
 import type { System } from './system.js';
 import { takeTurn } from './turn.js';
 
-/** @throws {ElectorateError} `invalidOption` before anything is started; `systemFailed`; `trialTimedOut` */
+/**
+ * @param announce Called with the cases, after all have been validated.
+ * @throws {ElectorateError} `invalidOption` before anything is started; `systemFailed`; `trialTimedOut`; `leftBehind`
+ */
 export async function measureSystems(
   options: readonly SystemOptions[],
   run: ExperimentRun = {},
+  announce: (cells: Cell[]) => Promise<unknown> = async () => {},
 ): Promise<Result> {
+  for (const { contention } of options) await checkOutside(contention ?? 'none');
   const systems = await resolveSystemCases('bench', options, askEveryMs, run.signal);
+  await announce([...systems.keys()]);
   return await runCells(
     'bench',
     [...systems.keys()],
-    (cell, task) => takeTurn(systems.get(cell) as System, cell, task),
+    (cell, task) =>
+      (cell.contention === null ? takeTurn : stressTurn)(systems.get(cell) as System, cell, task),
     run,
   );
 }

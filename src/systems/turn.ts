@@ -4,9 +4,9 @@
  */
 import { sharedNowMs } from '../base/time/clock.js';
 import type { Cell } from '../lab/result/cell.js';
-import type { Task } from '../lab/run/cell-log.js';
+import type { Found, Task } from '../lab/run/cell-log.js';
 import { leaderLimitMs, startGroup, stopGroup, timedOut } from './adapter.js';
-import { measureFailover, restsOf, undoFault } from './failover.js';
+import { measureFailover, restsOf, undoFault, type FailoverContext } from './failover.js';
 import { GroupObserver, inTime } from './group-observer.js';
 import { Loopback } from './loopback.js';
 import { Processes } from './processes.js';
@@ -24,23 +24,38 @@ export async function takeTurn(system: System, cell: Cell, task: Task): Promise<
   const limitMs = leaderLimitMs(cell);
   const context = { system, cell, processes, observer, run: task.run, beganMs: sharedNowMs(), limitMs };
   try {
-    let held = 0;
-    for (const restMs of restsOf(cell, task.seed)) {
-      const leader = await inTime(
-        processes.signal,
-        (limit) => observer.settle(cell.cluster.voters, restMs, limit),
-        limitMs,
-      );
-      if (leader === null) throw timedOut(system.name, cell, 'settle on one leader', observer);
-      const found = await measureFailover(context, leader);
-      if (cell.fault === 'transfer' && found.election.winner === null)
-        throw timedOut(system.name, cell, 'transfer leadership', observer);
-      task.found(found);
-      held += 1;
-      if (held >= task.elections || task.isOver()) return;
-      await undoFault(context, leader);
-    }
+    await runFailovers(context, task, (leader) => measureFailover(context, leader));
   } finally {
     await stopGroup(system, group);
+  }
+}
+
+/**
+ * Measures the task's elections on a running group, each from a settled state.
+ * @param measure Injects the fault, and measures the election.
+ * @returns The last former leader, whose fault is still in place.
+ * @throws {ElectorateError} `trialTimedOut`. Also throws the abort reason of the processes' signal.
+ */
+export async function runFailovers(
+  context: FailoverContext,
+  task: Task,
+  measure: (leader: string) => Promise<Found>,
+): Promise<string> {
+  const { system, cell, processes, observer, limitMs } = context;
+  const rests = restsOf(cell, task.seed);
+  for (let held = 1; ; held += 1) {
+    const restMs = rests.next().value;
+    const leader = await inTime(
+      processes.signal,
+      (limit) => observer.settle(cell.cluster.voters, restMs, limit),
+      limitMs,
+    );
+    if (leader === null) throw timedOut(system.name, cell, 'settle on one leader', observer);
+    const found = await measure(leader);
+    if (cell.fault === 'transfer' && found.election.winner === null)
+      throw timedOut(system.name, cell, 'transfer leadership', observer);
+    task.found(found);
+    if (held >= task.elections || task.isOver()) return leader;
+    await undoFault(context, leader);
   }
 }

@@ -21,11 +21,13 @@ function printed(...words: string[]): string {
   return text;
 }
 
-for (const { usage, first } of specs) {
+for (const { usage, first, legend = [] } of specs) {
   const [name = ''] = usage.split(' ');
   test(`${name} --help has about 50 lines, and --help-all has every flag`, (t) => {
     const [short, all] = [printed(name, '--help'), printed(name, '--help-all')];
-    t.true(short.split('\n').length <= 62, short);
+    t.true(short.replace(/^Columns of the report:.*?\n\n/msu, '').split('\n').length <= 62, short);
+    for (const sentence of legend)
+      for (const text of [short, all]) t.true(text.replaceAll(/\s+/gu, ' ').includes(sentence), sentence);
     const { options = [] } = programWith(specs).commands.find((each) => each.name() === name) ?? {};
     for (const { flags } of options.filter(({ hidden }) => !hidden))
       t.true(all.includes(`  ${flags}`), flags);

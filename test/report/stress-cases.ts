@@ -7,7 +7,7 @@ import type { CellResult } from '../../src/lab/result/result.js';
 import type { Run, RunLoad } from '../../src/lab/result/run.js';
 import { summarize } from '../../src/lab/result/statistics.js';
 import { renderText } from '../../src/report/render/text.js';
-import { cellOf, clientsOf, electionOf, measuredOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
+import { cellOf, clientsOf, measuredOf, needlessOf, resultOf, runOf, unwon } from './fixture.js';
 
 /** How a case differs from one quiet run. With `runs`, it has one run for each entry. */
 export interface Sketch extends Partial<Run> {
@@ -19,10 +19,6 @@ export interface Sketch extends Partial<Run> {
 export const pause = 'stop:90/100@current-leader';
 export const broke: Sketch = { elections: [needlessOf('runQueue')] };
 export const averted: Sketch = { elections: [needlessOf('runQueue', { ...unwon, outcome: 'saved' })] };
-export const leaderless: Sketch = {
-  cell: { fault: 'crash' },
-  elections: [electionOf(0, { ...unwon, outcome: 'nobody' })],
-};
 export const throttled: Sketch = { commandQuota: { cpus: 0.5, throttled: 0.2 } };
 export const idle: Sketch = { exerted: false };
 export const skipped: Sketch = { missing: { type: 'skipped', reason: 'no cgroup' } };

@@ -91,7 +91,10 @@ test('the headline and the table tell an exact count from a lower bound and from
     t.regex(text, headline);
     t.true(text.replaceAll(/ +/gu, ' ').includes(`${contention} ${row}\n`), text);
     t.notRegex(text, /NaN|undefined|false election/iu);
-    t.is(text.includes('confidence'), text.startsWith('No interruptions under'));
+    t.is(
+      JSON.stringify(reportOf(resultOf('stress', [caseOf(sketch)])).blocks).includes('confidence'),
+      text.startsWith('No interruptions under'),
+    );
   }
 });
 
@@ -142,10 +145,10 @@ test("a system's verdict names it once, and the setup claims no logs", (t) => {
   t.notRegex(text, /logs/u);
 });
 
-test('a case that ended before its first fault is inconclusive, and meets no limit', (t) => {
+test('a case that ended before its first fault has no latency, and meets no limit', (t) => {
   const quiet = caseOf(polled(0));
   const spared: CellResult = { ...quiet, cell: { ...quiet.cell, fault: 'kill' } };
-  t.regex(textOf(spared), /^Inconclusive.*No fault was injected/su);
+  t.regex(textOf(spared), /^No election latency was measured.*No fault was injected/su);
   const { limits } = parseLimits(['client-wait=1s'], 'stress', [{ system: 'etcd' }]);
   t.false(checkLimits(resultOf('stress', [spared]), limits).passed);
 });

@@ -13,7 +13,6 @@ import {
   gate,
   halfFailed,
   idle,
-  leaderless,
   led,
   pause,
   percentiles,
@@ -106,7 +105,6 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['a false election in the control rules a timeout out', { none: [broke, {}], [pause]: [{}, {}] }, /is 200 ms.*\n.*100 ms had false elections without contention/u],
   ['a load that confirms nothing still rules a timeout out', { 'hog:1/2@leader': [{ ...broke, ...led('hog:1/2@leader', 1, 9) }, {}], 'disk:5': [{}, {}] }, /under disk:5 is 200 ms/u],
   ['two leaders in one run rule a timeout out', { none: [{}, {}], [pause]: [{}, { runs: [{}, { violations: 1 }] }] }, /^No timeout.*two leaders/u],
-  ['a fault without a new leader rules a timeout out', { none: [{}, {}], [pause]: [{}, leaderless] }, /^No timeout.*no leader/u],
   ['a clearly lower p99 wins', { [pause]: [fastButBroken, writes(120)] }, better(100)],
   ['a lower p99 does not outweigh a broken control', { none: [broke, {}], [pause]: [fastButBroken, writes(900)] }, stable(200)],
   ['a lower p99 does not outweigh a missing margin', { [pause]: [{ ...gap(1.3), ...writes(20) }, writes(900)] }, stable(200)],
@@ -141,9 +139,7 @@ const sweeps: readonly (readonly [title: string, loads: Record<string, Sketch[]>
   ['a load need not be planned for each timeout', { 'disk:5': [{}], [pause]: [{}, {}] }, stable(100)],
   ['a timeout that only the control had is not stable', { none: [{}, {}], [pause]: [broke] }, /^No timeout/u],
   ['two leaders count even if the load had no effect', { [pause]: [{ exerted: false }, { exerted: false, violations: 1 }] }, /^No timeout.*two leaders/u],
-  ['no leader counts even if the load had no effect', { [pause]: [{ exerted: false }, { exerted: false, ...leaderless }] }, /^No timeout.*no leader/u],
   ['clients at the bounds were served', { [pause]: [writes(150, 900), {}] }, /is 100 ms \(0 false elections, write p99 150 ms, 90 %/u],
-  ['the wait for an injected fault is expected', { [pause]: [{ cell: { fault: 'crash' }, ...writes(900) }, {}] }, /is 100 ms \(/u],
   ['a further load on a follower does no harm', { [`${pause}+disk:5@follower`]: [{}, {}] }, stable(100)],
   ['a follower that led for a while confirms nothing', { 'disk:5@follower': [led('disk:5@follower', 1, 9), {}] }, /^No timeout.*spared/u],
   ['a leader that was deposed at once lost its load', { 'disk:5@leader': [led('disk:5@leader', 0, 9), {}] }, /^No timeout.*because disk:5@leader left/u],
@@ -199,7 +195,7 @@ test('a limit on the write latency judges the worst run, and fails without write
     t.true(gate(`write-${name}=${ms}ms`, measured).passed);
     t.deepEqual(gate(`write-${name}=${ms - 1}`, measured), {
       passed: false,
-      text: `Write latency ${name} of ${ms} ms exceeds the limit of ${ms - 1} ms (${pause}).`,
+      text: `✗ Write latency ${name} of ${ms} ms exceeds the limit of ${ms - 1} ms (${pause}).`,
     });
     t.false(gate(`write-${name}=1h`, caseOf(pause)).passed);
   }

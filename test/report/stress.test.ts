@@ -150,7 +150,7 @@ test('the grid has false elections per minute by timeout, and marks what was not
   const text = renderText(report);
   t.regex(text, /^disk:20 +100 +1\b.*\ndisk:20 +200 +0 .*\ndisk:20 +300 +– /mu);
   t.true(text.split('\n').every(({ length }) => length <= 80));
-  t.regex(text.replaceAll('\n', ' '), /in 20 s, its rate is below 9 per minute.*1 per hour/u);
+  t.regex(JSON.stringify(report.blocks), /in 20 s, its rate is below 9 per minute.*1 per hour/u);
 });
 
 function gridFor(variants: readonly Record<string, string | number>[]): string[][] {
@@ -208,7 +208,7 @@ test('a gap above the timeout is named even if the stalled follower did not coun
   const [hidden = '', counted] = [[30, 420, null], series.gapMs].map((sharedGapMs) => {
     const run = runOf({ series: { ...series, sharedGapMs } });
     const report = reportOf(resultOf('stress', [cellOf({ contention: 'hog:400/2000@follower' }, [], [run])]));
-    return blocksOf(report, 'table')[0]?.note;
+    return blocksOf(report, 'table')[0]?.glossary;
   });
   t.regex(hidden, /420 ms \(hog:400\/2000@follower\)/u);
   t.notRegex(counted ?? '', /own stalls/u);

@@ -229,7 +229,7 @@ test('a fault without a leader counts as infinitely slow for a limit', (t) => {
   const mostlyLost = sweepOf([{}, [...around(140, 2), ...lost(8)]]);
   t.deepEqual(verdictOf(mostlyLost, '400ms'), [
     false,
-    'Election latency p50 of ∞ exceeds the limit of 400 ms.',
+    '✗ Election latency p50 of ∞ exceeds the limit of 400 ms.',
   ]);
   const rarelyLost = sweepOf([{}, [...around(140, 98), ...lost(2)]]);
   t.deepEqual(
@@ -242,7 +242,7 @@ test('a fault without a leader counts as infinitely slow for a limit', (t) => {
 test('a limit that is met says so, and says if the elections are too few for its percentile', (t) => {
   t.deepEqual(verdictOf(bySize, 'P99 = 0.2s'), [
     true,
-    'Election latency p99 of 114 ms, in the worst case, is within the limit of 200 ms, but it rests on 40 elections, and a reliable p99 needs 300.',
+    '✓ Election latency p99 of 114 ms, in the worst case, is within the limit of 200 ms, but it rests on 40 elections, and a reliable p99 needs 300.',
   ]);
   t.regex(
     verdictOf(sweepOf([{}, [electionOf(200.2)]]), '200')[1],
@@ -251,10 +251,10 @@ test('a limit that is met says so, and says if the elections are too few for its
 });
 
 test('a stress test is limited in false elections and client wait, and a skipped or unfinished one never passes', (t) => {
-  t.deepEqual(verdictOf(stressed, 'false-elections=1,client-wait=0.4s'), [
-    false,
-    'The false election count of 2 exceeds the limit of 1 (burners:4x).',
-  ]);
+  t.regex(
+    verdictOf(stressed, 'false-elections=1,client-wait=0.4s').join(),
+    /^false,✗ The false election count of 2 exceeds the limit of 1 \(burners:4x\)\.\s+✓ The longest client wait/u,
+  );
   t.deepEqual(
     ['false-elections=2', 'false-elections=6/min', 'false-elections=300/h', 'client-wait=399'].map(
       (limit) => verdictOf(stressed, limit)[0],
@@ -263,7 +263,7 @@ test('a stress test is limited in false elections and client wait, and a skipped
   );
   t.deepEqual(verdictOf({ ...stressed, cells: [skipped] }, 'false-elections=0'), [
     false,
-    'The limits are not met, because the case "quota:50" was skipped.',
+    '✗ The limits are not met, because the case "quota:50" was skipped.',
   ]);
   const idle = cellOf({ contention: 'burners:1' }, [], [runOf({ exerted: false })]);
   t.false(verdictOf({ ...stressed, cells: [idle] }, 'false-elections=0')[0]);
@@ -384,6 +384,6 @@ test('a met limit names the case that its reservation concerns, which need not b
   const uneven = sweepOf([{ name: 'few' }, around(100, 3)], [{ name: 'slow' }, around(200)]);
   t.is(
     verdictOf(uneven, '500ms')[1],
-    'Election latency p50 of 200 ms, in the worst case, is within the limit of 500 ms, but in the case "few", it rests on 3 elections, and a reliable p50 needs 6.',
+    '✓ Election latency p50 of 200 ms, in the worst case, is within the limit of 500 ms, but in the case "few", it rests on 3 elections, and a reliable p50 needs 6.',
   );
 });

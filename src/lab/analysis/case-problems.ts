@@ -137,7 +137,9 @@ export function hasFailed({ experiment, advice, cells }: Result): boolean {
     advice?.holds === false ||
     cells.some(({ failure }) => failure !== undefined) ||
     (experiment === 'bench' &&
-      cells.some(({ cell, summary }) => cell.writes === null && summary.electedMs === null)) ||
+      cells.some(
+        (each) => each.cell.writes === null && each.summary.electedMs === null && !isSkipped(each),
+      )) ||
     runs.some(({ missing, violations }) => missing?.type === 'failed' || violations > 0)
   );
 }

@@ -10,6 +10,7 @@ import {
   type Phases,
 } from '../result/election.js';
 import { recoveryTest } from '../result/false-elections.js';
+import { stressRunsOf } from '../result/loads.js';
 import type { CellResult } from '../result/result.js';
 import {
   appliesTo,
@@ -74,7 +75,9 @@ const electionFigures: readonly ElectionFigure[] = [
 ];
 
 /** Returns the samples of each figure that the elections after a fault have. */
-export function electionSamples({ cell, elections, runs, stability }: CellResult): Map<Figure, Samples> {
+export function electionSamples(measured: CellResult): Map<Figure, Samples> {
+  const { cell, elections, stability } = measured;
+  const runs = stressRunsOf(measured);
   const isInRecovery = recoveryTest({ runs });
   // The end of a contention run can cut off the wait for a write.
   const awaitsWrites = cell.clients !== null && runs.length === 0;
@@ -179,7 +182,9 @@ function throughputSamples({ cell, throughput }: CellResult): Map<Figure, Sample
 
 function contentionSamples(measured: CellResult): Map<Figure, Samples> {
   const { cell } = measured;
-  const all = samplesOf(measured).filter(({ runs: [run] }) => run.missing === null && run.durationMs > 0);
+  const all = samplesOf({ ...measured, runs: stressRunsOf(measured) }).filter(
+    ({ runs: [run] }) => run.missing === null && run.durationMs > 0,
+  );
   const runs = all.map(({ runs: [run] }) => run);
   const exposure = runs.reduce((sum, { durationMs }) => sum + durationMs / 60_000, 0);
   const interruptions = interruptionsOf(runs);

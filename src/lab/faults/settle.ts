@@ -1,6 +1,6 @@
 /** Waits until a cluster is in a steady state, so that the next fault can be injected. */
 import type { NodeStatus } from '../../actor/node-ports.js';
-import type { Cluster } from '../../cluster/cluster.js';
+import { clientOf, type Cluster } from '../../cluster/cluster.js';
 import { ElectorateError, fromWire } from '../../base/errors.js';
 import type { NodeId, Term } from '../../raft/brands.js';
 import { settlingOf } from '../../raft/settled.js';
@@ -136,7 +136,8 @@ function describeVoters(voters: readonly NodeId[], statuses: readonly NodeStatus
 }
 
 /**
- * Requests the status of all given nodes concurrently. Nodes that are down or restarting are omitted.
+ * Requests the status of all given nodes concurrently. Nodes that are down or restarting are omitted. It resets no
+ * counters, because they are the evidence of a load.
  * @throws The signal's reason.
  */
 export async function statusOf(
@@ -144,16 +145,15 @@ export async function statusOf(
   ids: readonly NodeId[],
   signal: AbortSignal,
 ): Promise<NodeStatus[]> {
-  const statuses = await Promise.all(
-    ids.map((id) =>
-      cluster
-        .node(id)
-        .status({ signal })
-        .catch((error: unknown) => {
-          if (error instanceof ElectorateError && error.code === 'nodeDown') return null;
-          throw error;
-        }),
-    ),
-  );
+  const ask = async (id: NodeId): Promise<NodeStatus | null> => {
+    try {
+      const status = await cluster.node(id).status({ signal });
+      return clientOf(cluster).nodes.remote(id).keepCounters(status);
+    } catch (error) {
+      if (error instanceof ElectorateError && error.code === 'nodeDown') return null;
+      throw error;
+    }
+  };
+  const statuses = await Promise.all(ids.map(ask));
   return statuses.filter((status) => status !== null);
 }

@@ -63,7 +63,7 @@ export interface Cell {
   readonly storeDelay: Delay | null;
   /** The requested number of elections. Null if the case is limited by `durationMs` instead. */
   readonly elections: number | null;
-  /** The requested number of contention or throughput runs. Null for other cases. */
+  /** The requested number of contention or throughput runs. Null for other cases, and if `elections` is set. */
   readonly runs: number | null;
   /** The duration of each run or, without runs, of the whole case, in ms. Null if `elections` is set. */
   readonly durationMs: number | null;
@@ -79,4 +79,12 @@ export interface Cell {
     | undefined;
   /** The resolved options of the cluster, including the seed. */
   readonly cluster: ResolvedClusterOptions;
+}
+
+/**
+ * Whether the case measures a number of elections under a contention, as `bench --contention` does. Its runs then only
+ * record what the load did in each turn, and its figures are those of a benchmark.
+ */
+export function isLoadedBench({ contention, elections }: Pick<Cell, 'contention' | 'elections'>): boolean {
+  return typeof contention === 'string' && typeof elections === 'number';
 }

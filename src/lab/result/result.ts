@@ -55,7 +55,7 @@ export interface CellResult {
   readonly cell: Cell;
   /** Every observed election, including false elections (`fault: null`). Empty for a throughput case. */
   readonly elections: readonly Election[];
-  /** One entry per contention run. Empty for other cases. */
+  /** One entry per contention run. With `cell.elections`, each turn is one run. Empty without contention. */
   readonly runs: readonly Run[];
   /** One entry per throughput run. Empty for other cases. */
   readonly throughput: readonly Throughput[];

@@ -234,7 +234,7 @@ export const runFigures: readonly RunFigure[] = [
     table: {
       head: 'max gap, %',
       meaning:
-        'Gap: how long a follower ran without hearing from the leader, in % of the timeout; * if it timed out, which need not cause an election.',
+        'Gap: how long a follower ran without hearing from the leader, in % of the timeout. A timeout need not cause an election.',
     },
     limit: null,
     compared: null,

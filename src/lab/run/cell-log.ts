@@ -90,7 +90,9 @@ export class CellLog {
   get share(): number {
     if (this.#failure !== null) return 1;
     const { elections, runs, durationMs } = this.cell;
-    if (elections !== null) return this.#faultInduced / elections;
+    // A load that was skipped, or a process that failed, would do the same in every further turn.
+    if (elections !== null)
+      return this.runs.some(({ missing }) => missing !== null) ? 1 : this.#faultInduced / elections;
     if (runs !== null) return (this.runs.length + this.throughput.length) / runs;
     return Math.min(1, this.#timeMs() / (durationMs ?? 1));
   }

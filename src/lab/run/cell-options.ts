@@ -42,7 +42,7 @@ const table = {
    * remove it from the cluster.
    * - `'start'` injects nothing and measures the first election of a new cluster each time.
    *
-   * @default 'crash', or no fault with `contention` or `writes`
+   * @default 'crash'; no fault with `writes`, or with `contention` and without `elections`
    */
   fault: {
     type: 'choice',
@@ -66,10 +66,10 @@ const table = {
     about: 'whether the surviving nodes have equal logs; with different logs only half can win',
   },
   /**
-   * The number of elections to measure, from 1 to 1,000,000. Cannot be combined with `durationMs`, `writes`
-   * or `contention`.
+   * The number of elections to measure, from 1 to 1,000,000. Cannot be combined with `durationMs` or
+   * `writes`. With `contention`, it makes the case a benchmark under that load instead of a stress test.
    *
-   * @default 60, or 1000 in a simulation
+   * @default 60, or 1000 in a simulation; none with `contention`
    */
   elections: {
     type: 'count',
@@ -149,8 +149,8 @@ const table = {
   },
   /**
    * The one-way network delay between any two nodes, such as `{ type: 'uniform', minMs: 30, maxMs: 40 }`. On
-   * threads it is added to the real delay. With `regions`, it applies only within a region. Cannot be combined
-   * with `contention`.
+   * threads it is added to the real delay. With `regions`, it applies only within a region. With `contention`, it
+   * needs `elections`.
    *
    * @default none on threads, a fixed 0.1 ms in a simulation
    */
@@ -163,7 +163,7 @@ const table = {
   },
   /**
    * The probability that a message between two nodes is lost, from 0 to below 1. Each message is dropped
-   * independently, as a datagram would be. Cannot be combined with `contention`.
+   * independently, as a datagram would be. With `contention`, it needs `elections`.
    *
    * @default 0
    */
@@ -177,8 +177,8 @@ const table = {
   /**
    * The nodes of each region, as a count or a list of ids: `{ eu: 2, us: 2, asia: 1 }` or `{ eu: ['n1', 'n2'],
    * us: ['n3'] }`. Counts take the nodes in order. The regions also set `cluster.nodes` if you omit it. Each
-   * fault hits the first voter with the highest of `cluster.priorities`. Needs `regionDelay`; cannot be combined
-   * with `contention`.
+   * fault hits the first voter with the highest of `cluster.priorities`. Needs `regionDelay` and, with
+   * `contention`, also `elections`.
    *
    * @default null
    */
@@ -203,7 +203,7 @@ const table = {
   },
   /**
    * The delay of each durable write, in the same form as `linkDelay`. On threads it is added to the real
-   * write time. Cannot be combined with `contention`.
+   * write time. With `contention`, it needs `elections` and a load other than `disk`.
    *
    * @default none on threads, a fixed 0.2 ms in a simulation
    */
@@ -220,6 +220,9 @@ const table = {
    * applying any contention. `quota`, `burners` and `stop` with a target, as in `'quota:10@leader'`, set
    * `cluster.placement` to `'processes'`.
    *
+   * With `elections`, the case measures the election latency under the load, as it would without one. `fault` then
+   * defaults to `'crash'`, and `runs` of the result verify the load.
+   *
    * @default null
    */
   contention: {
@@ -228,7 +231,7 @@ const table = {
     about: 'CPU, memory or disk contention to apply, e.g. burners:4x',
   },
   /**
-   * The number of runs, each on a new cluster. Needs `contention` or `writes`.
+   * The number of runs, each on a new cluster. Needs `contention` or `writes`; cannot be combined with `elections`.
    *
    * @default 1, or 5 with `writes`
    */
@@ -259,7 +262,7 @@ const table = {
   },
   /**
    * Injects leader faults for 10 s after the contention has ended, and reports their latency as
-   * `summary.recoveredMs`. Needs `contention`.
+   * `summary.recoveredMs`. Needs `contention`; cannot be combined with `elections`.
    *
    * @default false
    */

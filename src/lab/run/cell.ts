@@ -16,6 +16,9 @@ import { checkDataDir } from './data-folders.js';
 import { resolveNetwork, withNodesOfRegions } from './network-options.js';
 import { readCellOptions, type CellOptions, type GivenOptions } from './cell-options.js';
 
+/** The number of elections of a benchmark on threads. */
+export const defaultElections = 60;
+
 /**
  * Validates the options of a cell and fills in the defaults.
  * @throws {ElectorateError} `invalidOption`
@@ -34,7 +37,8 @@ export function resolveCell(options: CellOptions): Cell {
         ...(given.rate === undefined ? {} : { perSecond: given.rate }),
       }
     : null;
-  const fault = given.fault ?? (contention === null && writes === null ? defaultFault : null);
+  const hasRuns = writes !== null || (contention !== null && given.elections === undefined);
+  const fault = given.fault ?? (hasRuns ? null : defaultFault);
   if ((fault !== null || recovery) && cluster.voters.length < 3) {
     refuseOption(
       'nodes',
@@ -54,7 +58,7 @@ export function resolveCell(options: CellOptions): Cell {
   if (isSimulated) checkPlace('simulatedCase', cluster, resolveClusterOptions());
   else checkNiceness(cluster.niceness);
   if (writes !== null) checkWrites(writes, given.durationMs, cluster);
-  checkApplicable(given, fault);
+  checkApplicable(given, fault, contention);
   if (contention !== null) checkNodes(contention, [...cluster.voters, ...cluster.learners]);
   const network = resolveNetwork(given, cluster);
   const hasNoLocalLinks = Object.values(network.regions ?? {}).every(({ length }) => length === 1);
@@ -71,7 +75,6 @@ export function resolveCell(options: CellOptions): Cell {
       'to be omitted if each region has one node, so that only `regionDelay` applies',
     );
   if (cluster.dataDir !== null) checkDataDir(cluster.dataDir);
-  const hasRuns = contention !== null || writes !== null;
   const delayOf = (option: 'linkDelay' | 'storeDelay', simulatedMs: number): Delay | null => {
     const delay = given[option];
     if (delay !== null) return resolveDelay(option, delay);
@@ -92,7 +95,9 @@ export function resolveCell(options: CellOptions): Cell {
     ...network,
     storeDelay: delayOf('storeDelay', 0.2),
     elections:
-      hasRuns || given.durationMs !== undefined ? null : (given.elections ?? (isSimulated ? 1000 : 60)),
+      hasRuns || given.durationMs !== undefined
+        ? null
+        : (given.elections ?? (isSimulated ? 1000 : defaultElections)),
     runs: hasRuns ? (given.runs ?? (writes === null ? 1 : 5)) : null,
     durationMs: given.durationMs ?? (hasRuns ? (writes === null ? 10_000 : defaultWritingMs) : null),
     recovery,
@@ -155,9 +160,10 @@ function checkWrites(
 }
 
 /** Refuses the first option that is set but would have no effect in this cell. */
-function checkApplicable(given: GivenOptions, fault: Cell['fault']): void {
+function checkApplicable(given: GivenOptions, fault: Cell['fault'], contention: Contention | null): void {
   const isSimulated = given.engine === 'simulation';
-  const isContended = given.contention !== null;
+  const isContended = contention !== null;
+  const isCounted = given.elections !== undefined;
   const isStart = fault !== null && faults[fault].leader === 'none';
   const preparing = faultNames.filter((name) => faults[name].takesPreparedLogs);
   const injected = ['linkDelay', 'linkLoss', 'regions', 'storeDelay'] as const;
@@ -170,7 +176,13 @@ function checkApplicable(given: GivenOptions, fault: Cell['fault']): void {
     [!isContended && !given.writes, 'without `contention` or `writes`', ['runs']],
     [given.durationMs !== undefined, 'with `durationMs`', ['elections']],
     [!isContended, 'without `contention`', ['recovery']],
-    [isContended, 'under contention', ['elections', ...injected]],
+    [isContended && !isCounted, 'under contention without `elections`', injected],
+    [isCounted, 'with `elections`', ['runs', 'recovery']],
+    [
+      contention?.generators.some(({ kind }) => kind === 'disk') === true,
+      'with the load disk',
+      ['storeDelay'],
+    ],
     [isSimulated, 'in a simulation', ['contention', 'writes', 'durationMs']],
     [isStart, "with the fault 'start'", ['clients']],
     [

@@ -13,8 +13,10 @@ import { followProcesses } from '../../contention/containers/follow-processes.js
 import { needsProcesses, readContention } from '../../contention/contentions.js';
 import { startContention } from '../../contention/start-contention.js';
 import type { Evidence, NodePause } from '../../contention/pressure.js';
+import { StallMonitor } from '../../contention/stall-monitor.js';
 import { PressureWatch } from '../../contention/watch-pressure.js';
 import type { NodeId } from '../../raft/brands.js';
+import type { ClusterEvent } from '../../supervision/events.js';
 import { ClusterWriter } from '../client/cluster-writer.js';
 import { ScheduledClient } from '../client/scheduled-client.js';
 import { toMicrosecond, type Election } from '../result/election.js';
@@ -23,7 +25,7 @@ import { findElections, withTimeline, type InjectedLeaderFault } from '../analys
 import { leadershipsOf, withoutLeaderMs } from '../analysis/leaderless.js';
 import { abortOnStoreFailure, pauseUnless } from '../faults/waiting.js';
 import { Recorder } from '../analysis/recorder.js';
-import type { Cell } from '../result/cell.js';
+import { isLoadedBench, type Cell } from '../result/cell.js';
 import { loadFigures } from '../result/loads.js';
 import type { Run } from '../result/run.js';
 import type { Costs } from '../result/result.js';
@@ -33,20 +35,33 @@ import { slicesOf, suspensionsOf, withThrottledNodes } from '../blame/slices.js'
 import { heartbeatGapsOf } from '../blame/heartbeat-gaps.js';
 import { seriesOf, type NodeSpan } from '../analysis/run-series.js';
 import { injectLeaderFaults } from './leader-faults.js';
-import { optionsToStart, startMeasured } from './threads.js';
+import type { Found } from './cell-log.js';
+import { runLoadedTrials } from './loaded-trials.js';
+import { mayReuseThreads, optionsToStart, startMeasured } from './threads.js';
 import { timeoutAt, type WatchedRun } from '../analysis/watched-run.js';
 
 export interface ContendedTask {
   readonly cell: Cell;
   readonly run: number;
   readonly seed: number;
+  /** The number of elections to measure in this run, if the case counts them. */
+  readonly elections: number;
   /** The command's CPU count, which `2x` refers to. From Node.js 22 on, a quota would lower the child's own count. */
   readonly cores: number;
 }
 
 export interface ContendedReport {
   readonly run: Run;
-  readonly found: readonly { readonly election: Election; readonly costs: Costs }[];
+  /** The elections of a stress run. Those of a benchmark have gone to `ParentProcess.found`. */
+  readonly found: readonly SentElection[];
+  /** Why the cluster of a benchmark did not settle under its load, or null. */
+  readonly unsettled: string | null;
+}
+
+/** An election in the form that crosses a process boundary. */
+export interface SentElection {
+  readonly election: Election;
+  readonly costs: Costs;
 }
 
 /**
@@ -60,6 +75,8 @@ export interface ParentProcess {
   exert(): Promise<void>;
   /** Called when all contention has started. From then on, an interrupted run is worth keeping. */
   began(): void;
+  /** Called with each election of a benchmark, as soon as it has been measured. */
+  found(found: SentElection): void;
   /** Resolves when the external contention has ended, with the evidence of its effect. */
   relieve(): Promise<{
     readonly evidence: readonly (Evidence & { readonly text: string })[];
@@ -86,7 +103,7 @@ const interruptGraceMs = 500;
  * error of `Cluster.start`.
  */
 export async function runUnderContention(
-  { cell, run: number, seed, cores }: ContendedTask,
+  { cell, run: number, seed, cores, elections }: ContendedTask,
   parent: ParentProcess,
   interrupted: AbortSignal,
 ): Promise<ContendedReport> {
@@ -94,27 +111,52 @@ export async function runUnderContention(
   const { signal } = broken;
   const { fault, durationMs } = cell;
   using recorder = new Recorder();
-  await using cluster = await startMeasured(optionsToStart(cell.cluster, seed), {
-    signal,
-    onEvent: (event) => recorder.see(event),
-  });
+  // A benchmark brings the instruments and the clients of its trials.
+  await using monitor = isLoadedBench(cell) ? await StallMonitor.start() : null;
+  const recording = { recorder: new Recorder() };
+  const clients = monitor === null ? cell.clients : null;
+  const onEvent = (event: ClusterEvent): void => {
+    recorder.see(event);
+    if (monitor !== null) recording.recorder.see(event);
+  };
+  await using cluster = await startMeasured(
+    optionsToStart(cell.cluster, seed),
+    { signal, onEvent },
+    monitor !== null && mayReuseThreads(cell.cluster),
+  );
   abortOnStoreFailure(cluster, broken);
   const writer = new ClusterWriter(cluster, sharedNowMs);
-  if (cell.clients !== null) await writer.openSession(signal);
+  if (clients !== null) await writer.openSession(signal);
   const { leader } = await settle(cluster, signal);
   await using threads = await watchThreads(cluster);
   const watch = await RunWatch.begin(cluster);
   const fromMs = sharedNowMs();
   // Start the clients before the contention. Starting CPU burners takes seconds, which would otherwise have
   // no writes.
-  using client = cell.clients && new ScheduledClient(writer.write, cell.clients, nodeEventLoop);
+  using client = clients && new ScheduledClient(writer.write, clients, nodeEventLoop);
   const contention = readContention(cell.contention ?? 'none', cores);
   const followed = needsProcesses(contention) ? await followProcesses(cluster, leader, parent.locate) : null;
   await parent.exert();
   const exerted = await startContention(contention, cluster, { leader, seed });
   parent.began();
   const schedule = { forMs: durationMs ?? 0, seed, signal, interrupted };
-  const injected = fault === null ? [] : await injectLeaderFaults(cluster, fault, schedule);
+  const sendFound = ({ election, costs, timeline }: Found): void =>
+    parent.found({ election: { ...election, timeline: timeline() }, costs: costs() });
+  const trials =
+    monitor &&
+    (await runLoadedTrials(
+      cell,
+      { run: number, elections, seed, signal, isOver: () => false, found: sendFound },
+      {
+        cluster,
+        monitor,
+        beganMs: fromMs,
+        recording,
+        load: { interrupted, beforeTrial: () => watch.pollNow() },
+      },
+    ));
+  const injected =
+    trials?.injected ?? (fault === null ? [] : await injectLeaderFaults(cluster, fault, schedule));
   if (fault === null) await pauseUnless(interrupted, schedule.forMs, signal);
 
   const untilMs = sharedNowMs();
@@ -162,7 +204,8 @@ export async function runUnderContention(
   }));
   const charted = { ...during, slices: withThrottledNodes(during.slices, outside.pauses) };
   return {
-    found: withTimelines(found.filter(({ isHandover }) => !isHandover)),
+    found: trials === null ? withTimelines(found.filter(({ isHandover }) => !isHandover)) : [],
+    unsettled: trials?.unsettled ?? null,
     run: {
       run: number,
       missing: null,

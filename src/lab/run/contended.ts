@@ -17,12 +17,15 @@ import { ExternalLoads, leftoversOf } from '../../contention/containers/external
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ElectorateError, messageOf } from '../../base/errors.js';
 import { invariant } from '../../raft/invariant.js';
-import type { ContendedReport, ContendedTask } from './contended-run.js';
+import type { ContendedReport, ContendedTask, SentElection } from './contended-run.js';
 import type { Task } from './cell-log.js';
-import type { Cell } from '../result/cell.js';
+import { isLoadedBench, type Cell } from '../result/cell.js';
 import { watchWithheldCpu } from '../result/machine.js';
 import type { Run } from '../result/run.js';
 import type { FromRun, ToRun } from './run-process.js';
+import { mayReuseThreads } from './threads.js';
+import { faults } from '../faults/faults.js';
+import { leadInMs } from '../faults/lead-in.js';
 import { electionLimitMs } from '../faults/waiting.js';
 
 /**
@@ -51,20 +54,28 @@ const maxStderrChars = 2_000;
  * the signal's reason.
  */
 export async function contend(cell: Cell, task: Task): Promise<void> {
-  const { run, signal } = task;
+  const { run, signal, seed, elections } = task;
   const cores = availableParallelism();
   const contention = readContention(cell.contention ?? 'none', cores);
   if (await skipsRun(contention, task)) return;
+  if (isLoadedBench(cell) && cell.fault !== null && faults[cell.fault].keepsThread)
+    task.restarts?.(mayReuseThreads(cell.cluster));
+  const found = ({ election, costs }: SentElection): void =>
+    task.found({
+      // A benchmark keeps only the timelines of its slowest elections.
+      election: isLoadedBench(cell) ? { ...election, timeline: null } : election,
+      costs: () => costs,
+      timeline: () => election.timeline,
+    });
   // Each run gets its own watchdog, so that the next run still has one if this one is killed.
   await using watchdog = await Watchdog.start();
   const held = await RunProcess.start(watchdog);
   let left: ElectorateError | null;
   try {
-    const report = await held.measure({ cell, run, seed: task.seed, cores }, contention, signal);
-    for (const { election, costs } of report.found) {
-      task.found({ election, costs: () => costs, timeline: () => election.timeline });
-    }
+    const report = await held.measure({ cell, run, seed, cores, elections }, contention, signal, found);
+    report.found.forEach(found);
     task.ran(report.run);
+    if (report.unsettled !== null) task.giveUp(new ElectorateError('trialTimedOut', report.unsettled));
   } catch (error) {
     if (!signal.aborted || held.hasBegun) {
       if (!(error instanceof ElectorateError)) throw error;
@@ -153,13 +164,17 @@ class RunProcess {
     task: ContendedTask,
     { generators }: Contention,
     signal: AbortSignal,
+    onFound: (found: SentElection) => void,
   ): Promise<ContendedReport> {
     const loads = (this.#loads = new ExternalLoads(generators, this.#watchdog, task.seed));
     await loads.hold(this.#pid);
     const { durationMs, cluster } = task.cell;
     const ended = new AbortController();
     const analysisMs = analysisShare * (durationMs ?? 0);
-    let leftMs = (durationMs ?? 0) + electionLimitMs(cluster) + overheadMs + analysisMs;
+    // A trial can wait for an election, a write and a steady state. Each one that ends renews the limit.
+    const workMs = durationMs ?? leadInMs(task.cell, task.seed) + 4 * electionLimitMs(cluster);
+    const limitMs = workMs + electionLimitMs(cluster) + overheadMs + analysisMs;
+    let leftMs = limitMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.
     const stopTicks = heldInterval(tickMs, () => {
       leftMs -= tickMs;
@@ -186,7 +201,10 @@ class RunProcess {
           return { ...message.report, run: { ...message.report.run, commandQuota } };
         if (message.type === 'failed') throw failed(message.reason);
         if (message.type === 'located') await loads.containers.update(message.processes);
-        else if (message.type === 'settled') {
+        else if (message.type === 'found') {
+          if (!signal.aborted) leftMs = limitMs;
+          onFound(message.found);
+        } else if (message.type === 'settled') {
           withheld = watchWithheldCpu();
           loads.begin();
           this.#send({ type: 'exerted' });

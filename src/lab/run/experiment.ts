@@ -80,6 +80,8 @@ interface ExperimentProgress {
  * has a `failure`, and the others go on. Each failed cell and each failed or skipped run also causes an
  * `ElectorateWarning` with the reason.
  *
+ * With `contention` and `elections`, a cell measures its elections under that load.
+ *
  * Each cluster runs in a new subfolder of `cluster.dataDir`. If that folder holds the data of a stopped cluster, each
  * starts from a copy of it.
  *
@@ -209,7 +211,7 @@ export async function runCells(
         signal.throwIfAborted();
         await takeTurn(log.cell, {
           run: log.nextRun,
-          elections: logs.length === 1 ? log.missing : Math.min(log.missing, electionsPerTurn(log.cell)),
+          elections: Math.min(log.missing, electionsPerTurn(log.cell, logs.length)),
           isOver: () => log.share >= untilShare,
           // Later turns get a derived seed. The same seed would repeat the same fault timings.
           seed: turn === 0 ? seed : deriveSeed(seed, turn, 1),
@@ -326,8 +328,9 @@ function runnerOf({
  * The number of elections in one turn. On threads each turn starts a new cluster: a few elections amortise
  * the start, and several turns spread machine noise over all cells.
  */
-function electionsPerTurn({ engine, elections }: Cell): number {
-  return engine === 'simulation'
-    ? Number.POSITIVE_INFINITY
-    : Math.min(10, Math.ceil((elections ?? Infinity) / 5));
+function electionsPerTurn({ engine, elections, contention }: Cell, cells: number): number {
+  if (engine === 'simulation') return Infinity;
+  if (cells > 1) return Math.min(10, Math.ceil((elections ?? Infinity) / 5));
+  // A contention run keeps all its events in memory until it ends.
+  return contention === null ? Infinity : 100;
 }

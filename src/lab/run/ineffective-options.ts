@@ -10,7 +10,16 @@ import { preferredLeader } from '../faults/network.js';
 import type { Cell } from '../result/cell.js';
 
 /** Returns one warning for each reason why options of this case do not have their effect. */
-export function ineffectiveOptions({ engine, fault, logs, clients, contention, cluster }: Cell): string[] {
+export function ineffectiveOptions({
+  engine,
+  fault,
+  logs,
+  clients,
+  contention,
+  cluster,
+  runs,
+}: Cell): string[] {
+  const isStress = contention !== null && runs !== null;
   const unused = offDefault(optionsWhere('simulatedCase', 'warn'), cluster, resolveClusterOptions());
   const found: (readonly [applies: boolean, text: string])[] = [
     [
@@ -30,9 +39,9 @@ export function ineffectiveOptions({ engine, fault, logs, clients, contention, c
         readContention(contention ?? 'none').generators.some(({ kind }) => kind === 'pool'),
       'The load pool only competes for CPU time when nodes are processes, because each has its own thread pool',
     ],
-    [logs === 'different' && contention !== null, '`logs` has no effect under contention'],
+    [logs === 'different' && isStress, '`logs` has no effect under contention'],
     [
-      logs === 'different' && contention === null && clients !== null,
+      logs === 'different' && !isStress && clients !== null,
       '`logs` cannot make the logs differ with `clients`, whose writes reach all nodes',
     ],
   ];

@@ -12,6 +12,7 @@ import {
   type ContendedReport,
   type ContendedTask,
   type ParentProcess,
+  type SentElection,
 } from './contended-run.js';
 
 /** A message from the parent to the child. All but `run` and `interrupt` are replies. */
@@ -31,6 +32,8 @@ export type FromRun =
   | { readonly type: 'settled' }
   /** All contention has started. */
   | { readonly type: 'began' }
+  /** A trial of a benchmark has ended, or a false election has been seen between two. */
+  | { readonly type: 'found'; readonly found: SentElection }
   /**
    * The duration has passed and the in-process contention has ended, so the parent can end the external one.
    */
@@ -65,6 +68,7 @@ export async function serveRun(): Promise<void> {
       await receive('exerted');
     },
     began: () => send({ type: 'began' }),
+    found: (found) => send({ type: 'found', found }),
     relieve: async () => {
       send({ type: 'measured' });
       return (await receive('relieved')).outside;

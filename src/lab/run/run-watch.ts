@@ -33,8 +33,8 @@ type Counted = Pick<Run, 'violations'> &
   };
 
 /**
- * Monitors a cluster from `begin` until `end`. Each status request resets the node's counters, so no other
- * code may request a node's status meanwhile.
+ * Monitors a cluster from `begin` until `end`. Each status request resets the node's counters, so other
+ * code must use `statusOf` meanwhile.
  */
 export class RunWatch {
   readonly #cluster: Cluster;
@@ -71,6 +71,12 @@ export class RunWatch {
     return new RunWatch(cluster);
   }
 
+  /** Polls the nodes at once, because a fault is about to erase the counts of one of them. */
+  async pollNow(): Promise<void> {
+    this.#pollAll();
+    await Promise.all(this.#pendingPolls.values());
+  }
+
   /** Stops counting events and polling. */
   stop(): void {
     this.#unsubscribe();
@@ -85,8 +91,7 @@ export class RunWatch {
     this.stop();
     const limit = setTimeout(() => this.#ended.abort(), lastPollTimeoutMs);
     await Promise.all(this.#pendingPolls.values());
-    this.#pollAll();
-    await Promise.all(this.#pendingPolls.values());
+    await this.pollNow();
     clearTimeout(limit);
     const dropped = [...this.#tallies.values()].flatMap((tally) => [...tally.dropped.values()]);
     return {

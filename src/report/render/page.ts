@@ -132,7 +132,7 @@ function textMarkup(text: string): Markup[] {
 
 /** Renders a table that scrolls horizontally on narrow screens. */
 function tableMarkup(
-  { head, rows, note = '', opens }: Extract<Block, { readonly type: 'table' }>,
+  { head, rows, note = '', glossary = '', opens }: Extract<Block, { readonly type: 'table' }>,
   numbers: ReadonlyMap<Election, number>,
 ): Markup {
   const classes = head.map((_, column) => (holdsFigures(rows, column) ? 'figure' : 'text'));
@@ -147,7 +147,7 @@ function tableMarkup(
   return markup`<div class="${rows.some((row) => row.some((cell) => cell.length > 60)) ? 'scroll whole' : 'scroll'}" tabindex="0" role="region" aria-label="${head[0] ?? 'table'}"><table>
     <thead><tr>${head.map((cell, column) => markup`<th scope="col" class="${classes[column] ?? ''}">${cell}</th>`)}</tr></thead>
     <tbody>${rows.map((row, at) => markup`<tr>${cells(row, at)}</tr>`)}</tbody>
-  </table><p class="quiet">${textMarkup(note)}</p></div>`;
+  </table><p class="quiet">${textMarkup(`${glossary} ${note}`.trim())}</p></div>`;
 }
 
 function legendMarkup(legend: Drawn['legend']): Markup {
@@ -159,9 +159,9 @@ function legendMarkup(legend: Drawn['legend']): Markup {
   return markup`<ul class="legend">${items}</ul>`;
 }
 
-function chartMarkup({ title, note }: Chart, { legend, drawings }: Drawn): Markup {
+function chartMarkup({ title, note, hint = '' }: Chart, { legend, drawings }: Drawn): Markup {
   return markup`<figure>
-    <figcaption><h3>${textMarkup(title)}</h3><p class="quiet">${note}</p>
+    <figcaption><h3>${textMarkup(title)}</h3><p class="quiet">${`${note} ${hint}`.trim()}</p>
       ${legendMarkup(legend)}</figcaption>
     <div class="plot-area" role="img" aria-label="${title}. ${note}">${drawings.map(({ svg }) => trusted(svg.replace(/^<svg /u, '<svg aria-hidden="true" ')))}<p class="tip" hidden></p></div>
   </figure>`;

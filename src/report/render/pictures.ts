@@ -1,20 +1,26 @@
-/** Exports charts as standalone SVG files, each with its title, legend, and light and dark colours. */
+/** Exports charts as standalone SVG files, each with its title, caption, legend, and light and dark colours. */
 import { isChart, unfolded, type Report } from '../blocks.js';
 import { drawTimeline, signDefs } from '../draw/timeline.js';
 import type { Drawn } from '../draw/draw.js';
 import { paletteCss, patternDefs } from '../draw/palette.js';
 import { escapeMarkup } from '../browser/escape.js';
+import { wrap } from './wrap.js';
 
 const margin = 16;
 const legendHeight = 24;
 const width = 640;
 const maxNameLength = 120;
+/** This many characters of a note fit the width. */
+const noteColumns = 92;
+const noteLineHeight = 18;
 
 /** A drawing with its legend, and with a heading if it shares a document with other charts. */
 type Part = Pick<Drawn, 'legend'> & {
   readonly svg: string;
   readonly height: number;
   readonly heading?: string;
+  /** What the lines, bands and marks stand for. */
+  readonly note?: string;
 };
 
 async function drawCharts({ title, blocks }: Report): Promise<(readonly [string, readonly Part[]])[]> {
@@ -23,7 +29,7 @@ async function drawCharts({ title, blocks }: Report): Promise<(readonly [string,
     if (isChart(block)) {
       const { legend, drawings } = draw(block);
       const [{ svg, height }] = drawings as [Drawn['drawings'][number]];
-      return [[block.title, [{ legend, svg, height }]]];
+      return [[block.title, [{ legend, svg, height, note: block.note }]]];
     }
     return block.type === 'course' ? [[title, drawTimeline(block.election)]] : [];
   });
@@ -60,16 +66,20 @@ export async function renderPictures(report: Report): Promise<Map<string, string
 /** Stacks the parts into one SVG document, each below its own legend. */
 function pictureOf(title: string, parts: readonly Part[]): string {
   let top = 40;
-  const content = parts.map(({ legend, svg, height, heading }) => {
+  const content = parts.map(({ legend, svg, height, heading, note = '' }) => {
     if (heading !== undefined) top += 44;
     const caption =
       heading === undefined
         ? ''
         : `<text y="${top - 14}" font-size="15" font-weight="600">${escapeMarkup(heading)}</text>`;
+    const lines = (note === '' ? [] : wrap(note, noteColumns)).map((line) => {
+      top += noteLineHeight;
+      return `<text y="${top - 10}" style="fill:var(--muted)">${escapeMarkup(line)}</text>`;
+    });
     const head = layLegend(legend);
     const part = `<g transform="translate(0 ${top})">${head.content}</g><svg y="${top + head.height}" width="${width}" height="${height}" overflow="visible">${svg}</svg>`;
     top += head.height + height + 10;
-    return caption + part;
+    return caption + lines.join('') + part;
   });
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${-margin} 0 ${width + 2 * margin} ${top}" width="${width + 2 * margin}" height="${top}" role="img" aria-labelledby="title" font-family="system-ui, sans-serif" font-size="13">
 <title id="title">${escapeMarkup(title)}</title>

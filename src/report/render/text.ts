@@ -71,14 +71,7 @@ function linesOf(
       const quiet = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
       return [...quiet([...head, rule]), ...rows.flat(), ...quiet(note)];
     }
-    case 'grid': {
-      const { title, note, x, y, columns: heads, rows } = block;
-      const cells = rows.map(({ label, tiles }) => [label, ...tiles.map(({ text }) => text)]);
-      return [
-        ...wrap(`${title}, by ${x}`, columns).map((line) => paint('bold', line)),
-        ...linesOf({ type: 'table', head: [y, ...heads], rows: cells, note }, columns, paint),
-      ];
-    }
+    case 'grid':
     case 'run':
     case 'course':
     case 'fold':

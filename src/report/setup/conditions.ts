@@ -9,7 +9,8 @@ import { faults } from '../../lab/faults/faults.js';
 import type { FaultName } from '../../lab/faults/names.js';
 import { listed } from '../../text/format.js';
 import { raisedNiceness, type Machine } from '../../lab/result/machine.js';
-import type { Cell } from '../../lab/result/cell.js';
+import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
+import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { onPage, say, type Block } from '../blocks.js';
 import { areExternal, describeExternalMethod } from './external.js';
@@ -17,7 +18,7 @@ import { describeMachine, notableShare, quotaWarnings } from './machine.js';
 import { describeNetwork } from './network.js';
 import { describeProtocol } from './protocol-options.js';
 import { describeLogs, flushWarnings, preparedDataNotes } from './storage.js';
-import { counted, percent } from '../words.js';
+import { counted, jitterShareOf, percent } from '../words.js';
 
 /**
  * If machine stalls affect more than this share of the elections, the report warns that the result is
@@ -40,7 +41,7 @@ export function endedEarly({ complete, cells }: Result): Block[] {
   const held = cells
     .filter(({ cell }) => cell.runs === null)
     .flatMap(({ elections }) => elections.filter(isFaultInduced));
-  const ran = cells.flatMap(({ runs, throughput }) => [...runs, ...throughput]);
+  const ran = cells.flatMap((each) => [...stressRunsOf(each), ...each.throughput]);
   const found = [
     ...(held.length === 0 ? [] : [counted(held.length, 'election')]),
     ...(ran.length === 0 ? [] : [counted(ran.length, 'run')]),
@@ -51,7 +52,12 @@ export function endedEarly({ complete, cells }: Result): Block[] {
   // The name of a case in a sweep has commas of its own.
   const names = listed(missing.map((name) => (name.includes(',') ? `"${name}"` : name)));
   const rest = missing.length === 0 ? '' : ` Not measured: ${names}.`;
-  return [say(`Ended early, after ${listed(found)}.${cells.map(shortenedRun).join('')}${rest}`, 'warning')];
+  return [
+    say(
+      `Ended early, after ${listed(found) || 'no election'}.${cells.map(shortenedRun).join('')}${rest}`,
+      'warning',
+    ),
+  ];
 }
 
 /** Returns a sentence about the case's run that the interruption cut short, or nothing. */
@@ -252,7 +258,28 @@ function coarseTimers({ timerResolutionMs: ms = 1 }: Machine): Block[] {
 function settingOf(cells: readonly CellResult[], machine: Machine): string {
   const [first = [], ...others] = cells.map(({ cell }) => settingsOf(cell, machine));
   const shared = first.filter((setting) => others.every((settings) => settings.includes(setting)));
-  return `${cells.length === 1 ? 'Setup' : 'Common setup'}: ${shared.join(', ')}.`;
+  const jitter = shared.some((setting) => setting.startsWith('jitter')) ? '' : describeJitter(cells);
+  return `${cells.length === 1 ? 'Setup' : 'Common setup'}: ${shared.join(', ')}.${jitter}`;
+}
+
+/** States the range from which the cases without ranked successors draw their timeouts, if they have one range. */
+function describeJitter(cells: readonly CellResult[]): string {
+  const drawing = cells
+    .filter(({ cell }) => cell.system === undefined && !cell.cluster.rules.rankedSuccessors)
+    .map(({ cell }) => cell.cluster);
+  const [first] = drawing;
+  if (first === undefined) return '';
+  const subject = drawing.every(({ profile }) => profile === 'vanilla')
+    ? 'Plain Raft'
+    : 'A node without ranked successors';
+  const range = (end: string): string =>
+    ` ${subject} draws its timeout from T to ${end}, where T is the election timeout`;
+  const share = jitterShareOf(first);
+  if (drawing.every((cluster) => jitterShareOf(cluster) === share))
+    return `${range(`${Number((1 + share).toPrecision(3))}T`)} (${percent(share)} jitter).`;
+  return drawing.every(({ electionJitterMs }) => electionJitterMs === first.electionJitterMs)
+    ? `${range(`T + ${first.electionJitterMs} ms`)}. To draw from T to 2T, as etcd does, use \`--election-jitter 100%\`.`
+    : '';
 }
 
 function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
@@ -260,11 +287,13 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
   const logs = describeLogs(cell, fileSystem);
   const writers =
     clients === null ? [] : [`${counted(clients.count, 'client')} writing every ${clients.intervalMs} ms`];
+  const load = isLoadedBench(cell) ? [`contention ${cell.contention}`] : [];
   if (system !== undefined)
     return [
       counted(cluster.voters.length, 'member'),
       'one process each',
-      ...(cell.contention === null ? [] : writers),
+      ...writers,
+      ...load,
       logs,
       `seed ${cluster.seed}`,
     ];
@@ -289,6 +318,7 @@ function settingsOf(cell: Cell, { fileSystem }: Machine): string[] {
           `values of ${counted(writes.valueBytes, 'byte')}`,
         ]),
     ...writers,
+    ...load,
     ...(linkDelay === null
       ? []
       : [`messages ${cell.regions === undefined ? '' : 'within a region '}${delayOf(linkDelay, engine)}`]),

@@ -16,7 +16,7 @@ export function areExternal(cells: readonly CellResult[]): boolean {
 export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
   const systems = cells.flatMap(({ cell }) => cell.system ?? []);
   if (systems[0] === undefined) return [];
-  const isStress = cells.some(({ cell }) => cell.contention !== null);
+  const isStress = cells.some(({ cell }) => cell.runs !== null);
   const method = [
     isStress
       ? `Measured externally: the members are polled for leadership every ${systems[0].askEveryMs} ms${cells.some(({ cell }) => cell.fault !== null) ? ' and more often after a fault' : ''}, which counts in their CPU use.`

@@ -3,8 +3,10 @@
  * figures.
  */
 import { pairCases } from '../../lab/comparison/pair-cases.js';
-import { isFalseElection, isFaultInduced, isStalled } from '../../lab/result/election.js';
+import { isFaultInduced, isStalled } from '../../lab/result/election.js';
 import type { Cell } from '../../lab/result/cell.js';
+import { unforcedElections } from '../../lab/result/false-elections.js';
+import { stressRunsOf } from '../../lab/result/loads.js';
 import type { CellResult, Result } from '../../lab/result/result.js';
 import { median } from '../../lab/result/statistics.js';
 import { clusterOptionTable } from '../../options/cluster-options.js';
@@ -150,8 +152,8 @@ const incidentCounts: Readonly<Record<string, (measured: CellResult) => number>>
   'faults without a leader': ({ elections }) =>
     elections.filter((each) => isFaultInduced(each) && each.electedMs === null).length,
   // A stress test has a figure for them.
-  'false elections': ({ elections, runs }) =>
-    runs.length > 0 ? 0 : elections.filter(isFalseElection).length,
+  'false elections': (measured) =>
+    stressRunsOf(measured).length > 0 ? 0 : unforcedElections(measured).underLoad.length,
   'new terms without a fault': ({ cell, throughput }) =>
     throughput.reduce(
       (sum, { newTerms = 0 }) => sum + Math.max(0, newTerms - (cell.fault === null ? 0 : 1)),

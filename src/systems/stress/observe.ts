@@ -4,13 +4,14 @@ import { nodeEventLoop, sharedNowMs } from '../../base/time/clock.js';
 import type { Span } from '../../lab/analysis/spans.js';
 import { ScheduledClient, writeDeadlineMs, type ClientReport } from '../../lab/client/scheduled-client.js';
 import { pause } from '../../lab/faults/waiting.js';
+import { isLoadedBench } from '../../lab/result/cell.js';
 import { watchWithheldCpu } from '../../lab/result/machine.js';
 import type { Run, SystemRun } from '../../lab/result/run.js';
 import type { Found } from '../../lab/run/cell-log.js';
 import type { NodeId } from '../../raft/brands.js';
 import { plainText } from '../../text/plain-text.js';
 import { GroupObserver, inTime, scoped } from '../group-observer.js';
-import { injectFaults, type RunningGroup } from './faults.js';
+import { benchmarkUnderLoad, injectFaults, type RunningGroup } from './faults.js';
 import { LeaderWatch, pollMs } from './leader-watch.js';
 import type { MemberTimes } from './member-times.js';
 
@@ -63,9 +64,10 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
   using client = cell.clients && new ScheduledClient(write, cell.clients, nodeEventLoop);
   const endMs = fromMs + (cell.durationMs ?? 0);
   const failovers: Found[] = [];
-  await injectFaults(loaded, watch, { fromMs, untilMs: endMs }, (found) => failovers.push(found)).catch(
-    unlessInterrupted,
-  );
+  const faults = isLoadedBench(cell)
+    ? benchmarkUnderLoad(loaded, watch, fromMs)
+    : injectFaults(loaded, watch, { fromMs, untilMs: endMs }, (found) => failovers.push(found));
+  await faults.catch(unlessInterrupted);
   await pause(endMs - sharedNowMs(), signal).catch(unlessInterrupted);
 
   const untilMs = sharedNowMs();

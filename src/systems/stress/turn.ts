@@ -1,10 +1,11 @@
-/** One run of `stress --system`: starts a group under its limits, has it observed under the load, and removes it. */
+/** One run of a system under contention: starts a group under its limits, has it observed under the load, and removes it. */
+import { ElectorateError } from '../../base/errors.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ExternalLoads } from '../../contention/containers/external-loads.js';
 import { readContention } from '../../contention/contentions.js';
 import { endAll, type RunningLoad } from '../../contention/running-load.js';
-import type { Cell } from '../../lab/result/cell.js';
+import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
 import type { Task } from '../../lab/run/cell-log.js';
 import { skipsRun } from '../../lab/run/contended.js';
@@ -82,6 +83,11 @@ export async function stressTurn(system: System, cell: Cell, task: Task): Promis
     const evidence = await loads.end();
     for (const found of seen.failovers) task.found(found);
     task.ran(runOf(seen, { cell, run: task.run, startMs, contention, evidence, containers }));
+    // A benchmark would otherwise try to get its elections for ever.
+    if (isLoadedBench(cell) && seen.stoppedServing !== null)
+      task.giveUp(
+        new ElectorateError('trialTimedOut', `${system.name} stopped serving: ${seen.stoppedServing}`),
+      );
   } finally {
     // A suspended process cannot exit.
     await Promise.allSettled([endAll(neighbours), loads.end()]);

@@ -9,6 +9,7 @@ const stressed = (...runs: Partial<Run>[]): CellResult =>
   cellOf({ contention: 'disk:5' }, [], runs.map(runOf));
 const skipped: Partial<Run> = { missing: { type: 'skipped', reason: 'no cgroup' } };
 const untold: Partial<Run> = {
+  loads: undefined,
   exerted: false,
   evidence: 'this operating system does not report run-queue delays',
 };

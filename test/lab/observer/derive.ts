@@ -14,6 +14,8 @@ export interface Failover {
   readonly winner: string | null;
   readonly latencyMs: number;
   readonly failedRounds: number;
+  /** By how much the election raised the term. */
+  readonly terms: number;
   /**
    * Whether the fault hit a leader that nobody had challenged. Otherwise an election may have been under way, as
    * happens on a busy machine, and the lab is free to leave the fault out.
@@ -67,6 +69,7 @@ export function failoversOf(log: Log): Failover[] {
       winner: ready?.node ?? null,
       latencyMs: electedMs - atMs,
       failedRounds: rounds - 1,
+      terms: (ready?.term ?? term) - term,
       isClear: leader === id && !isChallenged,
     };
   });

@@ -82,7 +82,7 @@ function matchFailovers(
   const slackMs = ['transfer', 'shutdown', 'remove'].includes(cell.fault ?? '') ? clockSlackMs : 0.01;
   const counted = elections
     .filter(({ fault }) => fault !== null)
-    .flatMap(({ fault, leader, winner, electedMs, rounds }) => {
+    .flatMap(({ fault, leader, winner, electedMs, rounds, termSteps }) => {
       const what = `${fault} of ${leader}, won by ${winner} after ${electedMs} ms`;
       const errorOf = ({ latencyMs }: Failover): number =>
         latencyMs === (electedMs ?? Infinity) ? 0 : Math.abs(latencyMs - (electedMs ?? Infinity));
@@ -95,10 +95,12 @@ function matchFailovers(
         return [];
       }
       left.splice(left.indexOf(match), 1);
-      if (match.isClear && winner !== null)
+      if (match.isClear && winner !== null) {
         check.equal(`the failed rounds of ${what}`, rounds - 1, match.failedRounds);
+        check.equal(`the terms of ${what}`, termSteps, match.terms);
+      }
       // The sums below would add up the slack, so they use the figures that have just been confirmed.
-      return { ...match, latencyMs: electedMs ?? Infinity, failedRounds: rounds - 1 };
+      return { ...match, latencyMs: electedMs ?? Infinity, failedRounds: rounds - 1, terms: termSteps };
     });
   for (const missed of left.filter(({ isClear }) => isClear))
     check.found.push(`${cell.name}: the result lacks an injected fault: ${JSON.stringify(missed)}`);
@@ -122,14 +124,14 @@ function checkLatency(
   check.near(`${cell.name}: the p50 in the summary`, summary.electedMs?.p50, medianOf(won));
   check.near(`${cell.name}: the maximum in the summary`, summary.electedMs?.max, Math.max(...won));
   if (scenario.command === 'stress' || result.cells.length > 1) {
-    const row = new RegExp(`Election latency(?: after a fault)?, ms p50 .*? ${cell.name} ([\\d.∞]+)`, 'u');
-    check.says(`${cell.name}: the p50`, row, medianOf(scenario.command === 'stress' ? won : all));
+    const row = new RegExp(`Election latency, ms p50 .*? ${cell.name} ([\\d.∞]+)`, 'u');
+    check.says(`${cell.name}: the p50`, row, medianOf(all));
   } else {
     check.says('the p50', /Election latency: p50 ([\d.∞]+)/u, medianOf(all));
     check.says(
-      'the elections with a failed round',
-      /(\d+) of \d+ elections took more than one round/u,
-      counted.filter(({ failedRounds }) => failedRounds > 0).length,
+      'the elections with a failed term',
+      /(\d+) of \d+ elections needed more than one term/u,
+      counted.filter(({ terms }) => terms > 1).length,
     );
   }
   if (scenario.command !== 'bench') return;
@@ -212,7 +214,7 @@ function checkRun(
     run?.withoutLeaderMs ?? 0,
   );
   const ms = run?.withoutLeaderMs ?? 0;
-  const table = /─ [^─]* False election: an/u.exec(report)?.[0] ?? '';
+  const table = /Contention [^─]*─+ [^─]*/u.exec(report)?.[0] ?? '';
   // A sweep of timeouts leaves this figure to the page.
   if (ms >= 1 && scenario.timeouts === undefined)
     check.equal(

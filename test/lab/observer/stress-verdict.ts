@@ -17,7 +17,7 @@ export function verdictDisagreements({ scenario, result, logs, report }: Observe
     if (!(value >= least && value <= most))
       found.push(`${what}: reported ${reported}, observed ${least} to ${most}`);
   };
-  const table = /─ [^─]* False election: an/u.exec(report)?.[0] ?? '';
+  const table = /Contention [^─]*─+ [^─]*/u.exec(report)?.[0] ?? '';
   const headline = report.slice(0, report.indexOf('─'));
   for (const [at, measured] of result.cells.entries()) {
     const { cell, summary, runs } = measured;
@@ -43,7 +43,8 @@ export function verdictDisagreements({ scenario, result, logs, report }: Observe
     const swept = scenario.timeouts === undefined ? `(?:${cell.fault} )?` : `${timeoutMs} `;
     const row = ` ${cell.contention} ${swept}(\\d+|–) [\\d.,]+ ([\\d.,]+) [\\d.,]+(?: ([\\d.]+) %)?`;
     checkText('the table', new RegExp(row, 'u').exec(table) ?? []);
-    if (cell.contention === 'none') continue;
+    // With a fault, the report judges no timeout.
+    if (cell.contention === 'none' || cell.fault !== null) continue;
     const named = new RegExp(` ${timeoutMs} ms \\((\\d+)[^)]*? ([\\d.,]+) ms, ([\\d.]+) %`, 'u').exec(
       headline,
     );

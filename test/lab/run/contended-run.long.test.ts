@@ -14,6 +14,7 @@ import { cellOf, resultOf } from '../../report/fixture.js';
 const idleParent = {
   locate: () => {},
   exert: async () => {},
+  found: () => {},
   began: () => {},
   relieve: async () => ({ evidence: [], pauses: [] }),
 };
@@ -23,7 +24,7 @@ async function run(contention: string, durationMs: number, beginningMs = 0): Pro
   const cell = resolveCell({ contention, durationMs, ...clients, cluster: quick });
   const { signal } = new AbortController();
   const holder = { ...idleParent, exert: () => pause(beginningMs, signal) };
-  return await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, holder, signal);
+  return await runUnderContention({ cell, run: 1, seed: 7, cores: 2, elections: Infinity }, holder, signal);
 }
 
 for (const contention of [
@@ -63,7 +64,7 @@ for (const [contention, minP99Ms] of Object.entries({ 'disk:400': 400, 'main:600
       });
       const { signal } = new AbortController();
       const { clients, durationMs } = (
-        await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, idleParent, signal)
+        await runUnderContention({ cell, run: 1, seed: 7, cores: 2, elections: Infinity }, idleParent, signal)
       ).run;
       t.true((clients?.sent ?? 0) > (0.8 * durationMs) / 10, `${clients?.sent} in ${durationMs} ms`);
       t.is(clients?.acknowledged, clients?.sent);
@@ -77,7 +78,7 @@ test.serial('the warning about a combined contention names the part that had no 
   const outside = [{ text: 'quota:50', exerted: false, evidence: 'throttled in 0 of 3 periods' }];
   const holder = { ...idleParent, relieve: async () => ({ evidence: outside, pauses: [] }) };
   const report = await runUnderContention(
-    { cell, run: 1, seed: 7, cores: 2 },
+    { cell, run: 1, seed: 7, cores: 2, elections: Infinity },
     holder,
     new AbortController().signal,
   );
@@ -101,7 +102,7 @@ test.serial(
     const cluster = { nodes: 3, store: 'memory', electionTimeoutMs: 100 } as const;
     const cell = resolveCell({ contention: 'hog:400/500@current-leader', durationMs: 4000, cluster });
     const report = await runUnderContention(
-      { cell, run: 1, seed: 7, cores: 2 },
+      { cell, run: 1, seed: 7, cores: 2, elections: Infinity },
       idleParent,
       new AbortController().signal,
     );
@@ -148,14 +149,16 @@ test.serial(
     };
     const parent = {
       ...idleParent,
+      found: () => {},
       began: () => void (hasBegun = true),
       relieve: () => {
         load.emit('relieved');
         return idleParent.relieve();
       },
     };
-    const { clients } = (await runUnderContention({ cell, run: 1, seed: 7, cores: 2 }, parent, ctrlC.signal))
-      .run;
+    const { clients } = (
+      await runUnderContention({ cell, run: 1, seed: 7, cores: 2, elections: Infinity }, parent, ctrlC.signal)
+    ).run;
     t.true((clients?.sent ?? 0) >= 20);
     t.is(clients?.acknowledged, clients?.sent);
     t.true((clients?.latency?.maxMs ?? 0) >= 490, 'the wait after Ctrl-C counts as latency');

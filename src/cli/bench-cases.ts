@@ -1,0 +1,33 @@
+/** Completes the cases of `bench --contention`, which a script spells out one by one. */
+import { readContention } from '../contention/contentions.js';
+import { refuseBareLevels } from '../contention/scenarios.js';
+import { defaultElections, placedFor } from '../lab/run/cell.js';
+import type { ClusterOptions } from '../options/cluster-options.js';
+import { refuseOption } from '../options/option-table.js';
+import type { Options } from './command.js';
+
+/**
+ * Gives each case under a load a number of elections, and all of them the placement that any load needs.
+ * @throws {ElectorateError} `invalidOption`
+ */
+export function benchCases(cases: readonly Options[]): readonly Options[] {
+  if (!cases.some((each) => 'contention' in each)) return cases;
+  const texts = [...new Set(cases.map(({ contention }) => String(contention)))];
+  refuseBareLevels('contention', texts);
+  const loads = texts.map((text) => readContention(text));
+  return cases.map((each) => {
+    const { durationMs, writes, system, cluster = {} } = each;
+    if (durationMs !== undefined && writes !== true)
+      refuseOption(
+        'durationMs',
+        durationMs,
+        'to be omitted with `contention`, where `elections` ends a case',
+      );
+    return {
+      ...(writes !== true && { elections: defaultElections }),
+      ...each,
+      // The members of a system are always processes.
+      ...(system === undefined && { cluster: placedFor(loads, cluster as ClusterOptions) }),
+    };
+  });
+}

@@ -1,0 +1,272 @@
+/** The trials of a benchmark on a real cluster. Each injects a fault into a stable leader, and times the election. */
+import { cpus } from 'node:os';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import type { NodeStatus } from '../../actor/node-ports.js';
+import { ElectorateError } from '../../base/errors.js';
+import { timerSlackMs } from '../../base/time/timer-resolution.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { ClusterStatus } from '../../cluster/supervisor-api.js';
+import type { StallMonitor } from '../../contention/stall-monitor.js';
+import { invariant } from '../../raft/invariant.js';
+import { createRandom, drawBetween, type RandomState } from '../../raft/random.js';
+import type { Leader } from '../../supervision/leader-view.js';
+import { analyse, type ElectionAnalysis, type LeaderLoss, type Measured } from '../analysis/analyse.js';
+import { findElections, withTimeline } from '../analysis/find-elections.js';
+import { Recorder } from '../analysis/recorder.js';
+import { timelineOf } from '../analysis/timeline.js';
+import type { WatchedRun } from '../analysis/watched-run.js';
+import { Clients } from '../faults/clients.js';
+import { divergeLogs } from '../faults/diverge-logs.js';
+import { faults, defaultFault } from '../faults/faults.js';
+import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
+import { InjectedSettings } from '../faults/injected-settings.js';
+import { heartbeatsToLearnLinks } from '../faults/network.js';
+import { settleCase, statusOf, type Settled } from '../faults/settle.js';
+import { electionLimitMs, pause, within } from '../faults/waiting.js';
+import type { Cell } from '../result/cell.js';
+import { beyondSlack, toMicrosecond } from '../result/election.js';
+import type { Task } from './cell-log.js';
+
+export type TrialTask = Pick<Task, 'run' | 'elections' | 'isOver' | 'seed' | 'signal' | 'found'>;
+
+/** A running cluster, and the instruments that watch it. */
+export interface MeasuredCluster {
+  readonly cluster: Cluster;
+  readonly monitor: StallMonitor;
+  /** The time from which `atMs` of an election counts. */
+  readonly beganMs: number;
+  /** The caller gives every event to this recorder. Each trial replaces it, from one steady state to the next. */
+  readonly recording: { recorder: Recorder };
+  /** Set if the cluster is under contention. */
+  readonly load?: {
+    /** Ends a wait for a steady state. A trial is always completed, so that no fault is left in place. */
+    readonly interrupted: AbortSignal;
+    /** Called before each trial. */
+    readonly beforeTrial: () => Promise<void>;
+  };
+}
+
+interface Trial extends MeasuredCluster {
+  readonly settings: InjectedSettings;
+  readonly random: RandomState;
+  readonly recorder: Recorder;
+  readonly heartbeatPhase: number;
+}
+
+/** A load that deposes the leader just before this many faults in a row leaves nothing to measure. */
+const maxMissedFaults = 10;
+
+/**
+ * Measures the task's elections, and reports the false elections between them.
+ * @throws {ElectorateError} `trialTimedOut` if the cluster does not settle. Also throws the reason of a signal.
+ */
+export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredCluster): Promise<void> {
+  const { cluster, recording, load } = measured;
+  using settings = new InjectedSettings(cluster);
+  const random = createRandom(task.seed);
+  let heartbeatPhase = drawBetween(random, 0, 1);
+  await settings.addCase(cell);
+  // The leader was elected before the links were slowed, and has yet to learn their new delay.
+  if (cell.linkDelay !== null)
+    await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, task.signal);
+  const signal = load === undefined ? task.signal : AbortSignal.any([task.signal, load.interrupted]);
+  const settleAfter = async (leader: Leader | null): Promise<Settled> => {
+    const report = (): void => reportFalseElections(recording.recorder, task, measured, leader);
+    const settled = await settleCase(cluster, cell, signal).catch((error: unknown) => {
+      // The false elections are the result of a cluster that never settles under its load.
+      if (load !== undefined) report();
+      throw error;
+    });
+    report();
+    return settled;
+  };
+  let settled = await settleAfter(null);
+  for (let found = 0, missed = 0; found < task.elections && (found === 0 || !task.isOver());) {
+    const recorder = (recording.recorder = new Recorder());
+    await load?.beforeTrial();
+    const trial = { ...measured, settings, random, recorder, heartbeatPhase };
+    const wasInjected = await loseLeader(cell, task, trial, settled);
+    heartbeatPhase = nextHeartbeatPhase(heartbeatPhase);
+    // If the leader had just been replaced, the fault caused no election and is repeated.
+    if (wasInjected) found += 1;
+    missed = wasInjected ? 0 : missed + 1;
+    settled = await settleAfter(wasInjected ? null : { id: settled.leader, term: settled.term });
+    if (load !== undefined && missed >= maxMissedFaults)
+      throw new ElectorateError(
+        'trialTimedOut',
+        `The cluster did not settle: it lost its leader just before ${missed} faults in a row`,
+      );
+  }
+}
+
+/**
+ * Reports the false elections in the recording. They get no diagnosis, because thread statistics are not
+ * sampled here.
+ * @param leader The leader at the start of the recording. With null, the first leader to commit is the
+ * expected one and is not reported.
+ */
+function reportFalseElections(
+  recorder: Recorder,
+  task: TrialTask,
+  { cluster, beganMs }: MeasuredCluster,
+  leader: Leader | null,
+): void {
+  const seen: WatchedRun = {
+    cluster: cluster.options,
+    measured: { fromMs: beganMs, untilMs: Infinity },
+    events: recorder.events,
+    slices: () => [],
+    suspensions: [],
+    cores: cpus().length || 1,
+    taken: new Set(),
+  };
+  for (const each of findElections(seen, [], { run: task.run, acknowledged: null, leader })) {
+    const { analysis, election, isHandover } = each;
+    // A transfer to a node with higher priority is not a false election, and neither is a timeout that
+    // started no new term.
+    if (isHandover || election.outcome === 'saved') continue;
+    task.found({
+      election: { ...election, blame: null },
+      costs: () => analysis.costs,
+      timeline: () => withTimeline(each).timeline,
+    });
+  }
+}
+
+/**
+ * Injects the fault into the leader of a stable cluster, measures the election and undoes the fault.
+ * @returns False if another node was already leader, so that nothing was measured.
+ * @throws {ElectorateError} `trialTimedOut`. Also throws the signal's reason.
+ */
+async function loseLeader(
+  cell: Cell,
+  task: TrialTask,
+  context: Trial,
+  { leader, term, statuses }: Settled,
+): Promise<boolean> {
+  const { cluster, settings, monitor, beganMs, random, recorder, heartbeatPhase } = context;
+  const { signal } = task;
+  const { voters, heartbeatMs } = cluster.options;
+  const survivors = voters.filter((id) => id !== leader);
+  // Start the clients only after the cluster is stable, because logs are never equal while clients write.
+  using clients = cell.clients === null ? null : new Clients(cluster, cell.clients, leader);
+  const firstWrite = async (limit: AbortSignal): Promise<unknown> => clients?.first(0, 0, limit);
+  await within(electionLimitMs(cluster.options), signal, firstWrite);
+  const hasDivergentLogs = cell.logs === 'different' && clients === null;
+  const restoreLinks = settings.saveLinks(leader);
+  if (hasDivergentLogs && !(await divergeLogs(cluster, { leader, term }, random, signal, settings))) {
+    await restoreLinks();
+    return false;
+  }
+  // With divergent logs, followers that got the last entries heard from the leader later than the others.
+  // Wait for one more heartbeat, which reaches all of them.
+  await waitForHeartbeatPhase(heartbeatPhase, cluster, survivors, {
+    leastMs: hasDivergentLogs ? heartbeatMs : 0,
+    signal,
+  });
+
+  const before = await cluster.status();
+  await monitor.longestMs();
+  const ownLateness = watchThisThread();
+  const { inject } = faults[cell.fault ?? defaultFault];
+  invariant(inject !== null, 'the fault can be injected into a running cluster');
+  const { atMs, end } = await inject({ cluster, leader, settings });
+  const loss: LeaderLoss = { fault: cell.fault, leader, term, atMs, survivors };
+  const analysis = await follow(loss, recorder, cluster, signal);
+  const host = await monitor.longestMs();
+  const after = await cluster.status();
+  const served = analysis.wasTooLate
+    ? null
+    : await within(electionLimitMs(cluster.options), signal, async (limit) =>
+        clients?.first(atMs, term, limit),
+      );
+  clients?.[Symbol.dispose]();
+  const survivor = longestStallMs(statuses, await statusOf(cluster, survivors, signal));
+  const observer = ownLateness();
+  await end();
+  if (hasDivergentLogs) await restoreLinks();
+  if (analysis.wasTooLate) return false;
+  deliver(analysis, recorder, task, {
+    run: task.run,
+    atMs: atMs - beganMs,
+    messages: messagesOf(after) - messagesOf(before),
+    outageMs: served === null || served === undefined ? null : served.ackedMs - atMs,
+    lateMs: {
+      survivor: toMicrosecond(survivor),
+      router: toMicrosecond(after.router.maxLagMs),
+      observer: toMicrosecond(observer),
+      host: toMicrosecond(host),
+      ...clocksOf(after),
+    },
+  });
+  return true;
+}
+
+/**
+ * Waits until all survivors know the new leader or the election time limit passes, and returns the analysis.
+ */
+export async function follow(
+  loss: LeaderLoss,
+  recorder: Recorder,
+  { options }: Cluster,
+  signal: AbortSignal,
+): Promise<ElectionAnalysis> {
+  const look = (): ElectionAnalysis | null => {
+    const analysis = analyse(loss, recorder.events);
+    return analysis.isOver || analysis.wasTooLate ? analysis : null;
+  };
+  const found = await within(electionLimitMs(options), signal, (limit) => recorder.first(look, limit));
+  return found ?? analyse(loss, recorder.events);
+}
+
+/** Hands an election to the task, with the means to build its timeline later. */
+export function deliver(
+  analysis: ElectionAnalysis,
+  recorder: Recorder,
+  { found }: TrialTask,
+  measured: Measured,
+): void {
+  const events = [...recorder.events];
+  const election = analysis.election(measured);
+  found({
+    election: { ...election, lateMs: beyondSlack(election.lateMs, timerSlackMs()) },
+    costs: () => analysis.costs,
+    timeline: () => timelineOf(analysis.loss, events),
+  });
+}
+
+/**
+ * Monitors this thread's event loop. The returned function gives its longest stall, which is how late it may
+ * have seen events.
+ */
+function watchThisThread(): () => number {
+  const resolution = 2;
+  const delay = monitorEventLoopDelay({ resolution });
+  delay.enable();
+  return () => {
+    delay.disable();
+    return Math.max(0, delay.max / 1e6 - resolution);
+  };
+}
+
+/**
+ * Returns the largest stall time of any one node between two statuses. Nodes that restarted in between are
+ * ignored.
+ */
+function longestStallMs(before: readonly NodeStatus[], after: readonly NodeStatus[]): number {
+  const lost = after.map(({ id, incarnation, lostMs }) => {
+    const then = before.find((status) => status.id === id && status.incarnation === incarnation);
+    return then === undefined ? 0 : lostMs - then.lostMs;
+  });
+  return Math.max(0, ...lost);
+}
+
+/** Returns the clock uncertainty between hosts. There is none if all nodes share one machine. */
+export function clocksOf({ clockErrorMs }: ClusterStatus): { readonly clocks?: number } {
+  return clockErrorMs === 0 ? {} : { clocks: toMicrosecond(clockErrorMs) };
+}
+
+/** Counts the messages between nodes so far. */
+export function messagesOf({ router }: ClusterStatus): number {
+  return router.routed + router.direct;
+}

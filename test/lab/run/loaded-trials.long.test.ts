@@ -1,0 +1,39 @@
+/** Runs `bench --contention` with every fault and every way to apply a load, and with a cluster that never settles. */
+import test from 'ava';
+import { isFaultInduced } from '../../../src/lab/result/election.js';
+import type { CellOptions } from '../../../src/lab/run/cell-options.js';
+import { runExperiment } from '../../../src/lab/run/experiment.js';
+import { electorate } from '../../cli/electorate.js';
+
+const rows: readonly CellOptions[] = [
+  { fault: 'crash', contention: 'memory:50' },
+  { fault: 'kill', contention: 'stop:10/100@all' },
+  { fault: 'hang', contention: 'stop:20/200' },
+  { fault: 'transfer', contention: 'pool:2' },
+  { fault: 'shutdown', contention: 'disk:2' },
+  { fault: 'isolate', contention: 'main:10/100', linkDelay: 2 },
+  { fault: 'cut-out', contention: 'flushes:1' },
+  { fault: 'cut-in', contention: 'hog:10/100@all' },
+  { fault: 'disk-stall', contention: 'disk:20/100', clients: 1 },
+];
+
+for (const row of rows)
+  test.serial(`${row.fault} strikes twenty times in a row under ${row.contention}`, async (t) => {
+    const { cells } = await runExperiment('bench', [{ ...row, elections: 20, cluster: { nodes: 3 } }]);
+    const [measured] = cells;
+    t.is(measured?.failure, undefined);
+    t.is(measured?.elections.filter(isFaultInduced).length, 20);
+    t.like(measured?.runs, [{ missing: null, exerted: true }], JSON.stringify(measured?.runs[0]?.evidence));
+    t.is(measured?.summary.unelected, 0);
+  });
+
+test.serial('a cluster that never settles is a result, and fails a gate', async (t) => {
+  const line =
+    'bench --nodes 3 --election-timeout 30 --election-jitter 30 --contention none,hog:995/1000@all --elections 2 --fail-above 1h';
+  const { code, stdout } = await electorate(line.split(' '));
+  const text = stdout.replaceAll(/\s+/gu, ' ');
+  t.is(code, 1);
+  t.regex(text, /The case "contention hog:995\/1000@all" failed.* did not settle/u);
+  t.regex(text, /Election latency with contention none: p50/u);
+  t.regex(text, /✗ The limits are not met, because the case "contention hog:995\/1000@all" failed/u);
+});

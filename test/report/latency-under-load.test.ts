@@ -1,0 +1,127 @@
+/** Tests the reports and the limits of the election latency under a load, in `bench --contention` and `stress --fault`. */
+import test from 'ava';
+import { checkLimits } from '../../src/cli/check-limits.js';
+import { parseLimits } from '../../src/cli/limits.js';
+import { intensityScales } from '../../src/contention/intensity.js';
+import { hasFailed } from '../../src/lab/analysis/case-problems.js';
+import { compareCases } from '../../src/lab/comparison/compare.js';
+import type { CellResult, Result } from '../../src/lab/result/result.js';
+import type { Run } from '../../src/lab/result/run.js';
+import { csvOf } from '../../src/report/render/csv.js';
+import { renderPictures } from '../../src/report/render/pictures.js';
+import { renderText } from '../../src/report/render/text.js';
+import { reportOf } from '../../src/report/report.js';
+import { cellOf, electionOf, needlessOf, resultOf, runOf } from './fixture.js';
+import { broke, caseOf, gate, led, pause, sweep, writes } from './stress-cases.js';
+
+const electionsAround = (ms: number) => [0, 1, 2, 3, 4, 5].map((more) => electionOf(ms + more));
+const skipped: Partial<Run> = { missing: { type: 'skipped', reason: 'no cgroup' } };
+
+function loaded(contention: string, ms: number | null, run: Partial<Run> = {}): CellResult {
+  const of = cellOf({ contention, elections: 6 }, ms === null ? [] : electionsAround(ms), [runOf(run)]);
+  return { ...of, cell: { ...of.cell, varied: { contention } } };
+}
+
+const bench = (...cells: CellResult[]): Result => resultOf('bench', cells);
+const textOf = (result: Result): string => renderText(reportOf(result), { columns: 1000 });
+const limitOf = (result: Result, limit: string): ReturnType<typeof checkLimits> =>
+  checkLimits(result, parseLimits([limit], 'bench', [{ clients: 1 }]).limits);
+
+test('a sweep of loads has the report of a benchmark, and a chart that explains itself', async (t) => {
+  const result = bench(loaded('none', 140), loaded('burners:1x', 150), loaded('burners:4x', 200));
+  t.regex(textOf(result), /^Election latency: best p50 142 ms \(none\), worst p50 202 ms \(burners:4x\)/u);
+  t.is([...csvOf(result)].join('').split('\n').length, 1 + 18 + 1);
+  const chart = (await renderPictures(reportOf(result))).get('election-latency-by-load') ?? '';
+  for (const text of [
+    'Election latency by load',
+    'The line is the p50, and its band',
+    'busy threads per CPU',
+    '>ms<',
+  ])
+    t.true(chart.includes(text), text);
+});
+
+test('one case names its load, and blames no stall on the machine', (t) => {
+  const elections = electionsAround(150).map((each) => ({ ...each, lateMs: { timer: 30 } }));
+  const text = textOf(
+    bench(cellOf({ name: undefined, contention: 'burners:4x', elections: 6 }, elections, [runOf()])),
+  );
+  t.regex(text, /^Election latency under burners:4x: p50 152 ms \(95 % CI 150–155\).*failure detection/su);
+  t.notRegex(text, /machine stall|too busy/iu);
+});
+
+test('a load that was skipped, had no effect or left the leader is named, and gated as in stress', (t) => {
+  for (const [of, warning, passes] of [
+    [loaded('quota:50', null, skipped), /nothing was measured in 1 of 1 run: no cgroup/u, false],
+    [loaded('burners:1', 150, { exerted: false }), /stayed below its target level/u, false],
+    [loaded('quota:50', 150, { exerted: false }), /stayed below its target level/u, true],
+    [loaded('disk:5@leader', 150, led('disk:5@leader', 1, 9)), /The load left the leader/u, true],
+    [loaded('burners:1', 150, { violations: 1 }), /SAFETY VIOLATION/u, false],
+  ] as const)
+    for (const result of [bench(of), bench(loaded('none', 140), of)]) {
+      t.regex(textOf(result), warning);
+      t.notRegex(textOf(result), /No leader was elected|--duration/u);
+      t.is(limitOf(result, 'p50=1s').passed, passes, warning.source);
+      t.is(hasFailed(result), warning.source.startsWith('SAFETY'));
+    }
+});
+
+test('the figures of a benchmark under a load are those of its elections, and not of its runs', (t) => {
+  const served = electionsAround(150).map((each) => ({ ...each, outageMs: 180 }));
+  const options = { contention: 'burners:1', elections: 6, clients: 1 };
+  const result = bench(cellOf(options, [...served, needlessOf('runQueue')], [runOf()]));
+  t.deepEqual([180, 179].map((ms) => limitOf(result, `client-wait=${ms}`).passed), [true, false]); // prettier-ignore
+  const { cells } = compareCases([result], [result], 0);
+  t.is(cells.length, 1);
+  t.true(cells[0]?.figures.some(({ figure }) => figure === 'falseElections'));
+});
+
+test('loads are on one axis if they differ in one number', (t) => {
+  for (const [texts, expected] of [
+    ['none,burners:1x,burners:16x', [['burners:Nx', 'busy threads per CPU', 0, 1, 16]]],
+    ['none,processes:4x', [['processes:Nx', 'busy processes per CPU', 0, 4]]],
+    ['none,quota:100m@all,quota:250m@all', [['quota:Nm@all', 'millicores', 100, 250]]],
+    ['none,stop:50/1000@n1,stop:100/1000@n1', [['stop:N/1000@n1', 'ms', 0, 50, 100]]],
+    ['none,stop:50/500,stop:50/1000', [['stop:50/N', 'ms', 500, 1000]]],
+    ['none,quota:50+burners:1,quota:50+burners:2', [['quota:50+burners:N', 'busy threads', 1, 2]]],
+    ['none,burners:2,disk:20', []],
+    ['hog:1/2@n1,hog:1/2@n2', []],
+  ] as const)
+    t.deepEqual<unknown, unknown>(
+      intensityScales(texts.split(',')).map(({ pattern, unit, intensities }) => [
+        pattern,
+        unit,
+        ...intensities.values(),
+      ]),
+      expected,
+      texts,
+    );
+});
+
+test('regression: `stress --fault` answers with the election latency, and claims no stability or rate', async (t) => {
+  const faulted = (ms: number) => ({ cell: { fault: 'crash' }, elections: electionsAround(ms) }) as const;
+  const loads = [caseOf('burners:1', faulted(150)), caseOf('burners:2', faulted(200))];
+  for (const cells of [loads, loads.slice(1), sweep({ [pause]: [faulted(100), faulted(200)] })]) {
+    const report = reportOf(resultOf('stress', cells));
+    t.regex(renderText(report), /^Election latency[^\n]* p50 .*faults can hide false elections/su);
+    t.notRegex(JSON.stringify(report.blocks), /stable|No false|rate is below|per minute/u);
+    t.true((await renderPictures(report)).has('election-latency-range'));
+    const { passed, text } = gate('false-elections=1/min', ...cells);
+    t.true(passed);
+    t.regex(text, /^✓ .*, but injected faults can hide false elections/u);
+  }
+  t.true((await renderPictures(reportOf(resultOf('stress', loads)))).has('election-latency-by-load'));
+  t.false(gate('false-elections=0', caseOf(pause, { ...broke, cell: { fault: 'crash' } })).passed);
+});
+
+test('a terminal gets the verdict, the table and the setup of a stress test, and the page the rest', (t) => {
+  const report = reportOf(
+    resultOf('stress', [caseOf('none', writes(9)), caseOf(pause, { ...broke, ...writes(90) })]),
+  );
+  const text = renderText(report);
+  t.true(text.split('\n').length <= 16, text);
+  for (const words of ['False election: an election', 'what happened']) {
+    t.false(text.includes(words));
+    t.true(JSON.stringify(report.blocks).includes(words));
+  }
+});
