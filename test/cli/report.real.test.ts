@@ -9,6 +9,8 @@ import { inProcess } from './in-process.js';
 
 const withoutPaths = (text: string): string =>
   text.replaceAll(/^(?:JSON result|CSV|SVG charts|HTML report): .*\n/gmu, '');
+const flat = (text: string): string => text.replaceAll(/\s+/gu, ' ');
+
 const simulated = 'bench --engine simulation --seed 1';
 
 for (const line of [
@@ -96,7 +98,6 @@ test.serial(
     const line = `${simulated} --elections 5 --profile standard,vanilla --election-timeout 100,200,400`.split(
       ' ',
     );
-    const flat = (text: string): string => text.replaceAll(/\s+/gu, ' ');
     t.regex(flat((await inProcess(line)).stdout), /Plain Raft draws its timeout from T to T \+ 150 ms/u);
     const { stdout } = await inProcess([
       ...line,

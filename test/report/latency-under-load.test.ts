@@ -98,8 +98,9 @@ test('loads are on one axis if they differ in one number', (t) => {
     );
 });
 
+const faulted = (ms: number) => ({ cell: { fault: 'crash' }, elections: electionsAround(ms) }) as const;
+
 test('regression: `stress --fault` answers with the election latency, and claims no stability or rate', async (t) => {
-  const faulted = (ms: number) => ({ cell: { fault: 'crash' }, elections: electionsAround(ms) }) as const;
   const loads = [caseOf('burners:1', faulted(150)), caseOf('burners:2', faulted(200))];
   for (const cells of [loads, loads.slice(1), sweep({ [pause]: [faulted(100), faulted(200)] })]) {
     const report = reportOf(resultOf('stress', cells));

@@ -25,8 +25,9 @@ for (const options of [
     const sideOf = (at: number) => [
       {
         ...all,
-        cells: all.cells.map(({ stability: _, ...each }) => ({
+        cells: all.cells.map((each) => ({
           ...each,
+          stability: undefined,
           elections: each.elections.slice(10 * at, 10 * (at + 1)),
         })),
       },

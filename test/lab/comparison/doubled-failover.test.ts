@@ -37,12 +37,13 @@ test('regression: three elections a side fail if their mean and p50 exceed twice
   t.regex(text, /^The second result is slower to elect a leader\..*more than doubled.*mean .* doubled$/msu);
 });
 
+const withFigures = (factor: number): Election[] =>
+  baseline.map((each, at) => ({
+    ...each,
+    outageMs: factor * 100 * (at + 1),
+    rounds: factor * 20 * (at + 1),
+  }));
+
 test("the rule covers the clients' outage, and no phase or count", (t) => {
-  const withFigures = (factor: number): Election[] =>
-    baseline.map((each, at) => ({
-      ...each,
-      outageMs: factor * 100 * (at + 1),
-      rounds: factor * 20 * (at + 1),
-    }));
   t.deepEqual(regressedOf(withFigures(1), withFigures(3)), ['outage']);
 });
