@@ -1,5 +1,6 @@
 /** The command `report`, which presents a saved result as its run did. */
 import { messageOf } from '../base/errors.js';
+import { layoutOf } from '../lab/result/layout.js';
 import { readResult } from '../lab/result/read.js';
 import type { CellResult, Result } from '../lab/result/result.js';
 import { unreadable } from '../lab/result/shape.js';
@@ -19,7 +20,7 @@ export const report: CommandSpec = {
   usage: 'report <result>',
   description:
     'Reads the JSON result of a benchmark command or of a script (- for stdin), and prints the report of its run. ' +
-    'Writes the page, the charts and the CSV on request, and exits as the run would have.',
+    'Writes the page, the charts and the CSV on request, and exits with 1 if the run failed, ended early or exceeds a limit.',
   examples: [
     'bench --nodes 3,5,7 --json sweep.json',
     'report sweep.json --report sweep.html --svg charts',
@@ -33,11 +34,8 @@ export const report: CommandSpec = {
       if (path !== null && file !== '-' && identityOf(path) === identityOf(outputPath(file)))
         refuseOption(option, path, 'to differ from the result that is read');
     const result = await readWhole(file);
-    const command = result.cells.some(({ cell }) => cell.contention !== null && cell.runs !== null)
-      ? 'stress'
-      : 'bench';
     const texts = (flags['failAbove'] ?? []) as string[];
-    const { limits, warnings } = parseLimits(texts, command, result.cells.map(optionsOf));
+    const { limits, warnings } = parseLimits(texts, layoutOf(result), result.cells.map(optionsOf));
     // A run gives the reasons for its skipped loads before it begins, and only reminds of them in its report.
     const skipped = result.cells.flatMap(({ cell, runs }) =>
       runs.flatMap(({ missing }) =>
@@ -57,10 +55,10 @@ export const report: CommandSpec = {
 async function readWhole(file: string): Promise<Result> {
   const read = await readResult(file);
   const name = file === '-' ? 'stdin' : file;
-  if (read.experiment === 'stress' && /^0\.[0-5]\./u.test(read.version))
+  if (read.cells.some(({ runs }) => runs.length > 0) && /^0\.[0-5]\./u.test(read.version))
     throw unreadable(
       file,
-      `${name} is a stress result of electorate ${read.version}, which lacks figures that the report needs (0.6.0 or later has them). \`electorate compare\` and \`electorate explain\` still read it`,
+      `${name} has stress runs of electorate ${read.version}, which lack figures that the report needs (0.6.0 or later has them). \`electorate compare\` and \`electorate explain\` still read it`,
     );
   try {
     const cells = read.cells.map((each) => ({

@@ -16,7 +16,15 @@ import { burnersOn } from './containers/container-loads.js';
 import { watchCpuUse, type BusyLoad } from './cpu-use.js';
 import type { Evidence } from './pressure.js';
 import { declareLoad, type DeclaredLoad, type Traits } from './declared-load.js';
-import { allHave, eachOf, minShare, minBusyMs, waitEvidence, writeEvidence } from './evidence.js';
+import {
+  allHave,
+  asIfAlwaysUp,
+  eachOf,
+  minShare,
+  minBusyMs,
+  waitEvidence,
+  writeEvidence,
+} from './evidence.js';
 import type { LoadContext, LoadGenerator, Restricted } from './load-generator.js';
 import {
   amountOf,
@@ -170,7 +178,11 @@ export const contentions: Readonly<Record<string, Kind>> = {
         evaluate: ({ burdened, durationMs }) => {
           const blocked = burdened.map(({ node, blockedMs }) => ({ node, amount: blockedMs }));
           return {
-            exerted: allHave(blocked, nodes, minShare * minBusyMs(cycle, durationMs)),
+            exerted: allHave(
+              asIfAlwaysUp(burdened, 'blockedMs', durationMs),
+              nodes,
+              minShare * minBusyMs(cycle, durationMs),
+            ),
             evidence: `injected event loop blocking: ${eachOf(blocked, inMs)}`,
           };
         },
@@ -229,7 +241,7 @@ export const contentions: Readonly<Record<string, Kind>> = {
           return {
             // Require only a tenth of the target. A starved thread allocates little, but is still under
             // contention.
-            exerted: allHave(allocated, nodes, 0.1 * askedMb),
+            exerted: allHave(asIfAlwaysUp(burdened, 'allocatedMb', durationMs), nodes, 0.1 * askedMb),
             evidence: `injected allocations: ${eachOf(allocated, (mb) => `${Math.round(mb)} MB`)}, of ${Math.round(askedMb)} MB requested per node`,
           };
         },

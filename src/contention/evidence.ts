@@ -77,6 +77,18 @@ export function allHave(
   return choice.every((id) => having.some(({ node }) => node === id));
 }
 
+/** Scales what a load did on each node to the whole run. It cannot act on a node that an injected fault holds down. */
+export function asIfAlwaysUp(
+  burdened: Pressure['burdened'],
+  figure: 'blockedMs' | 'allocatedMb',
+  durationMs: number,
+): { readonly node: string; readonly amount: number }[] {
+  return burdened.map(({ node, downMs = 0, ...amounts }) => ({
+    node,
+    amount: downMs < durationMs ? (amounts[figure] * durationMs) / (durationMs - downMs) : amounts[figure],
+  }));
+}
+
 export function eachOf(
   nodes: readonly { readonly node: string; readonly amount: number }[],
   words: (amount: number) => string,

@@ -64,6 +64,8 @@ export interface Pressure {
     readonly node: string;
     readonly blockedMs: number;
     readonly allocatedMb: number;
+    /** How long the node was down or hung. */
+    readonly downMs?: number;
   }[];
   /** The peak fill of any mailbox queue as a fraction of its capacity, and the number of dropped messages. */
   readonly mailbox: { readonly fullest: number; readonly dropped: number };

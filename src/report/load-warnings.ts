@@ -1,6 +1,8 @@
 /** Warns of what a run under contention cannot vouch for, in the reports of `stress` and `bench`. */
+import { isFaultInduced } from '../lab/result/election.js';
 import { stressRunsOf } from '../lab/result/loads.js';
-import type { Result } from '../lab/result/result.js';
+import type { CellResult, Result } from '../lab/result/result.js';
+import type { Run } from '../lab/result/run.js';
 import { listed } from '../text/format.js';
 import { say, type Block } from './blocks.js';
 import { judge, type Contended } from './stress-cases.js';
@@ -49,9 +51,7 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
       const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
       const idle = runs.filter((run) => contention !== 'none' && run.missing === null && !run.exerted);
       const cutShort = own.flatMap(({ of }) =>
-        of.runs.filter(
-          (run) => !isComplete && idle.includes(run) && run.durationMs < (of.cell.durationMs ?? 0),
-        ),
+        of.runs.filter((run) => !isComplete && idle.includes(run) && isCutShort(of, run)),
       );
       return [
         ...[...new Set(missing)].slice(0, maxReasons).flatMap((reason) =>
@@ -73,6 +73,13 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
       ];
     },
   );
+}
+
+/** Whether a run ended before its duration or, in a benchmark, before its first election. */
+function isCutShort({ cell, elections }: CellResult, { run, durationMs }: Run): boolean {
+  return cell.durationMs === null
+    ? !elections.some((election) => election.run === run && isFaultInduced(election))
+    : durationMs < cell.durationMs;
 }
 
 /** If the only load of these cases is a quota, names the CPU load that uses it up. */

@@ -1,4 +1,5 @@
 /** Selects the report for a result, based on the experiment that produced it. */
+import { layoutOf } from '../lab/result/layout.js';
 import type { Result } from '../lab/result/result.js';
 import { ablationReport } from './ablate.js';
 import { adviceReport } from './advise.js';
@@ -22,8 +23,8 @@ export function reportOf(result: Result): Report {
 }
 
 function experimentReport(result: Result, hadSeveralCells: boolean): Report {
-  const { cells, experiment } = result;
-  switch (experiment) {
+  const { cells } = result;
+  switch (layoutOf(result)) {
     case 'bench': {
       const [only] = cells;
       if (cells.some(({ throughput }) => throughput.length > 0)) return throughputReport(result);

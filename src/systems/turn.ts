@@ -3,6 +3,8 @@
  * group.
  */
 import { sharedNowMs } from '../base/time/clock.js';
+import { loadPhaseWaits } from '../lab/faults/load-phase.js';
+import { pause } from '../lab/faults/waiting.js';
 import type { Cell } from '../lab/result/cell.js';
 import type { Found, Task } from '../lab/run/cell-log.js';
 import { leaderLimitMs, startGroup, stopGroup, timedOut } from './adapter.js';
@@ -42,9 +44,10 @@ export async function runFailovers(
   measure: (leader: string) => Promise<Found>,
 ): Promise<string> {
   const { system, cell, processes, observer, limitMs } = context;
-  const rests = restsOf(cell, task.seed);
+  const [rests, waits] = [restsOf(cell, task.seed), loadPhaseWaits(cell, task.seed)];
   for (let held = 1; ; held += 1) {
-    const restMs = rests.next().value;
+    const [restMs, waitMs] = [rests.next().value, waits.next().value];
+    if (waitMs > 0) await pause(waitMs, processes.signal);
     const leader = await inTime(
       processes.signal,
       (limit) => observer.settle(cell.cluster.voters, restMs, limit),

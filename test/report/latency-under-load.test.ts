@@ -126,3 +126,25 @@ test('a terminal gets the verdict, the table and the setup of a stress test, and
     t.true(JSON.stringify(report.blocks).includes(words));
   }
 });
+
+test("regression: a script's result gets the layout of its cases, whatever its label", (t) => {
+  const unnamed = { name: undefined, contention: 'burners:2' };
+  for (const label of ['bench', 'stress'] as const) {
+    const counted = resultOf(label, [cellOf({ ...unnamed, elections: 6 }, electionsAround(150), [runOf()])]);
+    t.regex(textOf(counted), /^Election latency under burners:2.*failure detection/su);
+    t.regex([...csvOf(counted)].join(''), /^case,fault,run,election,/u);
+    const timed = resultOf(label, [cellOf(unnamed, [], [runOf()])]);
+    t.regex(textOf(timed), /^No false elections under burners:2/u);
+    t.false(hasFailed(timed));
+    const faulted = resultOf(label, [
+      cellOf({ ...unnamed, fault: 'crash' }, electionsAround(150), [runOf()]),
+    ]);
+    t.regex(textOf(faulted), /^Election latency with burners:2: p50/u);
+  }
+});
+
+test('regression: a load is not blamed for a benchmark that was interrupted before its first fault', (t) => {
+  const text = textOf({ ...bench(loaded('hog:500/5000@all', null, { exerted: false })), complete: false });
+  t.regex(text, /interrupted before/u);
+  t.notRegex(text, /below its target/u);
+});

@@ -2,6 +2,7 @@
 import type { Cell } from '../result/cell.js';
 import { isFaultInduced } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
+import { layoutOf } from '../result/layout.js';
 import { couldNotTell, testsContention } from '../result/loads.js';
 import { interruptionsOf, whyStoppedServing } from './system-figures.js';
 
@@ -136,7 +137,7 @@ export function hasFailed({ experiment, advice, cells }: Result): boolean {
   return (
     advice?.holds === false ||
     cells.some(({ failure }) => failure !== undefined) ||
-    (experiment === 'bench' &&
+    (layoutOf({ experiment, cells }) === 'bench' &&
       cells.some(
         (each) => each.cell.writes === null && each.summary.electedMs === null && !isSkipped(each),
       )) ||

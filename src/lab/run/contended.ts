@@ -25,7 +25,7 @@ import type { Run } from '../result/run.js';
 import type { FromRun, ToRun } from './run-process.js';
 import { mayReuseThreads } from './threads.js';
 import { faults } from '../faults/faults.js';
-import { leadInMs } from '../faults/lead-in.js';
+import { loadPeriodMs } from '../faults/load-phase.js';
 import { electionLimitMs } from '../faults/waiting.js';
 
 /**
@@ -172,7 +172,7 @@ class RunProcess {
     const ended = new AbortController();
     const analysisMs = analysisShare * (durationMs ?? 0);
     // A trial can wait for an election, a write and a steady state. Each one that ends renews the limit.
-    const workMs = durationMs ?? leadInMs(task.cell, task.seed) + 4 * electionLimitMs(cluster);
+    const workMs = durationMs ?? loadPeriodMs(task.cell) + 4 * electionLimitMs(cluster);
     const limitMs = workMs + electionLimitMs(cluster) + overheadMs + analysisMs;
     let leftMs = limitMs;
     // Count ticks instead of reading a clock, so that the time after Ctrl-Z does not count.

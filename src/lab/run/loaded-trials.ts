@@ -1,8 +1,6 @@
 /** Runs the trials of a benchmark inside the child process of a contention run, for `bench --contention`. */
 import { ElectorateError } from '../../base/errors.js';
 import type { InjectedLeaderFault } from '../analysis/find-elections.js';
-import { leadInMs } from '../faults/lead-in.js';
-import { pause } from '../faults/waiting.js';
 import type { Cell } from '../result/cell.js';
 import { runTrials, type MeasuredCluster, type TrialTask } from './trials.js';
 
@@ -30,7 +28,6 @@ export async function runLoadedTrials(
     task.found(each);
   };
   try {
-    await pause(leadInMs(cell, task.seed), AbortSignal.any([task.signal, interrupted]));
     await runTrials(cell, { ...task, found }, measured);
   } catch (error) {
     task.signal.throwIfAborted();

@@ -20,6 +20,9 @@ const lastPollTimeoutMs = 2_000;
 interface NodeCounts {
   blockedMs: number;
   allocatedMb: number;
+  /** How long the node was down or hung, and since when it has been so now. */
+  downMs: number;
+  downSinceMs: number | null;
   readonly writing: BusyTime;
   /** The number of dropped messages, by incarnation of the node. */
   readonly dropped: Map<number, number>;
@@ -58,7 +61,14 @@ export class RunWatch {
     this.#tallies = new Map(
       cluster.nodeIds.map((id) => [
         id,
-        { blockedMs: 0, allocatedMb: 0, writing: new BusyTime(), dropped: new Map() },
+        {
+          blockedMs: 0,
+          allocatedMb: 0,
+          downMs: 0,
+          downSinceMs: null,
+          writing: new BusyTime(),
+          dropped: new Map(),
+        },
       ]),
     );
     this.#unsubscribe = cluster.subscribe((event) => this.#see(event));
@@ -100,8 +110,9 @@ export class RunWatch {
       writes: [...this.#tallies].flatMap(([node, { writing }]) =>
         writing.slots.map((slot) => ({ ...slot, node })),
       ),
-      burdened: [...this.#tallies].map(([node, { blockedMs, allocatedMb }]) => ({
+      burdened: [...this.#tallies].map(([node, { blockedMs, allocatedMb, downMs }]) => ({
         node,
+        downMs,
         blockedMs,
         allocatedMb,
       })),
@@ -134,11 +145,25 @@ export class RunWatch {
         // follower.
         this.#pollOnce(event.node);
         return;
+      case 'exited':
+      case 'crashed':
+      case 'hung':
+      case 'restarted':
+      case 'resumed':
+        this.#countDownTime(event, event.type === 'restarted' || event.type === 'resumed');
+        return;
       case 'invariantViolated':
         this.#violations += 1;
         return;
       default:
     }
+  }
+
+  #countDownTime({ node, atMs }: ClusterEvent, isUp: boolean): void {
+    const tally = node === null ? undefined : this.#tallies.get(node);
+    if (tally === undefined) return;
+    tally.downMs += atMs - (tally.downSinceMs ?? atMs);
+    tally.downSinceMs = isUp ? null : atMs;
   }
 
   #pollAll(): void {

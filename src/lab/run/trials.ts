@@ -20,6 +20,7 @@ import { divergeLogs } from '../faults/diverge-logs.js';
 import { faults, defaultFault } from '../faults/faults.js';
 import { nextHeartbeatPhase, waitForHeartbeatPhase } from '../faults/heartbeat-phase.js';
 import { InjectedSettings } from '../faults/injected-settings.js';
+import { loadPhaseWaits } from '../faults/load-phase.js';
 import { heartbeatsToLearnLinks } from '../faults/network.js';
 import { settleCase, statusOf, type Settled } from '../faults/settle.js';
 import { electionLimitMs, pause, within } from '../faults/waiting.js';
@@ -70,7 +71,10 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
   if (cell.linkDelay !== null)
     await pause(heartbeatsToLearnLinks(cell) * cell.cluster.heartbeatMs, task.signal);
   const signal = load === undefined ? task.signal : AbortSignal.any([task.signal, load.interrupted]);
-  const settleAfter = async (leader: Leader | null): Promise<Settled> => {
+  const waits = loadPhaseWaits(cell, task.seed);
+  const settleAfter = async (leader: Leader | null, isLast = false): Promise<Settled> => {
+    const waitMs = waits.next().value;
+    if (waitMs > 0 && !isLast) await pause(waitMs, signal);
     const report = (): void => reportFalseElections(recording.recorder, task, measured, leader);
     const settled = await settleCase(cluster, cell, signal).catch((error: unknown) => {
       // The false elections are the result of a cluster that never settles under its load.
@@ -90,7 +94,10 @@ export async function runTrials(cell: Cell, task: TrialTask, measured: MeasuredC
     // If the leader had just been replaced, the fault caused no election and is repeated.
     if (wasInjected) found += 1;
     missed = wasInjected ? 0 : missed + 1;
-    settled = await settleAfter(wasInjected ? null : { id: settled.leader, term: settled.term });
+    settled = await settleAfter(
+      wasInjected ? null : { id: settled.leader, term: settled.term },
+      found >= task.elections,
+    );
     if (load !== undefined && missed >= maxMissedFaults)
       throw new ElectorateError(
         'trialTimedOut',

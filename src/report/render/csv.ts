@@ -4,6 +4,7 @@
  */
 import { stringify } from '../../base/libraries/csv-stringify.cjs';
 import { isFalseElection, isStalled } from '../../lab/result/election.js';
+import { layoutOf } from '../../lab/result/layout.js';
 import type { Calls, CellResult, Result } from '../../lab/result/result.js';
 import { appliesTo, runFigures, samplesOf, valueInRun } from '../../lab/result/run-figures.js';
 
@@ -17,7 +18,7 @@ const rowsPerPiece = 5000;
 /** Yields the text in pieces, because a million elections do not fit in one string. */
 export function* csvOf({ experiment, cells }: Result): Generator<string> {
   const rowsOf: typeof contentionRows =
-    experiment === 'stress'
+    layoutOf({ experiment, cells }) === 'stress'
       ? contentionRows
       : cells.some(({ cell }) => cell.writes !== null)
         ? throughputRows

@@ -3,7 +3,6 @@ import { ElectorateError } from '../../base/errors.js';
 import { keepStopped } from '../../base/process/tree-suspender.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { Span } from '../../lab/analysis/spans.js';
-import { leadInMs } from '../../lab/faults/lead-in.js';
 import { pause } from '../../lab/faults/waiting.js';
 import type { Cell } from '../../lab/result/cell.js';
 import type { Found, Task } from '../../lab/run/cell-log.js';
@@ -67,9 +66,8 @@ export async function benchmarkUnderLoad(
   watch: LeaderWatch,
   fromMs: number,
 ): Promise<void> {
-  const { cell, task, group, processes } = running;
+  const { task, group } = running;
   const context = contextOf(running, new GroupObserver(group), fromMs);
-  await pause(leadInMs(cell, task.seed), processes.signal);
   try {
     const last = await runFailovers(context, task, (id) => measureUnderLoad(running, context, watch, id));
     await undoFault(context, last);

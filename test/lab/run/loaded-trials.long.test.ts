@@ -9,7 +9,7 @@ const rows: readonly CellOptions[] = [
   { fault: 'crash', contention: 'memory:50' },
   { fault: 'kill', contention: 'stop:10/100@all' },
   { fault: 'hang', contention: 'stop:20/200' },
-  { fault: 'transfer', contention: 'pool:2' },
+  { fault: 'transfer', contention: 'pool:16' },
   { fault: 'shutdown', contention: 'disk:2' },
   { fault: 'isolate', contention: 'main:10/100', linkDelay: 2 },
   { fault: 'cut-out', contention: 'flushes:1' },
@@ -29,11 +29,11 @@ for (const row of rows)
 
 test.serial('a cluster that never settles is a result, and fails a gate', async (t) => {
   const line =
-    'bench --nodes 3 --election-timeout 30 --election-jitter 30 --contention none,hog:995/1000@all --elections 2 --fail-above 1h';
+    'bench --nodes 3 --election-timeout 30 --election-jitter 30 --contention none,hog:8000/8001@follower --elections 2 --fail-above 1h';
   const { code, stdout } = await electorate(line.split(' '));
   const text = stdout.replaceAll(/\s+/gu, ' ');
   t.is(code, 1);
-  t.regex(text, /The case "contention hog:995\/1000@all" failed.* did not settle/u);
+  t.regex(text, /The case "contention hog:8000\/8001@follower" failed.* did not settle/u);
   t.regex(text, /Election latency with contention none: p50/u);
-  t.regex(text, /✗ The limits are not met, because the case "contention hog:995\/1000@all" failed/u);
+  t.regex(text, /✗ The limits are not met, because the case "contention hog:8000\/8001@follower" failed/u);
 });
