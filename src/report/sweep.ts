@@ -31,13 +31,16 @@ export function sweepReport(result: Result): Report {
   const { cells } = result;
   const faults = new Set(cells.map(({ cell }) => cell.fault));
   const [fault = null] = faults.size === 1 ? faults : [];
+  // An unstable setting must not win. A load is no choice, though, and the heaviest would be missing from the headline.
+  const variesOnlyLoad = cells.every(({ cell }) => Object.keys(cell.varied ?? {}).join() === 'contention');
+  const isLeftOut: StabilityTest = (measured) => !variesOnlyLoad && isUnstable(measured);
   const rows = cells.map((of) => ({ of, latency: latencySummary(of) }));
   return {
     title: `${titleOf(fault)} (${counted(cells.length, 'benchmark case')})`,
     cells,
     blocks: [
       ...warnings(result),
-      ...latencyHeadline(cells, isUnstable),
+      ...latencyHeadline(cells, isLeftOut),
       ...loadWarnings(result),
       ...unstableCases(cells),
       ...casesWithoutLeader(cells),
@@ -49,7 +52,7 @@ export function sweepReport(result: Result): Report {
           : describeFault(cells),
       ),
       ...latencyTrends(cells),
-      ...latencyTable(cells, isUnstable),
+      ...latencyTable(cells, isLeftOut),
       ...timesTable(
         'Client write outage, ms',
         cells.map(({ cell, summary }) => [cell.name, summary.outageMs]),

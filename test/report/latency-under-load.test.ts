@@ -148,3 +148,12 @@ test('regression: a load is not blamed for a benchmark that was interrupted befo
   t.regex(text, /interrupted before/u);
   t.notRegex(text, /below its target/u);
 });
+
+test('regression: the headline covers the heaviest load, even if that load caused a false election', (t) => {
+  const heavy = loaded('burners:16x', 200);
+  const unstable = { ...heavy, summary: { ...heavy.summary, falseElections: 1 } };
+  t.regex(
+    textOf(bench(loaded('none', 140), unstable)),
+    /^Election latency: .*worst p50 202 ms \(burners:16x\).*^burners:16x +1 false election/msu,
+  );
+});

@@ -6,7 +6,8 @@ function withFailures(failed: number): number[] {
   const latencies = new WriteLatencies();
   for (let ms = 1; ms <= 100 - failed; ms += 1) latencies.acknowledge(ms);
   if (failed > 0) latencies.fail(10_000, failed);
-  return Object.values(latencies.figures().latency ?? {}).map(Math.round);
+  const { latency } = latencies.figures();
+  return [latency?.p50Ms, latency?.p99Ms, latency?.maxMs].map((ms) => Math.round(Number(ms)));
 }
 
 test('failed writes rank after all acknowledged ones in the write latency', (t) => {
