@@ -107,7 +107,7 @@ const experiments: Readonly<Record<Result['experiment'], Experiment>> = {
       csv: csvOption,
     },
     first:
-      '--elections --fault --nodes --election-timeout --contention --engine --link-delay --link-loss --writes --system --fail-above --json --csv --report'.split(
+      '--elections --fault --nodes --election-timeout --contention --engine --link-delay --link-loss --writes --system --fail-above --json --csv --report --svg'.split(
         ' ',
       ),
     defaultTexts: {

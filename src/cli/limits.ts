@@ -100,7 +100,7 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
   switch (limit.figure) {
     case 'latency':
       return isStress && fault === undefined
-        ? 'to be a limit such as false-elections=0 or write-p99=500ms, because election latency needs `fault`'
+        ? 'to be a limit such as false-elections=0 or write-p99=500ms, because election latency needs a run with `--fault`'
         : null;
     case 'ofRuns': {
       const subject = limit.writeShare === undefined ? 'client wait' : 'write latency';

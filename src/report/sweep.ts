@@ -131,7 +131,7 @@ export function latencyTable(cells: readonly CellResult[], isLeftOut: StabilityT
   const [table] = timesTable(
     'Election latency, ms',
     shown.map(({ of, latency }) => [of.cell.name, latency, of.summary.ideal?.meanMs]),
-    `CI: the 95 % confidence interval of the p50. Ratio: to the lowest p50${stable.length > 0 && cells.some(isLeftOut) ? ' without false elections' : ''}.`,
+    `CI: the 95 % confidence interval of the p50${shown.some(({ of }) => formatMedianInterval(of) === '') ? ', from six elections on' : ''}. Ratio: to the lowest p50${stable.length > 0 && cells.some(isLeftOut) ? ' without false elections' : ''}.`,
   );
   if (table?.type !== 'table') return [];
   // The runs of a stress test hold as many elections as fit in their time.

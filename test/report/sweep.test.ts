@@ -282,7 +282,7 @@ test('a limit that is malformed, or on a figure that will not be measured, is re
     ['false-elections=-1', 'stress', {}, /a limit such as/u],
     ['200,300', 'bench', {}, /one limit for each figure/u],
     ['200', 'bench', { writes: true }, /`writes`/u],
-    ['200', 'stress', {}, /needs `fault`/u],
+    ['200', 'stress', {}, /needs a run with `--fault`/u],
     ['client-wait=1s', 'bench', {}, /`clients`/u],
     ['client-wait=1s', 'stress', { clients: 0 }, /`clients`/u],
     ['false-elections=0', 'bench', { engine: 'simulation' }, /only on threads/u],

@@ -74,7 +74,7 @@ export const stressOptionTable: OptionTable = {
     default: defaultContentions,
     defaultText: 'ten common scenarios',
     flag: '--contention <list>',
-    about: 'contention scenarios to run one after another, e.g. burners:4x,stop:400/2000',
+    about: 'contention scenarios to run after the control none, e.g. burners:4x,stop:400/2000',
   },
   system: {
     type: 'custom',

@@ -115,7 +115,7 @@ export function warnings(result: Result): Block[] {
     ],
     [
       isUnreliable,
-      `The machine was too busy for reliable results: in ${stalled} of ${counted(measured, 'election')} (${percent(stalled / measured)}) ` +
+      `The machine was too busy for reliable results: in ${stalled} of ${counted(measured, 'election')}${cells.some(({ cell }) => (cell.contention ?? 'none') !== 'none') ? ' without contention' : ''} (${percent(stalled / measured)}) ` +
         (isOutside
           ? 'the polling timer was more than 5 ms late. '
           : 'a thread or timer was more than 5 ms late, or a disk write took more than 20 ms. ') +
