@@ -136,10 +136,10 @@ test("regression: a script's result gets the layout of its cases, whatever its l
     const timed = resultOf(label, [cellOf(unnamed, [], [runOf()])]);
     t.regex(textOf(timed), /^No false elections under burners:2/u);
     t.false(hasFailed(timed));
-    const faulted = resultOf(label, [
+    const crashed = resultOf(label, [
       cellOf({ ...unnamed, fault: 'crash' }, electionsAround(150), [runOf()]),
     ]);
-    t.regex(textOf(faulted), /^Election latency with burners:2: p50/u);
+    t.regex(textOf(crashed), /^Election latency with burners:2: p50/u);
   }
 });
 
