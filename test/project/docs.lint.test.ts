@@ -8,6 +8,7 @@ import { downgrade } from '../../src/cli/downgrade.js';
 import { measuring } from '../../src/cli/experiments.js';
 import { host } from '../../src/cli/host.js';
 import { recover } from '../../src/cli/recover.js';
+import { report } from '../../src/cli/report.js';
 import { results } from '../../src/cli/results.js';
 import { status } from '../../src/cli/status.js';
 import { up } from '../../src/cli/up.js';
@@ -69,6 +70,7 @@ test('every command that a page shows is accepted with its options, and every sc
     up,
     ...measuring,
     ...results,
+    report,
     host,
     certificates,
     status,

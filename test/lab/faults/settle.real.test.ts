@@ -39,6 +39,17 @@ function status(id: string, looks: number): Partial<NodeStatus> {
   };
 }
 
+/** Builds the parts of a cluster that settling uses, including the client that keeps the counters of each status. */
+function clusterOf(node: unknown, ofCluster: unknown): Cluster {
+  const client = { nodes: { remote: () => ({ keepCounters: (each: unknown) => each }) } };
+  return {
+    options,
+    node,
+    status: ofCluster,
+    [Symbol.for('electorate.clusterClient')]: client,
+  } as unknown as Cluster;
+}
+
 async function nobodyFailed(): Promise<unknown> {
   return { nodes: [] };
 }
@@ -59,7 +70,7 @@ async function looksUntilRest(
     },
   });
   const { leader, term, statuses } = await settle(
-    { options, node, status: nobodyFailed } as unknown as Cluster,
+    clusterOf(node, nobodyFailed),
     new AbortController().signal,
   );
   if (leader !== 'n2' || term !== 3 || statuses.length !== 3) throw new Error('somebody else leads');
@@ -93,12 +104,9 @@ test('a signal ends the wait', async (t) => {
       return { ...status(id, 1), leaderId: null };
     },
   });
-  await t.throwsAsync(
-    settle({ options, node, status: nobodyFailed } as unknown as Cluster, controller.signal),
-    {
-      message: 'enough',
-    },
-  );
+  await t.throwsAsync(settle(clusterOf(node, nobodyFailed), controller.signal), {
+    message: 'enough',
+  });
 });
 
 test('a permanently failed voter ends the wait with the cause', async (t) => {
@@ -112,8 +120,7 @@ test('a permanently failed voter ends the wait with the cause', async (t) => {
   const whole = async (): Promise<unknown> => ({
     nodes: [{ lifecycle: 'up' }, { lifecycle: 'failed', failure: toWire(lost) }],
   });
-  await t.throwsAsync(
-    settle({ options, node, status: whole } as unknown as Cluster, new AbortController().signal),
-    { message: lost.message },
-  );
+  await t.throwsAsync(settle(clusterOf(node, whole), new AbortController().signal), {
+    message: lost.message,
+  });
 });

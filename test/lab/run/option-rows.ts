@@ -68,7 +68,7 @@ export const rows: Readonly<Record<string, Row>> = {
       kind === 'writes' || (fault ?? (kind === 'elections' && 'crash')) !== 'crash',
     isWarnedOf: ({ kind }) => kind === 'contention',
   },
-  elections: { set: { elections: 2 }, isRefused: ({ kind }) => kind !== 'elections' },
+  elections: { set: { elections: 2 }, isRefused: ({ kind }) => kind === 'writes' },
   valueBytes: { set: { valueBytes: 7 }, isRefused: ({ kind }) => kind !== 'writes' },
   rate: { set: { rate: 200 }, isRefused: ({ kind }) => kind !== 'writes' },
   clients: { set: { clients: 2 }, isRefused: ({ fault }) => fault === 'start' },
