@@ -109,6 +109,19 @@ async function doToEach(
   }
 }
 
+/** The nodes of each cluster whose disk a fault is about to stall. */
+const reservedDisks = new WeakMap<object, Set<NodeId>>();
+
+/**
+ * Keeps {@link stallDisks} off a node's disk while a fault is on its way there. The fault's event would come too late
+ * for a timed stall that is sent in between, and that stall would replace the fault.
+ */
+export function reserveDisk(cluster: object, id: NodeId): Disposable {
+  const reserved = reservedDisks.get(cluster) ?? new Set();
+  reservedDisks.set(cluster, reserved.add(id));
+  return { [Symbol.dispose]: () => void reserved.delete(id) };
+}
+
 /** Stalls the disk writes of the nodes periodically. A node that comes back during a stall gets the rest of it. */
 export function stallDisks(
   cluster: Pick<Cluster, 'stallDisk' | 'subscribe'>,
@@ -121,7 +134,9 @@ export function stallDisks(
   let untilMs = 0;
   const stall = async (ids: readonly NodeId[], forMs: number): Promise<void> => {
     await Promise.all(
-      ids.filter((id) => !faulty.has(id)).map((id) => cluster.stallDisk(id, { forMs }).catch(unlessDown)),
+      ids
+        .filter((id) => !faulty.has(id) && reservedDisks.get(cluster)?.has(id) !== true)
+        .map((id) => cluster.stallDisk(id, { forMs }).catch(unlessDown)),
     );
   };
   let rejoined: Promise<unknown> = Promise.resolve();

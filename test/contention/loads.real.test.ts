@@ -8,7 +8,7 @@ import { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { PackedList } from '../../src/base/packed-list.js';
 import { endAll, passed, repeat, type RunningLoad } from '../../src/contention/running-load.js';
-import { stallDisks } from '../../src/contention/on-nodes.js';
+import { reserveDisk, stallDisks } from '../../src/contention/on-nodes.js';
 import { ElectorateError } from '../../src/base/errors.js';
 import { asNodeId } from '../../src/raft/brands.js';
 import { floodWithProposals } from '../../src/contention/proposals.js';
@@ -91,6 +91,15 @@ test('a disk stall skips a node that is down, and continues', async (t) => {
   const { cluster, calls } = clusterWith(new ElectorateError('nodeDown', 'n2 is down'));
   const underWay = stallDisks(cluster, nodes, rhythm, 1);
   await once(calls, '2');
+  await t.notThrowsAsync(underWay.end());
+});
+
+test('regression: a timed disk stall does not replace a fault whose event is still on its way', async (t) => {
+  const { cluster, calls } = clusterWith(new Error('The load stalled the reserved disk'));
+  // The stub ends with the test, so nothing needs to end the reservation.
+  reserveDisk(cluster, asNodeId('n2'));
+  const underWay = stallDisks(cluster, nodes, rhythm, 1);
+  await once(calls, '1');
   await t.notThrowsAsync(underWay.end());
 });
 

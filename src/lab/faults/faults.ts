@@ -7,6 +7,7 @@ import { realImmediate } from '../../base/time/real-timers.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { timeLimit } from '../../base/pending-calls.js';
 import { clientOf, type Cluster } from '../../cluster/cluster.js';
+import { reserveDisk } from '../../contention/on-nodes.js';
 import type { Direction } from '../../supervision/events.js';
 import { ElectorateError } from '../../base/errors.js';
 import type { ResolvedClusterOptions } from '../../options/cluster-options.js';
@@ -267,6 +268,7 @@ function isolateLeader(direction: Direction): (victim: FaultTarget) => Promise<I
 }
 
 async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFault> {
+  const reservation = reserveDisk(cluster, leader);
   const fault = await cluster.stallDisk(leader);
   const ended = new AbortController();
   const writing = writeUntilStalled(cluster, leader, ended.signal);
@@ -274,6 +276,7 @@ async function stallDisk({ cluster, leader }: FaultTarget): Promise<InjectedFaul
     atMs: fault.atMs,
     end: async () => {
       ended.abort();
+      reservation[Symbol.dispose]();
       await cluster.heal(fault);
       await writing;
     },
