@@ -2,7 +2,7 @@
 import { contentions, declaredLoads } from './contentions.js';
 
 /** Contentions that differ only in their intensity. */
-export interface IntensityScale {
+interface IntensityScale {
   /** The contention with `N` in place of the number, such as `burners:Nx`. */
   readonly pattern: string;
   /** What the number counts. */

@@ -3,7 +3,7 @@ import { isFalseElection, isFaultInduced, type Election } from './election.js';
 import type { CellResult } from './result.js';
 
 /** The elections of a case that began without an injected fault. */
-export interface UnforcedElections {
+interface UnforcedElections {
   /** The false elections under the load. A case without a load has all of them here. */
   readonly underLoad: readonly Election[];
   /** The timeouts under the load after which pre-vote averted an election. */

@@ -4,7 +4,7 @@ import type { InjectedLeaderFault } from '../analysis/find-elections.js';
 import type { Cell } from '../result/cell.js';
 import { runTrials, type MeasuredCluster, type TrialTask } from './trials.js';
 
-export interface LoadedTrials {
+interface LoadedTrials {
   readonly injected: InjectedLeaderFault[];
   /** Why the cluster did not settle, or null if the trials ended in order. */
   readonly unsettled: string | null;
