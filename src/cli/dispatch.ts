@@ -1,7 +1,7 @@
 /** Runs the command that `process.argv` names, and turns every error into an exit code and a short message. */
 import { CommanderError } from 'commander';
 import { ElectorateError } from '../base/errors.js';
-import { exitStatusOf, stderrLine } from './exit.js';
+import { exitStatusOf, stderrLine, uncaught } from './exit.js';
 
 // Bound now, so that an error is still shown after a command has reserved stderr for a document.
 const printError = process.stderr.write.bind(process.stderr);
@@ -14,7 +14,8 @@ function reportError(error: unknown): number {
   return exitCode;
 }
 
-process.on('uncaughtException', (error) => process.exit(reportError(error)));
+uncaught.handle = (error) => process.exit(reportError(error));
+process.on('uncaughtException', (error) => uncaught.handle(error));
 
 // A write error on stdout must not stop the command from writing its output files. A closed pipe or terminal
 // is not a failure.

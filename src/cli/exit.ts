@@ -57,6 +57,9 @@ function endByHangUp(): void {
   process.kill(process.pid, 'SIGHUP');
 }
 
+/** The handler of uncaught errors. A command that runs a user's code replaces it. */
+export const uncaught: { handle: (error: unknown) => void } = { handle: () => {} };
+
 /** The error codes that the user can fix by changing the command line. */
 const usageErrors: ReadonlySet<ErrorCode> = new Set([
   'invalidOption',

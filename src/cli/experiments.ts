@@ -19,17 +19,18 @@ import { namesSystem, stressSystems } from '../systems/stress/stress.js';
 import { benchCases } from './bench-cases.js';
 import { parseCaseFlags } from './case-flags.js';
 import type { CommandSpec, Options } from './command.js';
-import { limitsOption } from './limits.js';
+import { limitsOption, optionsOf, parseLimits } from './limits.js';
 import { csvOption, outputTable, type OutputFlags } from './output/output.js';
 import { ruleOption } from './rule-flag.js';
 import { runAndReport } from './run-experiment.js';
 import { announceSkippedLoads } from './skipped-loads.js';
+import { withSystemHooks } from './system-hooks.js';
 
 interface Experiment extends Omit<CommandSpec, 'usage' | 'run'> {
   readonly measure: (
     options: readonly Options[],
     run: ExperimentRun,
-    outputs: OutputFlags,
+    flags: OutputFlags & Options,
   ) => Promise<Result>;
 }
 
@@ -225,14 +226,17 @@ export const measuring: readonly CommandSpec[] = Object.entries(experiments).map
   },
 );
 
-async function measureBench(given: readonly Options[], run: ExperimentRun): Promise<Result> {
+async function measureBench(given: readonly Options[], run: ExperimentRun, flags: Options): Promise<Result> {
   const cases = benchCases(given);
   const announce = (cells: readonly Cell[]): Promise<unknown> => announceSkippedLoads(cells, run.signal);
   if (cases.some((each) => 'system' in each))
-    return await measureSystems(
-      cases.map((each) => ({ ...each, system: String(each['system']) })),
-      run,
-      announce,
+    return await withSystemHooks(cases, (hooks) =>
+      measureSystems(
+        cases.map((each) => ({ ...each, system: String(each['system']) })),
+        run,
+        (cells) => announce(checkedAgainstLimits('bench', flags, cells)),
+        hooks,
+      ),
     );
   if (cases.some((each) => 'contention' in each)) await announce(resolveCells(cases));
   return await runExperiment('bench', cases, run);
@@ -241,20 +245,34 @@ async function measureBench(given: readonly Options[], run: ExperimentRun): Prom
 async function measureStress(
   cases: readonly Options[],
   run: ExperimentRun,
-  { json, csv }: OutputFlags,
+  flags: OutputFlags & Options,
 ): Promise<Result> {
+  const { json, csv } = flags;
   // Programs that read the result, such as `compare`, rely on the controls.
   const wantsControls =
     json !== undefined ||
     csv !== undefined ||
     cases.some((each) => [each['contentions']].flat().includes('none'));
-  if (namesSystem(cases))
-    return await stressSystems(cases, run, async (cells) =>
-      worthRunning(cells, await announceSkippedLoads(cells, run.signal), wantsControls),
+  const select = async (resolved: Cell[]): Promise<Cell[]> =>
+    worthRunning(
+      checkedAgainstLimits('stress', flags, resolved),
+      await announceSkippedLoads(resolved, run.signal),
+      wantsControls,
     );
+  if (namesSystem(cases))
+    return await withSystemHooks(cases, (hooks) => stressSystems(cases, run, select, hooks));
   const cells = stressCells(cases);
   const skipped = await announceSkippedLoads(resolveCells(cells), run.signal);
   return await runExperiment('stress', worthRunning(cells, skipped, wantsControls), run);
+}
+
+/**
+ * Returns the cases of systems if they measure every figure that has a limit. Only their adapters can tell.
+ * @throws {ElectorateError} `invalidOption`
+ */
+function checkedAgainstLimits(command: string, flags: Options, cells: Cell[]): Cell[] {
+  parseLimits((flags['failAbove'] ?? []) as string[], command, cells.map(optionsOf));
+  return cells;
 }
 
 /** If all loads will be skipped, nobody has to wait for their controls. */

@@ -1,4 +1,5 @@
 /** Parses `--fail-above`, and refuses a limit on a figure that the command will not measure. */
+import type { Cell } from '../lab/result/cell.js';
 import { runFigures } from '../lab/result/run-figures.js';
 import { checkValue, refuseOption, type OptionSpec } from '../options/option-table.js';
 import type { Limit } from './check-limits.js';
@@ -47,6 +48,18 @@ export function parseLimits(
     }
   }
   return { limits, warnings };
+}
+
+/** Returns the options of a resolved case that decide which limits apply to it. */
+export function optionsOf(cell: Cell): Options {
+  return {
+    writes: cell.writes !== null,
+    fault: cell.fault ?? undefined,
+    clients: cell.clients?.count ?? 0,
+    engine: cell.engine,
+    system: cell.system?.name,
+    isWithoutWrites: cell.system?.writes === 'none',
+  };
 }
 
 /** Parses the value of one flag. It may repeat a limit, but not contradict it. */
@@ -104,6 +117,8 @@ function brokenRule(limit: Limit, command: string, options: Options): string | n
         : null;
     case 'ofRuns': {
       const subject = limit.writeShare === undefined ? 'client wait' : 'write latency';
+      if (options['isWithoutWrites'] === true)
+        return `to limit no ${subject}, because ${String(system)} takes no writes`;
       if (!isStress && limit.word !== 'client-wait')
         return `to be a limit such as client-wait=500ms (only \`electorate stress\` measures ${limit.word})`;
       return (isStress || system === undefined) && (clients ?? (isStress ? 1 : 0)) === 0

@@ -2,14 +2,14 @@
 import { messageOf } from '../base/errors.js';
 import { layoutOf } from '../lab/result/layout.js';
 import { readResult } from '../lab/result/read.js';
-import type { CellResult, Result } from '../lab/result/result.js';
+import type { Result } from '../lab/result/result.js';
 import { unreadable } from '../lab/result/shape.js';
 import { summarizeCell } from '../lab/result/summary.js';
 import { refuseOption } from '../options/option-table.js';
 import { reportOf } from '../report/report.js';
-import type { CommandSpec, Options } from './command.js';
+import type { CommandSpec } from './command.js';
 import { stderrLine } from './exit.js';
-import { limitsOption, parseLimits } from './limits.js';
+import { limitsOption, optionsOf, parseLimits } from './limits.js';
 import { identityOf, reserveStreams } from './output/destination.js';
 import { csvOption, outputPath, outputTable, resolveOutputs } from './output/output.js';
 import { presentResult } from './present-result.js';
@@ -35,7 +35,11 @@ export const report: CommandSpec = {
         refuseOption(option, path, 'to differ from the result that is read');
     const result = await readWhole(file);
     const texts = (flags['failAbove'] ?? []) as string[];
-    const { limits, warnings } = parseLimits(texts, layoutOf(result), result.cells.map(optionsOf));
+    const { limits, warnings } = parseLimits(
+      texts,
+      layoutOf(result),
+      result.cells.map(({ cell }) => optionsOf(cell)),
+    );
     // A run gives the reasons for its skipped loads before it begins, and only reminds of them in its report.
     const skipped = result.cells.flatMap(({ cell, runs }) =>
       runs.flatMap(({ missing }) =>
@@ -76,15 +80,4 @@ async function readWhole(file: string): Promise<Result> {
       error,
     );
   }
-}
-
-/** Returns the options of a case that decide which limits apply to it. */
-function optionsOf({ cell }: CellResult): Options {
-  return {
-    writes: cell.writes !== null,
-    fault: cell.fault ?? undefined,
-    clients: cell.clients?.count ?? 0,
-    engine: cell.engine,
-    system: cell.system?.name,
-  };
 }

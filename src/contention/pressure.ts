@@ -78,4 +78,6 @@ export interface Evidence {
   readonly exerted: boolean;
   /** The relevant measurements, as text for the report. */
   readonly evidence: string;
+  /** Says by how much the pauses of the load outlasted their length. Absent unless they were far too long. */
+  readonly overrun?: string | undefined;
 }

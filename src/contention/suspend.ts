@@ -5,7 +5,7 @@
 import { sharedNowMs } from '../base/time/clock.js';
 import { TreeSuspender } from '../base/process/tree-suspender.js';
 import { inMs } from '../text/format.js';
-import { minShare, minBusyMs } from './evidence.js';
+import { minShare, minBusyMs, overrunOf } from './evidence.js';
 import type { LoadGenerator } from './load-generator.js';
 import { holdInCgroup, refusalOf, type HeldProcess } from './cgroup/hold-in-cgroup.js';
 import { stopOn } from './containers/container-loads.js';
@@ -73,7 +73,7 @@ export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenera
       const held = await suspenders[kind].hold(process);
       let running: RunningLoad | null = null;
       let beganMs = 0;
-      let [times, totalMs] = [0, 0];
+      const pausesMs: number[] = [];
       return {
         begin: (seed) => {
           beganMs = sharedNowMs();
@@ -82,16 +82,17 @@ export function suspend(kind: keyof typeof suspenders, level: Level): LoadGenera
             const fromMs = sharedNowMs();
             await passed(cycle.forMs, signal);
             await isThere(() => held.halt(false));
-            times += 1;
-            totalMs += sharedNowMs() - fromMs;
+            pausesMs.push(sharedNowMs() - fromMs);
           });
         },
         end: async () => {
           const durationMs = sharedNowMs() - beganMs;
           await running?.end();
+          const [times, totalMs] = [pausesMs.length, pausesMs.reduce((sum, ms) => sum + ms, 0)];
           return {
             exerted: times > 0 && totalMs >= minShare * minBusyMs(cycle, durationMs),
             evidence: `suspended ${times === 1 ? 'once' : `${times} times`}, for ${inMs(totalMs)} in total`,
+            overrun: overrunOf(pausesMs, cycle.forMs),
           };
         },
         [Symbol.asyncDispose]: async () => {

@@ -21,7 +21,13 @@ export function loadWarnings({ cells, complete }: Result): Block[] {
 export function safetyWarning(cases: readonly Contended[]): Block[] {
   const broken = cases.filter(({ runs }) => runs.some(({ violations }) => violations > 0));
   const text = `SAFETY VIOLATION: two leaders in one term under ${listed(broken.map(({ name }) => name))}.`;
-  return broken.length === 0 ? [] : [say(text, 'bad')];
+  // The failure of a benchmark says the same.
+  const several = cases.flatMap(({ name, severalLeaders, of }) =>
+    severalLeaders === null || of.failure !== undefined
+      ? []
+      : say(`Several leaders (${name}): ${severalLeaders}.`, 'bad'),
+  );
+  return [...(broken.length === 0 ? [] : [say(text, 'bad')]), ...several];
 }
 
 /**
@@ -49,7 +55,13 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
             ];
       const missing = runs.flatMap((run) => run.missing?.reason ?? []);
       const isSkipped = runs.every((run) => run.missing?.type === 'skipped');
-      const idle = runs.filter((run) => contention !== 'none' && run.missing === null && !run.exerted);
+      const idle = runs.filter(
+        (run) =>
+          contention !== 'none' &&
+          run.missing === null &&
+          !run.exerted &&
+          run.system?.notTested === undefined,
+      );
       const cutShort = own.flatMap(({ of }) =>
         of.runs.filter((run) => !isComplete && idle.includes(run) && isCutShort(of, run)),
       );
@@ -59,6 +71,10 @@ export function untestedWarnings(cells: readonly Contended[], isComplete: boolea
             'nothing was measured',
             missing.filter((each) => each === reason),
           ).map((block) => (isSkipped ? { ...block, reminder: `${name} was skipped.` } : block)),
+        ),
+        ...warn(
+          'the system was not tested',
+          runs.flatMap(({ system }) => system?.notTested ?? []),
         ),
         ...warn(
           own.some(({ loads }) => loads.some(({ length }) => length > 1))

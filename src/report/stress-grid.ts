@@ -112,6 +112,8 @@ function tileOf(
   if (each === undefined) return { value: null, text: '–', about: 'not measured' };
   const { name, verdict, minutes, suspicions, falseElections, counting, stoppedServing } = each;
   if (stoppedServing !== null) return { value: null, text: 'stopped', about: `${name}: ${stoppedServing}` };
+  if (each.severalLeaders !== null)
+    return { value: null, text: '2 leaders', about: `${name}: ${each.severalLeaders}` };
   if (verdict === 'unmeasured')
     return {
       value: null,

@@ -32,7 +32,7 @@ export function runBlocks(cells: readonly Contended[]): {
     worst: worstChart,
     others: cells.map((each) => ({
       type: 'fold',
-      label: `${each.name}: ${describeCount([each])}${each.stoppedServing === null ? '' : ', stopped serving'}${isTested(each) ? '' : ', not fully tested'}`,
+      label: `${each.name}: ${describeCount([each])}${each.stoppedServing === null ? '' : ', stopped serving'}${each.severalLeaders === null ? '' : ', several leaders'}${isTested(each) ? '' : ', not fully tested'}`,
       blocks: [
         ...(each === worst && worstChart.length > 0
           ? [say('The chart of this case is shown above.', 'quiet')]
@@ -59,7 +59,7 @@ type RunOfCase = readonly [Contended, Run];
 function compare(a: RunOfCase, b: RunOfCase): number {
   const [first, second] = [a, b].map(
     ([{ suspicions, contention }, { run, heartbeatGaps, system, clients }]) => [
-      Number(typeof system?.stoppedServing === 'string'),
+      Number(typeof system?.stoppedServing === 'string' || system?.severalLeaders !== undefined),
       system?.interruptions?.count ??
         suspicions.filter((election) => election.run === run && election.outcome !== 'saved').length,
       Number(contention !== 'none'),

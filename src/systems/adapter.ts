@@ -1,12 +1,33 @@
 /** Calls into the adapter of a system, which may throw anything or hang. */
-import { ElectorateError, messageOf } from '../base/errors.js';
+import { ElectorateError } from '../base/errors.js';
 import { maxDurationMs } from '../base/limits.js';
 import type { Cell } from '../lab/result/cell.js';
-import { plainText } from '../text/plain-text.js';
-import { scoped, type GroupObserver } from './group-observer.js';
+import type { Task } from '../lab/run/cell-log.js';
+import { describeThrown } from './failures.js';
+import { groupOf, writesOf, type Adapter, type AdapterGroup, type Group } from './group.js';
 import type { Loopback } from './loopback.js';
 import type { Processes } from './processes.js';
-import type { System, SystemGroup, SystemSettings, SystemTools } from './system.js';
+import { scoped } from './scoped.js';
+import type { SystemSettings, SystemTools } from './system.js';
+
+/** What the command line adds to a measurement. */
+export interface SystemHooks {
+  /** Tells the user why the measurement is waiting. */
+  readonly notify: (text: string) => void;
+  /** Aborts with an error that fails the current turn and all later ones. */
+  readonly signal: AbortSignal;
+}
+
+/** The hooks of a script. */
+export const noHooks: SystemHooks = { notify: () => {}, signal: new AbortController().signal };
+
+/** One turn of one case. */
+export interface Turn {
+  readonly system: Adapter;
+  readonly cell: Cell;
+  readonly task: Task;
+  readonly hooks: SystemHooks;
+}
 
 /**
  * The timeout for loading, describing, starting and stopping a system, and the minimum timeout for an
@@ -18,38 +39,41 @@ export function settingsOf({ cluster: { voters, electionTimeoutMs, heartbeatMs }
   return { ids: voters, electionTimeoutMs, heartbeatMs };
 }
 
-/** How long a group may take to get a leader. */
+/** How long a group may take to replace its leader. */
 export function leaderLimitMs({ cluster }: Cell): number {
   return Math.min(maxDurationMs, Math.max(timeoutMs, 20 * cluster.electionTimeoutMs));
 }
 
-/** Returns the error for a group that has exceeded {@link leaderLimitMs}. */
-export function timedOut(
-  name: string,
-  cell: Cell,
-  what: string,
-  { lastProblem }: GroupObserver,
-): ElectorateError {
-  const why = `${name} did not ${what} within ${leaderLimitMs(cell) / 1000} s. Last error: ${lastProblem}`;
-  return new ElectorateError('trialTimedOut', plainText(why));
+/** How long a group may take until all its members serve. */
+export function startLimitMs({ startTimeoutMs }: Adapter, cell: Cell): number {
+  return startTimeoutMs ?? leaderLimitMs(cell);
+}
+
+/** Returns the members that are restarted when they exit. */
+export function restartedOf({ system, cell }: Turn): readonly string[] {
+  return system.restartOnExit === true ? cell.cluster.voters : [];
 }
 
 /**
  * Starts the processes of a group, without waiting for a leader.
+ * @param isSuspended Whether a load is pausing a member.
  * @throws Like {@link callModule}.
  */
-export function startGroup(
-  system: System,
-  cell: Cell,
+export async function startGroup(
+  { system, cell }: Turn,
   processes: Processes,
   loopback: Loopback,
-): Promise<SystemGroup> {
-  return callModule(system.name, processes.signal, () => start(system, cell, processes, loopback));
+  isSuspended: (id: string) => boolean = () => false,
+): Promise<Group> {
+  const starting = (): Promise<AdapterGroup> => start(system, cell, processes, loopback);
+  const own = await callModule(system.name, processes.signal, starting, startLimitMs(system, cell));
+  const isRunning = (id: string): boolean => processes.isRunning(id) && !isSuspended(id);
+  return groupOf(system, own, cell.cluster.electionTimeoutMs, isRunning);
 }
 
 /** Lets the adapter close its connections, even after an interruption. */
-export async function stopGroup({ name }: System, group: SystemGroup): Promise<void> {
-  await callModule(name, new AbortController().signal, () => group.stop?.());
+export async function stopGroup({ name }: Adapter, group: Group): Promise<void> {
+  await callModule(name, new AbortController().signal, () => group.stop());
 }
 
 /**
@@ -62,23 +86,24 @@ export async function callModule<T>(
   name: string,
   signal: AbortSignal,
   call: () => T | Promise<T>,
+  limitMs: number = timeoutMs,
 ): Promise<T> {
   try {
-    return await scoped(signal, async () => await call(), timeoutMs);
+    return await scoped(signal, async () => await call(), limitMs);
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof ElectorateError) throw error;
-    const why = plainText(messageOf(error).trim().replaceAll('\n', ' '));
+    const why = describeThrown(error);
     throw new ElectorateError('systemFailed', `${name} can't be measured: ${why}`, { cause: error });
   }
 }
 
 async function start(
-  system: System,
+  system: Adapter,
   cell: Cell,
   processes: Processes,
   loopback: Loopback,
-): Promise<SystemGroup> {
+): Promise<AdapterGroup> {
   await processes.ready();
   const tools: SystemTools = {
     folder: processes.folder,
@@ -86,15 +111,18 @@ async function start(
     run: (name, program, args, env = {}) => processes.run(name, { program, args, env }),
     post: (...request) => loopback.post(...request),
   };
-  const group = await system.start(settingsOf(cell), tools);
-  const methods = ['leads', 'write', ...(cell.fault === 'transfer' ? (['transfer'] as const) : [])] as const;
-  const method = methods.find((name) => typeof group?.[name] !== 'function');
+  const group: AdapterGroup = await system.start(settingsOf(cell), tools);
+  const isNeeded = { leads: true, write: writesOf(system) !== 'none', transfer: cell.fault === 'transfer' };
+  const method = (['leads', 'write', 'transfer'] as const).find(
+    (name) => isNeeded[name] && typeof group?.[name] !== 'function',
+  );
   const member = cell.cluster.voters.find((id) => !processes.has(id));
   if (method === undefined && member === undefined) return group;
   await group?.stop?.();
+  const remedy = method === 'write' ? ". To measure without writes, set `writes: 'none'` in the adapter" : '';
   throw new Error(
     method === undefined
       ? `start() did not run a process named ${member}`
-      : `the object returned by start() has no method ${method}()`,
+      : `the object returned by start() has no method ${method}()${remedy}`,
   );
 }

@@ -2,15 +2,19 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { ElectorateError } from '../base/errors.js';
+import { plainText } from '../text/plain-text.js';
 import { tmpdirVariable } from '../base/files/files.js';
 import type { CellOptions } from '../lab/run/cell-options.js';
 import { encodingOf } from '../base/files/text-file.js';
 import { resolveCells } from '../lab/run/experiment.js';
 import type { Cell } from '../lab/result/cell.js';
-import { refuseOption } from '../options/option-table.js';
+import { maxDurationMs } from '../base/limits.js';
+import { checkValue, refuseOption } from '../options/option-table.js';
 import { electorateFor, type SystemCommand } from './electorate.js';
 import { etcd } from './etcd.js';
-import type { System } from './system.js';
+import { traceOf } from './failures.js';
+import { writesOf, type Adapter } from './group.js';
 import { callModule, settingsOf } from './adapter.js';
 
 export interface SystemOptions extends CellOptions {
@@ -34,21 +38,54 @@ export async function resolveSystemCases(
   options: readonly SystemOptions[],
   askEveryMs: number,
   signal: AbortSignal = new AbortController().signal,
-): Promise<Map<Cell, System>> {
-  const systems = new Map<Cell, System>();
+): Promise<Map<Cell, Adapter>> {
+  const systems = new Map<Cell, Adapter>();
   for (const [at, cell] of resolveCells(options.map((each) => cellOptionsOf(command, each))).entries()) {
     const { system: word } = options[at] as SystemOptions;
     const system = await load(command, word, signal);
     const { name } = system;
     if (cell.fault === 'transfer' && system.canTransfer !== true)
       refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which cannot transfer leadership`);
-    const about = String(await callModule(name, signal, () => system.describe(settingsOf(cell))));
+    checkAdapter(system);
+    const about = String(await callModule(name, signal, () => describe(system, cell)));
+    const writes = writesOf(system);
     const { voters, electionTimeoutMs, heartbeatMs, seed } = cell.cluster;
     const cluster = { voters, electionTimeoutMs, heartbeatMs, seed } as Cell['cluster'];
     const named = cell.name.replace(`system ${word}`, () => name);
-    systems.set({ ...cell, name: named, system: { name, about, askEveryMs }, cluster }, system);
+    const described = { name, about, askEveryMs, ...(writes !== 'all' && { writes }) };
+    const clients = writes === 'none' ? null : cell.clients;
+    systems.set({ ...cell, name: named, system: described, clients, cluster }, system);
   }
   return systems;
+}
+
+/** Whether a value of `--system` names a system that needs no module. */
+export function isBuiltIn(word: string): boolean {
+  return ['electorate', etcd.name].includes(word.toLowerCase());
+}
+
+function checkAdapter({ name, writes, restartOnExit, startTimeoutMs }: Adapter): void {
+  // A released adapter may use this name for a counter or a list of its own.
+  if (typeof writes === 'string' && !['leader', 'none'].includes(writes))
+    refuseOption(
+      'writes',
+      writes,
+      `of ${name} to be 'leader' or 'none', or left out if every member takes writes`,
+    );
+  if (restartOnExit !== undefined) checkValue('restartOnExit', { type: 'switch' }, restartOnExit);
+  if (startTimeoutMs !== undefined)
+    checkValue('startTimeoutMs', { type: 'number', above: 0, max: maxDurationMs }, startTimeoutMs);
+}
+
+/** An adapter refuses its settings with a plain `Error`, whose stack trace would only distract. */
+async function describe(system: Adapter, cell: Cell): Promise<string> {
+  try {
+    return await system.describe(settingsOf(cell));
+  } catch (error) {
+    if (!(error instanceof Error) || error.name !== 'Error') throw error;
+    const why = plainText(`${system.name} can't be measured: ${error.message.trim()}`);
+    throw new ElectorateError('systemFailed', why, { cause: error });
+  }
 }
 
 function cellOptionsOf(
@@ -76,7 +113,7 @@ function cellOptionsOf(
   return { ...cell, fault, cluster: { ...cluster, placement: 'processes' } };
 }
 
-async function load(command: SystemCommand, word: string, signal: AbortSignal): Promise<System> {
+async function load(command: SystemCommand, word: string, signal: AbortSignal): Promise<Adapter> {
   const builtIn = [electorateFor(command), etcd].find(({ name }) => name === word.toLowerCase());
   if (builtIn !== undefined) return builtIn;
   if (!existsSync(word))
@@ -85,8 +122,8 @@ async function load(command: SystemCommand, word: string, signal: AbortSignal): 
       word,
       `to be electorate, etcd or the path of a module (there is no file ${resolve(word)})`,
     );
-  const { default: system } = await callModule<{ default?: System }>(word, signal, () =>
-    import(pathToFileURL(word).href).catch((error: unknown) => explainEncoding(word, error)),
+  const { default: system } = await callModule<{ default?: Adapter }>(word, signal, () =>
+    import(pathToFileURL(word).href).catch((error: unknown) => explainSyntaxError(word, error)),
   );
   if (
     typeof system?.name === 'string' &&
@@ -101,9 +138,11 @@ async function load(command: SystemCommand, word: string, signal: AbortSignal): 
   );
 }
 
-/** Node.js reads every module as UTF-8, and reports another encoding only as an invalid token. */
-function explainEncoding(file: string, error: unknown): never {
-  if (error instanceof SyntaxError && encodingOf(readFileSync(file)) !== 'utf-8')
+/** Node.js reports an encoding other than UTF-8 only as an invalid token, and no syntax error with its line. */
+function explainSyntaxError(file: string, error: unknown): never {
+  if (!(error instanceof SyntaxError) || traceOf(error) !== '') throw error;
+  if (encodingOf(readFileSync(file)) !== 'utf-8')
     refuseOption('system', file, 'to be saved as UTF-8, because Node.js cannot load a module in UTF-16');
-  throw error;
+  const why = plainText(`${file} can't be measured: ${error.message}. \`node ${file}\` shows the line`);
+  throw new ElectorateError('systemFailed', why, { cause: error });
 }

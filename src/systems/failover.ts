@@ -7,21 +7,15 @@ import type { Cell } from '../lab/result/cell.js';
 import { toMicrosecond, type Election } from '../lab/result/election.js';
 import type { Found } from '../lab/run/cell-log.js';
 import { asNodeId } from '../raft/brands.js';
-import { settingsOf } from './adapter.js';
-import { inTime, type GroupObserver, type Successor } from './group-observer.js';
-import type { Processes } from './processes.js';
-import type { System } from './system.js';
+import { leaderLimitMs, settingsOf } from './adapter.js';
+import type { GroupObserver, Successor } from './group-observer.js';
+import { inTime } from './scoped.js';
+import type { Started } from './settling.js';
 
 /** The run in which the faults are injected. */
-export interface FailoverContext {
-  readonly system: System;
-  readonly cell: Cell;
-  readonly processes: Processes;
+export interface FailoverContext extends Started {
   readonly observer: GroupObserver;
-  readonly run: number;
   readonly beganMs: number;
-  /** How long to wait for the next leader. */
-  readonly limitMs: number;
 }
 
 interface Failover {
@@ -60,14 +54,14 @@ export function* restsOf({ cluster }: Cell, seed: number): Generator<number, nev
 
 /** Leaves the fault in place. Rejects only with the abort reason of the processes' signal. */
 export async function measureFailover(context: FailoverContext, leader: string): Promise<Found> {
-  const { cell, run, beganMs } = context;
+  const { cell, task, beganMs } = context;
   const { fault } = cell;
   const others = cell.cluster.voters.filter((id) => id !== leader);
   const cpuBefore = process.cpuUsage();
   const failover = await (fault === 'transfer' ? transferLeadership : signalLeader)(context, leader, others);
   const { user, system } = process.cpuUsage(cpuBefore);
   const election: Election = {
-    run,
+    run: task.run,
     atMs: toMicrosecond(failover.lostMs - beganMs),
     fault,
     leader: asNodeId(leader),
@@ -88,11 +82,12 @@ export async function undoFault(
 }
 
 async function signalLeader(
-  { system, cell, processes, observer, limitMs }: FailoverContext,
+  context: FailoverContext,
   leader: string,
   others: readonly string[],
 ): Promise<Failover> {
-  const { signal } = processes;
+  const { system, cell, group, processes, observer } = context;
+  const [{ signal }, limitMs] = [processes, leaderLimitMs(cell)];
   const { electionTimeoutMs, heartbeatMs } = cell.cluster;
   // The last heartbeat precedes the fault by up to one interval, and a timeout that counts ticks, like etcd's,
   // is rounded down to whole intervals and can be one more interval short.
@@ -100,6 +95,10 @@ async function signalLeader(
   const idleMs = system.waitsForTimeout === true ? intervals * heartbeatMs : 0;
   const lostMs = await processes.send(leader, cell.fault === 'hang' ? 'SIGSTOP' : 'SIGKILL');
   if (idleMs > 0) await pause(lostMs + idleMs - sharedNowMs(), signal);
+  if (group.writes !== 'all') {
+    const next = await inTime(signal, (limit) => observer.successor(others, limit), limitMs);
+    return { lostMs, next, ackedMs: next && (await writeAfter(context, next, others)) };
+  }
   const [next, ackedMs] = await Promise.all([
     // One poll at a time is enough, because the first acknowledged write also bounds the election latency.
     inTime(signal, (limit) => observer.successor(others, limit, 1), limitMs),
@@ -109,20 +108,33 @@ async function signalLeader(
 }
 
 async function transferLeadership(
-  { cell, processes: { signal }, observer, limitMs }: FailoverContext,
+  context: FailoverContext,
   leader: string,
   others: readonly string[],
 ): Promise<Failover> {
+  const { cell, processes, observer } = context;
   const lostMs = sharedNowMs();
   const successor = others[settingsOf(cell).ids.indexOf(leader) % others.length] as string;
   const transfer = (limit: AbortSignal): Promise<Successor> => {
     observer.transfer(leader, successor, limit).catch(() => {});
     return observer.successor(others, limit);
   };
-  const next = await inTime(signal, transfer, limitMs);
+  const next = await inTime(processes.signal, transfer, leaderLimitMs(cell));
   // Start writing only now, because the old leader could still acknowledge an earlier write.
-  const ackedMs = next && (await inTime(signal, (limit) => observer.firstWrite([next.id], limit), limitMs));
-  return { lostMs, next, ackedMs };
+  return { lostMs, next, ackedMs: next && (await writeAfter(context, next, [next.id])) };
+}
+
+/** Returns when the first write was acknowledged, once a new leader is known. Null if none was, or none is sent. */
+async function writeAfter(
+  { cell, group, processes, observer }: FailoverContext,
+  next: Successor,
+  ids: readonly string[],
+): Promise<number | null> {
+  if (group.writes === 'none') return null;
+  const write = async (limit: AbortSignal): Promise<number> =>
+    (group.writes === 'leader' ? await observer.write(next.id, limit) : null) ??
+    (await observer.firstWrite(ids, limit));
+  return await inTime(processes.signal, write, leaderLimitMs(cell));
 }
 
 function figuresOf({ lostMs, next, ackedMs }: Failover) {

@@ -2,13 +2,16 @@
  * Observes a group from outside, using only leadership polls and writes, so that every system is measured the
  * same way. Times are on the shared clock.
  */
-import { setMaxListeners } from 'node:events';
 import { sharedNowMs } from '../base/time/clock.js';
+import { heldInterval } from '../base/time/held-timers.js';
 import { timerSlackMs } from '../base/time/timer-resolution.js';
-import { PendingCalls, onAbort } from '../base/pending-calls.js';
+import { onAbort } from '../base/pending-calls.js';
 import { messageOf } from '../base/errors.js';
 import { pause } from '../lab/faults/waiting.js';
+import { briefText } from '../text/plain-text.js';
+import type { Group } from './group.js';
 import type { SystemGroup } from './system.js';
+import { noLongerNeeded, scoped } from './scoped.js';
 
 /**
  * The interval between two polls, and between two writes. A higher rate would take CPU time from the
@@ -27,6 +30,8 @@ const spareConnections = 40;
 
 const retryMs = 25;
 
+type Observed = Pick<SystemGroup, 'leads' | 'write' | 'transfer'> & Partial<Pick<Group, 'writes'>>;
+
 export interface Successor {
   readonly id: string;
   /** When the member's first reply as leader arrived. */
@@ -41,17 +46,23 @@ export interface Successor {
 export class GroupObserver {
   /** The most recent error, for the message when a group times out. */
   lastProblem = 'none';
-  readonly #group: SystemGroup;
+  /** What the adapter threw then, if anything. */
+  lastError: unknown;
+  readonly #group: Observed;
+  readonly #writes: Group['writes'];
+  /** The member whose write `serving` is waiting for, and why the last attempt failed. */
+  #refused: { readonly id: string; readonly problem: string } | null = null;
   readonly #everyMs: number;
 
   /** @param everyMs The interval between two polls, and between two writes. */
-  constructor(group: SystemGroup, everyMs: number = askEveryMs) {
+  constructor(group: Observed, everyMs: number = askEveryMs) {
     this.#everyMs = everyMs;
     this.#group = group;
+    this.#writes = group.writes ?? 'all';
   }
 
   /**
-   * Resolves with the leader once a write has succeeded through every member, and the same member leads
+   * Resolves with the leader once the group is `serving`, and the same member leads
    * before and after a pause. Nothing is written during the pause, because a write resets election timers
    * like a heartbeat.
    */
@@ -64,15 +75,35 @@ export class GroupObserver {
     }
   }
 
-  /** Resolves with the only leader once a write has succeeded through every member. */
+  /** Resolves with the only leader once a write has succeeded through every member that takes writes. */
   async serving(ids: readonly string[], signal: AbortSignal): Promise<string> {
     const pauseMs = Math.max(retryMs, this.#everyMs);
+    const writes = this.#writes;
     for (;;) {
-      for (const id of ids) while ((await this.#write(id, signal)) === null) await pause(pauseMs, signal);
+      for (const id of writes === 'all' ? ids : []) {
+        while ((await this.write(id, signal)) === null) {
+          this.#refused = { id, problem: this.lastProblem };
+          await pause(pauseMs, signal);
+        }
+        this.#refused = null;
+      }
       const leader = await this.#onlyLeader(ids, signal);
-      if (leader !== null) return leader;
+      if (leader !== null && (writes !== 'leader' || (await this.write(leader, signal)) !== null))
+        return leader;
       await pause(pauseMs, signal);
     }
+  }
+
+  /** If `serving` waits for a follower of a group that has its leader, returns why that write failed. Otherwise null. */
+  async refusingFollower(ids: readonly string[], signal: AbortSignal): Promise<string | null> {
+    if (this.#refused === null) return null;
+    const leader = await new GroupObserver(this.#group).#onlyLeader(ids, signal);
+    return leader === null || leader === this.#refused?.id ? null : (this.#refused?.problem ?? null);
+  }
+
+  /** Returns whether each member says that it leads, or null for one that did not reply. */
+  pollAll(ids: readonly string[], signal: AbortSignal): Promise<(boolean | null)[]> {
+    return Promise.all(ids.map((id) => this.#leads(id, signal)));
   }
 
   /**
@@ -108,9 +139,13 @@ export class GroupObserver {
   /**
    * Writes through these members round-robin, and resolves with the time of the first acknowledgement. Writes
    * overlap, because one that was forwarded to a dead leader may hang for seconds after the new leader is
-   * ready.
+   * ready. Unless all members take writes, each write waits for a member that says it leads.
    */
-  firstWrite(ids: readonly string[], outer: AbortSignal): Promise<number> {
+  async firstWrite(ids: readonly string[], outer: AbortSignal): Promise<number> {
+    for (; this.#writes !== 'all'; await pause(this.#everyMs, outer)) {
+      const ackedMs = await this.write((await this.successor(ids, outer)).id, outer);
+      if (ackedMs !== null) return ackedMs;
+    }
     let turn = 0;
     const write = async (id: string, { signal, finish }: Tick<number>): Promise<void> => {
       try {
@@ -120,7 +155,19 @@ export class GroupObserver {
         this.#note(`the write through ${id}`, error);
       }
     };
-    return everyTick(this.#everyMs, outer, (tick) => void write(ids[turn++ % ids.length] as string, tick));
+    return await everyTick(
+      this.#everyMs,
+      outer,
+      (tick) => void write(ids[turn++ % ids.length] as string, tick),
+    );
+  }
+
+  /** Tries one write. Returns the time of its acknowledgement, or null. */
+  write(id: string, signal: AbortSignal): Promise<number | null> {
+    return this.#call(`the write through ${id}`, signal, async (limit) => {
+      await this.#group.write(id, limit);
+      return sharedNowMs();
+    });
   }
 
   /** Requests a leadership transfer, and retries until the call succeeds. */
@@ -137,25 +184,17 @@ export class GroupObserver {
   }
 
   async #onlyLeader(ids: readonly string[], signal: AbortSignal): Promise<string | null> {
-    const replies = await Promise.all(ids.map((id) => this.#leads(id, signal)));
+    const replies = await this.pollAll(ids, signal);
     if (replies.includes(null)) return null;
     const leaders = ids.filter((_, at) => replies[at]);
     if (leaders.length === 1) return leaders[0] as string;
     this.lastProblem = `${leaders.length} members claim to be the leader`;
+    this.lastError = undefined;
     return null;
   }
 
   #leads(id: string, signal: AbortSignal): Promise<boolean | null> {
-    return this.#call(`the leadership check on ${id}`, signal, async (limit) =>
-      Boolean(await this.#group.leads(id, limit)),
-    );
-  }
-
-  #write(id: string, signal: AbortSignal): Promise<number | null> {
-    return this.#call(`the write through ${id}`, signal, async (limit) => {
-      await this.#group.write(id, limit);
-      return sharedNowMs();
-    });
+    return this.#call(`the leadership check on ${id}`, signal, (limit) => this.#group.leads(id, limit));
   }
 
   /** Returns null if the call failed or timed out. */
@@ -173,7 +212,9 @@ export class GroupObserver {
   }
 
   #note(what: string, error: unknown): void {
-    if (error !== over) this.lastProblem = `${what} failed: ${messageOf(error)}`;
+    if (error === noLongerNeeded) return;
+    this.lastProblem = `${what} failed: ${briefText(messageOf(error))}`;
+    this.lastError = error;
   }
 }
 
@@ -203,48 +244,8 @@ function everyTick<T>(everyMs: number, outer: AbortSignal, step: (tick: Tick<T>)
         step({ signal, lateMs: Math.max(0, nowMs - dueMs - timerSlackMs()), finish });
         dueMs = nowMs + everyMs;
       };
-      const timer = setInterval(tick, everyMs);
-      onAbort(running, () => clearInterval(timer));
+      onAbort(running, heldInterval(everyMs, tick));
       tick();
     });
   });
 }
-
-/**
- * Runs `work` with a signal that aborts when `outer` aborts, after `limitMs`, or when the work ends. Rejects
- * as soon as the signal aborts, because an adapter may ignore it.
- */
-export async function scoped<T>(
-  outer: AbortSignal,
-  work: (signal: AbortSignal) => Promise<T>,
-  limitMs?: number,
-): Promise<T> {
-  outer.throwIfAborted();
-  const scope = new AbortController();
-  setMaxListeners(0, scope.signal);
-  const forget = onAbort(outer, () => scope.abort(outer.reason));
-  const expire = (): void => scope.abort(new Error(`timed out after ${limitMs} ms`));
-  const timer = limitMs === undefined ? undefined : setTimeout(expire, limitMs);
-  try {
-    return await new PendingCalls().race(work(scope.signal), { signal: scope.signal });
-  } finally {
-    clearTimeout(timer);
-    forget();
-    scope.abort(over);
-  }
-}
-
-/** Like {@link scoped}, but returns null if the work fails or times out. It rejects only if `outer` aborts. */
-export function inTime<T>(
-  outer: AbortSignal,
-  work: (signal: AbortSignal) => Promise<T>,
-  limitMs: number,
-): Promise<T | null> {
-  return scoped(outer, work, limitMs).catch(() => {
-    outer.throwIfAborted();
-    return null;
-  });
-}
-
-/** One shared abort reason, because a new error would cost a stack trace per poll. */
-const over = new Error('The caller no longer needs the result');

@@ -41,7 +41,9 @@ export class HttpConnection {
   post(path: string, json: string): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       this.#pending = { resolve, reject };
-      const headers = `Host: ${this.#host}\r\nContent-Length: ${Buffer.byteLength(json)}`;
+      // A server may refuse an empty body that claims to be JSON.
+      const type = json === '' ? '' : 'Content-Type: application/json\r\n';
+      const headers = `Host: ${this.#host}\r\n${type}Content-Length: ${Buffer.byteLength(json)}`;
       this.#socket.write(`POST ${path} HTTP/1.1\r\n${headers}\r\n\r\n${json}`);
     });
   }

@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { onAbort } from '../base/pending-calls.js';
+import { briefText } from '../text/plain-text.js';
 import { HttpConnection } from './http-connection.js';
 
 const host = '127.0.0.1';
@@ -39,7 +40,11 @@ export class Loopback implements Disposable {
     const response = await connection.post(path, JSON.stringify(body) ?? '').finally(forget);
     if (response.status !== 200)
       throw new Error(`${path} returned HTTP ${response.status} ${response.body.trim()}`);
-    return JSON.parse(response.body);
+    try {
+      return JSON.parse(response.body);
+    } catch {
+      throw new SyntaxError(`${path} returned a body that is not JSON: '${briefText(response.body, 100)}'`);
+    }
   }
 
   [Symbol.dispose](): void {

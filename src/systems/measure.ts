@@ -6,7 +6,8 @@ import { resolveSystemCases, type SystemOptions } from './cases.js';
 import { askEveryMs } from './group-observer.js';
 import { checkOutside } from './stress/outside-loads.js';
 import { stressTurn } from './stress/turn.js';
-import type { System } from './system.js';
+import type { Adapter } from './group.js';
+import { noHooks, type SystemHooks } from './adapter.js';
 import { takeTurn } from './turn.js';
 
 /**
@@ -17,6 +18,7 @@ export async function measureSystems(
   options: readonly SystemOptions[],
   run: ExperimentRun = {},
   announce: (cells: Cell[]) => Promise<unknown> = async () => {},
+  hooks: SystemHooks = noHooks,
 ): Promise<Result> {
   for (const { contention } of options) await checkOutside(contention ?? 'none');
   const systems = await resolveSystemCases('bench', options, askEveryMs, run.signal);
@@ -25,7 +27,12 @@ export async function measureSystems(
     'bench',
     [...systems.keys()],
     (cell, task) =>
-      (cell.contention === null ? takeTurn : stressTurn)(systems.get(cell) as System, cell, task),
+      (cell.contention === null ? takeTurn : stressTurn)({
+        system: systems.get(cell) as Adapter,
+        cell,
+        task,
+        hooks,
+      }),
     run,
   );
 }

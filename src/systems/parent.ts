@@ -6,6 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
+import { heldSleep } from '../base/time/held-timers.js';
 import { ignoreInterruptions } from '../base/process/child-process.js';
 import { killTree, sendSignal, stopTree, treeOf, usersOfFolder } from '../base/process/process-tree.js';
 import { sharedNowMs } from '../base/time/clock.js';
@@ -20,20 +21,33 @@ export interface Program {
   readonly isHeld?: boolean;
 }
 
-export type ParentCommand = { readonly name: string } & (
-  | Program
-  | { readonly signal: Signal }
-  | { readonly release: true }
-);
+export type ParentCommand =
+  | ({ readonly name: string } & (Program | { readonly signal: Signal } | { readonly release: true }))
+  | { readonly sendLogs: true };
 
-/**
- * `done` acknowledges a command. `ended` has a `reason` only if the process exited without being killed on
- * command.
- */
+/** How a process ended without being killed on command. */
+export interface Exit {
+  /** The exit code or the signal. */
+  readonly status: number | string;
+  readonly afterMs: number;
+  /** The end of what it printed since it was last started. */
+  readonly output: string;
+}
+
+/** Each command gets one `done`, in order. Its `pid` is null if the process does not run. */
 export type ParentEvent =
   | { readonly type: 'ready' }
-  | { readonly type: 'done'; readonly name: string; readonly pid: number; readonly atMs: number }
-  | { readonly type: 'ended'; readonly name: string; readonly reason: string | null };
+  | { readonly type: 'done'; readonly pid: number | null; readonly atMs: number }
+  | { readonly type: 'logs'; readonly logs: readonly (readonly [name: string, text: string])[] }
+  | { readonly type: 'unstartable'; readonly name: string; readonly reason: string }
+  | { readonly type: 'ended'; readonly name: string; readonly exit: Exit | null };
+
+/** The log of a process keeps this many of its last characters, across restarts. */
+const maxLogLength = 256 * 1024;
+/** An error shows this many, which is enough for a stack trace with its causes. */
+const maxOutputLength = 6_000;
+/** A process can exit before its last output has been read, but a descendant may keep its pipes open for good. */
+const lastOutputMs = 200;
 
 interface Child {
   readonly pid: number;
@@ -47,16 +61,18 @@ interface Child {
 export async function serveAsParent(folder: string): Promise<void> {
   ignoreInterruptions();
   const children = new Map<string, Child>();
+  const logs = new Map<string, string>();
   // A shell's `fg` resumes every process of the command, including a member that is meant to hang.
   process.on('SIGCONT', () => {
     for (const { pid, signal } of children.values()) if (signal === 'SIGSTOP') stopTree(pid);
   });
   mkdirSync(folder, { mode: 0o700 });
   process.on('message', (command: ParentCommand) => {
-    const { name } = command;
-    if ('program' in command) start(command, folder, children);
-    const child = children.get(name);
-    if (child === undefined) return;
+    if ('sendLogs' in command)
+      return report({ type: 'logs', logs: [...logs].map(([name, log]) => [name, log.slice(-maxLogLength)]) });
+    if ('program' in command) start(command, folder, children, logs);
+    const child = children.get(command.name);
+    if (child === undefined) return report({ type: 'done', pid: null, atMs: sharedNowMs() });
     if ('release' in command) child.release();
     // A fault hits a wrapper script together with its children. Finding them is not part of the measured time.
     const tree = treeOf(child.pid);
@@ -65,7 +81,7 @@ export async function serveAsParent(folder: string): Promise<void> {
       if (child.signal !== 'SIGKILL') child.signal = command.signal;
       for (const pid of tree) sendSignal(pid, command.signal);
     }
-    report({ type: 'done', name, pid: child.pid, atMs });
+    report({ type: 'done', pid: child.pid, atMs });
   });
   report({ type: 'ready' });
   if (process.connected) await once(process, 'disconnect');
@@ -75,7 +91,12 @@ export async function serveAsParent(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 }
 
-function start(command: ParentCommand & Program, folder: string, children: Map<string, Child>): void {
+function start(
+  command: Program & { readonly name: string },
+  folder: string,
+  children: Map<string, Child>,
+  logs: Map<string, string>,
+): void {
   const { name, isHeld = false } = command;
   const { program, args, env } = isHeld ? heldByShell(command) : command;
   const child = spawn(program, args, {
@@ -83,22 +104,29 @@ function start(command: ParentCommand & Program, folder: string, children: Map<s
     env: { PATH: process.env['PATH'], TMPDIR: folder, ...env },
     stdio: [isHeld ? 'pipe' : 'ignore', 'pipe', 'pipe'],
   });
-  child.on('error', (error) =>
-    report({ type: 'ended', name, reason: `can't be started: ${messageOf(error)}` }),
-  );
+  child.on('error', (error) => report({ type: 'unstartable', name, reason: messageOf(error) }));
   const { pid } = child;
   if (pid === undefined) return;
-  let output = '';
-  for (const stream of [child.stdout, child.stderr])
-    stream?.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-600)));
+  const startedMs = sharedNowMs();
+  let printed = 0;
+  const append = (text: string): void => {
+    const log = (logs.get(name) ?? '') + text;
+    // Cutting copies the string, so it happens only now and then.
+    logs.set(name, log.length > 2 * maxLogLength ? log.slice(-maxLogLength) : log);
+    printed += text.length;
+  };
+  for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', append);
+  const closed = new Promise((resolve) => child.once('close', resolve));
   const release = (): void => void child.stdin?.on('error', () => {}).end('\n');
   const kept: Child = { pid, release, exited: once(child, 'exit'), signal: null };
   children.set(name, kept);
-  child.once('exit', (code, signal) => {
+  child.once('exit', async (code, signal) => {
     children.delete(name);
-    const last = output.trim().replaceAll(/\s+/gu, ' ') || 'none';
-    const reason = `exited unexpectedly with ${signal ?? code}. Its last output: ${last}`;
-    report({ type: 'ended', name, reason: kept.signal === 'SIGKILL' ? null : reason });
+    if (kept.signal === 'SIGKILL') return report({ type: 'ended', name, exit: null });
+    const afterMs = sharedNowMs() - startedMs;
+    await Promise.race([closed, heldSleep(lastOutputMs)]);
+    const output = printed === 0 ? '' : (logs.get(name) ?? '').slice(-Math.min(printed, maxOutputLength));
+    report({ type: 'ended', name, exit: { status: signal ?? code ?? 0, afterMs, output } });
   });
 }
 

@@ -11,12 +11,25 @@ import { killTree } from '../base/process/process-tree.js';
 import { Watchdog } from '../cluster/watchdog.js';
 import type { Signal } from '../cluster/hosts/node-process.js';
 import { ElectorateError, messageOf } from '../base/errors.js';
-import { firstFound } from '../lab/faults/waiting.js';
+import { firstFound, pause } from '../lab/faults/waiting.js';
 import { plainText } from '../text/plain-text.js';
-import { type ParentEvent, type ParentCommand, type Program } from './parent.js';
+import type { Exit, ParentCommand, ParentEvent, Program } from './parent.js';
+import { inTime } from './scoped.js';
 
 /** Called with each new process. The process executes its program only when the promise has resolved. */
 type Admit = (name: string, pid: number) => Promise<void>;
+
+/** The pause before a member that has exited is restarted, so that a crash loop does not take a whole CPU. */
+const restartAfterMs = 100;
+/** A member that exits more often than this before its group has served cannot start at all. */
+const maxExitsAtStart = 3;
+/** A process that exits with 0 within this time has probably started a daemon. */
+const daemonMs = 2_000;
+/** A helper that is stuck must not keep an error from being shown. */
+const logsLimitMs = 5_000;
+
+type Done = Extract<ParentEvent, { type: 'done' }>;
+type Logs = Extract<ParentEvent, { type: 'logs' }>['logs'];
 
 export class Processes implements AsyncDisposable {
   readonly folder: string = resolve(tmpdir(), `electorate-system-${randomUUID().slice(0, 13)}`);
@@ -25,6 +38,8 @@ export class Processes implements AsyncDisposable {
    * then on.
    */
   readonly signal: AbortSignal;
+  /** Called when a member has exited by itself, and is about to be restarted. */
+  onExit: (id: string) => void = () => {};
 
   readonly #parent: ChildProcess;
   /** Cleans up if the helper is killed or suspended together with the command. */
@@ -34,16 +49,29 @@ export class Processes implements AsyncDisposable {
   readonly #programs = new Map<string, Program>();
   /** The PIDs of the running processes, by name. */
   readonly #pids = new Map<string, number>();
-  /** When the last command for each process was executed. */
-  readonly #doneMs = new Map<string, number>();
+  /** The processes that have got SIGSTOP or SIGKILL. */
+  readonly #halted = new Set<string>();
+  /** For each command that has no reply yet, in order, the place for it. */
+  readonly #awaited: { name: string; done?: Done }[] = [];
+  /** The members that are restarted when they exit, and how often each has exited. */
+  readonly #exits: Map<string, number>;
+  /** The members that have exited by themselves, until they run again. */
+  readonly #restarting = new Set<string>();
+  readonly #fail: (why: string) => void;
+  readonly #ignored = new AbortController();
+  #logs: Logs | null = null;
+  #hasServed = false;
   readonly #admit: Admit | undefined;
   #isReady = false;
 
-  constructor(system: string, signal: AbortSignal, admit?: Admit) {
+  /** @param restarted The names of the processes that are restarted when they exit by themselves. */
+  constructor(system: string, signal: AbortSignal, restarted: readonly string[] = [], admit?: Admit) {
     this.#admit = admit;
     const broken = new AbortController();
     const fail = (why: string): void =>
       broken.abort(new ElectorateError('systemFailed', plainText(`${system}: ${why}`)));
+    this.#fail = fail;
+    this.#exits = new Map(restarted.map((name) => [name, 0]));
     this.signal = AbortSignal.any([signal, broken.signal]);
     this.#parent = fork(new URL('../../workers/system-parent.js', import.meta.url), [this.folder], {
       execArgv: resolverFlags(),
@@ -59,17 +87,7 @@ export class Processes implements AsyncDisposable {
       return watchdog;
     });
     this.#watchdog.catch((error: unknown) => fail(messageOf(error)));
-    this.#parent.on('message', (event: ParentEvent) => {
-      if (event.type === 'ready') this.#isReady = true;
-      else if (event.type === 'done') {
-        this.#pids.set(event.name, event.pid);
-        this.#doneMs.set(event.name, event.atMs);
-      } else if (event.type === 'ended') {
-        this.#pids.delete(event.name);
-        if (event.reason !== null) fail(`${event.name} ${event.reason}`);
-      }
-      this.#events.emit('news');
-    });
+    this.#parent.on('message', (event: ParentEvent) => this.#receive(event));
     this.#exited = new Promise((end) => {
       this.#parent.on('error', end).once('exit', (code, by) => end(by ?? code));
     }).then((ending) => {
@@ -95,6 +113,30 @@ export class Processes implements AsyncDisposable {
     return this.#pids.get(name) ?? null;
   }
 
+  /** Whether a process exists, and no fault has suspended it. */
+  isRunning(name: string): boolean {
+    return this.#pids.has(name) && !this.#halted.has(name);
+  }
+
+  /** Call it once the group has had a leader. From then on, an exit is no failure to start. */
+  markServing(): void {
+    this.#hasServed = true;
+  }
+
+  /** Call it when the measurement is over. From then on, a process that exits is neither a failure nor restarted. */
+  ignoreExits(): void {
+    this.#ignored.abort();
+  }
+
+  /** Returns the end of each process's output, even after a failure. It is lost if the helper has died. */
+  async logs(): Promise<Logs> {
+    if (!this.#parent.connected) return [];
+    this.#logs = null;
+    this.#parent.send({ sendLogs: true } satisfies ParentCommand, () => {});
+    const find = (limit: AbortSignal): Promise<Logs> => firstFound(() => this.#logs, this.#events, limit);
+    return (await inTime(new AbortController().signal, find, logsLimitMs)) ?? [];
+  }
+
   has(name: string): boolean {
     return this.#programs.has(name);
   }
@@ -108,20 +150,63 @@ export class Processes implements AsyncDisposable {
   /** Restarts a killed process as soon as it has exited. */
   async restart(name: string): Promise<void> {
     await this.#until(() => !this.#pids.has(name) || null);
-    await this.#start(name);
+    if (!this.#restarting.has(name)) await this.#start(name);
   }
 
   /** Sends a signal, and resolves with the time at which it was sent, on the shared clock. */
-  send(name: string, signal: Signal): Promise<number> {
-    return this.#sendCommand({ name, signal });
+  async send(name: string, signal: Signal): Promise<number> {
+    for (;;) {
+      await this.#until(() => !this.#restarting.has(name) || null);
+      if (signal !== 'SIGCONT') this.#halted.add(name);
+      const { pid, atMs } = await this.#sendCommand({ name, signal });
+      if (signal === 'SIGCONT') this.#halted.delete(name);
+      if (pid !== null || this.#ignored.signal.aborted) return atMs;
+      // The process has just exited, which either fails the measurement or starts it again.
+      await this.#until(() => this.#restarting.has(name) || this.#ignored.signal.aborted || null);
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.ignoreExits();
     if (this.#parent.connected) this.#parent.disconnect();
     await this.#exited;
     // The watchdog removes what the helper left, in case that was killed.
     const watchdog = await this.#watchdog.catch(() => null);
     await watchdog?.[Symbol.asyncDispose]();
+  }
+
+  #receive(event: ParentEvent): void {
+    if (event.type === 'ready') this.#isReady = true;
+    else if (event.type === 'logs') this.#logs = event.logs;
+    else if (event.type === 'unstartable') this.#fail(`${event.name} can't be started: ${event.reason}`);
+    else if (event.type === 'ended') {
+      this.#pids.delete(event.name);
+      this.#halted.delete(event.name);
+      if (event.exit !== null && !this.#ignored.signal.aborted) this.#handleExit(event.name, event.exit);
+    } else {
+      const awaited = this.#awaited.shift();
+      if (awaited !== undefined) awaited.done = event;
+      if (awaited !== undefined && event.pid !== null) this.#pids.set(awaited.name, event.pid);
+    }
+    this.#events.emit('news');
+  }
+
+  #handleExit(name: string, exit: Exit): void {
+    const exits = this.#exits.get(name);
+    const isDaemon =
+      exit.status === 0 && (!this.#hasServed || (exits === undefined && exit.afterMs < daemonMs));
+    if (isDaemon || exits === undefined || (!this.#hasServed && exits >= maxExitsAtStart))
+      return this.#fail(describeExit(name, exit, isDaemon, this.#hasServed && this.#exits.size === 0));
+    this.#exits.set(name, exits + 1);
+    this.#restarting.add(name);
+    this.onExit(name);
+    void pause(restartAfterMs, AbortSignal.any([this.signal, this.#ignored.signal]))
+      .then(() => this.#start(name))
+      .catch((error: unknown) => this.#ignored.signal.aborted || this.#fail(messageOf(error)))
+      .finally(() => {
+        this.#restarting.delete(name);
+        this.#events.emit('news');
+      });
   }
 
   async #start(name: string): Promise<void> {
@@ -135,15 +220,31 @@ export class Processes implements AsyncDisposable {
     await this.#sendCommand({ name, release: true });
   }
 
-  #sendCommand(command: ParentCommand): Promise<number> {
-    this.#doneMs.delete(command.name);
+  #sendCommand(command: ParentCommand & { readonly name: string }): Promise<Done> {
+    const awaited: { name: string; done?: Done } = { name: command.name };
+    this.#awaited.push(awaited);
     this.#parent.send(command, () => {});
-    return this.#until(() => this.#doneMs.get(command.name) ?? null);
+    return this.#until(() => awaited.done ?? null);
   }
 
   #until<T>(find: () => T | null): Promise<T> {
     return firstFound(find, this.#events, AbortSignal.any([this.signal]));
   }
+}
+
+function describeExit(
+  name: string,
+  { status, output }: Exit,
+  isDaemon: boolean,
+  mayRestart: boolean,
+): string {
+  const hint = isDaemon
+    ? ' A process must stay in the foreground. If this one has started a daemon, that may still be running.'
+    : mayRestart
+      ? ' If a member is meant to exit when it loses leadership, set `restartOnExit: true` in the adapter.'
+      : '';
+  const last = output.trimEnd().replaceAll('\r\n', '\n').replaceAll('\t', '    ').replace(/^\n+/u, '');
+  return `${name} exited unexpectedly with ${status}.${hint} Its last output:${last.includes('\n') ? '\n' : ' '}${last || 'none'}`;
 }
 
 /** The user's `PATH` with absolute entries, so that it works in another working directory. */

@@ -33,8 +33,8 @@ export interface SystemTools {
     env?: Readonly<Record<string, string>>,
   ): Promise<void>;
   /**
-   * Posts JSON to a port on 127.0.0.1, bypassing any proxy, and resolves with the parsed JSON response.
-   * Rejects unless the status is 200.
+   * Posts `body` as `application/json` to a port on 127.0.0.1, bypassing any proxy, and resolves with the parsed JSON
+   * response. Rejects unless the status is 200.
    */
   post(port: number, path: string, body: unknown, signal: AbortSignal): Promise<unknown>;
 }
@@ -68,6 +68,34 @@ export interface System {
    * @default false
    */
   readonly waitsForTimeout?: boolean;
+  /**
+   * Set it unless every member takes writes. With `'leader'`, writes go only to the member that says it leads. With
+   * `'none'`, nothing is written, and the clients' figures are null. {@link SystemWithoutWrites} then needs no `write`.
+   *
+   * @default every member takes writes
+   */
+  readonly writes?: 'leader' | 'none';
+  /**
+   * Whether a member that exits is restarted, as Kubernetes restarts a controller that has lost its lease. The exit
+   * counts as one interruption, unless an injected fault caused it. Otherwise an exit fails the command.
+   *
+   * @default false
+   */
+  readonly restartOnExit?: boolean;
+  /**
+   * How long `start` may take, and how long the group may then take to serve, also after a fault, in ms.
+   *
+   * @default 60000, or 20 election timeouts if that is longer
+   */
+  readonly startTimeoutMs?: number;
+}
+
+/** An adapter for a system that takes no writes. Its election latency and interruptions are measured. */
+export interface SystemWithoutWrites extends Omit<System, 'writes' | 'start'> {
+  /** Says that nothing is written. */
+  readonly writes: 'none';
+  /** Like `start` of {@link System}, but the group needs no `write`. */
+  start(settings: SystemSettings, tools: SystemTools): Promise<Omit<SystemGroup, 'write'>>;
 }
 
 /**
@@ -78,8 +106,8 @@ export interface SystemGroup {
   /** Resolves with whether the member `id` considers itself the leader. */
   leads(id: string, signal: AbortSignal): Promise<boolean>;
   /**
-   * Writes any value through the member `id`, which may be a follower, and resolves when the write is
-   * acknowledged.
+   * Writes any value through the member `id`, and resolves when the write is acknowledged. The member may be a
+   * follower, unless the system sets `writes`.
    */
   write(id: string, signal: AbortSignal): Promise<unknown>;
   /** Asks `leader` to transfer leadership to the member `to`. Required if the system sets `canTransfer`. */

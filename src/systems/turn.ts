@@ -5,30 +5,48 @@
 import { sharedNowMs } from '../base/time/clock.js';
 import { loadPhaseWaits } from '../lab/faults/load-phase.js';
 import { pause } from '../lab/faults/waiting.js';
-import type { Cell } from '../lab/result/cell.js';
-import type { Found, Task } from '../lab/run/cell-log.js';
-import { leaderLimitMs, startGroup, stopGroup, timedOut } from './adapter.js';
+import type { Found } from '../lab/run/cell-log.js';
+import { leaderLimitMs, restartedOf, startGroup, stopGroup, type Turn } from './adapter.js';
 import { measureFailover, restsOf, undoFault, type FailoverContext } from './failover.js';
-import { GroupObserver, inTime } from './group-observer.js';
+import { withLogs } from './failures.js';
+import { GroupObserver } from './group-observer.js';
+import type { Group } from './group.js';
 import { Loopback } from './loopback.js';
 import { Processes } from './processes.js';
-import type { System } from './system.js';
+import { awaitLeader, decideClaims, severalLeadersError, timedOut } from './settling.js';
 
 /**
+ * Several leaders end the case, which keeps its elections.
  * @throws {ElectorateError} `systemFailed` or `trialTimedOut`. Rejects with the abort reason if the task's
  * signal aborts.
  */
-export async function takeTurn(system: System, cell: Cell, task: Task): Promise<void> {
+export async function takeTurn(turn: Turn): Promise<void> {
+  const { system, cell, task, hooks } = turn;
   using loopback = new Loopback();
-  await using processes = new Processes(system.name, task.signal);
-  const group = await startGroup(system, cell, processes, loopback);
-  const observer = new GroupObserver(group);
-  const limitMs = leaderLimitMs(cell);
-  const context = { system, cell, processes, observer, run: task.run, beganMs: sharedNowMs(), limitMs };
+  await using processes = new Processes(
+    system.name,
+    AbortSignal.any([task.signal, hooks.signal]),
+    restartedOf(turn),
+  );
+  let group: Group | undefined;
   try {
-    await runFailovers(context, task, (leader) => measureFailover(context, leader));
+    group = await startGroup(turn, processes, loopback);
+    const context = { ...turn, group, processes, observer: new GroupObserver(group), beganMs: sharedNowMs() };
+    const last = await runFailovers(context, (leader) => measureFailover(context, leader));
+    processes.ignoreExits();
+    // Only a leader that wakes up can show that it never notices its successor.
+    if (cell.fault === 'hang') await undoFault(context, last);
+    await decideClaims(context);
+    const several = severalLeadersError(system.name, group);
+    if (several !== null) throw several;
+  } catch (error) {
+    task.signal.throwIfAborted();
+    const several = group && severalLeadersError(system.name, group);
+    if (!several) throw await withLogs(error, processes);
+    task.giveUp(await withLogs(several, processes));
   } finally {
-    await stopGroup(system, group);
+    processes.ignoreExits();
+    if (group !== undefined) await stopGroup(system, group);
   }
 }
 
@@ -40,23 +58,19 @@ export async function takeTurn(system: System, cell: Cell, task: Task): Promise<
  */
 export async function runFailovers(
   context: FailoverContext,
-  task: Task,
   measure: (leader: string) => Promise<Found>,
 ): Promise<string> {
-  const { system, cell, processes, observer, limitMs } = context;
+  const { system, cell, task, processes, observer } = context;
   const [rests, waits] = [restsOf(cell, task.seed), loadPhaseWaits(cell, task.seed)];
   for (let held = 1; ; held += 1) {
     const [restMs, waitMs] = [rests.next().value, waits.next().value];
     if (waitMs > 0) await pause(waitMs, processes.signal);
-    const leader = await inTime(
-      processes.signal,
-      (limit) => observer.settle(cell.cluster.voters, restMs, limit),
-      limitMs,
+    const leader = await awaitLeader(context, observer, (limit) =>
+      observer.settle(cell.cluster.voters, restMs, limit),
     );
-    if (leader === null) throw timedOut(system.name, cell, 'settle on one leader', observer);
     const found = await measure(leader);
     if (cell.fault === 'transfer' && found.election.winner === null)
-      throw timedOut(system.name, cell, 'transfer leadership', observer);
+      throw timedOut(system.name, 'transfer leadership', leaderLimitMs(cell), observer);
     task.found(found);
     if (held >= task.elections || task.isOver()) return leader;
     await undoFault(context, leader);

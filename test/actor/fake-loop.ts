@@ -81,6 +81,16 @@ export class FakeLoop implements EventLoop {
     this.#nowMs = endMs;
   }
 
+  /** Runs the next callback, at its time or late. Returns false if there is none. */
+  runNext(): boolean {
+    const next = this.#next(Infinity);
+    if (next === undefined) return false;
+    this.#scheduled = this.#scheduled.filter((other) => other !== next);
+    this.#nowMs = Math.max(this.#nowMs, next.atMs);
+    next.run();
+    return true;
+  }
+
   /** Advances time without running anything. Callbacks that became due run late, at the next `advance`. */
   stall(ms: number): void {
     this.#nowMs += ms;

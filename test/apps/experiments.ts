@@ -12,6 +12,11 @@ export const eachRunner: readonly string[] = [
 /** These start processes, for which Node.js itself needs the real `process.nextTick`. */
 export const withProcesses: readonly string[] = [
   `lab.stress({ contentions: ['stop:50/200'], durationMs: 500, ${cluster} })`,
+  ...(process.platform === 'win32'
+    ? []
+    : [
+        "lab.stress({ system: 'electorate', contentions: ['none'], durationMs: 500, cluster: { nodes: 1 } })",
+      ]),
 ];
 
 /** Every other experiment, on each of its engines. */

@@ -18,6 +18,7 @@ async function watched(steps: string): Promise<{ interruptions: number; leaders:
   using watch = new LeaderWatch({ ids, leads, onLeader: (id) => void leaders.push(id) }, ids[0], loop);
   for (replies of steps.split(' ')) {
     if (replies === 'fault') watch.beginFault(ids[0]);
+    else if (replies.startsWith('exit-')) watch.exited(asNodeId(replies.slice(5)));
     else if (replies === 'undo') watch.endFault(ids[1]);
     else
       for (let tick = 0; tick < 8; tick += 1) {
@@ -37,5 +38,10 @@ for (const [title, steps, expected] of [
   ['a successor is found although the leader still claims', 'yny yny', { interruptions: 1, leaders: 'n3' }],
   ['an injected fault does not count', 'fault ynn -nn undo yyn nyn', { interruptions: 0, leaders: 'n2' }],
   ['a loss after an injected fault counts', 'fault -yn undo nny', { interruptions: 1, leaders: 'n2 n3' }],
+  ['a leader that exits counts once', 'exit-n1 -yn nyn', { interruptions: 1, leaders: 'n2' }],
+  ['the exit of a deposed leader adds nothing', '-yn exit-n1 nyn', { interruptions: 1 }],
+  ['an exit after an injected fault does not count', 'fault -yn undo exit-n1 nyn', { interruptions: 0 }],
+  ['an exit during an injected fault does not count', 'fault exit-n1 -yn undo nyn', { interruptions: 0 }],
+  ['each further exit counts', 'fault -yn undo exit-n1 nyn exit-n1 exit-n3', { interruptions: 2 }],
 ] as const)
   test(title, async (t) => void t.like(await watched(steps), expected));

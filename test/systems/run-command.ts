@@ -64,7 +64,10 @@ async function run(
   const [code] = (await once(child, 'close')) as [number | null];
   // These processes are not children of the test, so no event signals their exit.
   for (let looks = 0; looks < 600 && processesIn(folder).length > 0; looks += 1) await setTimeout(50);
-  t.deepEqual([...processesIn(folder), ...readdirSync(folder)], []);
+  const unnamed = readdirSync(folder).filter(
+    (name) => !(name.startsWith('electorate-logs-') && output.includes(name)),
+  );
+  t.deepEqual([...processesIn(folder), ...unnamed], []);
   for (const cgroup of [ownCgroup('cpu'), ownCgroup('freezer')])
     if (cgroup !== null)
       t.false(readdirSync(cgroup.folder).some((name) => name.startsWith(`electorate-${child.pid}-`)));

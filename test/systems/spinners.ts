@@ -3,6 +3,7 @@
  * the 30th write of the second group, which is the one under load.
  */
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import type { System } from '../../src/systems/system.js';
 
 let groups = 0;
@@ -23,7 +24,11 @@ const spinners: System = {
     const then = groups === 2 ? process.env['THEN'] : undefined;
     let writes = 0;
     return {
-      leads: async (id) => id === 'n1',
+      // Like a real member, a suspended one does not answer.
+      leads: async (id) => {
+        while (/\) T /u.test(readFileSync(`/proc/${Number(read(id))}/stat`, 'utf8'))) await setTimeout(5);
+        return id === 'n1';
+      },
       async write(id) {
         const pid = Number(read(id));
         writes += 1;

@@ -19,10 +19,10 @@ export interface Throttling {
 
 /**
  * Parses `/proc/…/schedstat`: nanoseconds on a CPU, nanoseconds in a run queue, and the number of time
- * slices.
+ * slices. A kernel that keeps no such statistics has no file, or one with three zeros.
  */
 export function parseSchedstat(text: string): ThreadTimes | null {
-  const [, ran, waited] = /^(\d+) (\d+) \d+\s*$/u.exec(text) ?? [];
+  const [, ran, waited] = /^(?!0 0 0\s*$)(\d+) (\d+) \d+\s*$/u.exec(text) ?? [];
   return ran === undefined || waited === undefined
     ? null
     : { ranMs: Number(ran) / 1e6, waitedMs: Number(waited) / 1e6 };

@@ -103,20 +103,37 @@ export function isInOwnJob(pid: number): boolean {
   return entry !== null && (entry.group === entryOf(process.pid)?.group || isInOwnJob(entry.parent));
 }
 
-/**
- * Returns the CPU time of a process and its descendants, including those that have exited, and how long their
- * current threads have waited for a CPU. Null if the process is gone, and outside Linux.
- */
-export function timesOfTree(root: number): ThreadTimes | null {
+/** The times of a process and its descendants. */
+export interface TreeTimes {
+  /** Their CPU time in steps of 10 ms, including that of descendants that have exited. */
+  readonly ranMs: number;
+  /** How long their current threads have waited for a CPU. Null if the kernel does not report it, as in gVisor. */
+  readonly waitedMs: number | null;
+}
+
+/** Returns null if the process is gone, and outside Linux. */
+export function timesOfTree(root: number): TreeTimes | null {
   if (listOrEmpty(`/proc/${root}/task`).length === 0) return null;
-  let [ranMs, waitedMs] = [0, 0];
-  for (const pid of treeOf(root)) {
-    // These fields are utime, stime, cutime and cstime, in hundredths of a second.
-    for (const ticks of statOf(pid).slice(11, 15)) ranMs += 10 * Number(ticks);
-    for (const thread of listOrEmpty(`/proc/${pid}/task`))
-      waitedMs += parseSchedstat(readOrEmpty(`/proc/${pid}/task/${thread}/schedstat`))?.waitedMs ?? 0;
-  }
-  return { ranMs, waitedMs };
+  const tree = treeOf(root);
+  // These fields are utime, stime, cutime and cstime, in hundredths of a second.
+  const ranMs = tree
+    .flatMap((pid) => statOf(pid).slice(11, 15))
+    .reduce((sum, ticks) => sum + 10 * Number(ticks), 0);
+  return { ranMs, waitedMs: sumOverThreads(tree, 'waitedMs') };
+}
+
+/** Returns the CPU time of the current threads of a process and its descendants to the nanosecond, or null if unknown. */
+export function exactCpuMsOfTree(root: number): number | null {
+  return sumOverThreads(treeOf(root), 'ranMs');
+}
+
+function sumOverThreads(pids: readonly number[], figure: keyof ThreadTimes): number | null {
+  const threads = pids.flatMap((pid) =>
+    listOrEmpty(`/proc/${pid}/task`).flatMap(
+      (thread) => parseSchedstat(readOrEmpty(`/proc/${pid}/task/${thread}/schedstat`)) ?? [],
+    ),
+  );
+  return threads.length === 0 ? null : threads.reduce((sum, times) => sum + times[figure], 0);
 }
 
 function isWatchdog({ pid, group, command }: ProcessEntry): boolean {

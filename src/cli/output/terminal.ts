@@ -98,3 +98,8 @@ function timeUntil(endMs: number): string {
   const seconds = Math.max(0, Math.ceil((endMs - performance.now()) / 1000));
   return seconds < 100 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
 }
+
+/** Returns what clears the progress bar, so that a message can take its line. */
+export function eraseLine({ isTTY }: NodeJS.WriteStream): string {
+  return isTTY ? `\r${eraseRest}` : '';
+}

@@ -1,7 +1,7 @@
 /** The forms of `quota`, `burners` and `stop` that target nodes, and the evidence of each. */
 import { counted, inMs, listed } from '../../text/format.js';
 import { prepareBurners } from '../burners.js';
-import { allHave, eachOf, minBusyMs, minShare } from '../evidence.js';
+import { allHave, eachOf, minBusyMs, minShare, overrunOf } from '../evidence.js';
 import type { DutyCycle, NodeChoice } from '../level.js';
 import type { ContainerLoad } from '../load-generator.js';
 import { repeat } from '../running-load.js';
@@ -64,17 +64,19 @@ export function stopOn(nodes: NodeChoice, cycle: DutyCycle): ContainerLoad {
       return repeat(cycle, seed, () => container.suspend(forMs, ended), firstRestMs);
     },
     evaluateIn: ({ targets, durationMs }) => {
-      const suspended = targets.map(({ id, pauses }) => ({
+      const lengths = targets.map(({ pauses }) =>
+        pauses.flatMap(({ cause, fromMs, untilMs }) => (cause === 'suspended' ? untilMs - fromMs : [])),
+      );
+      const suspended = targets.map(({ id }, at) => ({
         node: id,
-        amount: pauses
-          .filter(({ cause }) => cause === 'suspended')
-          .reduce((sum, { fromMs, untilMs }) => sum + untilMs - fromMs, 0),
+        amount: (lengths[at] ?? []).reduce((sum, ms) => sum + ms, 0),
       }));
       // At each new leader the cycle starts over.
       const expectedMs = nodes === 'current-leader' ? forMs : minBusyMs(cycle, durationMs);
       return {
         exerted: allHave(suspended, nodes, minShare * Math.min(expectedMs, durationMs)),
         evidence: `time suspended: ${eachOf(suspended, inMs)}`,
+        overrun: overrunOf(lengths.flat(), forMs),
       };
     },
   };

@@ -27,6 +27,7 @@ export class NodeContainer implements AsyncDisposable {
   burnedMs = 0;
   /** Whether the node has had a quota of its own. */
   wasLimited = false;
+  isSuspended = false;
   /** The command's own quota, under which a node runs if it has no cgroup of its own. */
   readonly #inherited = ownQuota();
   /** The counters from which `throttling` counts. */
@@ -39,7 +40,6 @@ export class NodeContainer implements AsyncDisposable {
     ...(this.#pid === null ? [] : [this.#pid]),
     ...this.#burners,
   ]);
-  #isSuspended = false;
   /** When the node last got a process, on the shared clock. */
   #startedMs = 0;
 
@@ -140,14 +140,14 @@ export class NodeContainer implements AsyncDisposable {
 
   /** Suspends the node and its burners for `forMs`, or until the signal aborts. A restart does not end that. */
   async suspend(forMs: number, signal: AbortSignal): Promise<void> {
-    if (this.#isSuspended) return void (await passed(forMs, signal));
-    this.#isSuspended = true;
+    if (this.isSuspended) return void (await passed(forMs, signal));
+    this.isSuspended = true;
     await this.#suspender.suspend();
     const [fromMs, wasUp] = [sharedNowMs(), this.#pid !== null];
     await passed(forMs, signal);
     if (wasUp || this.#pid !== null) this.#record('suspended', wasUp ? fromMs : this.#startedMs);
     this.#suspender.resume();
-    this.#isSuspended = false;
+    this.isSuspended = false;
   }
 
   /** @throws {ElectorateError} `leftBehind` */

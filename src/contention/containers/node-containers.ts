@@ -60,6 +60,10 @@ export class NodeContainers implements AsyncDisposable {
     return [...this.#containers.values()].filter(({ wasLimited }) => wasLimited).map(({ id }) => id);
   }
 
+  isSuspended(id: NodeId): boolean {
+    return this.#containers.get(id)?.isSuspended ?? false;
+  }
+
   /**
    * Starts the loads' processes before the run, so that their startup is not measured as time under load.
    * @throws {ElectorateError} `startFailed`

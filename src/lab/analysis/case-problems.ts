@@ -4,7 +4,7 @@ import { isFaultInduced } from '../result/election.js';
 import type { CellResult, Result } from '../result/result.js';
 import { layoutOf } from '../result/layout.js';
 import { couldNotTell, testsContention } from '../result/loads.js';
-import { interruptionsOf, whyStoppedServing } from './system-figures.js';
+import { interruptionsOf, whySeveralLeaders, whyStoppedServing } from './system-figures.js';
 
 /** A reason why a case could not be compared, or not completely. */
 export interface CaseProblem {
@@ -116,6 +116,8 @@ export function flawOf(measured: CellResult): { readonly what: string; readonly 
   const { failure, runs, elections, throughput } = measured;
   const [missing] = runs.flatMap((run) => run.missing ?? []);
   if (runs.some(({ violations }) => violations > 0)) return { what: 'had a safety violation', why: '' };
+  const several = whySeveralLeaders(runs);
+  if (several !== null) return { what: 'had several leaders', why: because(several) };
   if (failure !== undefined) return { what: 'failed', why: because(failure.message) };
   if (missing !== undefined) {
     const what = missing.type === 'skipped' ? 'was skipped' : 'had a run that failed';
@@ -123,6 +125,8 @@ export function flawOf(measured: CellResult): { readonly what: string; readonly 
   }
   const stopped = whyStoppedServing(runs);
   if (stopped !== null) return { what: 'stopped serving', why: because(stopped) };
+  const [notTested] = runs.flatMap(({ system }) => system?.notTested ?? []);
+  if (notTested !== undefined) return { what: 'was not tested', why: because(notTested) };
   if (missedItsFault(measured)) return { what: 'ended before its first fault', why: '' };
   const hasData = runs.length + throughput.length > 0 || elections.some(isFaultInduced);
   return hasData ? null : { what: 'was not measured', why: '' };
@@ -130,7 +134,7 @@ export function flawOf(measured: CellResult): { readonly what: string; readonly 
 
 /**
  * Returns true if recommended timeouts failed verification, a benchmark elected no leader, a case or a run
- * failed, or a term had two leaders.
+ * failed, or two nodes led at once.
  */
 export function hasFailed({ experiment, advice, cells }: Result): boolean {
   const runs = cells.flatMap((cell) => cell.runs);
@@ -141,6 +145,7 @@ export function hasFailed({ experiment, advice, cells }: Result): boolean {
       cells.some(
         (each) => each.cell.writes === null && each.summary.electedMs === null && !isSkipped(each),
       )) ||
+    whySeveralLeaders(runs) !== null ||
     runs.some(({ missing, violations }) => missing?.type === 'failed' || violations > 0)
   );
 }

@@ -13,6 +13,16 @@ export function whyStoppedServing(runs: readonly Run[]): string | null {
   return runs.flatMap(({ system }) => system?.stoppedServing ?? [])[0] ?? null;
 }
 
+/** Returns a clause about the first run that had several leaders, or null. */
+export function whySeveralLeaders(runs: readonly Run[]): string | null {
+  const [several] = runs.flatMap(({ system }) => system?.severalLeaders ?? []);
+  return several === undefined ? null : describeSeveralLeaders(several);
+}
+
+export function describeSeveralLeaders({ members, forMs }: NonNullable<SystemRun['severalLeaders']>): string {
+  return `${members.join(' and ')} both claimed to lead for at least ${Math.floor(forMs / 1000)} s`;
+}
+
 /** Returns the CPU use of all members together, in percent of one CPU. */
 export function cpuPercentOf(runs: readonly Run[]): number | null {
   return percentOfTime(runs, ({ members }) => {

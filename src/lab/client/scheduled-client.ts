@@ -8,6 +8,8 @@ import { Waits } from '../analysis/outages.js';
 import type { Span } from '../analysis/spans.js';
 import type { ClientLoad } from '../faults/clients.js';
 import type { Run } from '../result/run.js';
+import { FailedAttempts } from './failed-attempts.js';
+import { WriteSchedule } from './write-schedule.js';
 import { WriteLatencies } from './write-latencies.js';
 
 /** One attempt to write, which resolves when it is acknowledged. The signal aborts when the client gives the write up. */
@@ -27,35 +29,56 @@ export const writeDeadlineMs = 10_000;
 /** The pause before a retry doubles between these bounds, so that a system that refuses writes is not flooded. */
 const minRetryMs = 10;
 const maxRetryMs = 100;
-/** Overdue writes are sent in slices of this size, so that they do not keep the thread from reading replies. */
+/**
+ * Overdue writes are sent in slices, so that they keep the thread neither from reading replies nor from ending a pause
+ * on time. The slices double up to this size while a turn of the event loop takes less than `maxTurnMs`.
+ */
 const maxWritesPerTurn = 32;
+const maxTurnMs = 5;
 /** Beyond this many open or overdue writes, further ones fail unsent. This bounds the memory at any rate. */
 const maxUnfinished = 50_000;
+
+interface OpenWrite {
+  readonly dueMs: number;
+  readonly deadlineMs: number;
+  readonly abandoned: AbortController;
+  /** The pause before its next retry. */
+  pauseMs: number;
+  cancelRetry?: Cancel;
+}
 
 /** Writes from construction until `end` or disposal. */
 export class ScheduledClient implements Disposable {
   readonly #write: Write;
   readonly #loop: EventLoop;
-  readonly #fromMs: number;
-  readonly #everyMs: number;
+  readonly #schedule: WriteSchedule;
   readonly #latencies = new WriteLatencies();
+  readonly #lateness = new WriteLatencies();
+  readonly #failedAttempts = new FailedAttempts();
   readonly #slowest = new LongestSpans();
   readonly #waits: Waits;
-  /** For each open write, the function that gives it up. */
-  readonly #open = new Set<() => void>();
+  /** In the order of their deadlines, so that one timer serves them all. */
+  readonly #open = new Set<OpenWrite>();
+  /** The open writes whose retry is due. */
+  readonly #retries = new Set<OpenWrite>();
   /** The number of the next write in the schedule, from 0. */
   #next = 0;
+  #writesPerTurn = 1;
+  /** When the last tick began, if the next one follows without a sleep. */
+  #turnBeganMs: number | null = null;
   #untilMs = Infinity;
   #isCutShort = false;
   #cancelTick: Cancel;
+  #cancelExpiry: Cancel | null = null;
   #onDrained: (() => void) | null = null;
 
-  constructor(write: Write, { count, intervalMs }: ClientLoad, loop: EventLoop) {
+  constructor(write: Write, { count, intervalMs }: ClientLoad, seed: number, loop: EventLoop) {
+    const fromMs = loop.nowMs();
+    const schedule = new WriteSchedule(fromMs, intervalMs / count, seed);
     this.#write = write;
     this.#loop = loop;
-    this.#fromMs = loop.nowMs();
-    this.#everyMs = intervalMs / count;
-    this.#waits = new Waits(this.#fromMs, (atMs) => this.#dueMs(this.#countDueBefore(atMs)));
+    this.#schedule = schedule;
+    this.#waits = new Waits(fromMs, (atMs) => schedule.dueMs(schedule.countDueBefore(atMs)));
     this.#cancelTick = loop.soon(() => this.#tick());
   }
 
@@ -68,9 +91,17 @@ export class ScheduledClient implements Disposable {
       this.#cancelTick();
       this.#tick();
     });
+    this[Symbol.dispose]();
     const method = { name: 'scheduled', deadlineMs: writeDeadlineMs };
+    const { latency: lateness } = this.#lateness.figures();
     return {
-      figures: { ...this.#latencies.figures(), ...outages, method },
+      figures: {
+        ...this.#latencies.figures(),
+        ...outages,
+        ...this.#failedAttempts.figures(),
+        ...(lateness && { lateness }),
+        method,
+      },
       acknowledged: this.#slowest.spans,
       waits,
     };
@@ -85,60 +116,95 @@ export class ScheduledClient implements Disposable {
   /** Stops at once, and gives up the open writes. */
   [Symbol.dispose](): void {
     this.#cancelTick();
-    for (const giveUp of this.#open) giveUp();
+    this.#cancelExpiry?.();
+    for (const open of this.#open) this.#giveUp(open);
     this.#onDrained?.();
   }
 
   #tick(): void {
     const nowMs = this.#loop.nowMs();
-    const due = this.#countDueBefore(Math.min(nowMs, this.#untilMs));
+    // Only the whole turn shows what a write costs, because an adapter may do its work after an `await`.
+    if (this.#turnBeganMs !== null)
+      this.#writesPerTurn =
+        nowMs - this.#turnBeganMs > maxTurnMs ? 1 : Math.min(maxWritesPerTurn, 2 * this.#writesPerTurn);
+    const due = this.#schedule.countDueBefore(Math.min(nowMs, this.#untilMs));
     const excess = this.#open.size + (due - this.#next) - maxUnfinished;
     if (excess > 0) {
-      this.#fail(this.#dueMs(this.#next), excess);
+      this.#fail(this.#schedule.dueMs(this.#next), excess);
       this.#next += excess;
     }
-    const sliceEnd = Math.min(due, this.#next + maxWritesPerTurn);
-    for (; this.#next < sliceEnd; this.#next += 1) this.#send(this.#dueMs(this.#next));
+    for (let left = this.#writesPerTurn; left > 0 && this.#loop.nowMs() - nowMs <= maxTurnMs; left -= 1) {
+      // New writes go first. Retries could otherwise keep them, and the end of the run, waiting for ever.
+      const [retry] = this.#next < due ? [] : this.#retries;
+      if (retry !== undefined) void this.#attempt(retry);
+      else if (this.#next < due) this.#send(this.#schedule.dueMs(this.#next++));
+      else break;
+    }
 
-    if (this.#isAllSent) this.#reportIfDrained();
-    else if (this.#next < due) this.#cancelTick = this.#loop.soon(() => this.#tick());
+    const hasMore = this.#next < due || this.#retries.size > 0;
+    this.#turnBeganMs = hasMore ? nowMs : null;
+    if (hasMore) this.#cancelTick = this.#loop.soon(() => this.#tick());
+    else if (this.#isAllSent) this.#reportIfDrained();
     else {
       // Timers drop fractions of a millisecond, and one that fires early would wake the thread for nothing.
-      const sleepMs = Math.max(1, Math.floor(this.#dueMs(this.#next) - this.#loop.nowMs()) + 1);
+      const sleepMs = Math.max(1, Math.floor(this.#schedule.dueMs(this.#next) - this.#loop.nowMs()) + 1);
       this.#cancelTick = this.#loop.after(sleepMs, () => this.#tick());
     }
   }
 
   /** Tries one write until it is acknowledged or its deadline passes, even if `write` ignores the signal. */
   #send(dueMs: number): void {
-    const abandoned = new AbortController();
-    let cancelRetry: Cancel | null = null;
-    const close = (): void => {
-      cancelDeadline();
-      cancelRetry?.();
-      this.#open.delete(giveUp);
-      this.#reportIfDrained();
-    };
-    const giveUp = (): void => {
-      if (!this.#isCutShort) this.#fail(dueMs, 1);
-      close();
-      abandoned.abort(new Error('The client gave up the write'));
-    };
-    const attempt = async (pauseMs: number): Promise<void> => {
-      try {
-        await this.#write(abandoned.signal);
-      } catch {
-        if (this.#open.has(giveUp))
-          cancelRetry = this.#loop.after(pauseMs, () => void attempt(Math.min(maxRetryMs, 2 * pauseMs)));
-        return;
-      }
-      if (!this.#open.has(giveUp)) return;
-      this.#acknowledge(dueMs);
-      close();
-    };
-    const cancelDeadline = this.#loop.after(writeDeadlineMs, giveUp);
-    this.#open.add(giveUp);
-    void attempt(minRetryMs);
+    const deadlineMs = this.#loop.nowMs() + writeDeadlineMs;
+    const open = { dueMs, deadlineMs, abandoned: new AbortController(), pauseMs: minRetryMs };
+    this.#open.add(open);
+    this.#cancelExpiry ??= this.#loop.after(writeDeadlineMs, () => this.#expire());
+    void this.#attempt(open);
+    this.#lateness.acknowledge(this.#loop.nowMs() - dueMs);
+  }
+
+  async #attempt(open: OpenWrite): Promise<void> {
+    this.#retries.delete(open);
+    try {
+      await this.#write(open.abandoned.signal);
+    } catch (error) {
+      if (!this.#open.has(open)) return;
+      this.#failedAttempts.add(error);
+      open.cancelRetry = this.#loop.after(open.pauseMs, () => this.#queueRetry(open));
+      open.pauseMs = Math.min(maxRetryMs, 2 * open.pauseMs);
+      return;
+    }
+    if (!this.#open.has(open)) return;
+    this.#acknowledge(open.dueMs);
+    this.#close(open);
+  }
+
+  #queueRetry(open: OpenWrite): void {
+    this.#retries.add(open);
+    if (this.#retries.size > 1 || this.#turnBeganMs !== null) return;
+    this.#cancelTick();
+    this.#cancelTick = this.#loop.soon(() => this.#tick());
+  }
+
+  #expire(): void {
+    this.#cancelExpiry = null;
+    for (const open of this.#open) {
+      const leftMs = open.deadlineMs - this.#loop.nowMs();
+      if (leftMs <= 0) this.#giveUp(open);
+      else return void (this.#cancelExpiry = this.#loop.after(Math.ceil(leftMs), () => this.#expire()));
+    }
+  }
+
+  #giveUp(open: OpenWrite): void {
+    if (!this.#isCutShort) this.#fail(open.dueMs, 1);
+    this.#close(open);
+    open.abandoned.abort(new Error('The client gave up the write'));
+  }
+
+  #close(open: OpenWrite): void {
+    open.cancelRetry?.();
+    this.#retries.delete(open);
+    this.#open.delete(open);
+    this.#reportIfDrained();
   }
 
   #acknowledge(dueMs: number): void {
@@ -157,14 +223,6 @@ export class ScheduledClient implements Disposable {
   }
 
   get #isAllSent(): boolean {
-    return this.#next >= this.#countDueBefore(this.#untilMs);
-  }
-
-  #dueMs(number: number): number {
-    return this.#fromMs + number * this.#everyMs;
-  }
-
-  #countDueBefore(atMs: number): number {
-    return Math.ceil((atMs - this.#fromMs) / this.#everyMs);
+    return this.#next >= this.#schedule.countDueBefore(this.#untilMs);
   }
 }

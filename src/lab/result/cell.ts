@@ -75,7 +75,13 @@ export interface Cell {
    * `electionTimeoutMs`, `heartbeatMs` and `seed`.
    */
   readonly system?:
-    | { readonly name: string; readonly about: string; readonly askEveryMs: number }
+    | {
+        readonly name: string;
+        readonly about: string;
+        readonly askEveryMs: number;
+        /** Set unless every member takes writes. */
+        readonly writes?: 'leader' | 'none' | undefined;
+      }
     | undefined;
   /** The resolved options of the cluster, including the seed. */
   readonly cluster: ResolvedClusterOptions;

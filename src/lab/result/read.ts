@@ -305,6 +305,8 @@ const load: Shape<RunLoad> = object<RunLoad>({
 const systemRun: Shape<SystemRun> = partly<SystemRun>({
   startMs: numberOrNull,
   stoppedServing: orNull(string),
+  severalLeaders: maybe(object({ members: listOf(string), forMs: number })),
+  notTested: maybe(string),
   interruptions: orNull(object({ count: number, exact: boolean })),
   members: listOf(object({ id: string, cpuMs: numberOrNull, throttledMs: numberOrNull })),
 });
@@ -325,6 +327,8 @@ const runRecord: Shape<Run> = partly<Run>({
     partly<NonNullable<Run['clients']>>({
       outageMs: number,
       latency: maybe(partly(sameFor(['p50Ms', 'p99Ms', 'maxMs'], number))),
+      commonestError: maybe(object({ message: string, count: number })),
+      lateness: maybe(partly(sameFor(['p50Ms', 'p99Ms', 'maxMs'], number))),
       method: maybe(object({ name: string, deadlineMs: number })),
     }),
   ),
@@ -344,7 +348,14 @@ const measured = partly<Omit<CellResult, 'elections'> & { readonly elections: re
   cell: partly<Cell>({
     name: string,
     fault,
-    system: maybe(object({ name: string, about: string, askEveryMs: number })),
+    system: maybe(
+      object({
+        name: string,
+        about: string,
+        askEveryMs: number,
+        writes: maybe(oneOf({ leader: 0, none: 0 })),
+      }),
+    ),
   }),
   elections: listOf(election),
   runs: listOf(run),

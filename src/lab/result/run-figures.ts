@@ -307,6 +307,20 @@ export const runFigures: readonly RunFigure[] = [
   },
   { column: 'violations', source: 'violations', overRuns: 'sum', only: 'cluster', ...onlyInCsv },
   { column: 'startMs', source: 'system.startMs', overRuns: 'max', only: 'system', ...onlyInCsv },
+  {
+    column: 'failedAttempts',
+    source: 'clients.failedAttempts',
+    overRuns: 'sum',
+    only: 'system',
+    ...onlyInCsv,
+  },
+  {
+    column: 'clientLateP99Ms',
+    source: 'clients.lateness.p99Ms',
+    overRuns: 'max',
+    only: 'system',
+    ...onlyInCsv,
+  },
 ];
 
 function hadSilentLeader({ fault }: Election): boolean {

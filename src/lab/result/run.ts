@@ -75,6 +75,34 @@ export interface Run {
         }
       | undefined;
     /**
+     * The number of attempts that ended in an error, although a retry may have acknowledged their write. Absent in
+     * results of earlier releases.
+     */
+    readonly failedAttempts?: number | undefined;
+    /** The most frequent of these errors. Absent if there was none. */
+    readonly commonestError?:
+      | {
+          /** Its message. Errors that differ only in long numbers, such as ports and ids, count as one. */
+          readonly message: string;
+          /** How many attempts ended in it. */
+          readonly count: number;
+        }
+      | undefined;
+    /**
+     * The part of `latency` that passed in the client, from when each write was due until it had been sent. Absent if
+     * no write was sent, and in results of earlier releases.
+     */
+    readonly lateness?:
+      | {
+          /** The median, in ms. */
+          readonly p50Ms: number;
+          /** The 99th percentile, in ms. */
+          readonly p99Ms: number;
+          /** The maximum, in ms. */
+          readonly maxMs: number;
+        }
+      | undefined;
+    /**
      * How the client measured. Absent in results of earlier releases, whose client sent each write once, left a leader
      * after one election timeout, and omitted the writes that were due while its own thread was paused.
      */
@@ -129,6 +157,23 @@ export interface SystemRun {
     /** Whether the system counted them itself. Otherwise they were polled, and `count` is a lower bound. */
     readonly exact: boolean;
   } | null;
+  /**
+   * Set if two members claimed to lead at the same time for 10 s and 20 election timeouts. The polls go on after the
+   * run until that is decided.
+   */
+  readonly severalLeaders?:
+    | {
+        /** The ids of the two members. */
+        readonly members: readonly string[];
+        /** How long their claims had overlapped when that was decided, in ms. */
+        readonly forMs: number;
+      }
+    | undefined;
+  /**
+   * Why the run did not test the system, as a clause: a load or fault missed a member, or pauses were far too long. The
+   * run's `exerted` is then false. Absent otherwise.
+   */
+  readonly notTested?: string | undefined;
   /** What each member used during `durationMs`, together with its child processes. */
   readonly members: readonly {
     /** The id of the member. */

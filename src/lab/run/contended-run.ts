@@ -133,7 +133,7 @@ export async function runUnderContention(
   const fromMs = sharedNowMs();
   // Start the clients before the contention. Starting CPU burners takes seconds, which would otherwise have
   // no writes.
-  using client = clients && new ScheduledClient(writer.write, clients, nodeEventLoop);
+  using client = clients && new ScheduledClient(writer.write, clients, seed, nodeEventLoop);
   const contention = readContention(cell.contention ?? 'none', cores);
   const followed = needsProcesses(contention) ? await followProcesses(cluster, leader, parent.locate) : null;
   await parent.exert();

@@ -137,6 +137,8 @@ function contentionRows(measured: CellResult, from: number, cells: readonly Cell
         ...(isSystem && {
           interruptionsExact: system?.interruptions?.exact,
           stoppedServing: system?.stoppedServing,
+          severalLeaders: system?.severalLeaders?.members.join(' '),
+          notTested: system?.notTested,
         }),
       };
     });

@@ -14,7 +14,7 @@ p { margin: 0; max-width: 75ch; overflow-wrap: anywhere; }
 .question { color: var(--muted); margin-bottom: 4px; }
 .quiet { color: var(--muted); font-size: .9rem; }
 .warning, .bad { background: var(--warning); border-left: 4px solid var(--s5); padding: 10px 14px; border-radius: 4px; }
-.bad { border-color: var(--alert); font-weight: 600; }
+.bad { border-color: var(--alert); font-weight: 600; white-space: pre-wrap; overflow-wrap: anywhere; }
 .good { color: var(--good); font-weight: 600; }
 :focus-visible { outline: 3px solid var(--s0); outline-offset: 3px; border-radius: 4px; }
 /* Charts, tables and lists stand side by side where there is room for two; everything else goes across. */

@@ -52,7 +52,10 @@ function linesOf(
     case 'heading':
       return wrap(block.text, columns).map((line) => paint('bold', line));
     case 'sentence':
-      return wrap(block.text, columns).map((line) => paint(formats[block.tone], line));
+      return block.text
+        .split('\n')
+        .flatMap((line) => wrap(line, columns))
+        .map((line) => paint(formats[block.tone], line));
     case 'table': {
       const count = fittingColumns([block.head, ...block.rows], columns);
       if (count < block.head.length) {

@@ -7,6 +7,11 @@ import { summarize } from '../../lab/result/statistics.js';
 import { inMs, listed } from '../../text/format.js';
 import { say, type Block } from '../blocks.js';
 
+const writeNotes = {
+  leader: ' Writes go only to the member that says it leads.',
+  none: ' Nothing is written.',
+};
+
 /** Whether these cases come from `--system`. An experiment never mixes external and internal cases. */
 export function areExternal(cells: readonly CellResult[]): boolean {
   return cells.some(({ cell }) => cell.system !== undefined);
@@ -20,11 +25,15 @@ export function describeExternalMethod(cells: readonly CellResult[]): Block[] {
   const method = [
     isStress
       ? `Measured externally: the members are polled for leadership every ${systems[0].askEveryMs} ms${cells.some(({ cell }) => cell.fault !== null) ? ' and more often after a fault' : ''}, which counts in their CPU use.`
-      : `Measured externally: every ${systems[0].askEveryMs} ms, a surviving member is polled for leadership and a new write is sent.`,
+      : `Measured externally: every ${systems[0].askEveryMs} ms, ${systems.every(({ writes }) => writes !== undefined) ? 'the surviving members are polled for leadership' : 'a surviving member is polled for leadership and a new write is sent'}.`,
   ];
   if (!isStress && cells.some(({ cell }) => cell.fault === 'transfer'))
     method.push('After a transfer, writes start once the new leader is observed.');
-  const descriptions = new Set(systems.map(({ name, about }) => `${name}: ${about}.`));
+  const descriptions = new Set(
+    systems.map(
+      ({ name, about, writes }) => `${name}: ${about}.${writes === undefined ? '' : writeNotes[writes]}`,
+    ),
+  );
   const resolutions = mediansOf(cells, 'resolutionMs');
   if (resolutions.length > 0) method.push(`The median polling error is at most ${listed(resolutions)}.`);
   const costs = mediansOf(cells, 'observerCpuMs');

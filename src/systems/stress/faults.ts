@@ -4,25 +4,18 @@ import { keepStopped } from '../../base/process/tree-suspender.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import type { Span } from '../../lab/analysis/spans.js';
 import { pause } from '../../lab/faults/waiting.js';
-import type { Cell } from '../../lab/result/cell.js';
-import type { Found, Task } from '../../lab/run/cell-log.js';
+import type { Found } from '../../lab/run/cell-log.js';
 import { asNodeId } from '../../raft/brands.js';
-import { leaderLimitMs } from '../adapter.js';
 import { measureFailover, restsOf, undoFault, type FailoverContext } from '../failover.js';
-import { GroupObserver, inTime } from '../group-observer.js';
-import type { Processes } from '../processes.js';
-import type { System, SystemGroup } from '../system.js';
+import { GroupObserver } from '../group-observer.js';
+import { inTime } from '../scoped.js';
+import type { Started } from '../settling.js';
 import { runFailovers } from '../turn.js';
 import { pollMs, type LeaderWatch } from './leader-watch.js';
 import type { MemberTimes } from './member-times.js';
 
 /** A group that has started, and the run that it belongs to. */
-export interface RunningGroup {
-  readonly system: System;
-  readonly cell: Cell;
-  readonly task: Task;
-  readonly group: SystemGroup;
-  readonly processes: Processes;
+export interface RunningGroup extends Started {
   readonly times: MemberTimes;
 }
 
@@ -43,7 +36,7 @@ export async function injectFaults(
   if (cell.fault === null) return;
   const ids = cell.cluster.voters;
   const waiting = new GroupObserver(group, pollMs);
-  const context = contextOf(running, new GroupObserver(group, failoverPollMs), during.fromMs);
+  const context = { ...running, observer: new GroupObserver(group, failoverPollMs), beganMs: during.fromMs };
   for (const restMs of restsOf(cell, task.seed)) {
     const rested = async (limit: AbortSignal): Promise<string> => {
       await waiting.serving(ids, limit);
@@ -58,31 +51,31 @@ export async function injectFaults(
 }
 
 /**
- * Runs the trials of `bench`, and undoes the last fault. A group that does not settle ends its case.
+ * Runs the trials of `bench`, and undoes the last fault.
+ * @returns Why the group did not settle, or null.
  * @throws The abort reason of the processes' signal.
  */
 export async function benchmarkUnderLoad(
   running: RunningGroup,
   watch: LeaderWatch,
   fromMs: number,
-): Promise<void> {
-  const { task, group } = running;
-  const context = contextOf(running, new GroupObserver(group), fromMs);
+  report: (found: Found) => void,
+): Promise<ElectorateError | null> {
+  const { group } = running;
+  const context = { ...running, observer: new GroupObserver(group), beganMs: fromMs };
+  const measure = async (leader: string): Promise<Found> => {
+    const found = await measureUnderLoad(running, context, watch, leader);
+    report(found);
+    return found;
+  };
   try {
-    const last = await runFailovers(context, task, (id) => measureUnderLoad(running, context, watch, id));
+    const last = await runFailovers(context, measure);
     await undoFault(context, last);
+    return null;
   } catch (error) {
     if (!(error instanceof ElectorateError && error.code === 'trialTimedOut')) throw error;
-    task.giveUp(error);
+    return error;
   }
-}
-
-function contextOf(
-  { system, cell, task, processes }: RunningGroup,
-  observer: GroupObserver,
-  beganMs: number,
-): FailoverContext {
-  return { system, cell, processes, observer, run: task.run, beganMs, limitMs: leaderLimitMs(cell) };
 }
 
 /** Leaves the fault in place. Neither the count of interruptions nor a load that resumes processes may disturb it. */

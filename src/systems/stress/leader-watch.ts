@@ -28,6 +28,8 @@ export class LeaderWatch implements Disposable {
   /** The members whose last reply was yes. */
   readonly #claimants = new Set<NodeId>();
   readonly #pending = new Set<NodeId>();
+  /** The members whose lost leadership has been counted or was injected, so that their exit adds nothing. */
+  readonly #deposed = new Set<NodeId>();
   /** The member that has an injected fault. */
   #faulted: NodeId | null = null;
   #isConfirmed = true;
@@ -56,6 +58,14 @@ export class LeaderWatch implements Disposable {
   endFault(successor: NodeId | null): void {
     if (successor !== null && this.#current.leader === null) this.#follow(successor);
     this.#faulted = null;
+  }
+
+  /** Counts the exit of a member, unless it follows a loss of leadership that is accounted for. */
+  exited(id: NodeId): void {
+    if (id === this.#current.leader) this.#follow(null);
+    else if (!this.#deposed.has(id)) this.interruptions += 1;
+    this.#deposed.delete(id);
+    this.#claimants.delete(id);
   }
 
   [Symbol.dispose](): void {
@@ -94,6 +104,7 @@ export class LeaderWatch implements Disposable {
     const former = this.#current.leader;
     if (leader === former) return;
     if (former !== null && former !== this.#faulted) this.interruptions += 1;
+    if (former !== null) this.#deposed.add(former);
     const nowMs = this.#loop.nowMs();
     this.#past.push({ ...this.#current, untilMs: nowMs });
     this.#current = { leader, fromMs: nowMs };

@@ -1,6 +1,8 @@
 /** Observes a running group under load. Every system gets the same client and the same polls. */
-import type { ThreadTimes } from '../../base/cpu/readings.js';
-import { nodeEventLoop, sharedNowMs } from '../../base/time/clock.js';
+import type { ElectorateError } from '../../base/errors.js';
+import type { TreeTimes } from '../../base/process/process-tree.js';
+import { sharedNowMs } from '../../base/time/clock.js';
+import { heldEventLoop } from '../../base/time/held-timers.js';
 import type { Span } from '../../lab/analysis/spans.js';
 import { ScheduledClient, writeDeadlineMs, type ClientReport } from '../../lab/client/scheduled-client.js';
 import { pause } from '../../lab/faults/waiting.js';
@@ -8,12 +10,14 @@ import { isLoadedBench } from '../../lab/result/cell.js';
 import { watchWithheldCpu } from '../../lab/result/machine.js';
 import type { Run, SystemRun } from '../../lab/result/run.js';
 import type { Found } from '../../lab/run/cell-log.js';
-import type { NodeId } from '../../raft/brands.js';
+import { asNodeId, type NodeId } from '../../raft/brands.js';
 import { plainText } from '../../text/plain-text.js';
-import { GroupObserver, inTime, scoped } from '../group-observer.js';
+import { GroupObserver } from '../group-observer.js';
+import { inTime, scoped } from '../scoped.js';
 import { benchmarkUnderLoad, injectFaults, type RunningGroup } from './faults.js';
 import { LeaderWatch, pollMs } from './leader-watch.js';
 import type { MemberTimes } from './member-times.js';
+import { MemberWriter } from './member-writer.js';
 
 interface LoadedGroup extends RunningGroup {
   readonly beginLoad: (leader: NodeId) => Promise<void>;
@@ -25,9 +29,11 @@ export interface Observation
   extends Pick<SystemRun, 'interruptions' | 'stoppedServing'>, Pick<Run, 'commandQuota'> {
   readonly measured: Span;
   readonly leaderships: ReturnType<LeaderWatch['leaderships']>;
-  readonly used: ReadonlyMap<string, ThreadTimes>;
+  readonly used: ReadonlyMap<string, TreeTimes>;
   readonly served: ClientReport | null;
   readonly failovers: readonly Found[];
+  /** Why the group of a benchmark did not settle, or null. */
+  readonly unsettled: ElectorateError | null;
 }
 
 /**
@@ -50,29 +56,33 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
   const withheld = watchWithheldCpu();
   const fromMs = sharedNowMs();
   const leads = (id: NodeId): Promise<boolean | null> =>
-    scoped(signal, async (limit) => Boolean(await group.leads(id, limit)), writeDeadlineMs).catch(() => null);
-  using watch = new LeaderWatch(
-    { ids, leads, onLeader: (id) => void loaded.moveLoad(id) },
-    leader,
-    nodeEventLoop,
-  );
-  let [turn, ackedMs] = [0, fromMs];
+    scoped(signal, (limit) => group.leads(id, limit), writeDeadlineMs).catch(() => null);
+  using writer = new MemberWriter(group, ids, leader);
+  const onLeader = (id: NodeId): void => {
+    writer.follow(id);
+    void loaded.moveLoad(id);
+  };
+  using watch = new LeaderWatch({ ids, leads, onLeader }, leader, heldEventLoop);
+  processes.onExit = (id) => watch.exited(asNodeId(id));
+  let ackedMs = fromMs;
   const write = async (abandoned: AbortSignal): Promise<void> => {
-    await group.write(ids[turn++ % ids.length] as NodeId, abandoned);
+    await writer.write(abandoned);
     ackedMs = sharedNowMs();
   };
-  using client = cell.clients && new ScheduledClient(write, cell.clients, nodeEventLoop);
+  using client = cell.clients && new ScheduledClient(write, cell.clients, task.seed, heldEventLoop);
   const endMs = fromMs + (cell.durationMs ?? 0);
   const failovers: Found[] = [];
+  const report = (found: Found): void => void failovers.push(found);
   const faults = isLoadedBench(cell)
-    ? benchmarkUnderLoad(loaded, watch, fromMs)
-    : injectFaults(loaded, watch, { fromMs, untilMs: endMs }, (found) => failovers.push(found));
-  await faults.catch(unlessInterrupted);
+    ? benchmarkUnderLoad(loaded, watch, fromMs, report)
+    : injectFaults(loaded, watch, { fromMs, untilMs: endMs }, report).then(() => null);
+  const unsettled = await faults.catch(unlessInterrupted);
   await pause(endMs - sharedNowMs(), signal).catch(unlessInterrupted);
 
   const untilMs = sharedNowMs();
   const [used, commandQuota] = [times.take(), withheld().cpuQuota];
   const [leaderships, polled] = [watch.leaderships(untilMs), watch.interruptions];
+  processes.onExit = () => {};
   const draining = client?.end() ?? null;
   // A last write shows whether the system still serves, even if the run has no client.
   const prober = new GroupObserver(group, pollMs);
@@ -94,11 +104,14 @@ export async function observe(loaded: LoadedGroup, leader: NodeId): Promise<Obse
     commandQuota,
     served: await draining,
     failovers,
+    unsettled,
     // Only the polls see a leadership that ended without a successor.
     interruptions: { count: Math.max(polled, counted ?? 0), exact },
     stoppedServing:
       probedMs === null && ackedMs < untilMs
-        ? plainText(`no write was acknowledged in ${writeDeadlineMs / 1000} s${lastError}`)
+        ? plainText(
+            `${group.writes === 'none' ? 'no member led' : 'no write was acknowledged'} in ${writeDeadlineMs / 1000} s${lastError}`,
+          )
         : null,
   };
 }
@@ -112,6 +125,7 @@ export function unstarted(fromMs: number, times: MemberTimes, stoppedServing: st
     used: times.take(),
     served: null,
     failovers: [],
+    unsettled: null,
     interruptions: null,
     stoppedServing,
   };
@@ -123,7 +137,7 @@ async function countLeaderships({ cell, group, processes }: RunningGroup): Promi
   if (cell.fault !== null) return null;
   const count = await inTime(
     processes.signal,
-    async (limit) => await group.leaderships?.(limit),
+    async (limit) => await group.leaderships(limit),
     writeDeadlineMs,
   );
   return typeof count === 'number' && Number.isInteger(count) ? count : null;

@@ -8,7 +8,7 @@ import type { Span } from '../../lab/analysis/spans.js';
 import type { Cell } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
 import { loadFigures } from '../../lab/result/loads.js';
-import type { Run } from '../../lab/result/run.js';
+import type { Run, SystemRun } from '../../lab/result/run.js';
 import type { NodeId } from '../../raft/brands.js';
 import type { Observation } from './observe.js';
 
@@ -20,6 +20,9 @@ interface RunContext {
   /** The evidence of the loads that acted on the members' processes. */
   readonly evidence: readonly (Evidence & { readonly text: string })[];
   readonly containers: Pick<NodeContainers, 'pauses' | 'limited'>;
+  readonly severalLeaders: SystemRun['severalLeaders'];
+  /** Why the loads or faults did not reach the members, or null. */
+  readonly missed: string | null;
 }
 
 /** Placeholders for the figures of a run that cannot be observed from outside. */
@@ -34,7 +37,16 @@ const unobservable = {
 
 export function runOf(
   { measured, leaderships, used, served, commandQuota, interruptions, stoppedServing }: Observation,
-  { cell, run, startMs, contention, evidence, containers: { pauses, limited } }: RunContext,
+  {
+    cell,
+    run,
+    startMs,
+    contention,
+    evidence,
+    containers: { pauses, limited },
+    severalLeaders,
+    missed,
+  }: RunContext,
 ): Run {
   const { voters: ids, electionTimeoutMs } = cell.cluster;
   const durationMs = toMicrosecond(lengthOf(measured));
@@ -48,15 +60,23 @@ export function runOf(
         )
       : null,
   }));
+  const [overrun] = evidence.flatMap((each) => each.overrun ?? []);
+  const notTested =
+    missed ??
+    (overrun && `${overrun}, because the command's thread was busy. An adapter must not block that thread`);
+  // A load that runs beside the members reaches them wherever they are.
+  const judged = notTested ? evidence.map((each) => ({ ...each, exerted: false })) : evidence;
+  const figures = loadFigures(contention, [...neighbourEvidence(contention, used, durationMs), ...judged], {
+    ids,
+    first: leaderships[0]?.leader ?? (ids[0] as NodeId),
+    periods: leaderships.map((span) => ({ leader: span.leader, ms: lengthOf(span) })),
+  });
   return {
     run,
     missing: null,
     durationMs,
-    ...loadFigures(contention, [...neighbourEvidence(contention, used, durationMs), ...evidence], {
-      ids,
-      first: leaderships[0]?.leader ?? (ids[0] as NodeId),
-      periods: leaderships.map((span) => ({ leader: span.leader, ms: lengthOf(span) })),
-    }),
+    ...figures,
+    ...(notTested && { exerted: false, evidence: `${notTested} (${figures.evidence})` }),
     commandQuota,
     relievedMs: durationMs,
     ...unobservable,
@@ -68,7 +88,14 @@ export function runOf(
       limited.length === 0 ? null : throttled,
       served ?? { acknowledged: [], waits: [] },
     ),
-    system: { startMs, stoppedServing, interruptions, members },
+    system: {
+      startMs,
+      stoppedServing,
+      interruptions,
+      members,
+      ...(severalLeaders && { severalLeaders }),
+      ...(notTested && { notTested }),
+    },
   };
 }
 
@@ -90,9 +117,12 @@ function neighbourEvidence(
   used: Observation['used'],
   durationMs: number,
 ): RunContext['evidence'] {
+  const threads = [...used].flatMap(([thread, { ranMs, waitedMs }]) =>
+    waitedMs === null ? [] : { thread, ranMs, waitedMs },
+  );
   const pressure: Pressure = {
     durationMs,
-    threads: used.size === 0 ? null : [...used].map(([thread, times]) => ({ thread, ...times })),
+    threads: threads.length === 0 ? null : threads,
     burdened: [],
     mailbox: { fullest: 0, dropped: 0 },
     writesMs: { count: 0, p50: 0, max: 0 },

@@ -5,7 +5,8 @@ import type { Result } from '../../lab/result/result.js';
 import { runCells, type ExperimentRun } from '../../lab/run/experiment.js';
 import { checkValue, refuseOption } from '../../options/option-table.js';
 import { resolveSystemCases } from '../cases.js';
-import type { System } from '../system.js';
+import type { Adapter } from '../group.js';
+import { noHooks, type SystemHooks } from '../adapter.js';
 import { pollMs } from './leader-watch.js';
 import { checkOutside, defaultContentions } from './outside-loads.js';
 import { stressTurn } from './turn.js';
@@ -25,6 +26,7 @@ export async function stressSystems(
   options: Options,
   run: ExperimentRun,
   select: (cells: Cell[]) => Promise<Cell[]> = async (cells) => cells,
+  hooks: SystemHooks = noHooks,
 ): Promise<Result> {
   const given = [options].flat();
   if (given.some((each) => each?.system === undefined))
@@ -37,12 +39,19 @@ export async function stressSystems(
   ).map((each) => ({ ...each, system: checkValue('system', { type: 'text' }, each.system as string) }));
   for (const { contention } of cases) await checkOutside(contention ?? 'none');
   const resolved = await resolveSystemCases('stress', cases, pollMs, run.signal);
+  // The cases are in the order of the options, and have the default clients by now.
+  for (const [at, { system }] of [...resolved.keys()].entries()) {
+    const own = given.find((each) => each.system === cases[at]?.system);
+    for (const option of ['clients', 'clientIntervalMs'] as const)
+      if (system?.writes === 'none' && (own?.[option] ?? 0) !== 0)
+        refuseOption(option, own?.[option], `to be left out for ${system.name}, which takes no writes`);
+  }
   const words = new Set(cases.map(({ system }) => system));
   if (new Set([...resolved.values()].map(({ name }) => name)).size < words.size)
     refuseOption('system', [...words].join(','), 'to list systems that each have another `name`');
   // The varied options pair each case with the control of its own system.
   const systems = new Map(
-    [...resolved].map(([cell, system]): [Cell, System] => [
+    [...resolved].map(([cell, system]): [Cell, Adapter] => [
       words.size === 1 ? cell : { ...cell, varied: { system: system.name, ...cell.varied } },
       system,
     ]),
@@ -50,7 +59,7 @@ export async function stressSystems(
   return await runCells(
     'stress',
     await select([...systems.keys()]),
-    (cell, task) => stressTurn(systems.get(cell) as System, cell, task),
+    (cell, task) => stressTurn({ system: systems.get(cell) as Adapter, cell, task, hooks }),
     run,
   );
 }

@@ -3,20 +3,23 @@ import { ElectorateError } from '../../base/errors.js';
 import { sharedNowMs } from '../../base/time/clock.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ExternalLoads } from '../../contention/containers/external-loads.js';
-import { readContention } from '../../contention/contentions.js';
+import type { NodeContainers } from '../../contention/containers/node-containers.js';
+import { readContention, type Contention } from '../../contention/contentions.js';
 import { endAll, type RunningLoad } from '../../contention/running-load.js';
-import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
+import { isLoadedBench } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
-import type { Task } from '../../lab/run/cell-log.js';
 import { skipsRun } from '../../lab/run/contended.js';
 import { asNodeId, type NodeId } from '../../raft/brands.js';
-import { leaderLimitMs, startGroup, stopGroup, timedOut } from '../adapter.js';
-import { GroupObserver, inTime } from '../group-observer.js';
+import { noHooks, restartedOf, startGroup, stopGroup, type Turn } from '../adapter.js';
+import { saveLogs, withLogs } from '../failures.js';
+import { GroupObserver } from '../group-observer.js';
+import type { Group } from '../group.js';
 import { Loopback } from '../loopback.js';
 import { Processes } from '../processes.js';
-import type { System, SystemGroup } from '../system.js';
+import { awaitLeader, decideClaims, severalLeadersError } from '../settling.js';
 import { MemberTimes } from './member-times.js';
 import { observe, unstarted, type Observation } from './observe.js';
+import { whyMissed } from './reach.js';
 import { runOf } from './run-figures.js';
 
 /** The pause between two attempts to reach a member that is starting. */
@@ -27,7 +30,8 @@ const startPollMs = 100;
  * @throws {ElectorateError} `systemFailed` if a process exits, `trialTimedOut` if a group without a quota does not start,
  * `startFailed` or `leftBehind`. Also throws the signal's reason.
  */
-export async function stressTurn(system: System, cell: Cell, task: Task): Promise<void> {
+export async function stressTurn(turn: Turn): Promise<void> {
+  const { system, cell, task, hooks } = turn;
   const contention = readContention(cell.contention ?? 'none');
   if (await skipsRun(contention, task)) return;
   const ids = cell.cluster.voters;
@@ -39,7 +43,8 @@ export async function stressTurn(system: System, cell: Cell, task: Task): Promis
   using loopback = new Loopback();
   await using processes = new Processes(
     system.name,
-    AbortSignal.any([task.signal, broken.signal]),
+    AbortSignal.any([task.signal, hooks.signal, broken.signal]),
+    restartedOf(turn),
     async (name, pid) => {
       const member = ids.find((id) => id === name);
       if (member !== undefined) await containers.admit(member, pid);
@@ -57,41 +62,92 @@ export async function stressTurn(system: System, cell: Cell, task: Task): Promis
     loads.begin();
   };
 
-  let group: SystemGroup | undefined;
+  const endLoads = async (): ReturnType<ExternalLoads['end']> => {
+    processes.ignoreExits();
+    await endAll(neighbours.splice(0));
+    return await loads.end();
+  };
+  const unlessInterrupted = (error: unknown): null => {
+    if (!task.signal.aborted) throw error;
+    return null;
+  };
+
+  let group: Group | undefined;
   try {
     await loads.hold(await processes.parentPid());
     await containers.prepare(ids.length);
     const spawnedMs = sharedNowMs();
-    group = await startGroup(system, cell, processes, loopback);
+    group = await startGroup(turn, processes, loopback, (id) => containers.isSuspended(asNodeId(id)));
+    const started = { ...turn, group, processes };
     const observer = new GroupObserver(group, startPollMs);
-    const leader = await inTime(
-      processes.signal,
-      (limit) => observer.serving(ids, limit),
-      leaderLimitMs(cell),
+    const leader = await awaitLeader(started, observer, (limit) => observer.serving(ids, limit)).catch(
+      (error: unknown) => {
+        // A group that cannot start under its quota is a result.
+        const isResult = containers.limited.length > 0 && !processes.signal.aborted;
+        if (isResult && error instanceof ElectorateError) return error;
+        throw error;
+      },
     );
-    const startMs = leader === null ? null : toMicrosecond(sharedNowMs() - spawnedMs);
-    let seen: Observation;
-    if (leader !== null)
-      seen = await observe(
-        { system, cell, task, group, processes, times, beginLoad, moveLoad },
-        asNodeId(leader),
-      );
-    else if (containers.limited.length > 0)
-      seen = unstarted(spawnedMs, times, timedOut('it', cell, 'start', observer).message);
-    else throw timedOut(system.name, cell, 'settle on one leader', observer);
-    await endAll(neighbours.splice(0));
-    const evidence = await loads.end();
-    for (const found of seen.failovers) task.found(found);
-    task.ran(runOf(seen, { cell, run: task.run, startMs, contention, evidence, containers }));
+    const hasStarted = typeof leader === 'string';
+    const startMs = hasStarted ? toMicrosecond(sharedNowMs() - spawnedMs) : null;
+    const seen = hasStarted
+      ? await observe({ ...started, times, beginLoad, moveLoad }, asNodeId(leader))
+      : unstarted(spawnedMs, times, `it did not start (${leader.message.split('\n', 1)[0]})`);
+    const evidence = await endLoads();
+    await decideClaims(started).catch(unlessInterrupted);
+    const { severalLeaders } = group.claims;
+    const targets = hasStarted ? targetsOf(ids, contention, containers, seen) : [];
+    const missed = await whyMissed(started, targets, seen.used).catch(unlessInterrupted);
+    if (!isLoadedBench(cell)) for (const found of seen.failovers) task.found(found);
+    const context = {
+      cell,
+      run: task.run,
+      startMs,
+      contention,
+      evidence,
+      containers,
+      severalLeaders,
+      missed,
+    };
+    task.ran(runOf(seen, context));
+    const failure =
+      severalLeadersError(system.name, group) ??
+      seen.unsettled ??
+      (seen.stoppedServing === null
+        ? null
+        : new ElectorateError('trialTimedOut', `${system.name} stopped serving: ${seen.stoppedServing}`));
     // A benchmark would otherwise try to get its elections for ever.
-    if (isLoadedBench(cell) && seen.stoppedServing !== null)
-      task.giveUp(
-        new ElectorateError('trialTimedOut', `${system.name} stopped serving: ${seen.stoppedServing}`),
-      );
+    if (failure !== null && isLoadedBench(cell)) task.giveUp(await withLogs(failure, processes));
+    else if (failure !== null && hooks !== noHooks) {
+      const files = await saveLogs(processes);
+      if (files !== '') hooks.notify(`${failure.message}. ${files}`);
+    }
+  } catch (error) {
+    // The helper may be suspended too.
+    await endLoads().catch(() => {});
+    throw task.signal.aborted ? error : await withLogs(error, processes);
   } finally {
     // A suspended process cannot exit.
-    await Promise.allSettled([endAll(neighbours), loads.end()]);
+    await endLoads().catch(() => {});
     if (group !== undefined) await stopGroup(system, group);
   }
   task.signal.throwIfAborted();
+}
+
+/** Returns the members that each pause, quota or fault without a successor acted on as one. */
+function targetsOf(
+  ids: readonly NodeId[],
+  { generators }: Contention,
+  { pauses, limited }: NodeContainers,
+  { failovers }: Observation,
+): (readonly string[])[] {
+  const paused = pauses.flatMap(({ cause, node }) => (cause === 'suspended' ? node : []));
+  const unreplaced = failovers.flatMap(({ election }) =>
+    election.winner === null ? (election.leader ?? []) : [],
+  );
+  return [
+    ...[...new Set([...paused, ...unreplaced])].map((id) => [id]),
+    limited,
+    generators.some((each) => 'hold' in each) ? ids : [],
+  ];
 }

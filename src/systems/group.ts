@@ -1,0 +1,49 @@
+/** The group of an adapter as the measurements use it. Every poll passes through it, so that no claim is overlooked. */
+import { sharedNowMs } from '../base/time/clock.js';
+import { Claims } from './claims.js';
+import type { System, SystemGroup, SystemWithoutWrites } from './system.js';
+
+/** An adapter of either kind. */
+export type Adapter = System | SystemWithoutWrites;
+
+/** What an adapter's `start` returns. */
+export type AdapterGroup = Omit<SystemGroup, 'write'> & Partial<Pick<SystemGroup, 'write'>>;
+
+export interface Group extends Required<Pick<SystemGroup, 'leads' | 'write' | 'transfer' | 'stop'>> {
+  /** Which members take writes. With `none`, `write` does nothing. */
+  readonly writes: 'all' | 'leader' | 'none';
+  readonly claims: Claims;
+  /** Resolves with whatever the adapter counts, or with undefined. */
+  leaderships(signal: AbortSignal): Promise<unknown>;
+}
+
+/** A released adapter may have a property `writes` of its own, so only the two known values count. */
+export function writesOf({ writes }: Adapter): Group['writes'] {
+  return writes === 'leader' || writes === 'none' ? writes : 'all';
+}
+
+/** @param isRunning Whether a member's process exists and is not suspended. */
+export function groupOf(
+  system: Adapter,
+  own: AdapterGroup,
+  electionTimeoutMs: number,
+  isRunning: (id: string) => boolean,
+): Group {
+  const [writes, claims] = [writesOf(system), new Claims(electionTimeoutMs)];
+  return {
+    writes,
+    claims,
+    async leads(id, signal) {
+      const askedMs = sharedNowMs();
+      const leads = Boolean(await own.leads(id, signal));
+      if (!leads) claims.deny(id);
+      // A yes for a member that cannot run comes from a cache.
+      else if (isRunning(id)) claims.claim(id, askedMs, sharedNowMs());
+      return leads;
+    },
+    write: async (id, signal) => (writes === 'none' ? undefined : await own.write?.(id, signal)),
+    transfer: async (leader, to, signal) => await own.transfer?.(leader, to, signal),
+    leaderships: async (signal) => await own.leaderships?.(signal),
+    stop: () => own.stop?.(),
+  };
+}
