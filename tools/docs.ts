@@ -12,11 +12,15 @@ import { layers } from './layers.js';
 const root = new URL('../../', import.meta.url);
 export const docs: URL = new URL('docs/', root);
 
-/** The README, followed by the pages of the manual. */
+/** The pages that `npm run docs:reference` writes from the source. */
+const generated = /^reference\/(?:api|cli|lab|options)\.md$/u;
+
+/** The README, followed by the other pages of the manual. */
 export const pages: readonly URL[] = [
   new URL('README.md', root),
-  ...readdirSync(docs)
-    .filter((name) => name.endsWith('.md'))
+  ...readdirSync(docs, { recursive: true, encoding: 'utf8' })
+    .map((name) => name.replaceAll('\\', '/'))
+    .filter((name) => name.endsWith('.md') && !generated.test(name))
     .map((name) => new URL(name, docs)),
 ];
 

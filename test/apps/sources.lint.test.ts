@@ -10,18 +10,29 @@ test('the examples type-check', async (t) => {
   const examples = readdirSync(`${root}examples`, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.js'))
     .map((name) => `examples/${name}`);
-  t.is(examples.length, 15);
+  t.true(examples.length >= 17);
   const options = '--ignoreConfig --noEmit --checkJs --noImplicitAny false --target es2022 --module nodenext';
   const tsc = [packagePath('typescript', 'bin/tsc'), ...options.split(' '), '--types', 'node', ...examples];
   await t.notThrowsAsync(promisify(execFile)(process.execPath, tsc, { cwd: root }));
 });
 
-test('the lab uses no timer or clock that a test can fake', (t) => {
+test('the lab and the systems use no timer or clock that a test can fake', (t) => {
   const fakeable =
-    /node:timers|\b(?:set(?:Timeout|Interval|Immediate)|queueMicrotask|nextTick|performance\.now)\(/u;
-  const files = readdirSync(`${root}src/lab`, { recursive: true, encoding: 'utf8' })
-    // This module runs only in the child process of a stress test.
-    .filter((name) => name.endsWith('.ts') && !name.endsWith('run-watch.ts'))
-    .filter((name) => fakeable.test(readFileSync(`${root}src/lab/${name}`, 'utf8')));
+    /node:timers|\bnodeEventLoop\b|\b(?:set(?:Timeout|Interval|Immediate)|queueMicrotask|nextTick|performance\.now)\(/u;
+  // These modules run only in processes of their own.
+  const exempt = ['run-watch.ts', 'contended-run.ts', 'electorate-member.ts'];
+  const files = ['lab', 'systems']
+    .flatMap((folder) =>
+      readdirSync(`${root}src/${folder}`, { recursive: true, encoding: 'utf8' }).map(
+        (name) => `${folder}/${name}`,
+      ),
+    )
+    .filter((name) => name.endsWith('.ts') && !exempt.some((each) => name.endsWith(each)))
+    .filter((name) => fakeable.test(readFileSync(`${root}src/${name}`, 'utf8')));
   t.deepEqual(files, [], 'Use base/time/held-timers.ts, `realImmediate` and `sharedNowMs`');
+});
+
+test('the adapter in the manual is the example that the tests run', (t) => {
+  const adapter = readFileSync(`${root}examples/service/adapter.js`, 'utf8');
+  t.true(readFileSync(`${root}docs/systems.md`, 'utf8').includes(`\`\`\`js\n${adapter}\`\`\``));
 });

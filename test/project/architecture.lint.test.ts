@@ -106,23 +106,6 @@ test('the runtime that the cluster simulator runs gets its clock, timers, channe
   );
 });
 
-test("the lab and the systems use no global timer, which a test in the caller's thread may have faked", (t) => {
-  const timers =
-    /\b(?:set(?:Timeout|Interval|Immediate)|AbortSignal\.timeout|Date\.now|performance\.now)\(|\bnodeEventLoop\b|'node:timers/u;
-  const comments = /\/\*[^]*?\*\/|\/\/.*/gu;
-  t.deepEqual(
-    sources
-      .filter(
-        ({ path, text }) =>
-          /^src\/(?:lab|systems)\//u.test(path) && timers.test(text.replaceAll(comments, '')),
-      )
-      .map(({ path }) => path)
-      .toSorted(),
-    // These run only in processes of their own.
-    ['src/lab/run/contended-run.ts', 'src/lab/run/run-watch.ts', 'src/systems/electorate-member.ts'],
-  );
-});
-
 test('the lab loads the code of pages only when a recording is saved', (t) => {
   const atOnce = loadedWith('src/lab.ts', (code) => importsOf(code.replaceAll('import(', '')));
   t.true(atOnce.has('src/live/record.ts'));

@@ -9,6 +9,7 @@ for (const [system, program, faults] of [
   ['etcd', 'etcd', ['crash', 'hang', 'transfer']],
   ['electorate', process.execPath, ['kill', 'transfer']],
   ['examples/redis-lock.js', 'redis-server', ['kill']],
+  ['examples/service/adapter.js', process.execPath, ['kill', 'hang']],
 ] as const)
   needing(program)(`${system} is measured, and figures that cannot be observed are omitted`, async (t) => {
     for (const fault of faults) {

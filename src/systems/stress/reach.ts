@@ -62,8 +62,9 @@ async function usesNoCpu(started: Started, id: string, inRunMs: number | undefin
   if (inRunMs === 0) return true;
   await pause(askEveryMs, processes.signal);
   const beforeMs = exactCpuMsOfTree(pid);
+  if (beforeMs === null) return false;
   const endMs = sharedNowMs() + Math.max(answerMs, cell.cluster.electionTimeoutMs);
-  while (beforeMs !== null && exactCpuMsOfTree(pid) === beforeMs) {
+  while (exactCpuMsOfTree(pid) === beforeMs) {
     if (sharedNowMs() >= endMs) return true;
     await Promise.all([answers(started, id), pause(askEveryMs, processes.signal)]);
   }
