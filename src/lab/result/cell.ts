@@ -71,13 +71,16 @@ export interface Cell {
   readonly recovery: boolean;
   /**
    * The external system, such as etcd, whose processes were polled every `askEveryMs` ms. Absent for other
-   * cases. `about` gives its version and timeouts in its own terms. `cluster` then has only `voters`,
+   * cases. `cluster` then has only `voters`,
    * `electionTimeoutMs`, `heartbeatMs` and `seed`.
    */
   readonly system?:
     | {
+        /** The `name` of its adapter. */
         readonly name: string;
+        /** Its version and timeouts, in its own terms. */
         readonly about: string;
+        /** The interval of the polls, in ms. */
         readonly askEveryMs: number;
         /** Set unless every member takes writes. */
         readonly writes?: 'leader' | 'none' | undefined;
