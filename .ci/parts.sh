@@ -15,6 +15,7 @@ default_parts=(lint deep histories user system)
 part_of() {
   case $1 in
     test/apps/package.* | test/apps/projects.* | test/tools/*) echo long-install ;;
+    test/apps/zookeeper.*) echo long-other ;;
     test/apps/* | test/runner/*) echo long-apps ;;
     test/cluster/* | test/machine/*) echo long-cluster ;;
     test/core-simulator/*) echo long-simulator ;;
@@ -27,7 +28,7 @@ part_of() {
   esac
 }
 
-# Prints the programs that a part needs, apart from those that every part gets.
+# Prints the programs and files that a part needs, apart from those that every part gets.
 tools_of() {
   case $1 in
     lint | porcupine | mutants-porcupine) echo go ;;
@@ -38,7 +39,7 @@ tools_of() {
     long-replica) echo promtool ip nft haproxy ;;
     long-operations) echo strace ip nft openssl ;;
     long-storage) echo strace ;;
-    long-other) echo go chromium ip cc etcd redis-server ;;
+    long-other) echo go chromium ip cc etcd redis-server java /usr/share/java/zookeeper.jar ;;
     bench) echo go chromium etcd ;;
   esac
 }

@@ -11,7 +11,7 @@ import test, { type ExecutionContext } from 'ava';
 type Trait = 'root' | 'an ordinary user' | 'linux' | 'posix' | '/proc' | '/dev/full';
 
 /** Optional tools, which `.ci/run` installs. */
-type Tool = 'chromium' | 'etcd' | 'strace' | 'prometheus';
+type Tool = 'chromium' | 'etcd' | 'strace' | 'prometheus' | 'zookeeper';
 
 const traits: Record<Trait, () => boolean> = {
   root: () => process.getuid?.() === 0,
@@ -31,6 +31,8 @@ const tools: Record<Tool, () => boolean> = {
     /^etcd Version: (?!3\.[0-3]\.)/u.test(spawnSync('etcd', ['--version']).stdout?.toString() ?? ''),
   strace: () => findProgram('strace') !== null,
   prometheus: () => findProgram('prometheus') !== null && findProgram('promtool') !== null,
+  /** Debian's `libzookeeper-java` has jars, but no program. */
+  zookeeper: () => findProgram('java') !== null && existsSync('/usr/share/java/zookeeper.jar'),
 };
 
 /**
