@@ -8,11 +8,15 @@ import { createServer, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 
-const text = /** @type {const} */ ({ type: 'string', default: '' });
+const text = /** @type {const} */ ({ type: 'string' });
 const { values } = parseArgs({ options: { port: text, peers: text, data: text, timeout: text } });
-const [peers, timeoutMs] = [values.peers.split(','), Number(values.timeout)];
+const [peers, data, timeoutMs] = [
+  String(values.peers).split(','),
+  String(values.data),
+  Number(values.timeout),
+];
 const rank = peers.indexOf(`127.0.0.1:${values.port}`);
-mkdirSync(values.data, { recursive: true });
+mkdirSync(data, { recursive: true });
 
 let [term, leads, heardMs] = [0, false, performance.now()];
 setInterval(() => {
@@ -30,6 +34,6 @@ createServer(async (incoming, response) => {
   if (incoming.url === '/heartbeat' && body.term >= term)
     [leads, term, heardMs] = [leads && body.term === term, body.term, performance.now()];
   if (incoming.url === '/write' && !leads) return void response.writeHead(503).end('not the leader');
-  if (incoming.url === '/write') appendFileSync(`${values.data}/writes`, `${JSON.stringify(body)}\n`);
+  if (incoming.url === '/write') appendFileSync(`${data}/writes`, `${JSON.stringify(body)}\n`);
   response.end(JSON.stringify(leads));
 }).listen(Number(values.port), '127.0.0.1');

@@ -101,12 +101,11 @@ export function eachOf(
 
 /** A pause is far too long if it lasts more than twice its length plus this, which a busy machine alone hardly causes. */
 const overrunMs = 100;
-/** A long run may have this share of such pauses, because every machine stalls now and then. */
-const maxOverrunShare = 0.001;
 
 /** Returns the `overrun` of a load's evidence, from the real lengths of its pauses. */
-export function overrunOf(pausesMs: readonly number[], forMs: number): string | undefined {
+export function overrunOf(pausesMs: readonly number[], forMs: number): Evidence['overrun'] {
   const overlong = pausesMs.filter((ms) => ms > 2 * forMs + overrunMs);
-  if (overlong.length <= maxOverrunShare * pausesMs.length) return undefined;
-  return `pauses of ${inMs(forMs)} lasted up to ${inMs(overlong.reduce((a, b) => Math.max(a, b)))}`;
+  if (overlong.length === 0) return undefined;
+  const longestMs = overlong.reduce((a, b) => Math.max(a, b));
+  return { forMs, longestMs, count: overlong.length, outOf: pausesMs.length };
 }

@@ -78,6 +78,8 @@ export interface Evidence {
   readonly exerted: boolean;
   /** The relevant measurements, as text for the report. */
   readonly evidence: string;
-  /** Says by how much the pauses of the load outlasted their length. Absent unless they were far too long. */
-  readonly overrun?: string | undefined;
+  /** The pauses of `forMs` that were far too long, if there were any. */
+  readonly overrun?:
+    | { readonly forMs: number; readonly longestMs: number; readonly count: number; readonly outOf: number }
+    | undefined;
 }

@@ -29,7 +29,7 @@ export function failedAttemptWarnings(cases: readonly Contended[]): Block[] {
     .slice(0, maxErrors)
     .map(({ name, failed, sent, message }) =>
       say(
-        `The client retried ${counted(failed, 'failed attempt')} for its ${counted(sent, 'write')} (${name}). The commonest error: ${message}`,
+        `The client retried ${counted(failed, 'failed attempt')} for its ${counted(sent, 'write')} ${placeOf(name)}. The commonest error: ${message}`,
         'warning',
       ),
     );
@@ -45,7 +45,7 @@ export function latenessWarning(cases: readonly Contended[]): Block[] {
   if (worst === undefined) return [];
   const { each, statistic, lateMs, ms } = worst;
   const remedy = each.system === null ? '' : ", or make the adapter's `write` cheaper";
-  const text = `The client fell behind (${each.name}): it sent its writes ${inMs(lateMs)} late at the ${statistic}, so the write ${statistic} of ${inMs(ms)} mostly measures the client. Raise \`--client-interval\`${remedy}.`;
+  const text = `The client fell behind ${placeOf(each.name)}: it sent its writes ${inMs(lateMs)} late at the ${statistic}, so the write ${statistic} of ${inMs(ms)} mostly measures the client. Raise \`--client-interval\`${remedy}.`;
   return [say(text, 'warning')];
 }
 
@@ -54,4 +54,8 @@ function latenessOf({ clients }: Run): { statistic: string; lateMs: number; ms: 
     const [lateMs = 0, ms = 0] = [clients?.lateness?.[key], clients?.latency?.[key]];
     return lateMs >= Math.max(minLateMs[key], ms / 2) ? { statistic: key.slice(0, 3), lateMs, ms } : [];
   });
+}
+
+function placeOf(name: string): string {
+  return name === 'none' ? 'without contention' : `(${name})`;
 }

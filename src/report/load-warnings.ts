@@ -15,7 +15,25 @@ const maxReasons = 3;
 /** Returns the warnings about the loads of a benchmark: those that were skipped, had no effect or left the leader. */
 export function loadWarnings({ cells, complete }: Result): Block[] {
   const cases = cells.filter(({ runs }) => runs.length > 0).map(judge);
-  return [...safetyWarning(cases), ...untestedWarnings(cases, complete), ...leftLeaderNote(cases)];
+  return [
+    ...safetyWarning(cases),
+    ...untestedWarnings(cases, complete),
+    ...leftLeaderNote(cases),
+    ...interruptionWarning(cells),
+  ];
+}
+
+/** Names the systems that lost their leader, or a member, between the injected faults. */
+function interruptionWarning(cells: readonly CellResult[]): Block[] {
+  const counts = cells.map(
+    ({ runs, elections }) =>
+      runs.reduce((sum, { system }) => sum + (system?.interruptions?.count ?? 0), 0) +
+      elections.reduce((sum, { exits = 0 }) => sum + exits, 0),
+  );
+  const total = counts.reduce((sum, count) => sum + count, 0);
+  const names = cells.flatMap(({ cell }, at) => (counts[at] === 0 || cell.name === '' ? [] : cell.name));
+  const text = `Between the injected faults, a leader was lost or a member exited at least ${counted(total, 'time')}${names.length === 0 ? '' : ` (${names.join('; ')})`}. \`stress\` counts such interruptions.`;
+  return total === 0 ? [] : [say(text, 'warning')];
 }
 
 export function safetyWarning(cases: readonly Contended[]): Block[] {

@@ -46,7 +46,11 @@ export function leaderLimitMs({ cluster }: Cell): number {
 
 /** How long a group may take until all its members serve. */
 export function startLimitMs({ startTimeoutMs }: Adapter, cell: Cell): number {
-  return startTimeoutMs ?? leaderLimitMs(cell);
+  return isStartTimeout(startTimeoutMs) ? Math.min(maxDurationMs, startTimeoutMs) : leaderLimitMs(cell);
+}
+
+export function isStartTimeout(value: unknown): value is number {
+  return typeof value === 'number' && value > 0;
 }
 
 /** Returns the members that are restarted when they exit. */
@@ -67,8 +71,9 @@ export async function startGroup(
 ): Promise<Group> {
   const starting = (): Promise<AdapterGroup> => start(system, cell, processes, loopback);
   const own = await callModule(system.name, processes.signal, starting, startLimitMs(system, cell));
-  const isRunning = (id: string): boolean => processes.isRunning(id) && !isSuspended(id);
-  return groupOf(system, own, cell.cluster.electionTimeoutMs, isRunning);
+  const runningPidOf = (id: string): number | null =>
+    processes.isRunning(id) && !isSuspended(id) ? processes.pidOf(id) : null;
+  return groupOf(system, own, cell.cluster.electionTimeoutMs, runningPidOf);
 }
 
 /** Lets the adapter close its connections, even after an interruption. */

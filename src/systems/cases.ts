@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { inspect } from 'node:util';
 import { ElectorateError } from '../base/errors.js';
 import { plainText } from '../text/plain-text.js';
 import { tmpdirVariable } from '../base/files/files.js';
@@ -9,13 +10,13 @@ import type { CellOptions } from '../lab/run/cell-options.js';
 import { encodingOf } from '../base/files/text-file.js';
 import { resolveCells } from '../lab/run/experiment.js';
 import type { Cell } from '../lab/result/cell.js';
-import { maxDurationMs } from '../base/limits.js';
-import { checkValue, refuseOption } from '../options/option-table.js';
+import { warn } from '../base/warn.js';
+import { refuseOption } from '../options/option-table.js';
 import { electorateFor, type SystemCommand } from './electorate.js';
 import { etcd } from './etcd.js';
 import { traceOf } from './failures.js';
 import { writesOf, type Adapter } from './group.js';
-import { callModule, settingsOf } from './adapter.js';
+import { callModule, isStartTimeout, settingsOf } from './adapter.js';
 
 export interface SystemOptions extends CellOptions {
   /** The name of a built-in system, or the path of an adapter module. */
@@ -46,7 +47,7 @@ export async function resolveSystemCases(
     const { name } = system;
     if (cell.fault === 'transfer' && system.canTransfer !== true)
       refuseOption('fault', cell.fault, `to be kill or hang for ${name}, which cannot transfer leadership`);
-    checkAdapter(system);
+    if (![...systems.values()].includes(system)) warnOfWrongValues(system);
     const about = String(await callModule(name, signal, () => describe(system, cell)));
     const writes = writesOf(system);
     const { voters, electionTimeoutMs, heartbeatMs, seed } = cell.cluster;
@@ -64,17 +65,18 @@ export function isBuiltIn(word: string): boolean {
   return ['electorate', etcd.name].includes(word.toLowerCase());
 }
 
-function checkAdapter({ name, writes, restartOnExit, startTimeoutMs }: Adapter): void {
-  // A released adapter may use this name for a counter or a list of its own.
-  if (typeof writes === 'string' && !['leader', 'none'].includes(writes))
-    refuseOption(
-      'writes',
-      writes,
-      `of ${name} to be 'leader' or 'none', or left out if every member takes writes`,
+/** Released adapters may use these names for data of their own, so a wrong value is ignored and not refused. */
+function warnOfWrongValues({ name, writes, restartOnExit, startTimeoutMs }: Adapter): void {
+  const ignore = (property: string, value: unknown, rule: string): void =>
+    warn(
+      `\`${property}\` of the adapter ${name} is ignored, because it must be ${rule}, got ${inspect(value)}`,
     );
-  if (restartOnExit !== undefined) checkValue('restartOnExit', { type: 'switch' }, restartOnExit);
-  if (startTimeoutMs !== undefined)
-    checkValue('startTimeoutMs', { type: 'number', above: 0, max: maxDurationMs }, startTimeoutMs);
+  if (typeof writes === 'string' && !['leader', 'none'].includes(writes))
+    ignore('writes', writes, "'leader' or 'none', or left out if every member takes writes");
+  if (restartOnExit !== undefined && typeof restartOnExit !== 'boolean')
+    ignore('restartOnExit', restartOnExit, 'true or false');
+  if (startTimeoutMs !== undefined && !isStartTimeout(startTimeoutMs))
+    ignore('startTimeoutMs', startTimeoutMs, 'a number of ms above 0');
 }
 
 /** An adapter refuses its settings with a plain `Error`, whose stack trace would only distract. */

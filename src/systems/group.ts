@@ -22,23 +22,29 @@ export function writesOf({ writes }: Adapter): Group['writes'] {
   return writes === 'leader' || writes === 'none' ? writes : 'all';
 }
 
-/** @param isRunning Whether a member's process exists and is not suspended. */
+/** @param runningPidOf Returns the id of a member's process, or null while that is down or suspended. */
 export function groupOf(
   system: Adapter,
   own: AdapterGroup,
   electionTimeoutMs: number,
-  isRunning: (id: string) => boolean,
+  runningPidOf: (id: string) => number | null,
 ): Group {
   const [writes, claims] = [writesOf(system), new Claims(electionTimeoutMs)];
+  const claimedBy = new Map<string, number>();
   return {
     writes,
     claims,
     async leads(id, signal) {
       const askedMs = sharedNowMs();
       const leads = Boolean(await own.leads(id, signal));
-      if (!leads) claims.deny(id);
+      const pid = runningPidOf(id);
+      // A claim ends with its process, which may never have said no.
+      if (!leads || (pid !== null && pid !== claimedBy.get(id))) claims.deny(id);
       // A yes for a member that cannot run comes from a cache.
-      else if (isRunning(id)) claims.claim(id, askedMs, sharedNowMs());
+      if (leads && pid !== null) {
+        claimedBy.set(id, pid);
+        claims.claim(id, askedMs, sharedNowMs());
+      }
       return leads;
     },
     write: async (id, signal) => (writes === 'none' ? undefined : await own.write?.(id, signal)),

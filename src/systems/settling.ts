@@ -64,7 +64,7 @@ export async function awaitLeader(
   }
   if (refusal !== null)
     throw new ElectorateError('trialTimedOut', plainText(`${system.name} ${describeRefusal(refusal)}`));
-  throw timedOut(system.name, 'settle on one leader', limitMs, observer);
+  throw timedOut(system.name, 'settle on one leader', limitMs, observer, " (the adapter's `startTimeoutMs`)");
 }
 
 function describeRefusal(refusal: string): string {
@@ -77,8 +77,9 @@ export function timedOut(
   what: string,
   limitMs: number,
   { lastProblem, lastError }: GroupObserver,
+  setBy = '',
 ): ElectorateError {
-  const why = `${name} did not ${what} within ${limitMs / 1000} s. Last error: ${lastProblem}${traceOf(lastError)}`;
+  const why = `${name} did not ${what} within ${limitMs / 1000} s${setBy}. Last error: ${lastProblem}${traceOf(lastError)}`;
   return new ElectorateError('trialTimedOut', plainText(why));
 }
 

@@ -2,10 +2,13 @@
  * One benchmark run of a system: starts a group, repeatedly injects a fault into its leader, and removes the
  * group.
  */
+import { ElectorateError } from '../base/errors.js';
+import { timesOfTree } from '../base/process/process-tree.js';
 import { sharedNowMs } from '../base/time/clock.js';
 import { loadPhaseWaits } from '../lab/faults/load-phase.js';
 import { pause } from '../lab/faults/waiting.js';
 import type { Found } from '../lab/run/cell-log.js';
+import { plainText } from '../text/plain-text.js';
 import { leaderLimitMs, restartedOf, startGroup, stopGroup, type Turn } from './adapter.js';
 import { measureFailover, restsOf, undoFault, type FailoverContext } from './failover.js';
 import { withLogs } from './failures.js';
@@ -13,6 +16,7 @@ import { GroupObserver } from './group-observer.js';
 import type { Group } from './group.js';
 import { Loopback } from './loopback.js';
 import { Processes } from './processes.js';
+import { whyMissed } from './reach.js';
 import { awaitLeader, decideClaims, severalLeadersError, timedOut } from './settling.js';
 
 /**
@@ -32,7 +36,7 @@ export async function takeTurn(turn: Turn): Promise<void> {
   try {
     group = await startGroup(turn, processes, loopback);
     const context = { ...turn, group, processes, observer: new GroupObserver(group), beganMs: sharedNowMs() };
-    const last = await runFailovers(context, (leader) => measureFailover(context, leader));
+    const last = await runFailovers(context, failoversOf(context));
     processes.ignoreExits();
     // Only a leader that wakes up can show that it never notices its successor.
     if (cell.fault === 'hang') await undoFault(context, last);
@@ -48,6 +52,39 @@ export async function takeTurn(turn: Turn): Promise<void> {
     processes.ignoreExits();
     if (group !== undefined) await stopGroup(system, group);
   }
+}
+
+/**
+ * Returns the function that measures each election of a benchmark without a load. It counts the exits that no fault
+ * caused, and fails if a hang did not reach the leader.
+ */
+function failoversOf(context: FailoverContext): (leader: string) => Promise<Found> {
+  const { system, cell, processes } = context;
+  const deposed = new Set<string>();
+  const firstCpuMs = new Map<string, number | undefined>();
+  let exits = 0;
+  processes.onExit = (id) => void (deposed.delete(id) || (exits += 1));
+  const cpuMsOf = (id: string): number | undefined => {
+    const pid = processes.pidOf(id);
+    return pid === null ? undefined : timesOfTree(pid)?.ranMs;
+  };
+  const cpuMsInTurn = (id: string): number | undefined => {
+    const [fromMs, untilMs] = [firstCpuMs.get(id), cpuMsOf(id)];
+    return fromMs === undefined || untilMs === undefined || untilMs < fromMs ? undefined : untilMs - fromMs;
+  };
+  return async (leader) => {
+    if (cell.fault !== 'kill') deposed.add(leader);
+    if (cell.fault === 'hang' && !firstCpuMs.has(leader)) firstCpuMs.set(leader, cpuMsOf(leader));
+    const found = await measureFailover(context, leader);
+    if (cell.fault === 'hang' && found.election.winner === null) {
+      const missed = await whyMissed(context, [[leader]], cpuMsInTurn, 1);
+      if (missed !== null)
+        throw new ElectorateError('systemFailed', plainText(`${system.name} was not tested: ${missed}`));
+    }
+    const election = { ...found.election, ...(exits > 0 && { exits }) };
+    exits = 0;
+    return { ...found, election };
+  };
 }
 
 /**

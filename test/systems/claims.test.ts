@@ -1,5 +1,6 @@
 import test from 'ava';
 import { Claims } from '../../src/systems/claims.js';
+import { groupOf } from '../../src/systems/group.js';
 
 /** Each step is a number of seconds and the reply of each member to four polls a second: yes, no or none. */
 function claimsAfter(steps: string, electionTimeoutMs = 150): Claims {
@@ -32,3 +33,19 @@ for (const [title, steps, members, timeoutMs] of [
     t.deepEqual(severalLeaders?.members ?? null, members);
     t.is(found.aborted, members !== null);
   });
+
+test('regression: a claim ends with its process, and a yes for a suspended member is none', async (t) => {
+  const pids = new Map<string, number | null>([['n1', null]]);
+  const system = { name: 'any', describe: () => '', start: () => Promise.reject(new Error('unused')) };
+  const group = groupOf(system, { leads: async () => true }, 150, (id) => pids.get(id) ?? null);
+  const claimantsAfter = async (id: string): Promise<string> => {
+    await group.leads(id, new AbortController().signal);
+    return group.claims.claimants.join();
+  };
+  t.is(await claimantsAfter('n1'), '');
+  pids.set('n1', 1).set('n2', 2);
+  t.deepEqual([await claimantsAfter('n1'), await claimantsAfter('n2')], ['n1', 'n1,n2']);
+  pids.set('n1', 3);
+  // The claim of the new process is the younger one.
+  t.is(await claimantsAfter('n1'), 'n2,n1');
+});

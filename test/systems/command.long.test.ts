@@ -84,3 +84,10 @@ needing('sh')('a missing program and an unknown version of etcd are named', asyn
   writeFileSync(`${PATH}/etcd`, '#!/bin/sh\necho etcd Version: 2.3.8\n', { mode: 0o755 });
   t.regex((await bench(t, '--system etcd', { PATH })).output, /version '2\.3\.8' is not supported/u);
 });
+
+needing('sh')('regression: bench names the exits that no fault caused', async (t) => {
+  const line = '--system dist/test/systems/periodic-workers.js --fault hang --elections 4';
+  const { code, output } = await bench(t, line, { THEN: 'n3 crashes' });
+  t.is(code, 0, output);
+  t.regex(output, /a member exited at least 1 time/u);
+});

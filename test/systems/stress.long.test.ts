@@ -103,3 +103,16 @@ for (const load of ['quota:5@all+stop:900/1000@all', 'freeze:900/1000+flushes:1'
     );
     t.is(code, null);
   });
+
+withShell(
+  'regression: a member that works only now and then is reached, although `leads` reads a cache',
+  async (t) => {
+    const system = fileURLToPath(new URL('periodic-workers.js', import.meta.url));
+    const { output, json } = await stress(
+      t,
+      `--system ${system} --contention stop:300/1000@all --duration 4s`,
+    );
+    t.notRegex(output, /missed/u);
+    t.like((await readResult(json)).cells[1]?.runs, [{ clients: null }]);
+  },
+);

@@ -15,7 +15,7 @@ export class FailedAttempts {
     this.#count += 1;
     const message = briefText(messageOf(error).trim().replaceAll(/\s+/gu, ' '), maxMessageLength);
     // A port, a time or a request id makes no other kind of error, but an HTTP status does.
-    const key = message.replaceAll(/\b(?!\d{3}\b)[\da-f]*\d[\da-f]*\b/giu, '#');
+    const key = message.replaceAll(/(?<!(?:HTTP|status|code)\W{1,3})\b[\da-f]*\d[\da-f]*\b/giu, '#');
     const kind = this.#kinds.get(key);
     if (kind !== undefined) kind.count += 1;
     else if (this.#kinds.size < maxKinds) this.#kinds.set(key, { message, count: 1 });

@@ -87,6 +87,11 @@ export interface Election {
    */
   readonly observerCpuMs?: number | undefined;
   /**
+   * How often a member of a system with `restartOnExit` exited since the previous election, although no fault caused
+   * that. Absent if none did, and under contention, where each run counts its interruptions.
+   */
+  readonly exits?: number | undefined;
+  /**
    * The time until the winner committed its first entry, in ms: the sum of all phases. Null without a winner.
    */
   readonly readyMs: number | null;

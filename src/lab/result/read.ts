@@ -227,6 +227,7 @@ const election: Shape<ReadElection> = object<ReadElection>({
   // faster.
   resolutionMs: maybe(number),
   observerCpuMs: maybe(number),
+  exits: maybe(number),
   unfitDelays: maybe(
     listOf(
       object({

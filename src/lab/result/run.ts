@@ -82,7 +82,7 @@ export interface Run {
     /** The most frequent of these errors. Absent if there was none. */
     readonly commonestError?:
       | {
-          /** Its message. Errors that differ only in long numbers, such as ports and ids, count as one. */
+          /** Its message. Errors that differ only in numbers other than a status, such as ids, count as one. */
           readonly message: string;
           /** How many attempts ended in it. */
           readonly count: number;

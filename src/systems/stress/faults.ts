@@ -91,5 +91,6 @@ async function measureUnderLoad(
   const hang = cell.fault === 'hang' && pid !== null ? keepStopped(pid) : null;
   const found = await measureFailover(context, leader).finally(() => hang?.[Symbol.dispose]());
   watch.endFault(found.election.winner);
+  if (cell.fault === 'kill') watch.exited(asNodeId(leader));
   return found;
 }

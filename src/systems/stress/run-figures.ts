@@ -10,6 +10,7 @@ import { toMicrosecond } from '../../lab/result/election.js';
 import { loadFigures } from '../../lab/result/loads.js';
 import type { Run, SystemRun } from '../../lab/result/run.js';
 import type { NodeId } from '../../raft/brands.js';
+import { inMs } from '../../text/format.js';
 import type { Observation } from './observe.js';
 
 interface RunContext {
@@ -60,10 +61,7 @@ export function runOf(
         )
       : null,
   }));
-  const [overrun] = evidence.flatMap((each) => each.overrun ?? []);
-  const notTested =
-    missed ??
-    (overrun && `${overrun}, because the command's thread was busy. An adapter must not block that thread`);
+  const notTested = missed ?? whyOverrun(evidence, electionTimeoutMs);
   // A load that runs beside the members reaches them wherever they are.
   const judged = notTested ? evidence.map((each) => ({ ...each, exerted: false })) : evidence;
   const figures = loadFigures(contention, [...neighbourEvidence(contention, used, durationMs), ...judged], {
@@ -97,6 +95,22 @@ export function runOf(
       ...(notTested && { notTested }),
     },
   };
+}
+
+/**
+ * Says that the pauses of a load were far too long, or returns undefined. Every machine stalls now and then, so one such
+ * pause, or one in a thousand, is tolerated unless it outlasted the election timeout.
+ */
+function whyOverrun(evidence: RunContext['evidence'], electionTimeoutMs: number): string | undefined {
+  const found = evidence
+    .flatMap(({ overrun }) => overrun ?? [])
+    .find(
+      ({ count, outOf, longestMs }) => count > Math.max(1, outOf / 1000) || longestMs > electionTimeoutMs,
+    );
+  return (
+    found &&
+    `pauses of ${inMs(found.forMs)} lasted up to ${inMs(found.longestMs)}, because the adapter blocked the command's thread, or the machine stalled it`
+  );
 }
 
 /** Cuts the throttled spans to the run. Those of one member can overlap, because the kernel throttles each CPU. */

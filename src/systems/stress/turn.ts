@@ -4,9 +4,9 @@ import { sharedNowMs } from '../../base/time/clock.js';
 import { Watchdog } from '../../cluster/watchdog.js';
 import { ExternalLoads } from '../../contention/containers/external-loads.js';
 import type { NodeContainers } from '../../contention/containers/node-containers.js';
-import { readContention, type Contention } from '../../contention/contentions.js';
+import { declaredLoads, readContention, type Contention } from '../../contention/contentions.js';
 import { endAll, type RunningLoad } from '../../contention/running-load.js';
-import { isLoadedBench } from '../../lab/result/cell.js';
+import { isLoadedBench, type Cell } from '../../lab/result/cell.js';
 import { toMicrosecond } from '../../lab/result/election.js';
 import { skipsRun } from '../../lab/run/contended.js';
 import { asNodeId, type NodeId } from '../../raft/brands.js';
@@ -19,11 +19,14 @@ import { Processes } from '../processes.js';
 import { awaitLeader, decideClaims, severalLeadersError } from '../settling.js';
 import { MemberTimes } from './member-times.js';
 import { observe, unstarted, type Observation } from './observe.js';
-import { whyMissed } from './reach.js';
+import { whyMissed } from '../reach.js';
 import { runOf } from './run-figures.js';
 
 /** The pause between two attempts to reach a member that is starting. */
 const startPollMs = 100;
+
+/** The cases that have kept the logs of a failed run. One set of logs is enough. */
+const casesWithLogs = new WeakSet<Cell>();
 
 /**
  * If the signal aborts after the load has begun, the run ends early and is recorded with its real duration.
@@ -97,7 +100,14 @@ export async function stressTurn(turn: Turn): Promise<void> {
     await decideClaims(started).catch(unlessInterrupted);
     const { severalLeaders } = group.claims;
     const targets = hasStarted ? targetsOf(ids, contention, containers, seen) : [];
-    const missed = await whyMissed(started, targets, seen.used).catch(unlessInterrupted);
+    const { fromMs, untilMs } = seen.measured;
+    const maxPauses = declaredLoads(contention.text).reduce(
+      (sum, { periodMs = Infinity }) => sum + (untilMs - fromMs) / periodMs,
+      seen.failovers.length,
+    );
+    const missed = await whyMissed(started, targets, (id) => seen.used.get(id)?.ranMs, maxPauses).catch(
+      unlessInterrupted,
+    );
     if (!isLoadedBench(cell)) for (const found of seen.failovers) task.found(found);
     const context = {
       cell,
@@ -118,7 +128,8 @@ export async function stressTurn(turn: Turn): Promise<void> {
         : new ElectorateError('trialTimedOut', `${system.name} stopped serving: ${seen.stoppedServing}`));
     // A benchmark would otherwise try to get its elections for ever.
     if (failure !== null && isLoadedBench(cell)) task.giveUp(await withLogs(failure, processes));
-    else if (failure !== null && hooks !== noHooks) {
+    else if (failure !== null && hooks !== noHooks && !casesWithLogs.has(cell)) {
+      casesWithLogs.add(cell);
       const files = await saveLogs(processes);
       if (files !== '') hooks.notify(`${failure.message}. ${files}`);
     }
@@ -146,8 +157,7 @@ function targetsOf(
     election.winner === null ? (election.leader ?? []) : [],
   );
   return [
-    ...[...new Set([...paused, ...unreplaced])].map((id) => [id]),
-    limited,
+    ...[...new Set([...paused, ...limited, ...unreplaced])].map((id) => [id]),
     generators.some((each) => 'hold' in each) ? ids : [],
   ];
 }

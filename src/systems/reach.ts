@@ -2,34 +2,38 @@
  * Checks after a run that its loads and faults reached the members. They reach only the processes that `run` started,
  * and such a process may be a mere client of the real member, as `docker run` is.
  */
-import { exactCpuMsOfTree } from '../../base/process/process-tree.js';
-import { sharedNowMs } from '../../base/time/clock.js';
-import { pause } from '../../lab/faults/waiting.js';
-import { listed } from '../../text/format.js';
-import { inTime } from '../scoped.js';
-import type { Started } from '../settling.js';
-import type { Observation } from './observe.js';
+import { exactCpuMsOfTree } from '../base/process/process-tree.js';
+import { sharedNowMs } from '../base/time/clock.js';
+import { pause } from '../lab/faults/waiting.js';
+import { listed } from '../text/format.js';
+import { inTime } from './scoped.js';
+import type { Started } from './settling.js';
 
 /** How long a paused member is given to answer. */
 const answerMs = 500;
 /** The interval of the requests to a member whose CPU time is watched. It also lets a resumed process fall asleep. */
 const askEveryMs = 50;
+/** CPU time is counted in these steps, and a pause can cost even a sleeping process up to this much. */
+const [cpuStepMs, cpuPerPauseMs] = [10, 1];
 
 /**
  * A member was missed if it uses no CPU time, and answers while it is paused. Neither sign suffices: an idle follower
  * may use no measurable time, and an adapter may answer from a cache.
  *
  * @param targets The members that each load or fault acted on as one. It missed them only if it missed them all.
+ * @param cpuMsOf Returns the CPU time of a member in the run, which is unknown outside Linux.
+ * @param pauses How often a member was paused at most.
  * @returns A clause that names the missed members and the likely cause, or null.
  * @throws The abort reason of the processes' signal.
  */
 export async function whyMissed(
   started: Started,
   targets: readonly (readonly string[])[],
-  used: Observation['used'],
+  cpuMsOf: (id: string) => number | undefined,
+  pauses: number,
 ): Promise<string | null> {
   const ids = [...new Set(targets.flat())];
-  const idle = await membersThat(ids, (id) => usesNoCpu(started, id, used.get(id)?.ranMs));
+  const idle = await membersThat(ids, (id) => usesNoCpu(started, id, cpuMsOf(id), pauses));
   const suspects = targets.filter((members) => members.every((id) => idle.includes(id)));
   const answering = await membersThat([...new Set(suspects.flat())], (id) => answersWhilePaused(started, id));
   const missed = answering.filter((id) =>
@@ -51,15 +55,20 @@ async function membersThat(
 }
 
 /**
- * Each pause of a run wakes all threads of a process, so even a mere client may have used some CPU time. A member is
- * therefore also idle if it does not run at all for an election timeout, in which it gets requests but no signals.
- * @param inRunMs Its CPU time in the run, which is unknown outside Linux.
+ * Each pause of a run wakes all threads of a process, so even a mere client may have used some CPU time. A member that
+ * used no more than that is idle if it does not run at all for an election timeout, with requests but without signals.
  */
-async function usesNoCpu(started: Started, id: string, inRunMs: number | undefined): Promise<boolean> {
+async function usesNoCpu(
+  started: Started,
+  id: string,
+  inRunMs: number | undefined,
+  pauses: number,
+): Promise<boolean> {
   const { cell, processes } = started;
   const pid = processes.pidOf(id);
   if (inRunMs === undefined || pid === null) return false;
   if (inRunMs === 0) return true;
+  if (inRunMs > cpuStepMs + pauses * cpuPerPauseMs) return false;
   await pause(askEveryMs, processes.signal);
   const beforeMs = exactCpuMsOfTree(pid);
   if (beforeMs === null) return false;
@@ -81,9 +90,11 @@ async function answersWhilePaused(started: Started, id: string): Promise<boolean
   return answered;
 }
 
-/** Whether a member answers a poll and a write in time. A refused write is an answer too. */
+/** Whether a member answers a poll in time, and a write if it takes those. A refused write is an answer too. */
 async function answers({ group, processes }: Started, id: string): Promise<boolean> {
-  const ask = (limit: AbortSignal): Promise<unknown> =>
-    Promise.all([group.leads(id, limit), group.write(id, limit).catch(() => {})]);
+  const ask = async (limit: AbortSignal): Promise<void> => {
+    if ((await group.leads(id, limit)) || group.writes === 'all')
+      await group.write(id, limit).catch(() => {});
+  };
   return (await inTime(processes.signal, ask, answerMs)) !== null;
 }
