@@ -78,27 +78,30 @@ export class GroupObserver {
   /** Resolves with the only leader once a write has succeeded through every member that takes writes. */
   async serving(ids: readonly string[], signal: AbortSignal): Promise<string> {
     const pauseMs = Math.max(retryMs, this.#everyMs);
-    const writes = this.#writes;
-    for (;;) {
-      for (const id of writes === 'all' ? ids : []) {
-        while ((await this.write(id, signal)) === null) {
-          this.#refused = { id, problem: this.lastProblem };
-          await pause(pauseMs, signal);
-        }
-        this.#refused = null;
-      }
+    const takesWrite = async (id: string): Promise<boolean> => {
+      const isTaken = (await this.write(id, signal)) !== null;
+      this.#refused = isTaken ? null : { id, problem: this.lastProblem };
+      return isTaken;
+    };
+    for (; ; await pause(pauseMs, signal)) {
+      for (const id of this.#writes === 'all' ? ids : [])
+        while (!(await takesWrite(id))) await pause(pauseMs, signal);
       const leader = await this.#onlyLeader(ids, signal);
-      if (leader !== null && (writes !== 'leader' || (await this.write(leader, signal)) !== null))
-        return leader;
-      await pause(pauseMs, signal);
+      if (leader !== null && (this.#writes !== 'leader' || (await takesWrite(leader)))) return leader;
     }
   }
 
-  /** If `serving` waits for a follower of a group that has its leader, returns why that write failed. Otherwise null. */
-  async refusingFollower(ids: readonly string[], signal: AbortSignal): Promise<string | null> {
+  /** If `serving` waits for a write although the group has its leader, returns why that write failed. Otherwise null. */
+  async refusedWrite(
+    ids: readonly string[],
+    signal: AbortSignal,
+  ): Promise<{ readonly problem: string; readonly isLeader: boolean } | null> {
     if (this.#refused === null) return null;
     const leader = await new GroupObserver(this.#group).#onlyLeader(ids, signal);
-    return leader === null || leader === this.#refused?.id ? null : (this.#refused?.problem ?? null);
+    const refused = this.#refused;
+    return leader === null || refused === null
+      ? null
+      : { problem: refused.problem, isLeader: leader === refused.id };
   }
 
   /** Returns whether each member says that it leads, or null for one that did not reply. */

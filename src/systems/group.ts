@@ -13,6 +13,8 @@ export interface Group extends Required<Pick<SystemGroup, 'leads' | 'write' | 't
   /** Which members take writes. With `none`, `write` does nothing. */
   readonly writes: 'all' | 'leader' | 'none';
   readonly claims: Claims;
+  /** Whether `leads` has returned an object, such as a whole reply, in place of a boolean. */
+  hasObjectReplies: boolean;
   /** Resolves with whatever the adapter counts, or with undefined. */
   leaderships(signal: AbortSignal): Promise<unknown>;
 }
@@ -31,12 +33,15 @@ export function groupOf(
 ): Group {
   const [writes, claims] = [writesOf(system), new Claims(electionTimeoutMs)];
   const claimedBy = new Map<string, number>();
-  return {
+  const group: Group = {
     writes,
     claims,
+    hasObjectReplies: false,
     async leads(id, signal) {
       const askedMs = sharedNowMs();
-      const leads = Boolean(await own.leads(id, signal));
+      const reply: unknown = await own.leads(id, signal);
+      const leads = Boolean(reply);
+      group.hasObjectReplies ||= leads && typeof reply === 'object';
       const pid = runningPidOf(id);
       // A claim ends with its process, which may never have said no.
       if (!leads || (pid !== null && pid !== claimedBy.get(id))) claims.deny(id);
@@ -52,4 +57,5 @@ export function groupOf(
     leaderships: async (signal) => await own.leaderships?.(signal),
     stop: () => own.stop?.(),
   };
+  return group;
 }

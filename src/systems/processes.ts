@@ -239,12 +239,12 @@ function describeExit(
   mayRestart: boolean,
 ): string {
   const hint = isDaemon
-    ? ' A process must stay in the foreground. If this one has started a daemon, that may still be running.'
+    ? '\nA process must stay in the foreground. If this one has started a daemon, that may still be running.'
     : mayRestart
-      ? ' If a member is meant to exit when it loses leadership, set `restartOnExit: true` in the adapter.'
+      ? '\nIf a member is meant to exit when it loses leadership, set `restartOnExit: true` in the adapter.'
       : '';
   const last = output.trimEnd().replaceAll('\r\n', '\n').replaceAll('\t', '    ').replace(/^\n+/u, '');
-  return `${name} exited unexpectedly with ${status}.${hint} Its last output:${last.includes('\n') ? '\n' : ' '}${last || 'none'}`;
+  return `${name} exited unexpectedly with ${status}. Its last output:${last.includes('\n') ? '\n' : ' '}${last || 'none'}${hint}`;
 }
 
 /** The user's `PATH` with absolute entries, so that it works in another working directory. */

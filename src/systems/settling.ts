@@ -44,9 +44,11 @@ export async function awaitLeader(
   const explainWait = async (limit: AbortSignal): Promise<void> => {
     await pause(Math.min(noteAfterMs, limitMs / 2), limit);
     for (let isNoted = false; ; await pause(1_000, limit)) {
-      refusal = await observer.refusingFollower(cell.cluster.voters, limit);
-      if (refusal === null || isNoted) continue;
-      hooks.notify(plainText(`${system.name} ${describeRefusal(refusal)}.`));
+      refusal = await describeRefusal(observer, cell.cluster.voters, limit);
+      // A member that is still starting refuses connections or does not reply, which needs no note.
+      const isStarting = /^none$|ECONNREFUSED|timed out|members claim/u.test(observer.lastProblem);
+      if (isNoted || (refusal === null && isStarting)) continue;
+      hooks.notify(plainText(`${system.name} ${refusal ?? `is not ready yet: ${observer.lastProblem}`}.`));
       isNoted = true;
     }
   };
@@ -62,13 +64,20 @@ export async function awaitLeader(
     processes.markServing();
     return leader;
   }
-  if (refusal !== null)
-    throw new ElectorateError('trialTimedOut', plainText(`${system.name} ${describeRefusal(refusal)}`));
+  if (refusal !== null) throw new ElectorateError('trialTimedOut', plainText(`${system.name} ${refusal}`));
   throw timedOut(system.name, 'settle on one leader', limitMs, observer, " (the adapter's `startTimeoutMs`)");
 }
 
-function describeRefusal(refusal: string): string {
-  return `has a leader, but the measurement waits until every follower takes a write too, and ${refusal}. ${remedies}`;
+/** Returns a predicate if the group has its leader, and only a write fails. Otherwise null. */
+async function describeRefusal(
+  observer: GroupObserver,
+  ids: readonly string[],
+  signal: AbortSignal,
+): Promise<string | null> {
+  const refused = await observer.refusedWrite(ids, signal);
+  if (refused === null) return null;
+  if (refused.isLeader) return `has a leader, but ${refused.problem}`;
+  return `has a leader, but the measurement waits until every follower takes a write too, and ${refused.problem}. ${remedies}`;
 }
 
 /** Returns the error for a group that has exceeded a time limit. */
@@ -84,10 +93,16 @@ export function timedOut(
 }
 
 /** Returns null unless two claims have overlapped for too long. */
-export function severalLeadersError(name: string, { claims }: Group): ElectorateError | null {
+export function severalLeadersError(
+  name: string,
+  { claims, hasObjectReplies }: Group,
+): ElectorateError | null {
   const { severalLeaders } = claims;
   if (severalLeaders === undefined) return null;
-  const why = `${name} had several leaders: ${describeSeveralLeaders(severalLeaders)}`;
+  const hint = hasObjectReplies
+    ? ". The adapter's `leads` returned an object, which counts as yes. Return a boolean"
+    : '';
+  const why = `${name} had several leaders: ${describeSeveralLeaders(severalLeaders)}${hint}`;
   return new ElectorateError('trialTimedOut', plainText(why));
 }
 
