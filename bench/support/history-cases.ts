@@ -11,7 +11,7 @@ const failures = ['crash', 'hang', 'isolate', 'mute', 'deaf', 'disk stall', 'sen
 const slowdowns = ['slow disk', 'stalls'] as const;
 const blackouts = ['all links down', 'all disks stall'] as const;
 
-export type FaultKind = (typeof failures | typeof slowdowns | typeof blackouts)[number];
+export type FaultKind = (typeof failures | typeof slowdowns | typeof blackouts)[number] | 'all links slow';
 
 /** A fault and the healthy time after it. Both durations are multiples of T. */
 interface Episode {
@@ -40,10 +40,24 @@ const fixedCases: readonly (Partial<History> & Pick<History, 'lastFault'>)[] = [
   { lastFault: 'sends no entries' },
 ];
 
+/**
+ * Replies that come just too late fail one leader after another, so that the unfit periods double until they far
+ * outlast the healthy time. Only fading then ends the last leader's longer wait for its quorum, which a deaf leader needs.
+ */
+const lastingFault: Episode = {
+  kind: 'all links slow',
+  target: 'leader',
+  faultyTimeouts: 3000,
+  healthyTimeouts: 1,
+};
+
 /** Returns the history of a seed. */
 export function drawHistory(seed: number): History {
   const drawn = drawRandomHistory(seed);
   const fixed = fixedCases[seed - 1];
+  // An adaptive timeout would grow beyond the slow links.
+  if (fixed === undefined && seed % 10 === 4 && !drawn.isAdaptive)
+    return { ...drawn, episodes: [...drawn.episodes, lastingFault], lastFault: 'deaf' };
   if (fixed === undefined) return drawn;
   const row = [0.1, 0.1, 0.1];
   const network = { voters: row.length, learners: 0, network: 'local', delays: row.map(() => row) };

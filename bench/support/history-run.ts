@@ -20,6 +20,8 @@ export interface Outage {
 const tickMs = T / 2;
 /** A delay that is worth a handover, and below the shortest adaptive timeout. */
 const slowMs = 40;
+/** A one-way delay with which a reply misses the quorum check of a fit leader. */
+const slowLinkMs = 0.6 * T;
 /** How much longer a fault of the history lasts if the cluster has not yet noticed it. */
 const maxNoticeMs = 40 * T;
 /** Several times what a new cluster needs for its slowest reaction, a handover for slowness. */
@@ -136,6 +138,7 @@ export class HistoryRun {
       'slow disk': () => trial.slowDisk(id, slowMs),
       stalls: () => (this.#stalling = id),
       'all links down': () => members.forEach((from) => trial.cut(from, members, 'out')),
+      'all links slow': () => trial.setDelays(members.map(() => members.map(() => slowLinkMs))),
       'all disks stall': () => members.forEach((member) => world.stallDisk(member, forMs)),
     };
     this.#trace(`${id} fault: ${kind}`);

@@ -3,7 +3,13 @@
  * messages between two writes are sent first, in one batch.
  */
 import { failureOf, type Failure } from '../base/failure.js';
-import { writesTerm, type Effect, type Outcome, type PersistEffect } from '../raft/effects.js';
+import {
+  adoptsTermOnly,
+  writesTerm,
+  type Effect,
+  type Outcome,
+  type PersistEffect,
+} from '../raft/effects.js';
 import { unreachable } from '../raft/invariant.js';
 import {
   entriesFrom,
@@ -151,7 +157,7 @@ export class Interpreter {
     let heldMs = 0;
     this.#write = { effect: write, sinceMs: startMs };
     try {
-      const ready = beforeWrite(hardState?.votedFor === null && entries.length === 0);
+      const ready = beforeWrite(adoptsTermOnly(write));
       if (ready !== null) {
         await ready;
         heldMs = loop.nowMs() - startMs;

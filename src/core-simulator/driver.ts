@@ -7,6 +7,7 @@ import { drawDelayNs } from '../options/delay.js';
 import { recordApplyLag } from '../raft/extensions/apply-lag.js';
 import { recordWriteLatency } from '../raft/extensions/disks.js';
 import {
+  adoptsTermOnly,
   writesTerm,
   type Effect,
   type KeepPartEffect,
@@ -329,8 +330,7 @@ export class Driver {
   /** Starts a write. Returns true if it completed synchronously. */
   #write(node: SimulatedNode, write: PersistEffect): boolean {
     const { storeDelay, termStoreDelay = storeDelay } = this.#world.options;
-    const adoptsOnly = write.hardState?.votedFor === null && write.entries.length === 0;
-    const durationNs = drawDelayNs(adoptsOnly ? termStoreDelay : storeDelay, this.#world.random);
+    const durationNs = drawDelayNs(adoptsTermOnly(write) ? termStoreDelay : storeDelay, this.#world.random);
     const endNs = Math.max(this.#timeline.nowNs + durationNs, node.diskStalledUntilNs);
     if (endNs > this.#timeline.nowNs || node.failingDisk) {
       this.#timeline.schedule(endNs, 'written', node);

@@ -29,8 +29,8 @@ export interface PersistEffect {
   readonly type: 'persist';
   /** The new term and vote, or null when unchanged. */
   readonly hardState: HardState | null;
-  /** Set if only the lease duration in `hardState` changed, and not the term or vote. */
-  readonly isPromise?: true;
+  /** Set if `hardState` repeats the stored term and vote, as when only the lease duration has changed. */
+  readonly keepsTerm?: true;
   /** Remove every entry from this index on, before appending; null: nothing to remove. */
   readonly truncateFrom: LogIndex | null;
   readonly entries: readonly Entry[];
@@ -42,8 +42,13 @@ export interface PersistEffect {
  * Whether the effect writes a new term or vote. Heartbeats and heartbeat replies wait only for this kind of
  * write.
  */
-export function writesTerm({ hardState, isPromise }: PersistEffect): boolean {
-  return hardState !== null && isPromise !== true;
+export function writesTerm({ hardState, keepsTerm }: PersistEffect): boolean {
+  return hardState !== null && keepsTerm !== true;
+}
+
+/** Whether the effect only adopts a term, without a vote or entries. An injected slow disk may spare such a write. */
+export function adoptsTermOnly(write: PersistEffect): boolean {
+  return writesTerm(write) && write.hardState?.votedFor === null && write.entries.length === 0;
 }
 
 interface SendEffect {

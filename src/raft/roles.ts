@@ -4,7 +4,7 @@ import { asLogIndex, asTerm, type NodeId, type Term } from './brands.js';
 import { createBallot, hasVoted, isWon, recordVote } from './ballot.js';
 import { isSoleVoter, otherMembers, storeOf } from './configuration.js';
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
-import { recordGapOnDeposal, recordQuorumLoss, recordVoteGap } from './extensions/gaps.js';
+import { recordGapOnDeposal, recordVoteGap } from './extensions/gaps.js';
 import { invariant } from './invariant.js';
 import { followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from './log.js';
@@ -26,7 +26,7 @@ import {
   reply,
   type Turn,
 } from './turn.js';
-import { judgeLeadership, wasElectedSlowly } from './extensions/fitness.js';
+import { judgeLeadership } from './extensions/fitness.js';
 import { reportFitness, reportLateStepDown } from './extensions/unfit-events.js';
 
 /**
@@ -126,8 +126,6 @@ export function becomeLeader(turn: Turn): void {
   state.leadership = {
     since: time,
     isByTransfer: (round.token?.counter ?? 0) > 0,
-    timesQuorum: state.unfit !== null || wasElectedSlowly(state),
-    promptMs: 0,
     hasReportedDiskWait: false,
     settledSinceMs: time.nowMs,
     graceMs: state.timeoutMs,
@@ -188,7 +186,6 @@ export function becomeFollower(
   clearTimer(turn, 'vote');
   clearTimer(turn, 'heartbeat');
   clearTimer(turn, 'quorumCheck');
-  if (reason === 'quorumLost') recordQuorumLoss(state, turn.time);
   const record = state.unfit;
   if (state.leadership !== null) {
     reportLateStepDown(turn);

@@ -133,10 +133,6 @@ export interface Leadership {
   readonly since: Time;
   /** Whether a leadership transfer began this term. */
   readonly isByTransfer: boolean;
-  /** Whether this leader keeps `promptMs`. A fit leader that was elected quickly has no use for it, and saves the cost. */
-  readonly timesQuorum: boolean;
-  /** For how long all replies of the quorum have been prompt (`prompt-quorum.ts`). */
-  promptMs: number;
   /** Whether this unfit leader has reported its longer wait for the pending write. */
   hasReportedDiskWait: boolean;
   /** The start of the current stretch without a reason to leave (`transfer-backoff.ts`), on the `now` clock. */
@@ -262,21 +258,11 @@ export interface Gaps {
   quorum: Peak;
   /** The leader that saw the gap in `quorum`. */
   quorumSeenBy: NodeId | null;
-  /** Set after this node stepped down because no quorum replied, while the replies may still arrive. */
-  openGap: OpenGap | null;
   /**
    * The send time, on the leader's clock, of the message that the timeout was adopted from. An older,
    * reordered message must not undo it.
    */
   adoptedMs: number;
-}
-
-/** A term of leadership that ended because no quorum replied. */
-interface OpenGap {
-  readonly term: Term;
-  /** The time of the last contact with a quorum, on the running clock, which excludes this node's stalls. */
-  readonly sinceMs: number;
-  readonly replied: readonly NodeId[];
 }
 
 /**
@@ -368,6 +354,8 @@ export interface RaftState {
   slowWrites: Readonly<Record<string, number>> | null;
   /** The duration of this node's last completed write. */
   flushMs: number;
+  /** When this follower first got a heartbeat after a write of T or more (`remeasure.ts`), or null. */
+  slowReportMs: number | null;
   readonly delay: Delay;
   /** This node's record of its failed leaderships (`fitness.ts`), or null if it has none. */
   unfit: UnfitRecord | null;
@@ -469,9 +457,10 @@ export function createState(init: StateInit): RaftState {
     gaps:
       init.options.adaptiveTimeout === null
         ? null
-        : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, openGap: null, adoptedMs: 0 },
+        : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, adoptedMs: 0 },
     slowWrites: null,
     flushMs: 0,
+    slowReportMs: null,
     delay: {
       at: { nowMs: 0, runningMs: 0 },
       applyMs: null,

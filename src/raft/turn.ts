@@ -75,7 +75,13 @@ export function persistLog(
   state.hardStateDirty = false;
 }
 
-export function hardStateOf({ currentTerm, votedFor, isReplica, storedLease }: RaftState): HardState {
+/** Writes the hard state although its term and vote are on disk already. Heartbeats go on during such a write. */
+export function rewriteHardState({ effects, state }: Turn): void {
+  const hardState = hardStateOf(state);
+  effects.push({ type: 'persist', hardState, keepsTerm: true, truncateFrom: null, entries: [], base: null });
+}
+
+function hardStateOf({ currentTerm, votedFor, isReplica, storedLease }: RaftState): HardState {
   const promiseMs = isReplica ? storedLease.writtenMs : null;
   return promiseMs === null ? { currentTerm, votedFor } : { currentTerm, votedFor, promiseMs };
 }

@@ -11,8 +11,9 @@ import type { Group } from './group.js';
 import type { Processes } from './processes.js';
 import { inTime } from './scoped.js';
 
-/** A follower that is only starting, or catching up, has taken a write by then. */
+/** A wait gets a note after this time, if its reason has lasted for `confirmMs`. A member that is starting fails briefly. */
 const noteAfterMs = 10_000;
+const confirmMs = 4_000;
 
 /** The interval of the polls after a measurement. */
 const claimPollMs = 250;
@@ -42,12 +43,13 @@ export async function awaitLeader(
   const limitMs = startLimitMs(system, cell);
   let refusal: string | null = null;
   const explainWait = async (limit: AbortSignal): Promise<void> => {
-    await pause(Math.min(noteAfterMs, limitMs / 2), limit);
-    for (let isNoted = false; ; await pause(1_000, limit)) {
+    await pause(Math.min(noteAfterMs - confirmMs, limitMs / 2), limit);
+    for (let [isNoted, sinceMs] = [false, sharedNowMs()]; ; await pause(1_000, limit)) {
       refusal = await describeRefusal(observer, cell.cluster.voters, limit);
       // A member that is still starting refuses connections or does not reply, which needs no note.
       const isStarting = /^none$|ECONNREFUSED|timed out|members claim/u.test(observer.lastProblem);
-      if (isNoted || (refusal === null && isStarting)) continue;
+      if (refusal === null && isStarting) sinceMs = sharedNowMs();
+      if (isNoted || sharedNowMs() - sinceMs < Math.min(confirmMs, limitMs / 4)) continue;
       hooks.notify(plainText(`${system.name} ${refusal ?? `is not ready yet: ${observer.lastProblem}`}.`));
       isNoted = true;
     }

@@ -67,3 +67,10 @@ for (const [what, seed] of [
   test(`regression: writes resume if ${what}`, (t) => {
     t.true(run(drawPartialCase(seed), 90_000).writes.length > 10);
   });
+
+test('links with a round trip near the timeout cause ever fewer elections, because late replies keep a leader unfit', (t) => {
+  const faults = [0, 1, 2].map((node): NodeFault => [node, 'round trip ms', 125]);
+  const { leaders } = run({ faults }, 600_000);
+  // A record that fades regardless of the replies gives over 100.
+  t.true(leaders.length <= 40, `${leaders.length} elections in ten minutes`);
+});

@@ -54,6 +54,35 @@ for (const [minMs, maxMs] of [
   });
 }
 
+test('a leader among disks whose writes vary from 100 to 900 ms is rarely replaced', (t) => {
+  let elections = 0;
+  for (let seed = 1; seed <= 10; seed += 1) {
+    const { world, write } = createSlowWorld(3, seed, { type: 'uniform', minMs: 100, maxMs: 900 });
+    const term = (): number => Math.max(...world.nodes.map(({ state }) => state.currentTerm));
+    write();
+    const first = term();
+    for (let times = 0; times < 40; times += 1) write();
+    elections += term() - first;
+  }
+  // Without the margin of a leader among slow disks, there are 20.
+  t.true(elections <= 8, `${elections} elections`);
+});
+
+test('a pause of all nodes does not count towards the progress check', (t) => {
+  const { world, write } = createSlowWorld(3, 1, fixedDelay(1));
+  write();
+  const leader = leaderOf(world);
+  const term = leader.state.currentTerm;
+  for (const { id } of followersOf(world)) world.setLink(leader.id, id, { entriesLost: true });
+  world.propose(leader.id, 'x');
+  world.run(300);
+  for (const { id } of world.nodes) world.stall(id, 2000);
+  world.run(2300);
+  world.heal();
+  write();
+  t.is(Number(world.leader()?.state.currentTerm), term);
+});
+
 test('a leader stays when all disks hang together for 2 s', (t) => {
   const { world, write } = createSlowWorld(5, 1, fixedDelay(1));
   write();

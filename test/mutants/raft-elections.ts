@@ -49,7 +49,7 @@ export const raftElections: MutantsByFile = {
     ],
     ['replicas: hands over to a silent node', 'return !isSilentFor(', 'return true || !isSilentFor('],
     ['replicas: unwilling ones are ranked like the others', 'a.isWilling !== b.isWilling', 'false'],
-    ['a node far behind is preferred', 'isHung ? 0 : state.options.maxAppendEntries', 'Infinity'],
+    ['a node far behind is preferred', 'matchIndex + state.options.maxAppendEntries', 'Infinity'],
     ['priorities are not read', 'preference !== 0', 'false'],
     ['a node that replays ranks like the others', '(a.unapplied === 0) !== (b.unapplied === 0)', 'false'],
     ['the longer replay goes first', 'a.unapplied < b.unapplied', 'a.unapplied > b.unapplied'],

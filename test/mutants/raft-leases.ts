@@ -22,7 +22,6 @@ export const raftLeases: MutantsByFile = {
     ],
     ['replicas: a promise that runs is overwritten', 'if (isShorter &&', 'if (false &&'],
     ['replicas: heartbeats go by the own timeout', 'reportedMs > 0', 'false'],
-    ['replicas: heartbeats wait for the write of a promise', 'isPromise: true,', ''],
   ],
   'raft/extensions/service.ts': [
     ['replicas: the end of a leader lease is final', 'if (leadership === null) return;', 'return;'],

@@ -342,11 +342,6 @@ export const raftReplication: MutantsByFile = {
       'if (adaptTimeout(turn) && false) for',
     ],
     ['T falls never', '  adaptTimeout(turn);\n', ''],
-    [
-      'late replies are not looked at',
-      'if (state.leadership === null) recordLateReply(state, message, time);',
-      '',
-    ],
     ['a leader does not count how long it waited', '  recordQuorumGap(state, sinceMs, time);\n', ''],
     ['heartbeats bring no new ranks', '  rankSuccessors(state, time);\n', ''],
     [
@@ -442,8 +437,8 @@ export const raftReplication: MutantsByFile = {
     ['an outdated reply is contact during a write', 'if (!isOutdated(peer, message)) ', ''],
     [
       'a reply proves the moment of its arrival',
-      'peer, message);\n  if (leadership.timesQuorum)',
-      'peer, { ...message, sent: time });\n  if (leadership.timesQuorum)',
+      'peer, message);\n  if (state.unfit !== null)',
+      'peer, { ...message, sent: time });\n  if (state.unfit !== null)',
     ],
     [
       'identity rule 2: an acknowledgement counts by name',

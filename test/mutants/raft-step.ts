@@ -50,6 +50,7 @@ export const raftStep: MutantsByFile = {
     ],
   ],
   'raft/turn.ts': [
+    ['heartbeats wait for a write that keeps the term', 'keepsTerm: true,', ''],
     ['pitfall 5: sends, then writes', 'if (state.hardStateDirty) persistHardState(turn);', ''],
     ['pitfall 5: writes term and vote again and again', '  state.hardStateDirty = false;\n', ''],
     ['pitfall 5: writes no vote', '? { currentTerm, votedFor }', '? { currentTerm, votedFor: null }'],

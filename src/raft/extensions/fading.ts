@@ -11,7 +11,6 @@ import type { RaftState, UnfitRecord } from '../state.js';
 import type { Time } from '../time.js';
 import type { Turn } from '../turn.js';
 import { healthyTimeouts, isUnfit } from './fitness.js';
-import { hasPromptQuorum } from './prompt-quorum.js';
 import { fastLeaderTimeouts } from './slow-leader.js';
 import { reportFitness } from './unfit-events.js';
 
@@ -23,6 +22,9 @@ const slowFollowerFactor = 10;
 
 /** A healthy commit takes less than this many election timeouts: a round trip, a stall and two writes. */
 const maxCommitTimeouts = 4;
+
+/** A reply is prompt if it takes at most this share of the time that the election timeout leaves after a heartbeat. */
+const promptShare = 0.75;
 
 /** Judges this node's health at a heartbeat that it sends or receives, and fades its record after a whole stretch. */
 export function fadeRecord(turn: Turn, record: UnfitRecord): void {
@@ -36,6 +38,23 @@ export function fadeRecord(turn: Turn, record: UnfitRecord): void {
   };
   state.unfit = isComplete ? fadeOneStep(state, judged, time) : judged;
   reportFitness(turn, record);
+}
+
+/** Judges the reply that has moved the quorum contact from `beforeMs` to `afterMs`, on the running clock. */
+export function judgeQuorumReply(
+  state: RaftState,
+  record: UnfitRecord,
+  beforeMs: number,
+  afterMs: number,
+  time: Time,
+): void {
+  // The replies of a minority say nothing about the quorum.
+  if (afterMs <= beforeMs) return;
+  const { heartbeatMs } = state.options;
+  const tookMs = time.runningMs - beforeMs - heartbeatMs;
+  // A late reply ends the stretch of health. The leader may owe its lead to its longer wait, and would fail without it.
+  if (tookMs > promptShare * (state.timeoutMs - heartbeatMs) && isUnfit(state, time))
+    state.unfit = { ...record, healthySinceMs: time.nowMs };
 }
 
 function continuesStretch(state: RaftState, record: UnfitRecord, time: Time): boolean {
@@ -54,9 +73,7 @@ function isHealthy(state: RaftState, time: Time): boolean {
   if (flushMs >= timeoutMs) return false;
   if (leadership === null) return true;
   if (time.nowMs - (leadership.pending[0]?.atMs ?? time.nowMs) >= maxCommitTimeouts * timeoutMs) return false;
-  if (options.rules.slowLeaderHandover && delay.fastMs === 0) return false;
-  // An unfit leader may owe its lead to its longer waits.
-  return !isUnfit(state, time) || hasPromptQuorum(state, leadership);
+  return !options.rules.slowLeaderHandover || delay.fastMs > 0;
 }
 
 function stretchTimeouts(state: RaftState, { cause }: UnfitRecord): number {

@@ -11,7 +11,6 @@ import type { StepDownReason, UnfitCause } from '../events.js';
 import { priorityOf } from '../options.js';
 import type { Leadership, RaftState } from '../state.js';
 import type { Time } from '../time.js';
-import { hasPromptQuorum } from './prompt-quorum.js';
 
 /** The limit of the times that double with each failure, so that a repaired node leads again within an hour. */
 export const longestWaitMs = 3_600_000;
@@ -81,11 +80,6 @@ export function forgetFailures(state: RaftState): void {
   for (const peer of state.leadership?.peers ?? []) peer.timedOutTransfers = null;
 }
 
-/** Whether the vote that elected this leader was slow. */
-export function wasElectedSlowly({ roundTripMs, timeoutMs }: RaftState): boolean {
-  return (roundTripMs ?? 0) >= slowVoteShare * timeoutMs;
-}
-
 function causeOfFailure(
   state: RaftState,
   led: Leadership,
@@ -96,7 +90,7 @@ function causeOfFailure(
   if (reason === 'noProgress') return 'noProgress';
   if (!led.ready) return 'noCommit';
   if (state.flushMs >= state.timeoutMs) return 'slowWrite';
-  if (wasElectedSlowly(state) && !hasPromptQuorum(state, led)) return 'slowElection';
+  if ((state.roundTripMs ?? 0) >= slowVoteShare * state.timeoutMs) return 'slowElection';
   if (!led.isByTransfer) return null;
   if (!isPreferred(state, led)) return null;
   // A preferred node gets the lead again and again, so it must also keep it for a while.

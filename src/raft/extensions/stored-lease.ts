@@ -10,7 +10,7 @@ import { configurationInForce } from '../log.js';
 import { longestTimeout } from '../options.js';
 import type { RaftState } from '../state.js';
 import { clockGrainMs } from '../time.js';
-import { hardStateOf, type Turn } from '../turn.js';
+import { rewriteHardState, type Turn } from '../turn.js';
 
 /** The leader sends at least this many heartbeats within the shortest lease. */
 const heartbeatsPerLease = 5;
@@ -42,7 +42,8 @@ export function markLeaseDurable({ storedLease }: RaftState): void {
  * Persists the longest lease that this node is going to grant, if it has changed. Called at the end of a
  * turn, after the replies.
  */
-export function persistLeaseDuration({ effects, state, time }: Turn): void {
+export function persistLeaseDuration(turn: Turn): void {
+  const { state, time } = turn;
   const { storedLease } = state;
   // A sole voter grants no leases, except while the leader that it replaces is transferring leadership.
   const followsNobody = state.leaderId === null || state.role === 'leader';
@@ -53,8 +54,7 @@ export function persistLeaseDuration({ effects, state, time }: Turn): void {
   if (isShorter && followerLeaseLeftMs(state, time) > wantedMs + clockGrainMs) return;
   storedLease.writtenMs = wantedMs;
   storedLease.durableMs = Math.min(storedLease.durableMs, wantedMs);
-  const hardState = hardStateOf(state);
-  effects.push({ type: 'persist', hardState, isPromise: true, truncateFrom: null, entries: [], base: null });
+  rewriteHardState(turn);
 }
 
 /**

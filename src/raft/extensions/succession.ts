@@ -115,14 +115,9 @@ function keepsUp({ commitIndex, options }: RaftState, time: Time, peer: Progress
   );
 }
 
-/**
- * Whether the peer lacks at most one batch of committed entries, which may be in flight. A peer whose disk may be hung
- * must lack none: it keeps replying, but a transfer would wait for it in vain.
- */
-export function isUpToDate(state: RaftState, { id, matchIndex }: Progress): boolean {
-  const writeMs = state.slowWrites === null ? 0 : writeMsOf(state, id);
-  const isHung = writeMs >= 2 * state.timeoutMs && writeMs > quorumWriteTimeoutMs(state);
-  return matchIndex + (isHung ? 0 : state.options.maxAppendEntries) >= state.commitIndex;
+/** Whether the peer lacks at most one batch of committed entries, which may be in flight. */
+export function isUpToDate(state: RaftState, { matchIndex }: Progress): boolean {
+  return matchIndex + state.options.maxAppendEntries >= state.commitIndex;
 }
 
 /**

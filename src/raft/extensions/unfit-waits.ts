@@ -1,14 +1,13 @@
 /**
  * The waits that are longer on an unfit node (`fitness.ts`). As a follower, it lets its rivals campaign first. If it is
  * elected anyway, then no other node could win, and stepping down would not help. As leader, it therefore waits longer
- * for its quorum, for a commit, and for its own disk. Each of these ends early on its own evidence, because it would
- * otherwise delay the failover after the next fault.
+ * for its quorum, for a commit, and for its own disk. These waits would delay the failover after the next fault, so
+ * they end after a stretch of health (`fading.ts`), and the last two as soon as the disks are fast again.
  */
 import { termAt } from '../log.js';
 import type { RaftState, UnfitRecord } from '../state.js';
 import type { Time } from '../time.js';
 import { failuresInARow, isUnfit } from './fitness.js';
-import { hasPromptQuorum } from './prompt-quorum.js';
 
 /** A leader's longest extra wait, in election timeouts. It covers a round trip and a stall; more would delay failovers. */
 const maxLeaderTimeouts = 3;
@@ -43,7 +42,6 @@ export function takeHoldBackMs(state: RaftState, time: Time): number {
 /** Returns how much longer than usual this leader waits for its quorum's replies. */
 export function extraQuorumWaitMs(state: RaftState, time: Time): number {
   if (state.unfit === null) return 0;
-  if (state.leadership !== null && hasPromptQuorum(state, state.leadership)) return 0;
   return extraWaitMs(state, time, maxLeaderTimeouts);
 }
 

@@ -35,6 +35,7 @@ import {
 } from '../turn.js';
 import { isUnfit } from '../extensions/fitness.js';
 import { fadeRecord } from '../extensions/fading.js';
+import { remeasureDisk } from '../extensions/remeasure.js';
 import { timeFollower } from '../extensions/slow-leader.js';
 
 /**
@@ -77,6 +78,7 @@ export function handleAppendEntries(turn: Turn, message: AppendEntries, arrived:
   followLeaderCommit(turn, message);
   if (state.commitIndex > commitIndex && inForce.position.index > commitIndex) campaignOnlyAsVoter(turn);
   sendAppendEntriesReply(turn, message, true, null);
+  if (state.flushMs >= state.timeoutMs && message.entries.length === 0) remeasureDisk(turn, message.from);
 }
 
 /**

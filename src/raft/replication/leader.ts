@@ -5,7 +5,7 @@
 import { adaptTimeout, recordGapReport } from '../extensions/adaptive-timeout.js';
 import { asLogIndex, type LogIndex } from '../brands.js';
 import { quorumWriteTimeoutMs } from '../extensions/disks.js';
-import { recordQuorumGap, recordLateReply } from '../extensions/gaps.js';
+import { recordQuorumGap } from '../extensions/gaps.js';
 import type { ProposalOutcome } from '../effects.js';
 import type { ProposalRequest } from '../inputs.js';
 import {
@@ -36,8 +36,7 @@ import { advanceSurvey, recordSurvey } from '../extensions/survey.js';
 import { laterOf } from '../time.js';
 import { armTimerAt, reply, type Turn } from '../turn.js';
 import { extraCommitWaitMs, extraQuorumWaitMs } from '../extensions/unfit-waits.js';
-import { fadeRecord } from '../extensions/fading.js';
-import { timeQuorum } from '../extensions/prompt-quorum.js';
+import { fadeRecord, judgeQuorumReply } from '../extensions/fading.js';
 import { reportUnfitWait } from '../extensions/unfit-events.js';
 import { reviewLeadership } from '../extensions/review.js';
 
@@ -148,6 +147,7 @@ function isStuck({ state, time }: Turn): boolean {
   const installs = leadership.peers.some((peer) => isInstalling(state, time, peer));
   if (commitIndex === lastIndexOf(log) || installs) leadership.stuck = null;
   else if (leadership.stuck?.held !== held) leadership.stuck = { held, since: time };
+  // On the shared clock, a pause of all nodes would turn one lost batch into a failed leadership.
   const sinceMs = leadership.stuck?.since.runningMs ?? time.runningMs;
   const quorumTimeoutMs = commitTimeoutMs(state, extraCommitWaitMs(state, time));
   // Allow extra time on slow links, where a large entry counts as progress only once it has fully arrived. A
@@ -173,7 +173,6 @@ function stepDownWithoutProgress(turn: Turn): void {
 
 export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply): void {
   const { state, time } = turn;
-  if (state.leadership === null) recordLateReply(state, message, time);
   if (message.term > state.currentTerm) {
     adoptTerm(turn, message.term, message.from);
     return;
@@ -186,11 +185,10 @@ export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply
   if (peer === undefined || message.sent.nowMs > time.nowMs || matched > lastIndexOf(state.log)) return;
   if (isOutdated(peer, message)) return;
 
-  const sinceMs =
-    state.gaps !== null || leadership.timesQuorum ? quorumContactMs(state, time, 'runningMs') : 0;
+  const sinceMs = state.gaps !== null || state.unfit !== null ? quorumContactMs(state, time, 'runningMs') : 0;
   recordPeerContact(state, peer, message);
-  if (leadership.timesQuorum)
-    timeQuorum(state, leadership, sinceMs, quorumContactMs(state, time, 'runningMs'), time);
+  if (state.unfit !== null)
+    judgeQuorumReply(state, state.unfit, sinceMs, quorumContactMs(state, time, 'runningMs'), time);
   if (state.isReplica) shortenHeartbeatInterval(turn);
   if (leadership.replied !== null) recordAcknowledgement(turn, peer.id);
   if (state.gaps !== null) {

@@ -79,3 +79,48 @@ test('a load that follows the leader moves it ever more rarely', async (t) => {
   await run.write(60_000, 100);
   t.true(run.reasons.length <= 5, String(run.reasons));
 });
+
+/** Makes n1 the preferred follower of an idle cluster, with a last write of 600 ms and a disk that is still slow. */
+async function withSlowPreferredNode(options: ClusterOptions, termsToo: boolean) {
+  const run = await start({ electionTimeoutMs: 500, priorities: { n1: 1 }, ...options });
+  await run.cluster.slowDisk('n1', 600, { termsToo });
+  await run.cluster.shutDown('n1');
+  await run.cluster.sleep(5000);
+  await run.cluster.restart('n1');
+  await run.cluster.settle();
+  return run;
+}
+
+for (const [what, options] of Object.entries<ClusterOptions>({
+  'the default rules': {},
+  slowLeaderHandover: { rules },
+  'five nodes': { nodes: 5 },
+}))
+  test(`regression: with ${what}, a preferred node leads an idle cluster again after each slow write`, async (t) => {
+    await using run = await withSlowPreferredNode(options, true);
+    const { cluster } = run;
+    for (let times = 0; times < 20; times += 1) {
+      await cluster.heal();
+      t.like(await cluster.waitFor('elected', { timeoutMs: 40 * 500 }), { node: 'n1' });
+      await cluster.sleep(30_000);
+      await cluster.transferLeadership('n2');
+      await cluster.settle();
+      await cluster.slowDisk('n1', 600);
+      await cluster.propose(0);
+      await cluster.settle();
+    }
+  });
+
+for (const [what, termsToo, isNeeded] of [
+  ['all its writes', true, false],
+  ['its entries', false, false],
+  ['all its writes, although the quorum needs it', true, true],
+] as const)
+  test(`a preferred node whose disk stays slow for ${what} causes no election in an idle hour`, async (t) => {
+    await using run = await withSlowPreferredNode({}, termsToo);
+    const { cluster } = run;
+    const leader = await cluster.settle();
+    if (isNeeded) await cluster.crash(leader.id === 'n2' ? 'n3' : 'n2');
+    await cluster.sleep(3_600_000);
+    t.like(await cluster.settle(), leader);
+  });

@@ -2,7 +2,6 @@
 import test from 'ava';
 import { heartbeatWhileWritingLimitMs, recordWriteLatency } from '../../../src/raft/extensions/disks.js';
 import { forgetFailures, unfitnessOf } from '../../../src/raft/extensions/fitness.js';
-import { extraQuorumWaitMs } from '../../../src/raft/extensions/unfit-waits.js';
 import type { UnfitRecord } from '../../../src/raft/state.js';
 import { followerOf, leader, type TestNode } from '../harness.js';
 import { Outcome } from '../outcome.js';
@@ -12,7 +11,6 @@ import { unfitRecord } from './unfit-record.js';
 function unfitLeader(record: Partial<UnfitRecord> = {}, setup?: Setup): TestNode {
   const node = leader(setup);
   node.state.unfit = unfitRecord(record);
-  Object.assign(node.state.leadership ?? {}, { timesQuorum: true });
   answer(node, new Outcome(node.effects));
   return node;
 }
@@ -101,7 +99,7 @@ test('a record of slowness halves after 1,000 T as a follower, or 100 T as a fas
 
 test('an unfit leader is fit again after 50 T with a prompt quorum, whatever it did as a follower', (t) => {
   const node = unfitLeader();
-  lead(node, 54);
+  lead(node, 49);
   t.like(unfitnessOf(node.state, node.time), { cause: 'noCommit' });
   lead(node, 2);
   t.is(unfitnessOf(node.state, node.time), null);
@@ -129,24 +127,16 @@ for (const [what, lateBeats, disturb] of [
     t.like(node.state.unfit, { failures: 1, forMs: 100 * T });
   });
 
-test('only 5 T of prompt replies end the longer wait for the quorum, and late replies bring it back', (t) => {
-  const node = unfitLeader();
-  for (const [timeouts, lateBeats, extraMs] of [
-    [4, 0, T],
-    [2, 0, 0],
-    [10, almostLate, T],
-  ] as const) {
-    lead(node, timeouts, lateBeats);
-    t.is(extraQuorumWaitMs(node.state, node.time), extraMs);
-  }
-});
-
-test('the replies of a minority do not bring back the longer wait for the quorum', (t) => {
+test('a late reply of a minority does not end the stretch of health', (t) => {
   const node = unfitLeader({}, { voters: ['n1', 'n2', 'n3', 'n4', 'n5'] });
-  lead(node, 6);
-  for (let ms = 0; ms < T; ms += h)
+  lead(node, 40);
+  for (let ms = 0; ms < T - 2 * h; ms += h)
     node.peer('n2').repliesToAppend(node.fire('heartbeat').message('appendEntries', 'n2'));
-  t.is(extraQuorumWaitMs(node.state, node.time), 0);
+  const last = node.fire('heartbeat');
+  for (const id of ['n2', 'n3']) node.peer(id).repliesToAppend(last.message('appendEntries', id));
+  node.advance(0.9 * T);
+  node.peer('n4').repliesToAppend(last.message('appendEntries', 'n4'));
+  t.true(node.nowMs - Number(node.state.unfit?.healthySinceMs) > 40 * T);
 });
 
 test('three fast writes in a row end the longer wait for the disk of a leader that has committed', (t) => {

@@ -80,7 +80,6 @@ const unwilling = {
 } as const;
 const hungMachine = { setup: slow.setup, state: { unapplied: 1, yieldsLeadership: false }, isIdle: true };
 const slowPriority = { setup: { ...slow.setup, ...priority.setup } };
-const hungDisk = { n2: { storesNothing: true, writeMs: 3 * T }, n3: { isWilling: false } };
 
 const situations: readonly [title: string, situation: Situation, transfer: string][] = [
   ['a healthy replica', { setup: { isReplica: true } }, 'none'],
@@ -103,11 +102,6 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
     { state: { haltedMs: 0 }, ...both({ isMute: true }) },
     'none',
   ],
-  [
-    'regression: a halted leader whose willing peer has a hung disk',
-    { ...halted, ...hungDisk },
-    'halted to n3 after 1 T',
-  ],
   ['a leader with a backlog', behind, 'behind to n2 after 1 T'],
   ['a leader with a backlog that is writing', { ...behind, isWriting: true }, 'behind to n2 after 1 T'],
   ['a leader with a backlog like its peers', { ...behind, ...both({ unapplied: 9 }) }, 'none'],
@@ -124,11 +118,6 @@ const situations: readonly [title: string, situation: Situation, transfer: strin
     'an unwilling leader that lags like its peers',
     { ...unwilling, state: { ...unwilling.state, unapplied: 9 }, ...both({ unapplied: 9 }) },
     'unwilling to n2 after 10 T',
-  ],
-  [
-    'regression: an unwilling leader whose willing peer has a hung disk',
-    { ...unwilling, ...hungDisk },
-    'none',
   ],
   ['a preferred peer', priority, 'priority to n3 after 10 T'],
   ['an unfit preferred peer', { ...priority, n3: { isUnfit: true } }, 'none'],
