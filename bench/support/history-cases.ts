@@ -55,9 +55,9 @@ const lastingFault: Episode = {
 export function drawHistory(seed: number): History {
   const drawn = drawRandomHistory(seed);
   const fixed = fixedCases[seed - 1];
-  // An adaptive timeout would grow beyond the slow links.
+  // An adaptive timeout would grow beyond the slow links, and the period of a preferred node has a low limit.
   if (fixed === undefined && seed % 10 === 4 && !drawn.isAdaptive)
-    return { ...drawn, episodes: [...drawn.episodes, lastingFault], lastFault: 'deaf' };
+    return { ...drawn, episodes: [...drawn.episodes, lastingFault], lastFault: 'deaf', preferred: null };
   if (fixed === undefined) return drawn;
   const row = [0.1, 0.1, 0.1];
   const network = { voters: row.length, learners: 0, network: 'local', delays: row.map(() => row) };

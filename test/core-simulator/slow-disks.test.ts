@@ -57,15 +57,18 @@ for (const [minMs, maxMs] of [
 test('a leader among disks whose writes vary from 100 to 900 ms is rarely replaced', (t) => {
   let elections = 0;
   for (let seed = 1; seed <= 10; seed += 1) {
-    const { world, write } = createSlowWorld(3, seed, { type: 'uniform', minMs: 100, maxMs: 900 });
+    const { world, write } = createSlowWorld(5, seed, { type: 'uniform', minMs: 100, maxMs: 900 });
     const term = (): number => Math.max(...world.nodes.map(({ state }) => state.currentTerm));
     write();
     const first = term();
-    for (let times = 0; times < 40; times += 1) write();
+    for (let times = 0; times < 40; times += 1) {
+      world.propose(world.leader()?.id ?? asNodeId('n1'), 'x');
+      world.run(900);
+    }
     elections += term() - first;
   }
-  // Without the margin of a leader among slow disks, there are 20.
-  t.true(elections <= 8, `${elections} elections`);
+  // Without the margin of a leader among slow disks, there are 13.
+  t.true(elections <= 5, `${elections} elections`);
 });
 
 test('a pause of all nodes does not count towards the progress check', (t) => {
