@@ -52,11 +52,15 @@ const main = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
 function run(command: string, folder: string): string {
   console.log(`  ${command}`);
   const electorate = 'electorate() { "$node" "$main" "$@"; }';
-  const { stdout, stderr, status } = spawnSync('bash', ['-c', `${electorate}\n${command}`], {
-    cwd: folder,
-    env: { ...process.env, node: process.execPath, main },
-    encoding: 'utf8',
-  });
+  const { stdout, stderr, status } = spawnSync(
+    'bash',
+    ['-c', `${electorate}\n${command.replace(/^npx /u, '')}`],
+    {
+      cwd: folder,
+      env: { ...process.env, node: process.execPath, main },
+      encoding: 'utf8',
+    },
+  );
   // `compare` and `advise` also exit with 1 after a regression or a failed prediction.
   if (status !== 0 && stdout === '') throw new Error(`${command} ended with ${status}: ${stderr}`);
   return stdout.replaceAll(/^.*: \/.*\n/gmu, '').trimEnd();

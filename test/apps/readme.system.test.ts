@@ -15,11 +15,20 @@ test.serial('the script of the README prints what the README says it does', asyn
   t.is(exact.split('\n')[1], codeBlock('ten lines output').split('\n')[1]);
 });
 
-test.serial('the map example of docs/scripts.md prints what its comments say', async (t) => {
+test.serial('the map example of the reference prints what its comments say', async (t) => {
   const script = codeBlock('state');
   const answers = [...script.matchAll(/(?<=; \/\/ ).*/gu)].map(([answer]) => `${answer}\n`);
   t.is(answers.length, 2);
   t.is(await runScript(script), answers.join(''));
+});
+
+for (const name of ['wait', 'faults', 'campaign'])
+  test.serial(`the script "${name}" of docs/scripts.md prints what the page shows`, async (t) => {
+    t.is(await runScript(codeBlock(name)), codeBlock(`${name} output`));
+  });
+
+test.serial('the first test of docs/scripts.md passes', async (t) => {
+  t.regex(await runScript(codeBlock('first test')), /pass 1\n.*fail 0\n/u);
 });
 
 test.serial('the simulated script of the README prints exactly what the README shows', async (t) => {

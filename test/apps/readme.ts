@@ -1,11 +1,11 @@
-/** Finds and runs the scripts of the README and docs/scripts.md. */
+/** Finds and runs the scripts of the README and of the pages on scripts. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-const readme = ['README.md', 'docs/scripts.md']
+const readme = ['README.md', 'docs/scripts.md', 'docs/reference/clusters.md']
   .map((page) => readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8'))
   .join('');
 
