@@ -84,7 +84,7 @@ export type UnfitCause =
   | 'noProgress'
   /** The node lost leadership after one of its writes had taken an election timeout or more. */
   | 'slowWrite'
-  /** The node lost leadership after a slow election, and its quorum's replies had stayed slow. */
+  /** The node lost leadership after a slow election: within 50 election timeouts, or before an earlier failure had faded. */
   | 'slowElection'
   /** The node has a higher priority, and lost leadership soon after it was transferred to it. */
   | 'briefLeadership'

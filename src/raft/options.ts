@@ -171,7 +171,7 @@ export function usesRoundTrips({ rules }: CoreOptions): boolean {
   return rules.rankedSuccessors || rules.resendVoteRequests === true;
 }
 
-/** Every rule of `docs/protocol.md` but `slowLeaderHandover`; the default. */
+/** Every rule but `slowLeaderHandover`; the default. */
 export const standardRules: Required<Rules> = Object.freeze({
   preVote: true,
   lease: true,

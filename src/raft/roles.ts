@@ -4,7 +4,7 @@ import { asLogIndex, asTerm, type NodeId, type Term } from './brands.js';
 import { createBallot, hasVoted, isWon, recordVote } from './ballot.js';
 import { isSoleVoter, otherMembers, storeOf } from './configuration.js';
 import type { Phase, RoundLossReason, StepDownReason } from './events.js';
-import { recordGapOnDeposal, recordVoteGap } from './extensions/gaps.js';
+import { recordGapOnDeposal, recordQuorumLoss, recordVoteGap } from './extensions/gaps.js';
 import { invariant } from './invariant.js';
 import { followerLeaseLeftMs } from './extensions/follower-lease.js';
 import { appendToLog, configurationInForce, lastIndexOf, lastPositionOf } from './log.js';
@@ -186,6 +186,7 @@ export function becomeFollower(
   clearTimer(turn, 'vote');
   clearTimer(turn, 'heartbeat');
   clearTimer(turn, 'quorumCheck');
+  if (reason === 'quorumLost') recordQuorumLoss(state, turn.time);
   const record = state.unfit;
   if (state.leadership !== null) {
     reportLateStepDown(turn);

@@ -258,11 +258,21 @@ export interface Gaps {
   quorum: Peak;
   /** The leader that saw the gap in `quorum`. */
   quorumSeenBy: NodeId | null;
+  /** Set after this node stepped down because no quorum replied, while the replies may still arrive. */
+  openGap: OpenGap | null;
   /**
    * The send time, on the leader's clock, of the message that the timeout was adopted from. An older,
    * reordered message must not undo it.
    */
   adoptedMs: number;
+}
+
+/** A term of leadership that ended because no quorum replied. */
+interface OpenGap {
+  readonly term: Term;
+  /** The time of the last contact with a quorum, on the running clock, which excludes this node's stalls. */
+  readonly sinceMs: number;
+  readonly replied: readonly NodeId[];
 }
 
 /**
@@ -355,7 +365,7 @@ export interface RaftState {
   /** The duration of this node's last completed write. */
   flushMs: number;
   /** When this follower first got a heartbeat after a write of T or more (`remeasure.ts`), or null. */
-  slowReportMs: number | null;
+  slowSinceMs: number | null;
   readonly delay: Delay;
   /** This node's record of its failed leaderships (`fitness.ts`), or null if it has none. */
   unfit: UnfitRecord | null;
@@ -457,10 +467,10 @@ export function createState(init: StateInit): RaftState {
     gaps:
       init.options.adaptiveTimeout === null
         ? null
-        : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, adoptedMs: 0 },
+        : { heard: noPeak, quorum: noPeak, quorumSeenBy: null, openGap: null, adoptedMs: 0 },
     slowWrites: null,
     flushMs: 0,
-    slowReportMs: null,
+    slowSinceMs: null,
     delay: {
       at: { nowMs: 0, runningMs: 0 },
       applyMs: null,

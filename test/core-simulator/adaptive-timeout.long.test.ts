@@ -26,7 +26,7 @@ class Bed {
   /** The successive values of T. */
   readonly timeouts: number[] = [];
 
-  constructor(adapts: boolean, quorumPatience?: number) {
+  constructor(adapts: boolean) {
     const told = this.checker.observer();
     const core = coreOptions({
       electionTimeoutMs: 15,
@@ -35,7 +35,6 @@ class Bed {
       heartbeatMs: 3,
       retryJitterMs: 2,
       successorSlotMs: 4,
-      ...(quorumPatience !== undefined && { quorumPatience }),
       rules: { ...standardRules, exitNotice: false },
     });
     this.world = createWorld(

@@ -342,6 +342,11 @@ export const raftReplication: MutantsByFile = {
       'if (adaptTimeout(turn) && false) for',
     ],
     ['T falls never', '  adaptTimeout(turn);\n', ''],
+    [
+      'late replies are not looked at',
+      'if (state.leadership === null) recordLateReply(state, message, time);',
+      '',
+    ],
     ['a leader does not count how long it waited', '  recordQuorumGap(state, sinceMs, time);\n', ''],
     ['heartbeats bring no new ranks', '  rankSuccessors(state, time);\n', ''],
     [

@@ -54,6 +54,11 @@ export const raftRoles: MutantsByFile = {
       "    if (state.role === 'leader') recordGapOnDeposal(state, turn.time);\n",
       '',
     ],
+    [
+      'replies that come too late are lost',
+      "  if (reason === 'quorumLost') recordQuorumLoss(state, turn.time);\n",
+      '',
+    ],
     ['a new leader begins without what it has seen', 'if (adaptTimeout(turn))', 'if (false)'],
     ['a new leader ranks nobody', '  rankSuccessors(state, time);\n', ''],
     ['who has just voted is silent', 'hasVoted(ballot, id)', 'false'],

@@ -53,6 +53,17 @@ export const raftTimeouts: MutantsByFile = {
       "recordOwnQuorumGap(state, time.runningMs - quorumContactMs(state, time, 'runningMs'), time)",
     ],
     ['a leader that was rightly deposed complains', ' || !isLeaderActive(state, time)', ''],
+    ['late replies of another term count', ' || message.requestTerm !== openGap.term', ''],
+    [
+      'late replies to what was acknowledged before count',
+      'message.sent.runningMs <= openGap.sinceMs || ',
+      '',
+    ],
+    [
+      'one late reply is a quorum',
+      'isQuorum(configurationInForce(state.log).configuration, [state.id, ...replied])',
+      'true',
+    ],
     [
       'what a deposed leader tells does not count',
       'if (higher !== peak) return;',

@@ -148,7 +148,7 @@ export function isKept(event: ClusterEvent): event is KeptEvent {
 }
 
 /**
- * Whether the event may be pruned. Writes of term and vote happen only in elections, so they are always kept.
+ * Whether the event may be pruned. Writes of term and vote are rare outside elections, so they are always kept.
  */
 function isFrequent(event: KeptEvent): boolean {
   return keptTypes[event.type] === 'a while' && !(event.type === 'written' && event.hardState);

@@ -42,7 +42,7 @@ const growthPerEmptyTerm = 3;
 export function recordWriteLatency(state: RaftState, id: NodeId, tookMs: number, isPending = false): void {
   if (id === state.id && !isPending) {
     state.flushMs = tookMs;
-    state.slowReportMs = null;
+    state.slowSinceMs = null;
     if (state.unfit !== null) state.unfit = withWrite(state.unfit, tookMs, state.timeoutMs);
   }
   const { electionTimeoutMs, successorSlotMs } = state.options;

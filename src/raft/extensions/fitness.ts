@@ -90,12 +90,14 @@ function causeOfFailure(
   if (reason === 'noProgress') return 'noProgress';
   if (!led.ready) return 'noCommit';
   if (state.flushMs >= state.timeoutMs) return 'slowWrite';
-  if ((state.roundTripMs ?? 0) >= slowVoteShare * state.timeoutMs) return 'slowElection';
+  const isBrief = time.runningMs - led.since.runningMs < healthyTimeouts * state.timeoutMs;
+  // A long leadership outweighs a slow vote, unless the node may owe it to the longer waits of its record.
+  const isInDoubt = isBrief || state.unfit !== null;
+  if (isInDoubt && (state.roundTripMs ?? 0) >= slowVoteShare * state.timeoutMs) return 'slowElection';
   if (!led.isByTransfer) return null;
   if (!isPreferred(state, led)) return null;
   // A preferred node gets the lead again and again, so it must also keep it for a while.
-  const ledMs = time.runningMs - led.since.runningMs;
-  return ledMs < healthyTimeouts * state.timeoutMs ? 'briefLeadership' : null;
+  return isBrief ? 'briefLeadership' : null;
 }
 
 function markUnfit(state: RaftState, led: Leadership, cause: UnfitCause, time: Time): void {

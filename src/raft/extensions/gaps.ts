@@ -6,9 +6,11 @@
  * suspended together see no gap. A gap is ignored if the minimum timeout already covers it with a margin, or
  * if even the maximum could not, which makes it a real failure.
  */
+import { isQuorum } from '../ballot.js';
 import type { NodeId } from '../brands.js';
 import { isLeaderActive, quorumContactMs } from './follower-lease.js';
-import type { GapReport, ReportedGap } from '../messages.js';
+import { configurationInForce } from '../log.js';
+import type { AppendEntriesReply, GapReport, ReportedGap } from '../messages.js';
 import { heightOf, higherOf, type Peak } from './peak.js';
 import type { Gaps, RaftState } from '../state.js';
 import type { Time } from '../time.js';
@@ -47,6 +49,7 @@ export function recordQuorumGap(state: RaftState, sinceMs: number, time: Time): 
  * counts, because a vote includes writes and repeats. With the margin, that lasts until heartbeats give a better value.
  */
 export function recordVoteGap(state: RaftState, voteMs: number, time: Time): void {
+  if (state.gaps !== null) state.gaps.openGap = null;
   if (voteMs > state.timeoutMs) recordOwnQuorumGap(state, voteMs / 2 + state.options.heartbeatMs, time);
 }
 
@@ -58,6 +61,31 @@ export function recordVoteGap(state: RaftState, voteMs: number, time: Time): voi
 export function recordGapOnDeposal(state: RaftState, time: Time): void {
   if (state.gaps === null || !isLeaderActive(state, time)) return;
   recordOwnQuorumGap(state, time.nowMs - quorumContactMs(state, time, 'nowMs'), time);
+}
+
+/**
+ * Remembers that the leader stepped down for lack of quorum replies, so that the gap can be measured if the
+ * replies were only late. Otherwise T would never learn of pauses that outlast the quorum check, and each of them would
+ * cause an election.
+ */
+export function recordQuorumLoss(state: RaftState, time: Time): void {
+  if (state.gaps === null) return;
+  const sinceMs = quorumContactMs(state, time, 'runningMs');
+  state.gaps.openGap = { term: state.currentTerm, sinceMs, replied: [] };
+}
+
+/**
+ * Handles a reply that reaches a former leader. Once a quorum has replied, the node records how long it
+ * should have waited.
+ */
+export function recordLateReply(state: RaftState, message: AppendEntriesReply, time: Time): void {
+  const openGap = state.gaps?.openGap ?? null;
+  if (state.gaps === null || openGap === null || message.requestTerm !== openGap.term) return;
+  if (message.sent.runningMs <= openGap.sinceMs || openGap.replied.includes(message.from)) return;
+  const replied = [...openGap.replied, message.from];
+  const isComplete = isQuorum(configurationInForce(state.log).configuration, [state.id, ...replied]);
+  state.gaps.openGap = isComplete ? null : { ...openGap, replied };
+  if (isComplete) recordOwnQuorumGap(state, time.runningMs - openGap.sinceMs, time);
 }
 
 /**

@@ -14,6 +14,6 @@ const staleReportTimeouts = 20;
 export function remeasureDisk(turn: Turn, leader: NodeId): void {
   const { state, time } = turn;
   if (priorityOf(state.options, state.id) <= priorityOf(state.options, leader)) return;
-  state.slowReportMs ??= time.nowMs;
-  if (time.nowMs - state.slowReportMs >= staleReportTimeouts * state.timeoutMs) rewriteHardState(turn);
+  state.slowSinceMs ??= time.nowMs;
+  if (time.nowMs - state.slowSinceMs >= staleReportTimeouts * state.timeoutMs) rewriteHardState(turn);
 }

@@ -2,7 +2,7 @@
  * Keeps Raft leadership on a replica whose service can act. A leader steps down when its service's leader lease for
  * the term has ended. `review.ts` handles a service that is unwilling to lead.
  */
-import { recordGapOnDeposal } from './gaps.js';
+import { recordGapOnDeposal, recordQuorumLoss } from './gaps.js';
 import { armRetryWait, becomeFollower } from '../roles.js';
 import { mayTakeOver } from './succession.js';
 import { armTimer, drawElectionTimeout, isVotingMember, type Turn } from '../turn.js';
@@ -23,6 +23,7 @@ export function stepDownAfterLeaderLease(turn: Turn): void {
     leadership.peers.some((peer) => peer.isWilling && mayTakeOver(state, time, peer));
   // An adaptive election timeout must grow to cover the gap that ended the leader lease.
   recordGapOnDeposal(state, time);
+  recordQuorumLoss(state, time);
   becomeFollower(turn, 'mandateEnded', 'callerArms');
   if (!othersGoFirst) armRetryWait(turn);
   else if (isVotingMember(state)) {

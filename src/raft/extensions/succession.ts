@@ -14,7 +14,7 @@ import { longestTimeout, priorityOf } from '../options.js';
 import type { Progress, Distance } from '../replication/progress.js';
 import type { RaftState } from '../state.js';
 import type { Time } from '../time.js';
-import { writeMsOf, quorumWriteTimeoutMs } from './disks.js';
+import { fitLeaderLimitMs, writeMsOf } from './disks.js';
 import { estimateDistances, roundTripBetween } from './distances.js';
 import { assignSlots } from './slots.js';
 import { commitMs, isMuchSlower } from './slow-leader.js';
@@ -89,8 +89,8 @@ function electionMs({ options }: RaftState, { leaderMs, quorumMs }: Distance): n
 
 /** Whether a peer, as leader, would pass its quorum checks, and its disk would not keep it from sending heartbeats. */
 export function canKeepLead(state: RaftState, peer: Progress): boolean {
-  const { leadership, log, options, timeoutMs } = state;
-  if (writeMsOf(state, peer.id) >= Math.max(timeoutMs, quorumWriteTimeoutMs(state))) return false;
+  const { leadership, log, options } = state;
+  if (state.slowWrites !== null && writeMsOf(state, peer.id) >= fitLeaderLimitMs(state)) return false;
   if (peer.distance === null || leadership === null) return true;
   const patience = options.rules.quorumCheck ? options.quorumPatience : Infinity;
   const limitMs = patience * longestTimeout(options) - options.heartbeatMs - peer.distance.jitterMs;

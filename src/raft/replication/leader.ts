@@ -5,7 +5,7 @@
 import { adaptTimeout, recordGapReport } from '../extensions/adaptive-timeout.js';
 import { asLogIndex, type LogIndex } from '../brands.js';
 import { quorumWriteTimeoutMs } from '../extensions/disks.js';
-import { recordQuorumGap } from '../extensions/gaps.js';
+import { recordQuorumGap, recordLateReply } from '../extensions/gaps.js';
 import type { ProposalOutcome } from '../effects.js';
 import type { ProposalRequest } from '../inputs.js';
 import {
@@ -173,6 +173,7 @@ function stepDownWithoutProgress(turn: Turn): void {
 
 export function handleAppendEntriesReply(turn: Turn, message: AppendEntriesReply): void {
   const { state, time } = turn;
+  if (state.leadership === null) recordLateReply(state, message, time);
   if (message.term > state.currentTerm) {
     adoptTerm(turn, message.term, message.from);
     return;

@@ -119,12 +119,8 @@ for (const [what, termsToo, isNeeded] of [
   test(`a preferred node whose disk stays slow for ${what} causes no election in an idle hour`, async (t) => {
     await using run = await withSlowPreferredNode({}, termsToo);
     const { cluster } = run;
-    if (isNeeded) {
-      await cluster.crash((await cluster.settle()).id === 'n2' ? 'n3' : 'n2');
-      // Any quorum is slow now, so the preferred node may as well lead.
-      await cluster.sleep(30_000);
-    }
     const leader = await cluster.settle();
+    if (isNeeded) await cluster.crash(leader.id === 'n2' ? 'n3' : 'n2');
     await cluster.sleep(3_600_000);
     t.like(await cluster.settle(), leader);
   });

@@ -151,3 +151,23 @@ test('regression: a load that follows the leader in bursts moves it ever more ra
   }
   t.true(transfers[0] !== 0 && transfers.includes(0), String(transfers));
 });
+
+test('an adaptive timeout learns from late replies of followers whose pauses outlast the quorum check', async (t) => {
+  await using cluster = await Cluster.start({
+    engine: 'simulation',
+    seed: 1,
+    nodes: 3,
+    electionTimeoutMs: 'adaptive',
+  });
+  const first = await cluster.settle();
+  for (let times = 0; times < 20; times += 1) {
+    const { id } = await cluster.settle();
+    const followers = cluster.nodeIds.filter((each) => each !== id);
+    const hangs = await Promise.all(followers.map((each) => cluster.hang(each)));
+    await cluster.sleep(400);
+    for (const hang of hangs) await cluster.heal(hang);
+    await cluster.sleep(1600);
+  }
+  // Without the gaps of late replies, each pause causes an election.
+  t.true((await cluster.settle()).term - first.term <= 2);
+});

@@ -461,6 +461,40 @@ test('a deposed leader reports no gap if it would have stepped down anyway', (t)
   t.is(told?.answered.gapMs, 0);
 });
 
+test('replies that arrive after the leader stepped down for lack of them count as delayed, not lost', (t) => {
+  const node = leader(adaptive);
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
+  const sinceMs = node.runningMs;
+  node.fire('heartbeat');
+  const sent = newest(node, 'n2');
+  while (node.state.role === 'leader') node.fire('quorumCheck');
+  node.advance(50);
+  const late = (peer: string): void =>
+    void node.peer(peer).repliesToAppend(sent, { term: 2, report: report() });
+  late('n2');
+  late('n2');
+  const before = node.peer('n5').appends({ term: 9 }).message('appendEntriesReply').report;
+  t.is(before?.answered.gapMs, 0, 'it takes a quorum');
+  late('n3');
+  const after = node.peer('n5').appends({ term: 9 }).message('appendEntriesReply').report;
+  t.is(after?.answered.gapMs, node.runningMs - sinceMs);
+});
+
+test('late replies that are duplicates or from another term report no gap', (t) => {
+  const node = leader(adaptive);
+  const first = newest(node, 'n2');
+  receiveReplies(node, ['n2', 'n3', 'n4', 'n5']);
+  node.advance(h);
+  while (node.state.role === 'leader') node.fire('quorumCheck');
+  for (const peer of ['n2', 'n3', 'n4']) {
+    node.peer(peer).repliesToAppend(first, { report: report() });
+    node
+      .peer(peer)
+      .repliesToAppend({ ...first, term: 0 as never, sent: node.time }, { term: 1, report: report() });
+  }
+  t.is(node.peer('n5').appends({ term: 9 }).message('appendEntriesReply').report?.answered.gapMs, 0);
+});
+
 test('a new leader keeps its current T, sends it immediately, and lowers it if no node reports a gap', (t) => {
   const node = followerOf('n5', adaptive);
   node.peer('n5').appends({ timeoutMs: 400 });

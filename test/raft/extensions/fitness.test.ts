@@ -74,6 +74,7 @@ const endings: readonly [title: string, ending: Ending, forMs: number][] = [
   ['is preferred and has not served', { ...preferred, state: worn }, 200 * T],
   ['is preferred and has led without a commit', { ...served, ...failed, state: worn }, 200 * T],
   ['has served before a slow write', { ledMs: 5 * T, state: { ...worn, flushMs: T } }, 200 * T],
+  ['had a slow vote long ago', { state: { roundTripMs: 2 * T }, ledMs: 50 * T }, 0],
   ['is preferred and got no transfer', { setup: preferred.setup }, 0],
   ['got a transfer and is not preferred', { led: preferred.led }, 0],
   ['fails while unfit', { ...failed, state: { unfit } }, 100 * T],

@@ -128,6 +128,11 @@ function normalizeGaps(state: RaftState, gaps: Gaps, time: Time): void {
   gaps.quorum = peakSince(state, gaps.quorum, time);
   if (gaps.quorum === noPeak) gaps.quorumSeenBy = null;
   gaps.adoptedMs = Math.max(-limitMs, gaps.adoptedMs - time.nowMs);
+  const { openGap } = gaps;
+  if (openGap === null) return;
+  const sinceMs = openGap.sinceMs - time.runningMs;
+  // A gap this long exceeds the maximum election timeout and would be ignored anyway.
+  gaps.openGap = sinceMs <= -limitMs ? null : { ...openGap, sinceMs };
 }
 
 function peakSince(state: RaftState, peak: Peak, time: Time): Peak {
