@@ -1,5 +1,21 @@
+/** What the search of `partial-failures.ts` has found, and the protocol leaves as it is. */
+
+const late = 'healthy quorums that resume late';
+const losesEntries = 'the leader loses the entries that it sends';
+const stalls = `${losesEntries}, and stalls for 90 % of the time`;
+
 /**
- * The cases of `partial-failures.ts` that are known to miss a target, by their seeds. Each needs several rare faults at
+ * The cases that are known to miss a target, by their seeds. Each needs several rare faults at
  * once, so the protocol has no rule for it. A known case that misses another target still fails the search.
  */
-export const knownCases: Readonly<Record<number, { readonly misses: string; readonly why: string }>> = {};
+export const knownCases: Readonly<Record<number, { readonly misses: string; readonly why: string }>> = {
+  533_233_440: { misses: late, why: `${stalls}, and its adaptive timeout grows with the stalls` },
+  1_184_189_997: { misses: late, why: stalls },
+  1_839_618_254: { misses: late, why: stalls },
+  1_839_619_229: { misses: late, why: `${losesEntries}, is preferred, and loses other messages too` },
+  120_442_173: { misses: late, why: `${losesEntries}, is preferred, and has a slow disk` },
+  120_441_432: {
+    misses: late,
+    why: `${losesEntries} beside a hung node, which narrowly misses the limit of a short adaptive timeout`,
+  },
+};

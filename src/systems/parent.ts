@@ -8,7 +8,14 @@ import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import { heldSleep } from '../base/time/held-timers.js';
 import { ignoreInterruptions } from '../base/process/child-process.js';
-import { killTree, sendSignal, stopTree, treeOf, usersOfFolder } from '../base/process/process-tree.js';
+import {
+  blockUntilStopped,
+  killTree,
+  sendSignal,
+  stopTree,
+  treeOf,
+  usersOfFolder,
+} from '../base/process/process-tree.js';
 import { sharedNowMs } from '../base/time/clock.js';
 import type { Signal } from '../cluster/hosts/node-process.js';
 import { messageOf } from '../base/errors.js';
@@ -48,6 +55,8 @@ const maxLogLength = 256 * 1024;
 const maxOutputLength = 6_000;
 /** A process can exit before its last output has been read, but a descendant may keep its pipes open for good. */
 const lastOutputMs = 200;
+/** A process that has used up its CPU quota stops only in its next period, but it does not run until then either. */
+const stopLimitMs = 100;
 
 interface Child {
   readonly pid: number;
@@ -80,6 +89,8 @@ export async function serveAsParent(folder: string): Promise<void> {
     if ('signal' in command) {
       if (child.signal !== 'SIGKILL') child.signal = command.signal;
       for (const pid of tree) sendSignal(pid, command.signal);
+      // A leader that still runs could acknowledge the first write after its fault, and so hide the outage.
+      if (command.signal === 'SIGSTOP') blockUntilStopped(tree, stopLimitMs);
     }
     report({ type: 'done', pid: child.pid, atMs });
   });

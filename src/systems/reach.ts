@@ -83,8 +83,6 @@ async function usesNoCpu(
 async function answersWhilePaused(started: Started, id: string): Promise<boolean> {
   const { processes } = started;
   await processes.send(id, 'SIGSTOP');
-  // A signal takes effect only when its process gets a CPU.
-  await pause(askEveryMs, processes.signal);
   const answered = processes.pidOf(id) !== null && (await answers(started, id));
   await processes.send(id, 'SIGCONT');
   return answered;

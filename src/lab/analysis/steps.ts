@@ -20,7 +20,9 @@ export interface Step {
 export function stepsOf({ fault, leader, unfitDelays = [] }: Election, timeline: Timeline): Step[] {
   const { heard, notices, takeovers, suspicions, rounds, writes, leaders, known } = timeline;
   return [
-    ...heard.map((contact) => step(contact, `last hears from ${leader}`)),
+    ...heard
+      .filter(({ node }) => node !== leader)
+      .map((contact) => step(contact, `last hears from ${leader}`)),
     ...(fault === null || leader === null
       ? []
       : [step({ node: leader, atMs: 0 }, losses[fault].verb, 'bad')]),
