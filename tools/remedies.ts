@@ -240,7 +240,7 @@ const events: Record<Exclude<ClusterEvent['type'], (typeof ordinaryEvents)[numbe
 const errors: Partial<Record<ErrorCode, Row>> = {
   mailboxFull: [
     "Too many calls are pending, the leader's mailbox is full, or its state machine is far behind or stuck. The call had no effect",
-    'Retry later; see [overload limits](scripts.md#overload-limits)',
+    'Retry later; see [overload limits](reference/clusters.md#overload-limits)',
   ],
   nodeDown: [
     'The replica is unreachable, or too many nodes exceeded the restart limit',

@@ -3,11 +3,14 @@ import { setImmediate } from 'node:timers/promises';
 import { Processes } from '../../src/systems/processes.js';
 import { testRequiring } from '../support/requirements.js';
 
-/** Its busy threads keep the main thread, which gets a signal, waiting for a CPU. */
+/** Its busy threads keep the main thread, which gets the signal and has a low priority, waiting for a CPU. */
 const busyMember = `
   const { Worker } = require('node:worker_threads');
   const started = Array.from({ length: 4 }, () => new Promise((online) => new Worker('for (;;);', { eval: true }).on('online', online)));
-  Promise.all(started).then(() => require('node:fs').writeFileSync('ready', ''));`;
+  Promise.all(started).then(() => {
+    require('node:os').setPriority(19);
+    require('node:fs').writeFileSync('ready', '');
+  });`;
 
 testRequiring('/proc')(
   'regression: no thread of a member runs once its hang has been injected',
