@@ -52,13 +52,15 @@ export function stopTree(root: number): number[] {
   return treeOf(root, (pid) => sendSignal(pid, 'SIGSTOP'));
 }
 
+function isRunning(pid: number): boolean {
+  return listOrEmpty(`/proc/${pid}/task`).some((thread) => /^[RS]$/u.test(statOf(Number(thread))[0] ?? ''));
+}
+
 /**
  * Blocks this thread until every thread of these processes has stopped, or for at most `limitMs`. SIGSTOP reaches one
  * thread of a process, and the others run on until that one gets a CPU. Outside Linux, it returns at once.
  */
 export function blockUntilStopped(pids: readonly number[], limitMs: number): void {
-  const isRunning = (pid: number): boolean =>
-    listOrEmpty(`/proc/${pid}/task`).some((thread) => /^[RS]$/u.test(statOf(Number(thread))[0] ?? ''));
   const cell = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   for (let leftMs = limitMs; leftMs > 0 && pids.some(isRunning); leftMs -= 1) Atomics.wait(cell, 0, 0, 1);
 }
