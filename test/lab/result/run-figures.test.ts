@@ -8,7 +8,8 @@ import { reportOf } from '../../../src/report/report.js';
 import { clientsOf, needlessOf, resultOf, unwon } from '../../report/fixture.js';
 import { caseOf, gate, pause } from '../../report/stress-cases.js';
 
-const clients = { ...clientsOf(5, 7, 11), sent: 4, outageMs: 200 };
+const lateness = { p50Ms: 1, p99Ms: 2, maxMs: 3 };
+const clients = { ...clientsOf(5, 7, 11), sent: 4, outageMs: 200, failedAttempts: 6, lateness };
 const elections = [
   needlessOf('runQueue'),
   needlessOf('runQueue', { ...unwon, outcome: 'saved' }),
