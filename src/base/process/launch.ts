@@ -68,6 +68,16 @@ export function ownThreadOptions(): ThreadOptions {
   return { execArgv: app.flags.filter((flag) => !isPreload(flag) || isPnp(flag)), env: environment(app) };
 }
 
+/**
+ * Returns the options for the threads of a Piscina pool. Piscina tries `require` before `import`, and Node.js aborts
+ * the whole process if a thread is terminated while `require` links an ES module.
+ */
+export function poolThreadOptions(): { readonly execArgv: string[]; readonly env: Record<string, string> } {
+  const { execArgv, env } = ownThreadOptions();
+  const onlyImport = acceptedByWorkers(['--no-experimental-require-module']);
+  return { execArgv: [...execArgv, ...onlyImport], env: env as Record<string, string> };
+}
+
 /** Returns the options for a thread that runs the user's code. */
 export function userThreadOptions(): ThreadOptions {
   const app = application();

@@ -5,7 +5,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { Piscina } from 'piscina';
-import { ownThreadOptions } from '../../base/process/launch.js';
+import { poolThreadOptions } from '../../base/process/launch.js';
 import { planHistory, runHistory, type HistoryResult, type HistorySettings } from './history.js';
 import { describeFaults, shrinkHistory, traceHistory } from './shrink.js';
 
@@ -66,13 +66,11 @@ export async function runHistories(
 ): Promise<HistoriesResult> {
   const beganMs = performance.now();
   const elapsed = (): number => performance.now() - beganMs;
-  const { execArgv, env } = ownThreadOptions();
   const pool = new Piscina({
     filename: fileURLToPath(new URL('../../../workers/simulate.js', import.meta.url)),
     minThreads: threads,
     maxThreads: threads,
-    execArgv,
-    env: env as Record<string, string>,
+    ...poolThreadOptions(),
   });
   let totals = sumOf([]);
   let next = 0;

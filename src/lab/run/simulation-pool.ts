@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { Piscina } from 'piscina';
 import { realImmediate } from '../../base/time/real-timers.js';
 import { sharedNowMs } from '../../base/time/clock.js';
-import { ownThreadOptions } from '../../base/process/launch.js';
+import { poolThreadOptions } from '../../base/process/launch.js';
 
 /** A deterministic computation. Its setting, inputs and outputs are plain data, because they cross threads. */
 export interface Job<Setting, Input, Output> {
@@ -125,7 +125,6 @@ export class SimulationPool {
     if (this.#workers === 0) return;
     const { Piscina } = await import('piscina');
     if (this.#isClosed) return;
-    const { execArgv, env } = ownThreadOptions();
     const piscina = new Piscina({
       filename: fileURLToPath(new URL('../../../workers/simulate-batch.js', import.meta.url)),
       minThreads: this.#workers,
@@ -133,8 +132,7 @@ export class SimulationPool {
       concurrentTasksPerWorker: batchesPerWorker,
       // With atomics, a thread runs its whole queue before it replies, and then waits idle for more.
       atomics: 'disabled',
-      execArgv,
-      env: env as Record<string, string>,
+      ...poolThreadOptions(),
     });
     this.#piscina = piscina;
     piscina.on('error', () => (this.#isReady = false));
