@@ -4,6 +4,7 @@
  * another behaviour.
  */
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import type { System } from '../../src/systems/system.js';
 
 const sleepers: System = {
@@ -16,7 +17,10 @@ const sleepers: System = {
       readFileSync(`/proc/${Number(read(id))}/stat`, 'utf8').split(' ');
     let [hangs, wasStopped] = [0, false];
     return {
-      write: async (id) => statOf(id),
+      // A member that took writes while it is suspended would count as missed by the load.
+      async write(id, signal) {
+        while (statOf(id)[2] === 'T') await setTimeout(1, undefined, { signal });
+      },
       async leads(id) {
         const isStopped = statOf('n1')[2] === 'T';
         if (isStopped && !wasStopped && (hangs += 1) === 2) {
