@@ -43,7 +43,7 @@ export function safetyWarning(cases: readonly Contended[]): Block[] {
   const several = cases.flatMap(({ name, severalLeaders, of }) =>
     severalLeaders === null || of.failure !== undefined
       ? []
-      : say(`Several leaders (${name}): ${severalLeaders}.`, 'bad'),
+      : say(`Several leaders: ${severalLeaders} (case: ${name}).`, 'bad'),
   );
   return [...(broken.length === 0 ? [] : [say(text, 'bad')]), ...several];
 }

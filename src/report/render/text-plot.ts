@@ -15,7 +15,7 @@ export function scaleOf(values: readonly number[]): {
   const middle = sorted[Math.floor(sorted.length / 2)] ?? max;
   const positive = sorted.find((value) => value > 0) ?? 1;
   if (max - min > 12 * (middle - min) && min >= 0) return { type: 'log', domain: [positive, max] };
-  const margin = Math.max((max - min) * 0.04, 1e-3);
+  const margin = Math.max((max > min ? max - min : max) * 0.04, 1e-3);
   return { type: 'linear', domain: [Math.max(0, min - margin), max + margin] };
 }
 
