@@ -197,7 +197,7 @@ export class ScheduledClient implements Disposable {
   #giveUp(open: OpenWrite): void {
     if (!this.#isCutShort) this.#fail(open.dueMs, 1);
     this.#close(open);
-    open.abandoned.abort(new Error('The client gave up the write'));
+    open.abandoned.abort(new Error('The client cancelled the write'));
   }
 
   #close(open: OpenWrite): void {
